@@ -67,12 +67,12 @@ const generated = ['dist', 'dist-site', 'docs/reference/api', 'src/config/settin
 const released = ['test/released/programs', 'test/released/unnamed.d.ts'];
 const pages = ['docs/tools/site/**/*.js', 'src/inspector/page/**/*.js', 'src/console/page/**/*.js'];
 
-const message = 'Only src/core/resource/ steps the machines of a resource; call `kernel.resources` (DESIGN D18).';
+const message = 'Only machines/account/ steps the machines of a resource; call `kernel.advance` (DESIGN D18).';
 /** The core joins no machines by hand. */
 const oneHost = {
   'no-restricted-imports': ['error', {
     patterns: [
-      { regex: '/machines/(index|wires|openfire-wires|farewell|catalogue|resource/(step|draft))\\.ts$', allowTypeImports: true, message },
+      { regex: '/machines/(index|wires|openfire-wires|farewell|catalogue|resource/(step|run|saved))\\.ts$', allowTypeImports: true, message },
       { regex: '/machines/', importNamePattern: '^(step(Session|Presence|Route|Visit)|(session|presence|route|visit)Machine|dispatch)$', allowTypeImports: true, message },
     ],
   }],
@@ -93,6 +93,6 @@ export default defineConfig(
     plugins: { house: { rules: { 'line-length': lineLength } } },
     rules: { 'house/line-length': 'error' },
   },
-  { files: ['src/core/**/*.ts'], ignores: ['src/core/resource/**'], rules: oneHost },
+  { files: ['src/core/**/*.ts'], ignores: ['src/core/host/**'], rules: oneHost },
   { files: exceptions, processor: excepted },
 );

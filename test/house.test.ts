@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
 import { checkMachines } from '../src/machine-formats/source/derived.ts';
 import {
-  baseOfCore, folders, importsAgainstOrder, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore,
+  folders, importsAgainstOrder, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore,
   partsOfServer, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore,
 } from '../docs/tools/layers.ts';
 import { catalogue } from '../machines/catalogue.ts';
@@ -66,7 +66,7 @@ describe('imports', () => {
     };
     const strays = files.filter((file) => isIn(file, 'src/core')).flatMap((file) => importsOf(file).filter((target) => isIn(target, 'src/core') && !mayUse(file, target)).map((target) => `${file} → ${target}`));
     expect(strays).toEqual([]);
-    expect(readdirSync(join(import.meta.dirname, '../src/core'), { withFileTypes: true }).filter((entry) => entry.isDirectory()).map(({ name }) => name).sort()).toEqual([...baseOfCore, ...partsOfCore].sort());
+    expect(readdirSync(join(import.meta.dirname, '../src/core'), { withFileTypes: true }).filter((entry) => entry.isDirectory()).map(({ name }) => name).sort()).toEqual(partsOfCore.toSorted());
   });
 
   test('machines import no package but xstate; the core none of Node\'s', () => {
@@ -88,7 +88,7 @@ describe('imports', () => {
   });
 
   test('delivery has no way back into the kernel, and nobody else changes a backlog or a cursor', () => {
-    const layers = 'ports deliver receipts entries held stored offline unreceived report'.split(' ');
+    const layers = 'deliver receipts entries held stored offline unreceived report'.split(' ');
     const own = [...layers.map((name) => `src/core/messages/${name}.ts`), 'src/core/kernel/write.ts'];
     expect(own.filter((file) => importsOf(file).includes('src/core/kernel/kernel.ts'))).toEqual([]);
     const others = files.filter((file) => isIn(file, 'src/core') && !isIn(file, 'src/core/messages', 'src/core/state'));
@@ -108,11 +108,6 @@ describe('imports', () => {
   test('the hub builds on a resource, and a resource not on the hub', () => {
     const ofResource = files.filter((file) => isIn(file, 'machines/resource'));
     expect(ofResource.filter((file) => importsOf(file).some((target) => isIn(target, 'machines/hub')))).toEqual([]);
-  });
-
-  test('the host of the resources knows the core only through its ports', () => {
-    const ofHost = files.filter((file) => isIn(file, 'src/core/resource'));
-    expect(ofHost.filter((file) => importsOf(file).includes('src/core/kernel/kernel.ts'))).toEqual([]);
   });
 
   test('there is no cycle, types and what is only loaded later included', () => {

@@ -69,15 +69,13 @@ export const simulation = ['properties/simulator', 'properties/run.ts', 'propert
 
 /** The folders of the core, each of which builds only on those before it. */
 export const partsOfCore = [
-  'xml', 'stanzas', 'privacy', 'accounts', 'archive', 'caps', 'pubsub', 'messages', 'presence', 'sessions', 'routing',
-  'watching', 'streams', 'features', 'missed', 'rooms', 'federation', 'backend', 'homes', 'traces',
+  'store', 'xml', 'stanzas', 'archive', 'state', 'kernel', 'privacy', 'accounts', 'caps', 'pubsub', 'messages', 'presence',
+  'sessions', 'host', 'routing', 'watching', 'streams', 'features', 'missed', 'rooms', 'federation', 'backend', 'homes',
+  'traces',
 ];
 
-/** The folders of the core that every part may use, like the files beside the parts. */
-export const baseOfCore = ['store', 'state', 'resource', 'kernel'];
-
-/** These and the files beside them say what all parts share (inputs, effects, what there is), and build on nothing but these. */
-export const sharedByCore = ['src/core/xml', 'src/core/stanzas', 'src/core/privacy/list.ts', 'src/core/archive/ids.ts', 'src/core/archive/fetched.ts', 'src/core/archive/private-messages.ts', 'src/core/pubsub/nodes.ts'];
+/** The files beside these folders say what all share (inputs, effects, configuration), and build only on these. */
+export const sharedByCore = ['src/core/store', 'src/core/xml', 'src/core/stanzas'];
 
 /** These put the parts together. */
 export const wholeOfCore = ['src/core/server.ts', 'src/core/secrets.ts', 'src/core/index.ts'];

@@ -1,6 +1,6 @@
-/** `stepAccount` as a host of the rules of delivery: what they ask for becomes an effect. Not here: the rules
- *  (machines/messages/), which event calls which (step.ts). @module */
-import { fixedTimers } from '../resource/timers.ts';
+/** `stepAccount` as the host of an account: what a step asks for becomes an effect. Not here: the step (advance.ts),
+ *  the events (step.ts). @module */
+import { StepQueue } from '../engine/queue.ts';
 import { settleCopy } from '../messages/copies.ts';
 import type { StoredMessage } from '../messages/cursor.ts';
 import { advanceEntry, noteRefused } from '../messages/entries.ts';
@@ -8,21 +8,31 @@ import { Schedule } from '../messages/host.ts';
 import type { Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
 import { settleStored, takeReceipt } from '../messages/removals.ts';
 import { delayOf } from '../messages/stored.ts';
+import type { ResourceEvent, ResourceObserver } from '../resource/api.ts';
+import type { LifecycleEvent, Table } from '../resource/rules.ts';
+import { saveResource } from '../resource/saved.ts';
+import { stepResource } from '../resource/step.ts';
+import { fixedTimers } from '../resource/timers.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
+import { advanceSession } from './advance.ts';
 import type { AccountEffect, AccountState } from './api.ts';
+import type { AccountHost, Performer, TimerKind } from './lifecycle.ts';
 import { timerOf } from './records.ts';
-import type { AccountRecord, MessageCopy, MessageEntry, Request, SessionRecord, TimerKind } from './records.ts';
+import type { AccountRecord, MessageCopy, MessageEntry, Request, SessionRecord } from './records.ts';
 import { load } from './saved.ts';
 
-export class AccountHost implements Host<undefined>, Ports<undefined> {
+/** Gives the observer of a session's machines, by its id. */
+export type ObserverOf = (session: string) => ResourceObserver | undefined;
+
+export class EffectCollector implements AccountHost<undefined>, Ports<undefined> {
+  readonly steps = new StepQueue();
   readonly effects: AccountEffect[] = [];
   readonly inboxes = new Schedule();
   readonly ports = this;
   readonly account: AccountRecord;
   readonly limits: Limits;
-  /** The sessions that are to end, because too much waits for them. */
-  readonly overflowed = new Set<SessionRecord>();
-  /** Those that are to be asked for an acknowledgement. */
+  observerOf: ObserverOf | undefined;
+  /** The sessions that are to be asked for an acknowledgement. */
   readonly unasked = new Set<SessionRecord>();
 
   constructor(state: AccountState) {
@@ -36,6 +46,23 @@ export class AccountHost implements Host<undefined>, Ports<undefined> {
   }
 
   readonly transit: Host['transit'] = (_machine, _of, step, state, event) => step(state, event);
+
+  get table(): Table {
+    return this.account.table;
+  }
+
+  performerOf(session: SessionRecord, event: LifecycleEvent | undefined): Performer {
+    const observer = event && this.observerOf?.(session.id);
+    // An observer gets the step as JSON, which nobody else needs.
+    if (observer !== undefined) stepResource(saveResource(session, this.table), event as ResourceEvent, observer);
+    return {
+      perform: (effect) => {
+        if (effect.type !== 'redistributeQueue') this.effects.push({ ...effect, session: session.id });
+        if (effect.type === 'deliverQueue') this.requestAck(session);
+      },
+      releaseQueue: () => this.conclude(session, Infinity, false),
+    };
+  }
 
   reachOf({ traits: { routingType }, resource, message }: MessageEntry): ReturnType<Ports['reachOf']> {
     const { resources } = this.account;
@@ -127,7 +154,11 @@ export class AccountHost implements Host<undefined>, Ports<undefined> {
   }
 
   dismiss(session: SessionRecord): void {
-    this.overflowed.add(session);
+    this.steps.defer(() => {
+      if (session.isDraining) return;
+      this.effects.push({ type: 'reportOverflow', session: session.id });
+      advanceSession(this, session, { type: 'stream.ended' });
+    });
   }
 
   readStored(session: SessionRecord, read: Read): void {

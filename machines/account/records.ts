@@ -1,28 +1,18 @@
 /** An account's sessions and messages while one step changes them, in the form that the rules of delivery work on.
  *  Not here: their JSON (saved.ts), the rules (machines/messages/). @module */
-import { hasTag } from '../engine/states.ts';
-import { routeMachine } from '../route.ts';
 import { stepDelivery } from '../delivery.ts';
 import { StoreCursor } from '../messages/cursor.ts';
 import { EntryOf } from '../messages/entry.ts';
 import type { Arrival } from '../messages/entry.ts';
-import type {
-  Account,
-  Copy,
-  HeldMessage,
-  HeldStanza,
-  Read,
-  Removal,
-  Session,
-  SessionTimer,
-  StoredCopy,
-} from '../messages/host.ts';
+import type { Account, Copy, HeldMessage, HeldStanza, Read, Removal, Session, StoredCopy } from '../messages/host.ts';
 import { InboxOf } from '../messages/inbox.ts';
 import { holdsBack } from '../messages/stored.ts';
 import { stepReceiver } from '../receiver.ts';
-import type { ResourceState } from '../resource/api.ts';
-import { viewOf } from '../view.ts';
+import { ResourceRecord } from '../resource/record.ts';
+import { embedderTable, serverTable } from '../resource/rules.ts';
+import type { Occupants, Table } from '../resource/rules.ts';
 import type { AccountState } from './api.ts';
+import type { TimerKind } from './lifecycle.ts';
 
 export class MessageEntry extends EntryOf<MessageCopy> {
   readonly account: AccountRecord;
@@ -51,14 +41,13 @@ export type Unacknowledged = { readonly number: number } & (
   { readonly copy: MessageCopy } | { readonly stored: StoredCopy } | { readonly removal: Removal }
 );
 
-export class SessionRecord implements Session {
+export class SessionRecord extends ResourceRecord implements Session {
   readonly id: string;
   readonly resourcepart: string;
   readonly account: AccountRecord;
   readonly cursor: StoreCursor;
   /** A receipt comes at the write or by an acknowledgement, and never from a socket. */
   readonly presumesReceipt = false;
-  state: ResourceState;
   delivery = stepDelivery.initial;
   receiver = stepReceiver.initial;
   /** The numbers of the last `write`, and of the last that is received. */
@@ -66,11 +55,11 @@ export class SessionRecord implements Session {
   received = 0;
   queue: Unacknowledged[] = [];
 
-  constructor(account: AccountRecord, id: string, resourcepart: string, state: ResourceState) {
+  constructor(account: AccountRecord, id: string, resourcepart: string) {
+    super();
     this.account = account;
     this.id = id;
     this.resourcepart = resourcepart;
-    this.state = state;
     this.cursor = new StoreCursor(account.inbox);
   }
 
@@ -78,28 +67,12 @@ export class SessionRecord implements Session {
     return this.id;
   }
 
-  get isDraining(): boolean {
-    return viewOf(this.state.route.value, this.state.presence.value).isDraining;
-  }
-
-  get isAvailable(): boolean {
-    return viewOf(this.state.route.value, this.state.presence.value).isAvailable;
-  }
-
-  get hasOptedOut(): boolean {
-    return viewOf(this.state.route.value, this.state.presence.value).hasOptedOut;
-  }
-
-  get priority(): number {
-    return this.state.presence.context.priority;
-  }
-
   get isHeldBack(): boolean {
     return holdsBack(this.delivery);
   }
 
   get isDetached(): boolean {
-    return hasTag(routeMachine, this.state.route, 'detached');
+    return this.route.hasTag('detached');
   }
 
   get isAway(): boolean {
@@ -107,11 +80,11 @@ export class SessionRecord implements Session {
   }
 
   get isReachable(): boolean {
-    return !hasTag(routeMachine, this.state.route, 'closed');
+    return !this.route.hasTag('closed');
   }
 
   get acknowledges(): boolean {
-    return this.state.session.context.isAcknowledged === true;
+    return this.session.context.isAcknowledged === true;
   }
 }
 
@@ -127,6 +100,7 @@ export class AccountRecord implements Account {
   readonly canSetAside = true;
   readonly hasRanges: boolean;
   readonly settings: AccountState['settings'];
+  readonly table: Table;
   readonly inbox = new InboxOf<MessageEntry, HeldMessage, HeldStanza>();
   /** By id, the oldest first; closed ones included. */
   readonly sessions = new Map<string, SessionRecord>();
@@ -138,13 +112,12 @@ export class AccountRecord implements Account {
   /** A step has no clock. This is a time in milliseconds that has surely passed, for the pauses after a failure. */
   at = 0;
 
-  constructor(settings: AccountState['settings']) {
+  /** @param settings with `occupants` in the replay of a server's account */
+  constructor(settings: AccountState['settings'] & { readonly occupants?: Occupants }) {
+    this.table = settings.occupants === undefined ? embedderTable : serverTable(settings.occupants);
     this.hasRanges = settings.storeRanges === true;
     this.settings = settings;
   }
 }
-
-/** `formerTimeout` is how long the rooms' late answers to a closed route are awaited. */
-export type TimerKind = 'drainTimeout' | 'resumptionTimeout' | 'formerTimeout' | SessionTimer;
 
 export const timerOf = ({ id }: SessionRecord, kind: TimerKind): string => `${kind} ${id}`;

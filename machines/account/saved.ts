@@ -8,8 +8,9 @@ import type { HeldMessage, HeldStanza, Read, Removal, StoredCopy } from '../mess
 import type { InboxCounts } from '../messages/inbox.ts';
 import { formerStateOf } from '../messages/receiver.ts';
 import { stepReceiver } from '../receiver.ts';
-import { plain, resolve } from '../resource/draft.ts';
-import type { AnyPlainState } from '../resource/draft.ts';
+import { loadResource, plain, resolve, saveResource } from '../resource/saved.ts';
+import type { AnyPlainState } from '../resource/saved.ts';
+import { checked } from '../resource/step.ts';
 import type { AccountSession, AccountState } from './api.ts';
 import { AccountRecord, MessageEntry, SessionRecord, timerOf } from './records.ts';
 import type { MessageCopy, Request } from './records.ts';
@@ -99,11 +100,11 @@ function saveRequest(request: number, each: Request): SavedRequest {
 }
 
 function saveSession(session: SessionRecord): SavedSession {
-  const { id, resourcepart, state, delivery, cursor, written, received, queue, account } = session;
+  const { id, resourcepart, delivery, cursor, written, received, queue, account } = session;
   return {
     session: id,
     resource: resourcepart,
-    state,
+    state: saveResource(session, account.table),
     delivery: plain(delivery),
     receiver: session.receiver.value,
     cursor: cursor.state,
@@ -177,7 +178,7 @@ function loadSession(
   entries: ReadonlyMap<number, MessageEntry>,
   copyOf: CopyMaker,
 ): void {
-  const session = new SessionRecord(account, saved.session, saved.resource, saved.state);
+  const session = loadResource(new SessionRecord(account, saved.session, saved.resource), checked(saved.state));
   const loadCopy = ({ position, mark, isDelayed }: SavedCopy): MessageCopy => {
     const entry = entries.get(position) as MessageEntry;
     const copy = copyOf(entry, session, isDelayed === true, mark);

@@ -1,24 +1,16 @@
-/** One user as a pure step: her resources, and her messages from acceptance to receipt. This file turns events into
- *  calls of the rules that the core runs too. Spec: DESIGN D8, D10, D11, D17, D18. Not here: those rules
- *  (machines/messages/, machines/resource/). @module */
-import { fixedTimers, fixedTimersIn } from '../resource/timers.ts';
+/** One user as a pure step: her resources, and her messages from acceptance to receipt. It loads the account from its
+ *  JSON, runs the step that the core runs too, and saves it. Not here: that step (advance.ts). @module */
 import { STORE_RETRY_MS } from '../messages/cursor.ts';
-import { decide } from '../messages/decide.ts';
-import { advanceEntry, noteRefused } from '../messages/entries.ts';
 import { sendersOf } from '../messages/entry.ts';
-import { takePage } from '../messages/pages.ts';
-import { endRemoval } from '../messages/removals.ts';
-import { followRank, followSessions, noteClosed, releaseCopies, takeOver } from '../messages/sessions.ts';
-import { beginWait, expire, postponeWait } from '../messages/stored.ts';
-import { takeTurns } from '../messages/turns.ts';
-import type { ResourceEffect, ResourceEvent, ResourceObserver } from '../resource/api.ts';
+import type { ResourceObserver } from '../resource/api.ts';
 import { MAX_DELAY_MS } from '../resource/clock.ts';
 import { messageTypeOf } from '../resource/recipients.ts';
-import { awaitsFormer, initialResource, stepResource } from '../resource/step.ts';
+import { acceptMessage, advanceSession, noteMessage, settleAccount } from './advance.ts';
+import type { SessionStepEvent } from './advance.ts';
 import type { AccountEvent, AccountOptions, AccountSettings, AccountState, AccountStep } from './api.ts';
-import { AccountHost } from './host.ts';
+import { EffectCollector } from './host.ts';
+import type { TimerKind } from './lifecycle.ts';
 import { AccountRecord, MessageEntry, SessionRecord } from './records.ts';
-import type { TimerKind } from './records.ts';
 import { save } from './saved.ts';
 import { checkEvent } from './validation.ts';
 
@@ -73,8 +65,9 @@ export function stepAccount<Message>(
   event: AccountEvent<Message>,
   observerOf?: (session: string) => ResourceObserver | undefined,
 ): AccountStep<Message> {
-  const step = new AccountDraft(state, observerOf);
-  checkEvent(event);
+  const step = new AccountDraft(state);
+  step.observerOf = observerOf;
+  checkEvent(event, step.table);
   const ignored = !step.take(event);
   const next = ignored ? state : (step.finish() as AccountState<Message>);
   const isIdle = next.sessions.length + next.messages.length + next.requests.length === 0;
@@ -83,14 +76,7 @@ export function stepAccount<Message>(
 
 type EventOf<Type> = Extract<AccountEvent, { type: Type }>;
 
-export class AccountDraft extends AccountHost {
-  readonly #observerOf: ((session: string) => ResourceObserver | undefined) | undefined;
-
-  constructor(state: AccountState, observerOf?: (session: string) => ResourceObserver | undefined) {
-    super(state);
-    this.#observerOf = observerOf;
-  }
-
+export class AccountDraft extends EffectCollector {
   /** @returns whether the event means anything */
   take(event: AccountEvent): boolean {
     const { account } = this;
@@ -102,10 +88,6 @@ export class AccountDraft extends AccountHost {
         return this.#accept(event);
       case 'messages.received':
         return this.#receive(event);
-      case 'request.received': {
-        const session = account.sessions.get(event.session);
-        return session !== undefined && postponeWait(this, session);
-      }
       case 'store.loaded':
       case 'store.done':
       case 'store.failed':
@@ -123,13 +105,7 @@ export class AccountDraft extends AccountHost {
 
   /** Does what the event has left due, and returns the next state. */
   finish(): AccountState {
-    takeTurns(this);
-    for (const session of this.overflowed) {
-      if (session.isDraining) continue;
-      this.effects.push({ type: 'reportOverflow', session: session.id });
-      this.#advance(session, { type: 'stream.ended' });
-      takeTurns(this);
-    }
+    settleAccount(this, this.account);
     for (const { id: session, isDraining, isDetached, received, written } of this.unasked)
       if (!isDraining && !isDetached && received < written) this.effects.push({ type: 'requestAck', session });
     return save(this.account);
@@ -140,21 +116,14 @@ export class AccountDraft extends AccountHost {
     return [...this.account.sessions.values()].findLast(({ resourcepart }) => resourcepart === resource);
   }
 
-  #bind({ session: id, resource }: EventOf<'resource.bound'>): true {
+  #bind({ session: id, resource }: EventOf<'resource.bound'>): boolean {
     const { account } = this;
     if (account.sessions.has(id))
       throw new TypeError(`The user has a session '${id}' already. Give each login its own id.`);
     const former = this.#latest(resource);
-    this.#advance(former, { type: 'resource.replaced' });
-    const session = new SessionRecord(account, id, resource, initialResource(former?.state));
+    const session = new SessionRecord(account, id, resource);
     account.sessions.set(id, session);
-    account.resources.set(resource, session);
-    // What rooms owe to the former session is now this one's to await.
-    if (former !== undefined) this.cancelTimer(former, 'formerTimeout');
-    if (awaitsFormer(session.state)) this.startTimer(session, 'formerTimeout');
-    for (const { timer } of fixedTimersIn(session.state)) this.startTimer(session, timer);
-    beginWait(this, session);
-    return true;
+    return this.#advance(session, { type: 'resource.bound', former });
   }
 
   #accept({ message, from, messageType, resource, isStorable: isLasting = true }: EventOf<'message.accepted'>): true {
@@ -164,7 +133,7 @@ export class AccountDraft extends AccountHost {
     const traits = { isStorable, isForTheMoment: !isStorable, routingType };
     const arrival = { resource: resource || undefined, senders: sendersOf({ from, type: routingType }), traits };
     const entry = account.inbox.add(new MessageEntry(account, account.inbox.nextPosition(), message, arrival));
-    decide(this, entry, message);
+    acceptMessage(this, entry, message);
     return true;
   }
 
@@ -174,8 +143,7 @@ export class AccountDraft extends AccountHost {
     if (upTo > session.written)
       throw new TypeError(`Only ${session.written} messages were written to '${id}', not ${upTo}.`);
     session.received = upTo;
-    this.conclude(session, upTo, true);
-    return true;
+    return this.#advance(session, { type: 'messages.received', conclude: () => this.conclude(session, upTo, true) });
   }
 
   #takeReply(event: EventOf<`store.${string}`>): boolean {
@@ -186,13 +154,14 @@ export class AccountDraft extends AccountHost {
     if (isDone && (request.type === 'load') !== (event.type === 'store.loaded'))
       throw new TypeError("Answer 'load' with 'store.loaded', and other requests with 'store.done'.");
     requests.delete(event.request);
-    if (request.type === 'remove') endRemoval(this, request.session, request.removal, isDone);
-    else if (request.type === 'load') takePage(this, request.session, request.read, isDone ? pageOf(event) : undefined);
+    if (request.type === 'remove') this.#advance(request.session, { ...request, type: 'store.removed', isDone });
+    else if (request.type === 'load')
+      this.#advance(request.session, { ...request, type: 'store.loaded', page: isDone ? pageOf(event) : undefined });
     else if (request.type === 'store') {
       const { entry } = request;
-      advanceEntry(this, entry, { type: isDone ? 'store.confirmed' : 'store.refused' });
+      noteMessage(this, entry, isDone ? 'store.confirmed' : 'store.refused');
       if (!isDone) this.effects.push({ type: 'return', message: entry.message });
-      if (!isDone) noteRefused(this, entry);
+      if (!isDone) noteMessage(this, entry, 'message.refused');
     }
     return true;
   }
@@ -203,50 +172,11 @@ export class AccountDraft extends AccountHost {
     const session = account.sessions.get(timer.slice(kind.length + 1));
     if (!account.timers.delete(timer) || session === undefined) return false;
     if (kind === 'storeRetry') account.at += STORE_RETRY_MS;
-    if (kind === 'storeRetry' || kind === 'offlineWait' || kind === 'offlineWaitLimit') expire(this, session, kind);
-    else if (kind !== 'formerTimeout') this.#advance(session, { type: 'timer.expired', timer: kind });
-    // A session that has ended has the whole time of its own drain.
-    else if (!session.isDraining) this.#advance(session, { type: 'timer.expired', timer: 'drainTimeout' });
-    return true;
+    return this.#advance(session, { type: 'timer.expired', timer: kind });
   }
 
-  #advance(session: SessionRecord | undefined, event: ResourceEvent): boolean {
-    if (session === undefined) return false;
-    const { isAvailable, hasOptedOut, priority, isDetached } = session;
-    const { state, effects, ignored } = stepResource(session.state, event, this.#observerOf?.(session.id));
-    session.state = state;
-    for (const effect of effects) this.#perform(session, effect);
-    if (ignored) return false;
-    const isOfPresence =
-      event.type === 'timer.expired'
-        ? fixedTimers.get(event.timer)?.to === 'presence'
-        : event.type.startsWith('presence.');
-    if (isOfPresence) followRank(this, session, { isAvailable, hasOptedOut, priority });
-    else if (session.isDetached && !isDetached) followSessions(this, this.account);
-    return true;
-  }
-
-  #perform(session: SessionRecord, effect: ResourceEffect): void {
-    switch (effect.type) {
-      case 'deliverOffline':
-        return takeOver(this, session);
-      case 'redistributeQueue':
-        return releaseCopies(this, session, () => this.conclude(session, Infinity, false));
-      case 'startTimer':
-      case 'cancelTimer':
-        return this[effect.type](session, effect.timer);
-    }
-    this.effects.push({ ...effect, session: session.id });
-    if (effect.type === 'deliverQueue') {
-      this.requestAck(session);
-      followSessions(this, this.account);
-    } else if (effect.type === 'closeRoute') {
-      this.account.resources.delete(session.resourcepart);
-      noteClosed(this, session);
-      this.cancelTimer(session, 'offlineWait');
-      this.cancelTimer(session, 'formerTimeout');
-      if (session.state.rooms.length > 0) this.startTimer(session, 'formerTimeout');
-    }
+  #advance(session: SessionRecord | undefined, event: SessionStepEvent): boolean {
+    return session !== undefined && advanceSession(this, session, event) === true;
   }
 }
 

@@ -1,6 +1,6 @@
 /** Refuses an event whose fields would corrupt an account's state, with the name of the field. Not here: the fields of
- *  a resource's events (machines/resource/step.ts). @module */
-import { entries } from '../resource/rules.ts';
+ *  a resource's events (machines/resource/run.ts). @module */
+import type { Table } from '../resource/rules.ts';
 import type { AccountEvent, AccountStoredMessage } from './api.ts';
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
@@ -23,12 +23,10 @@ const text: Field = [isText, 'a string'];
 const count: Field = [isCount, 'a whole number'];
 
 const ofClient = { session: text };
-/** The events of a resource name their session, unless `fields` says otherwise. */
-const ofResource = Object.fromEntries(Object.keys(entries).map((type) => [type, ofClient]));
 const ofRoom = { resource: text, room: text };
 
-const fields: Readonly<Record<AccountEvent['type'], Readonly<Record<string, Field>>>> = {
-  ...(ofResource as Record<keyof typeof entries, typeof ofClient>),
+/** Any other event of a resource names only its session. */
+const fields: Readonly<Partial<Record<AccountEvent['type'], Readonly<Record<string, Field>>>>> = {
   'resource.bound': {
     session: text,
     resource: [(value) => isText(value) && value !== '', 'a string that is not empty'],
@@ -56,11 +54,11 @@ const fields: Readonly<Record<AccountEvent['type'], Readonly<Record<string, Fiel
 };
 
 /** @throws TypeError for what is not an event of an account */
-export function checkEvent(event: AccountEvent): void {
+export function checkEvent(event: AccountEvent, { entries }: Table): void {
   const type = (event as AccountEvent | undefined)?.type;
-  if (type === undefined || !Object.hasOwn(fields, type))
+  if (type === undefined || !(Object.hasOwn(fields, type) || Object.hasOwn(entries, type)))
     throw new TypeError(`An account has no event of the type '${String(type)}'.`);
-  for (const [name, [isRight, what]] of Object.entries(fields[type]))
+  for (const [name, [isRight, what]] of Object.entries(fields[type] ?? ofClient))
     if (!isRight(event[name as keyof AccountEvent]))
       throw new TypeError(`The event '${type}' needs ${what} as its \`${name}\`.`);
   if (event.type === 'store.loaded' && event.more && event.messages.length === 0)

@@ -4,7 +4,7 @@ import { chosenIn } from '../which.ts';
 import { isOutdated, isWaitedFor } from './choose.ts';
 import { addCopy, isForAside, isUrgent, sendCopies } from './copies.ts';
 import { advanceEntry, noteRefused } from './entries.ts';
-import { hold, schedule, withoutReleasing } from './held.ts';
+import { hold, schedule } from './held.ts';
 import type { Entry, Host, Session } from './host.ts';
 import { catchUp, noteTakers } from './offer.ts';
 
@@ -28,7 +28,7 @@ export function decide<Work>(host: Host<Work>, entry: Entry, message: unknown, t
   // Who is about to say that it is available may be the one to get it, or say that it wants none.
   if (isForAnybody && ports.isAnyComing?.(account) === true) return wait(host, entry, message);
   const routes = chosenIn(entry.traits.routingType, reach);
-  return withoutReleasing(host, () => deliverTo(host, entry, message, routes, isForAnybody, text));
+  return deliverTo(host, entry, message, routes, isForAnybody, text);
 }
 
 /** Gives each route a copy, behind what the inbox has had for longer. Where all are held back the message waits, since
@@ -41,7 +41,7 @@ function deliverTo(
   routes: readonly Session[],
   isForAnybody: boolean,
   text: string | undefined,
-): void {
+): undefined {
   const { account, senders, position } = entry;
   if (!isUrgent(entry)) for (const each of routes) catchUp(host, each, isForAnybody);
   if (account.inbox.isBehind(senders, position) || routes.every(isWaitedFor)) return wait(host, entry, message);

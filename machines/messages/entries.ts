@@ -18,6 +18,7 @@ const stepEntry = memoized(stepInbox);
 export function advanceEntry(host: Host, entry: Entry, event: AnyInboxEvent, copy?: Copy): InboxStep['effects'] {
   const { account } = entry;
   const { inbox } = account;
+  host.steps.assertRunning(account);
   entry.name ??= `${account.jid} ${entry.position}`;
   const step = host.transit('inbox', entry.name, stepEntry, entry.state, event);
   const wasAwaited = inbox.hasLeftBehind && mayComeBack(entry) && entry.neededBy === 'next-session';
@@ -38,6 +39,6 @@ function requeue(host: Host, entry: Entry): void {
   schedule(host, account);
 }
 
-/** A message that is bounced or dropped leaves the inbox, if it is in one. */
-export const noteRefused = (host: Host, entry: Entry | undefined): undefined =>
-  void (entry && advanceEntry(host, entry, { type: 'message.refused' }));
+/** A message that is bounced or dropped leaves the inbox. */
+export const noteRefused = (host: Host, entry: Entry): undefined =>
+  void advanceEntry(host, entry, { type: 'message.refused' });

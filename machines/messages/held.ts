@@ -30,7 +30,7 @@ export function hold(host: Host, account: Account, held: HeldMessage | HeldStanz
   inbox.hold(held);
   count(host, held, 1);
   // What it waits for may be released in the pass at hand, which doesn't know of it.
-  if (inboxes.phase === 'releasing') return inbox.waiting.isFirst(held) ? undefined : schedule(host, account);
+  if (inboxes.isReleasing) return inbox.waiting.isFirst(held) ? undefined : schedule(host, account);
   if (held.type === 'repeated') return;
   // The other resources are not to blame for what one session has left behind.
   const length = inbox.waiting.length - Math.min(inbox.waiting.repeatedLength, ports.limits.repeated);
@@ -62,21 +62,9 @@ function giveUp(host: Host, account: Account, length: number): void {
   if (culprit !== undefined) host.ports.dismiss(culprit);
 }
 
-/** Releases nothing before some work is done: its messages may be older than those that wait, and are not in the
- *  backlog yet. */
-export function withoutReleasing({ inboxes }: Host, work: () => void): undefined {
-  if (inboxes.phase !== 'idle') return void work();
-  inboxes.phase = 'paused';
-  try {
-    work();
-  } finally {
-    inboxes.phase = 'idle';
-  }
-}
-
 /** Has the inbox go through the backlog of an account before this step ends. */
 export function schedule({ inboxes }: Host, account: Account): void {
-  inboxes.due.add(account);
+  inboxes.of(account).hasTurn = true;
 }
 
 /** The backlog of a slow reader is long, so it is gone through only if a message has waited for just this one. */
@@ -90,14 +78,12 @@ export function scheduleNext(host: Host, { account, senders, position }: Entry):
 /** Writes what is held for a resource and is older than the stored messages that it is about to read. */
 export function releaseBeforeStored(host: Host, resource: Session): void {
   const { account } = resource;
-  withoutReleasing(host, () => {
-    for (;;) {
-      const held = account.inbox.waiting.first(resource);
-      if (held?.type !== 'stanza' || held.precedesStored !== true) return;
-      unhold(host, account, held);
-      writeHeld(host, held);
-    }
-  });
+  for (;;) {
+    const held = account.inbox.waiting.first(resource);
+    if (held?.type !== 'stanza' || held.precedesStored !== true) return;
+    unhold(host, account, held);
+    writeHeld(host, held);
+  }
 }
 
 /** The turn of a stanza has come. */

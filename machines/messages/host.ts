@@ -3,6 +3,7 @@
  *  answers by a later call. Spec: DESIGN D8, D10, D11, D17, D18. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { stepDelivery } from '../delivery.ts';
+import type { StepQueue } from '../engine/queue.ts';
 import type { stepReceiver } from '../receiver.ts';
 import type { Step, Stepper, TimerEvent } from '../step.ts';
 import type { Eligibility, Reach } from '../whether.ts';
@@ -37,7 +38,7 @@ export interface Account {
   readonly jid: string;
   readonly inbox: InboxOf<Entry, HeldMessage, HeldStanza>;
   /** By resourcepart; draining ones included, closed ones not. */
-  readonly resources: ReadonlyMap<string, Session>;
+  readonly resources: Map<string, Session>;
   /** Whether the store sets aside what only resources without available presence have had. */
   readonly canSetAside: boolean;
   /** Whether the store can delete or set aside ranges of messages, and not only all up to a number. */
@@ -141,7 +142,7 @@ export interface Ports<Work = unknown> {
   write(session: Session, parcel: Parcel): void;
   sizeOf(parcel: Parcel): number;
   requestAck(session: Session): void;
-  /** Ends a session, because too much waits for it. */
+  /** Ends a session after this step, because too much waits for it. */
   dismiss(session: Session): void;
 
   /** Answered by `takePage`. */
@@ -186,10 +187,9 @@ export interface Ports<Work = unknown> {
   /** A copy is about to be put on its route.
    *  @returns false if the host has seen to its receipt in another way */
   sending?(copy: Copy, isLate: boolean): boolean;
-  /** Takes a held message out of the inbox, to be accepted anew.
-   *  @returns the function that does that, once the turns are over */
-  takeBack?(entry: Entry, message: unknown): (() => void) | undefined;
-  /** A session has become available. */
+  /** Whether the host takes a held message out of the inbox, to accept it anew. */
+  takeBack?(entry: Entry, message: unknown): boolean;
+  /** A session has been bound, or has become available. */
   noteArrival?(session: Session): void;
   /** Asks a transport of `toAsk` for its count. */
   askSocket?(session: Session): void;
@@ -200,26 +200,42 @@ export interface Ports<Work = unknown> {
   isStopping?(): boolean;
 }
 
-/** What the inboxes of a host share: the work that is due, and the totals for their limits. */
-export class Schedule<A = Account, S = Session> {
-  /** The accounts in whose backlogs something may be able to go on. */
-  readonly due = new Set<A>();
+/** What is left to do in an account. */
+export interface Due {
+  /** Something in its backlog may be able to go on. */
+  hasTurn: boolean;
   /** The sessions whose transports are to be asked for their counts. */
-  readonly toAsk = new Set<S>();
+  toAsk?: Set<Session>;
   /** The sessions whose wait for earlier messages is over. */
-  readonly toCatchUp = new Set<S>();
+  toCatchUp?: Set<Session>;
   /** The stored messages that clients have acknowledged in this step, and that the store has not been told of. */
-  readonly toRemove = new Map<S, { readonly ranges: SequenceRange[]; readonly mark: number }>();
-  /** `releasing`: a backlog is being gone through. `paused`: that has to wait until some work is done. */
-  phase: 'idle' | 'releasing' | 'paused' = 'idle';
+  toRemove?: Map<Session, { readonly ranges: SequenceRange[]; readonly mark: number }>;
+}
+
+/** What the inboxes of a host share: the work that is due, and the totals for their limits. */
+export class Schedule {
+  readonly due = new Map<Account, Due>();
+  /** A backlog is being gone through. */
+  isReleasing = false;
   /** How many messages and stanzas are held back for all accounts together, and their size. */
   heldCount = 0;
   heldLength = 0;
+
+  of(account: Account): Due {
+    const due = this.due.get(account) ?? { hasTurn: false };
+    this.due.set(account, due);
+    return due;
+  }
+
+  add(work: 'toAsk' | 'toCatchUp', session: Session): void {
+    (this.of(session.account)[work] ??= new Set()).add(session);
+  }
 }
 
 export interface Host<Work = unknown> {
   /** In milliseconds. */
   readonly at: number;
+  readonly steps: StepQueue;
   readonly inboxes: Schedule;
   readonly ports: Ports<Work>;
   /** Steps a machine, in sight of the host's observers. */

@@ -43,8 +43,6 @@ function sendPage(host: Host, resource: Session, page: Page, { version, mark }: 
     // The numbers since the message before belong to none, and are included so that the ranges join.
     const range = { after: messages[index - 1]?.sequence ?? start, upTo: message.sequence };
     if (send(host, resource, message, mark)) had.push(range);
-    // A write that overflows the queue ends the session, and the emptied queue would pass for a receipt.
-    if (!canFlush(resource)) return endReading(host, resource);
   }
   cursor.notePage(messages.at(-1)?.sequence ?? start, had, wasAvailable(resource, mark));
   // A new name goes on behind its first page, even if another client is quicker to read the next one.
@@ -79,7 +77,7 @@ function findLastHad(host: Host, resource: Session, { messages, lastHad }: Page)
   cursor.noteLastHad(lastHad ?? messages.findLast((message) => isNamedIn(message, resource))?.sequence ?? 0);
   if (!wasNew || cursor.lastHad === 0 || account.inbox.isEmpty) return;
   account.inbox.isOfferDue = true;
-  if (hasJoined(resource)) host.inboxes.toCatchUp.add(resource);
+  if (hasJoined(resource)) host.inboxes.add('toCatchUp', resource);
 }
 
 /** Writes a message if the session is to get it.

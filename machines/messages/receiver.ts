@@ -8,6 +8,7 @@ import type { Entry, Host, Session } from './host.ts';
 /** Advances a session by one event. The caller makes the offer that becomes due, behind the stored messages. */
 export function advanceReceiver(host: Host, session: Session, event: ReceiverEvent): void {
   const { account, cursor } = session;
+  host.steps.assertRunning(account);
   const { state, effects } = host.transit('receiver', session.jid, stepReceiver, session.receiver, event);
   session.receiver = state;
   for (const { type } of effects) {

@@ -18,7 +18,7 @@ export const coverOf = (ranges: Ranges): Pick<Removal, 'upTo' | 'ranges'> => ({
  *  none of their own if the receipt of their page comes with them. */
 export function settleStored(host: Host, resource: Session, { sequence, mark }: StoredCopy, isReceived: boolean): void {
   if (!isReceived) return resource.cursor.noteLost(sequence);
-  const { toRemove } = host.inboxes;
+  const toRemove = (host.inboxes.of(resource.account).toRemove ??= new Map());
   const received = toRemove.get(resource) ?? { ranges: [], mark };
   received.ranges.push({ after: resource.account.hasRanges ? sequence - 1 : 0, upTo: sequence });
   toRemove.set(resource, received);
@@ -26,10 +26,10 @@ export function settleStored(host: Host, resource: Session, { sequence, mark }: 
 
 /** Has the store give up the part of a page that a client has acknowledged. */
 export function removeAcknowledged(host: Host, resource: Session): void {
-  const { toRemove } = host.inboxes;
-  const received = toRemove.get(resource);
+  const toRemove = host.inboxes.due.get(resource.account)?.toRemove;
+  const received = toRemove?.get(resource);
   if (received === undefined) return;
-  toRemove.delete(resource);
+  toRemove?.delete(resource);
   remove(host, resource, { ...coverOf(union(received.ranges)), mark: received.mark, isPartial: true });
 }
 
@@ -39,7 +39,7 @@ export function takeReceipt(host: Host, resource: Session, removal: Removal, isR
     removeAcknowledged(host, resource);
     return endRemoval(host, resource, removal, false);
   }
-  host.inboxes.toRemove.delete(resource);
+  host.inboxes.due.get(resource.account)?.toRemove?.delete(resource);
   remove(host, resource, removal);
 }
 

@@ -2,7 +2,7 @@
  *  Not here: that life (machines/resource/). @module */
 import { advanceEntry } from './entries.ts';
 import type { Parcel } from './entry.ts';
-import { takeHeld, withoutReleasing } from './held.ts';
+import { takeHeld } from './held.ts';
 import type { Account, Copy, Host, Session } from './host.ts';
 import { catchUp, noteTakers, offerUnreceived } from './offer.ts';
 import { advanceReceiver } from './receiver.ts';
@@ -13,7 +13,7 @@ import { takeTurns } from './turns.ts';
 export function followSessions(host: Host, account: Account): void {
   for (const session of account.resources.values()) if (session.isAway) endFetching(host, session);
   offerUnreceived(host, account);
-  takeTurns(host);
+  takeTurns(host, account);
 }
 
 /** A client fetches the stored messages itself (XEP-0013 §2.2). Those in memory it gets as any other client does. */
@@ -45,7 +45,7 @@ export function takeOver(host: Host, session: Session): void {
     if (isSeen) advanceEntry(host, entry, { type: 'client.available' });
   }
   catchUp(host, session, true);
-  takeTurns(host);
+  takeTurns(host, account);
 }
 
 /** A client has changed its presence, and the effects of that have been carried out. */
@@ -69,9 +69,7 @@ function giveBackHeld(host: Host, session: Session): void {
   if (session.hasCarbons === true) return;
   const isForUser = ({ entry }: Parcel & Partial<Copy>): boolean =>
     entry !== undefined && entry.resource !== session.resourcepart;
-  withoutReleasing(host, () => {
-    for (const { receipt } of takeHeld(host, session, isForUser)) receipt?.(false);
-  });
+  for (const { receipt } of takeHeld(host, session, isForUser)) receipt?.(false);
 }
 
 /** A route takes no more messages. Those in its socket go to other sessions before any later one does. */
@@ -79,17 +77,10 @@ export function noteDraining(host: Host, session: Session): void {
   for (const entry of session.account.inbox.noteEnded(session)) noteTakers(host, entry);
 }
 
-/** A client will acknowledge nothing more, and what it has not is decided about again.
- *  @param conclude tells each of its copies that it is lost */
-export function releaseCopies(host: Host, { account }: Session, conclude: () => void): void {
-  withoutReleasing(host, conclude);
-  followSessions(host, account);
-}
-
 /** A route has left the routing table, and what was held back for it goes elsewhere. */
 export function noteClosed(host: Host, session: Session): void {
   advanceDelivery(host, session, { type: 'route.closed' });
   endFetching(host, session);
-  takeTurns(host);
+  takeTurns(host, session.account);
   followSessions(host, session.account);
 }

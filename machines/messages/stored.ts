@@ -22,6 +22,7 @@ export const isWaiting = ({ delivery }: Session): boolean => delivery.hasTag('wa
 export function advanceDelivery(host: Host, resource: Session, event: AnyDeliveryEvent | TimerEvent): void {
   // The full JID may belong to another session by now, to which observers would attribute the step.
   if (resource.delivery.hasTag('closed')) return;
+  host.steps.assertRunning(resource.account);
   const { state, effects } = host.transit('delivery', resource.jid, stepDelivery, resource.delivery, event);
   resource.delivery = state;
   const { ports } = host;
@@ -30,7 +31,7 @@ export function advanceDelivery(host: Host, resource: Session, event: AnyDeliver
     if (type === 'readPage') ports.readStored(resource, readOf(resource));
     else if (type === 'releaseHeld') schedule(host, resource.account);
     else if (type === 'requestAck') ports.requestAck(resource);
-    else if (type === 'deliverUnreceived') host.inboxes.toCatchUp.add(resource);
+    else if (type === 'deliverUnreceived') host.inboxes.add('toCatchUp', resource);
     else if (type === 'cancelTimer' || type === 'startTimer') ports[type](resource, 'offlineWait');
     else if (type === 'startLimit') ports.startTimer(resource, 'offlineWaitLimit');
     else if (type === 'cancelLimit') ports.cancelTimer(resource, 'offlineWaitLimit');

@@ -5,71 +5,61 @@ import { decide, decideAgain } from './decide.ts';
 import { advanceEntry, noteRefused } from './entries.ts';
 import { schedule, unhold, writeHeld } from './held.ts';
 import type { Account, HeldMessage, HeldStanza, Host } from './host.ts';
+import { invariant } from './invariant.ts';
 import { catchUp, offer } from './offer.ts';
 import { removeAcknowledged } from './removals.ts';
 import { canFlush } from './stored.ts';
 
-/** Each accepts a message anew that the host has taken out of the inbox. */
-type Returns = (() => void)[];
-
-/** Does all that is scheduled. A host calls it at the end of each step, and earlier where what follows must not
- *  overtake the messages. Within a turn it does nothing, so turns never nest. */
-export function takeTurns(host: Host): void {
-  const { inboxes } = host;
-  if (inboxes.toRemove.size > 0) for (const resource of inboxes.toRemove.keys()) removeAcknowledged(host, resource);
-  if (inboxes.phase !== 'idle' || inboxes.due.size + inboxes.toAsk.size + inboxes.toCatchUp.size === 0) return;
-  for (const resource of inboxes.toCatchUp)
-    if (inboxes.toCatchUp.delete(resource) && canFlush(resource)) catchUp(host, resource, true);
-  askSockets(host);
-  for (const account of inboxes.due) {
-    // Within the pass, two errors of one sender would queue behind each other for ever.
-    for (const acceptAnew of releaseBacklog(host, account)) acceptAnew();
-    if (!account.inbox.awaitsSlice && inboxes.heldLength <= host.ports.limits.allHeld / 2) host.ports.throttle?.(false);
-    askSockets(host);
+/** Does all that is due in an account: at the end of a step, and earlier where the step's next effect must not overtake
+ *  the messages. */
+export function takeTurns(host: Host, account: Account): void {
+  const { inboxes, ports } = host;
+  host.steps.assertRunning(account);
+  invariant(!inboxes.isReleasing, 'a turn ends before the next one begins');
+  for (let due = inboxes.due.get(account); due !== undefined; due = inboxes.due.get(account)) {
+    for (const resource of due.toRemove?.keys() ?? []) removeAcknowledged(host, resource);
+    inboxes.due.delete(account);
+    due.toCatchUp?.forEach((resource) => canFlush(resource) && catchUp(host, resource, true));
+    due.toAsk?.forEach((resource) => ports.askSocket?.(resource));
+    if (due.hasTurn) releaseBacklog(host, account);
   }
-}
-
-function askSockets(host: Host): void {
-  const { toAsk } = host.inboxes;
-  for (const resource of toAsk) if (toAsk.delete(resource)) host.ports.askSocket?.(resource);
 }
 
 /** A message is decided about as things stand now, and what must still wait keeps its position. */
-function releaseBacklog(host: Host, account: Account): Returns {
-  const [{ inbox }, { inboxes }] = [account, host];
-  const returns: Returns = [];
-  let slice = host.ports.limits.slice;
+function releaseBacklog(host: Host, account: Account): void {
+  const [{ inbox }, { inboxes, ports }] = [account, host];
+  const due = inboxes.of(account);
+  let slice = ports.limits.slice;
   const visit = (held: HeldMessage | HeldStanza): void => {
     if (isBlocked(held)) return;
     if (held.type === 'repeated' && (slice -= 1) < 0) awaitSlice(host, account);
-    else takeTurn(host, account, held, returns);
+    else takeTurn(host, account, held);
   };
-  inboxes.phase = 'releasing';
+  inboxes.isReleasing = true;
   try {
-    while (inboxes.due.delete(account)) inbox.waiting.pass(visit, () => inbox.awaitsSlice);
+    do {
+      due.hasTurn = false;
+      inbox.waiting.pass(visit, () => inbox.awaitsSlice);
+    } while (due.hasTurn);
   } finally {
-    inboxes.phase = 'idle';
+    inboxes.isReleasing = false;
   }
-  return returns;
+  if (!inbox.awaitsSlice && inboxes.heldLength <= ports.limits.allHeld / 2) ports.throttle?.(false);
 }
 
 /** A route that drains gives up what is held for it, since those copies are older than the messages that wait. */
 const isBlocked = (held: HeldMessage | HeldStanza): boolean =>
   held.type === 'stanza' && held.resource.isHeldBack && !held.resource.isDraining;
 
-function takeTurn(host: Host, account: Account, held: HeldMessage | HeldStanza, returns: Returns): void {
+function takeTurn(host: Host, account: Account, held: HeldMessage | HeldStanza): void {
   unhold(host, account, held);
   if (held.type === 'stanza') return writeHeld(host, held);
   if (held.type === 'probe') return held.answer();
   const { entry } = held;
   if (held.type === 'queued') {
     const { message, onTurn } = held;
-    const acceptAnew = host.ports.takeBack?.(entry, message);
-    if (acceptAnew === undefined) run(host, decide(host, entry, message));
-    else {
-      noteRefused(host, entry);
-      returns.push(acceptAnew);
-    }
+    if (host.ports.takeBack?.(entry, message) === true) noteRefused(host, entry);
+    else run(host, decide(host, entry, message));
     return onTurn?.();
   }
   for (const { type } of entry.hasLeft ? [] : advanceEntry(host, entry, { type: 'turn.begun' })) {
@@ -92,5 +82,5 @@ function awaitSlice(host: Host, account: Account): void {
 export function nextSlice(host: Host, account: Account): void {
   account.inbox.awaitsSlice = false;
   schedule(host, account);
-  takeTurns(host);
+  takeTurns(host, account);
 }

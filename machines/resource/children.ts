@@ -6,8 +6,8 @@ import type { AnyActorRef, AnyActorScope, EventObject } from 'xstate';
 import { hasTag } from '../engine/states.ts';
 import { routeMachine } from '../route.ts';
 import type { ResourceState, ResourceTimer } from './api.ts';
-import { snapshotOf, steppers, visitsOf } from './draft.ts';
-import type { AnyPlainState, MachineName } from './draft.ts';
+import { snapshotOf, steppers, visitsOf } from './saved.ts';
+import type { AnyPlainState, MachineName } from './saved.ts';
 
 interface Family {
   readonly scope: AnyActorScope;

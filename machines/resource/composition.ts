@@ -1,6 +1,6 @@
 /** How the machines of one resource are joined: which effects become events of other machines, which leave them, and in
- *  what order. The core, `stepResource`, the hub, the explorer and the proofs all run this function. They differ in how
- *  they keep states: as snapshots, JSON, numbers or formulas. Spec: DESIGN D1, D4, D5, D6, D18.
+ *  what order. A resource's step (run.ts), the hub, the explorer and the proofs all run this function. They differ in
+ *  how they keep states: as snapshots, numbers or formulas. Spec: DESIGN D1, D4, D5, D6, D18.
  *  Not here: the tables that it runs (../wires.ts, expansions.ts). @module */
 import type { EventObject, StateValue } from 'xstate';
 import { timers } from './timers.ts';
@@ -41,8 +41,6 @@ export interface Cause<Room> {
 export interface Host<Room = never> {
   /** `wires`, unless the host shows what other wires would do. */
   readonly wiring?: Wiring | undefined;
-  /** An effect has ended the session, so the effects behind it are out of date. */
-  readonly isSuperseded?: boolean;
   /** Steps a machine, keeps its state, and passes its effects to {@link dispatch}.
    *  @param effect the one that the wire carries */
   send(wire: Wire | RoomWire<Room>, effect: string): void;
@@ -90,7 +88,6 @@ export function welcomeOf(session: StateValue, isTold: boolean): VisitEvent {
  *  effect does its own work before its wire carries it on. */
 export function dispatch<Room>(host: Host<Room>, cause: Cause<Room>, effects: readonly Ordered[]): void {
   for (const effect of effects) {
-    if (host.isSuperseded === true) return;
     if (cause.to === 'stream' || !expand(host, cause, effect)) host.performInner?.(effect.type, cause);
     const wire = wireOf(host.wiring ?? wires, cause.to, effect);
     if (wire === newRoute) host.openRoute?.();
@@ -98,13 +95,13 @@ export function dispatch<Room>(host: Host<Room>, cause: Cause<Room>, effects: re
   }
 }
 
-function wireOf(wiring: Wiring, machine: string, { type, params }: Ordered): unknown {
+export function wireOf(wiring: Wiring, machine: string, { type, params }: Ordered): unknown {
   const wire = wiring[machine]?.[type];
   if (wire === undefined || 'to' in wire) return wire;
   return wire[(params as { readonly event: string }).event];
 }
 
-const keys = ['perform', 'to', 'event', 'after', 'room', 'timer', 'delayMs', 'unlessSuperseded'] as const;
+const keys = ['perform', 'to', 'event', 'after', 'room', 'timer', 'delayMs'] as const;
 
 /** A table in which all orders have the same keys, since V8 reads objects of many shapes at half the speed. */
 function uniform(table: Expansions): ReadonlyMap<string, readonly Order[]> {
@@ -123,7 +120,6 @@ function expand<Room>(host: Host<Room>, cause: Cause<Room>, { type, params }: Or
   const orders = (timer === undefined ? undefined : table.get(`${type} ${timer}`)) ?? table.get(type);
   if (orders === undefined) return false;
   for (const order of orders) {
-    if (order.unlessSuperseded === true && host.isSuperseded === true) break;
     if (order.perform !== undefined) host.perform?.(effectOf(order, cause), cause);
     else tell(host, cause, order, type);
   }

@@ -11,6 +11,7 @@ export const roomEvents = {
   untold: { type: 'directed.unavailable' },
   heard: { type: 'resource.available' },
   gone: { type: 'resource.unavailable', broadcast: false },
+  known: { type: 'resource.unavailable', broadcast: true },
   entered: { type: 'room.entered' },
   enteredUntold: { type: 'room.entered', isUntold: true },
   enteredLate: { type: 'room.entered', isLate: true },
@@ -39,9 +40,8 @@ export type RoomOrder = { readonly perform?: never; readonly room: 'same' | 'eac
     }
 );
 
-/** One part of an effect. `unlessSuperseded` drops it if an earlier part has ended the session, as in the core a write
- *  to a slow client can. */
-export type Order = (Performance | RoomOrder) & { readonly unlessSuperseded?: true };
+/** One part of an effect. */
+export type Order = Performance | RoomOrder;
 
 /** The parts of each effect, in order. */
 export type Expansions = Readonly<Partial<Record<string, readonly Order[]>>>;
@@ -65,8 +65,8 @@ export const expansions: { readonly any: Expansions; readonly route: Expansions 
   any: {
     broadcastAvailable: [
       { perform: 'echoAvailable' },
-      { perform: 'broadcastAvailable', unlessSuperseded: true },
-      { to: 'directed', event: heard, room: 'each', unlessSuperseded: true },
+      { perform: 'broadcastAvailable' },
+      { to: 'directed', event: heard, room: 'each' },
     ],
     broadcastUnavailable: [{ perform: 'echoUnavailable' }, { perform: 'broadcastUnavailable' }],
     echoUnavailable: [{ perform: 'echoUnavailable' }],
@@ -74,7 +74,6 @@ export const expansions: { readonly any: Expansions; readonly route: Expansions 
     sendProbes: [{ perform: 'sendProbes' }],
     deliverRequests: [{ perform: 'deliverRequests' }],
     deliverOffline: [{ perform: 'deliverOffline' }],
-    // The visit is first, because a room may answer at once.
     routePresence: [tellVisit, { perform: 'routePresence', room: 'same' }],
     sendUnavailable: [tellVisit, { perform: 'sendUnavailable', room: 'same' }],
     leaveRoom: [{ to: 'directed', event: gone, room: 'same' }],

@@ -1,17 +1,27 @@
 /** Session, presence, route and the visits of one resource as one pure step. Spec: DESIGN D1, D4, D5, D6.
  *  Not here: which machine hears of each event first (rules.ts), what follows in the others (composition.ts).
  *  @module */
-import type { EventObject } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
 import { hasTag, pathOf } from '../engine/states.ts';
+import type { Snapshot } from '../interpreter.ts';
 import { routeMachine } from '../route.ts';
+import type { Step } from '../step.ts';
 import type { VisitState } from '../visit.ts';
-import type { ResourceEvent, ResourceObserver, ResourceState, ResourceStep, ResourceTransition } from './api.ts';
-import { initialStates } from './composition.ts';
-import { Draft, VERSION, initialRoom, plain, visitsOf } from './draft.ts';
-import type { Taken } from './draft.ts';
+import type {
+  ResourceEffect,
+  ResourceEvent,
+  ResourceObserver,
+  ResourceState,
+  ResourceStep,
+  ResourceTransition,
+} from './api.ts';
 import { farewellOf } from './farewell-view.ts';
-import { entries, ignoredIfUnchanged, rebinding } from './rules.ts';
-import type { Entry } from './rules.ts';
+import { ResourceRecord } from './record.ts';
+import { embedderTable, rebinding } from './rules.ts';
+import { ResourceRun } from './run.ts';
+import type { Sent } from './run.ts';
+import { VERSION, isSameState, loadResource, plain, saveResource, steppers, visitsOf } from './saved.ts';
+import type { MachineName, Taken } from './saved.ts';
 
 /** The state of a resource that has just been bound. It can get messages at once, without any presence.
  *  @param former the last state of the same full JID, if its route has closed within the last `drainTimeout`. A room's
@@ -24,16 +34,9 @@ export function initialResource(former?: ResourceState): ResourceState {
   if (former !== undefined && !hasTag(routeMachine, checked(former).route, rebinding.if.route)) {
     throw new Error("The former resource still has its route. Step it with 'resource.replaced' first.");
   }
-  const visits = former === undefined ? [] : visitsOf(former);
-  const draft = new Draft({
-    session: plain(initialStates.session),
-    presence: plain(initialStates.presence),
-    route: plain(initialStates.route),
-    visits: visits.map((each) => ({ room: each.room, ...initialRoom, [rebinding.keep]: each[rebinding.keep] })),
-    rooms: [],
-  });
-  draft.follow(rebinding.send, rebinding.send.event);
-  return draft.state;
+  const resource = new ResourceRecord();
+  if (former !== undefined) new Draft(resource, embedderTable).succeed(loadResource(new ResourceRecord(), former));
+  return saveResource(resource, embedderTable);
 }
 
 /** Advances a resource by one event, and returns its next state and what your server has to do. It performs nothing.
@@ -56,23 +59,18 @@ export function stepResource(state: ResourceState, event: ResourceEvent, observe
 
 /** The step of {@link stepResource}, with each machine's part in it. */
 export function takeEvent(state: ResourceState, event: ResourceEvent): ResourceStep & { taken: readonly Taken[] } {
-  const draft = new Draft(checked(state));
-  take(draft, event);
-  const { effects, taken } = draft;
-  const ignored =
-    effects.length === 0 && taken.every((each) => ignoredIfUnchanged.includes(each.machine) && isUnchanged(each));
-  return { state: ignored ? state : draft.state, effects, ignored, taken };
+  const draft = new Draft(loadResource(new ResourceRecord(), checked(state)), embedderTable);
+  draft.take(event);
+  const { resource, effects, ignored, taken } = draft;
+  return { state: ignored ? state : saveResource(resource, embedderTable), effects, ignored, taken };
 }
-
-const isUnchanged = ({ before, after }: Pick<Taken, 'before' | 'after'>): boolean =>
-  JSON.stringify(before) === JSON.stringify(after);
 
 /** The transitions as an observer gets them. */
 export function transitionsOf(taken: readonly Taken[]): readonly ResourceTransition[] {
   return taken.flatMap(({ machine, before, after, ...rest }): ResourceTransition[] => {
     if (machine !== 'visit') return [{ machine, ...rest, from: pathOf(before.value), to: pathOf(after.value) }];
     const [from, to] = [farewellOf(before as VisitState), farewellOf(after as VisitState)];
-    if (isUnchanged({ before: from, after: to })) return [];
+    if (isSameState(from, to)) return [];
     const isRepeated = (to.context.requests ?? 0) > (from.context.requests ?? 0);
     const event = { type: isRepeated ? 'directed.repeated' : rest.event.type };
     return [{ machine: 'farewell', ...rest, event, from: from.value, to: to.value }];
@@ -88,31 +86,29 @@ export function checked(state: ResourceState): ResourceState {
   throw new TypeError('This is not the state of a resource. Pass initialResource(), or the `state` of a step.');
 }
 
-function take(draft: Draft, event: ResourceEvent): void {
-  const { type } = event;
-  if (!Object.hasOwn(entries, type)) throw new TypeError(`A resource has no event of the type '${type}'.`);
-  const entry = entries[type];
-  const about = event as { readonly room?: string; readonly timer?: string };
-  if (entry.rules.some(({ send }) => send.some(({ room }) => room === 'same'))) {
-    if (typeof about.room !== 'string') throw new TypeError(`The event '${type}' needs a string as its \`room\`.`);
-    if (entry.directed !== undefined) draft.room(about.room, { ...initialRoom.directed, value: entry.directed });
-  }
-  const rule = entry.rules.find((each) => draft.holds(each.if, about));
-  if (rule === undefined) throw new TypeError(`The event '${type}' needs the \`timer\` that startTimer named.`);
-  const sent = trimmed(event, entry);
-  for (const send of rule.send) draft.follow(send, sent, about.room);
-}
+/** Collects what one event causes. */
+export class Draft extends ResourceRun {
+  readonly effects: ResourceEffect[] = [];
+  readonly taken: Taken[] = [];
 
-/** An event with only the parameters that its entry names, if it names any. */
-function trimmed(event: EventObject, { flags, integers, keep = [] }: Entry): EventObject {
-  if (flags === undefined && integers === undefined) return event;
-  const given = event as unknown as Readonly<Record<string, unknown>>;
-  const kept: EventObject & Record<string, unknown> = { type: event.type };
-  for (const name of keep) if (given[name] !== undefined) kept[name] = given[name];
-  for (const name of flags ?? []) if (given[name]) kept[name] = given[name];
-  for (const [name, [least, most]] of Object.entries(integers ?? {}))
-    kept[name] = Math.max(least, Math.min(most, Math.trunc(given[name] as number) || 0));
-  return kept;
+  protected transit({ to, event }: Sent, state: Snapshot): Step<AnyStateMachine> {
+    return steppers[to as MachineName](state, event);
+  }
+
+  protected moved({ to, event, room }: Sent, before: Snapshot, after: Snapshot): void {
+    const machine = to as MachineName;
+    this.taken.push({
+      machine,
+      ...(room !== undefined && { room }),
+      event,
+      before: plain(before),
+      after: plain(after),
+    });
+  }
+
+  protected emit(effect: ResourceEffect): void {
+    this.effects.push(effect);
+  }
 }
 
 /** Whether a room owes a goodbye to a former session of a resource. */

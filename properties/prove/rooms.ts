@@ -4,7 +4,7 @@
 import type { ResourceEvent, ResourceState, ResourceStep, ResourceVisit } from '../../machines/resource/api.ts';
 import { dispatch } from '../../machines/resource/composition.ts';
 import type { Host } from '../../machines/resource/composition.ts';
-import { visitsOf } from '../../machines/resource/draft.ts';
+import { visitsOf } from '../../machines/resource/saved.ts';
 import { farewellOf } from '../../machines/resource/farewell-view.ts';
 import { initialResource, stepResource } from '../../machines/resource/step.ts';
 import { fixedTimers } from '../../machines/resource/timers.ts';

@@ -1,7 +1,7 @@
 /** The sans-I/O server: `step(input, at)` gives the effects, in order; it composes and decides
  *  nothing. Feed it an input, carry out the whole batch in order, feed the results back as inputs.
  *  The same inputs at the same times give the same effects, byte for byte. @module */
-import { takeTurns } from '../../machines/messages/turns.ts';
+import { settleAccount } from '../../machines/account/advance.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { reconfigure, withCommands, withStandard } from './features/configured.ts';
 import { missedOf } from './missed/missed.ts';
@@ -18,7 +18,7 @@ import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
 import { congest, forgetSocket, loseSocket, relieve, takeBack } from './messages/congested.ts';
-import { tidy } from './archive/tidy.ts';
+import { tidy } from './features/archive-expiry.ts';
 import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
 import { observing } from './watching/observers.ts';
@@ -28,11 +28,10 @@ import { changePrivacy } from './presence/privacy-change.ts';
 import { enqueue, whenIdle } from './streams/queue.ts';
 import { askPeer } from './streams/silence.ts';
 import { Stream } from './state/resources.ts';
-import type { ResourceHost } from './resource/host.ts';
 import { roomsService } from './rooms/service.ts';
 import { secretsOf } from './secrets.ts';
 import type { Service } from './kernel/service.ts';
-import { portsOf } from './sessions/ports.ts';
+import { hearPresence } from './host/events.ts';
 import { expel, revokeSessions } from './sessions/expel.ts';
 import { removeAccount } from './sessions/removal.ts';
 import { request } from './routing/questions.ts';
@@ -40,7 +39,7 @@ import { submit } from './routing/submit.ts';
 import { sessionsOf, type SessionStatus } from './watching/sessions.ts';
 import { sightOf } from './watching/sight.ts';
 import type { Sight } from './watching/sight.ts';
-import { placesOf, standingOf, waitingIn } from './watching/standing.ts';
+import { awaitingRooms, placesOf, standingOf, waitingIn } from './watching/standing.ts';
 import type { Standing } from './watching/standing.ts';
 import { waitingMessagesIn } from './watching/waiting.ts';
 import type { WaitingMessage } from './kernel/wait.ts';
@@ -53,7 +52,7 @@ import { finish, retryRecovery, start } from './homes/restart.ts';
 import { RequestQueue } from './homes/request-queue.ts';
 import { admitRequest } from './features/strangers.ts';
 import { deliver } from './kernel/destination.ts';
-import { deliveryPortsOf } from './messages/ports.ts';
+import { portsOf } from './host/ports.ts';
 import { confirmWritten } from './messages/receipts.ts';
 import { noteBlocked } from './messages/stall.ts';
 
@@ -156,13 +155,14 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),
     expel: (account) => expel(of, account),
     arrive: (stanza, to) => arrive(of, stanza, to),
+    hearPresence: (to, presence, pass) => hearPresence(of, to, presence, pass),
     deliver: (stanza, to) => deliver(of, stanza, to),
     admitRequest: (iq, from, to) => admitRequest(of, iq, from, to),
     submit: (stanza) => submit(of, stanza),
     request: (question, answered) => request(of, question, answered),
     transmit: (stanza, from, to): Task | undefined => federation.transmit(stanza, from, to),
     closeLinks: (): void => federation.stop(),
-  }), (of) => ({ resources: portsOf(of), delivery: deliveryPortsOf(of) }));
+  }), portsOf);
   kernel.missed = missedOf(kernel);
   if (config.push === true) kernel.push = new Notifier(kernel);
   if (config.federation !== undefined || (config.components?.length ?? 0) > 0)
@@ -190,7 +190,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
         kernel.reading.forget(told.stream);
         forgetSocket(kernel, told.stream);
       }
-      takeTurns(kernel);
+      if (kernel.inboxes.due.size > 0) for (const account of kernel.inboxes.due.keys()) settleAccount(kernel, account);
       noteClientsLeft(kernel);
     } catch (error) {
       contain(kernel, error);
@@ -231,24 +231,27 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
       requests: kernel.requests,
       peers: kernel.peers.size,
       links: federation.links,
-      farewells: kernel.resources.visits.awaiting.length,
+      farewells: [...awaitingRooms(kernel)].length,
       directed: [...kernel.accounts.values()].flatMap(({ resources }) => [...resources.values()]).reduce((sum, { directed }) => sum + (directed?.size ?? 0), 0),
       held: [...kernel.accounts.values()].flatMap(({ resources }) => [...resources.values()])
         .reduce((sum, { awaited }) => sum + (awaited?.presence.length ?? 0), kernel.inboxes.heldCount),
     }),
   };
-  hosts.set(core, kernel.resources);
+  kernels.set(core, kernel);
   return core;
 }
 
-const hosts = new WeakMap<Core, ResourceHost>();
+const kernels = new WeakMap<Core, Kernel>();
+
+/** For checks that watch the steps of accounts; undefined for a core that `createCore` has not made. */
+export const kernelIn = (core: Core): Kernel | undefined => kernels.get(core);
 
 /** Has a new core run other wires, to show what they would do. The package does not export it.
  *  @throws Error for a core that `createCore` has not made */
-export function rewire(core: Core, wiring: ResourceHost['wiring']): Core {
-  const host = hosts.get(core);
-  invariant(host !== undefined, 'only a core of createCore has wires');
-  host.wiring = wiring;
+export function rewire(core: Core, wiring: Kernel['table']['wiring']): Core {
+  const kernel = kernelIn(core);
+  invariant(kernel !== undefined, 'only a core of createCore has wires');
+  kernel.table = { ...kernel.table, wiring };
   return core;
 }
 

@@ -4,7 +4,7 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../core/accounts/disabled.ts';
 import { ArchiveIds } from '../core/archive/ids.ts';
-import { subscriptionOf } from '../core/privacy/list.ts';
+import { subscriptionOf } from '../core/state/privacy-list.ts';
 import { optionsForm, usualOptions } from '../core/pubsub/options.ts';
 import { ownChildren } from '../core/stanzas/stanza.ts';
 import { stampOf } from '../core/stanzas/time.ts';

@@ -4,7 +4,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import type { StatementSync } from 'node:sqlite';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Subscription } from '../core/privacy/list.ts';
+import type { Subscription } from '../core/state/privacy-list.ts';
 import type { ArchiveEntry } from '../core/store/archive-operations.ts';
 import type { ItemRecord, NodeAffiliation, NodeRecord } from '../core/store/node-operations.ts';
 import type { RoomRecord, RosterRecord, ScramKeys } from '../core/store/store.ts';

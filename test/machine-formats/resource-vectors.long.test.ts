@@ -1,9 +1,9 @@
 /** The vectors of a resource take all that `stepResource` can take. docs/reference/export.md. @module */
 import { describe, expect, test, vi } from 'vitest';
-import { Draft, snapshotOf, steppers } from '../../machines/resource/draft.ts';
+import { snapshotOf, steppers } from '../../machines/resource/saved.ts';
 import { expansions } from '../../machines/resource/expansions.ts';
 import { entries } from '../../machines/resource/rules.ts';
-import { initialResource, takeEvent } from '../../machines/resource/step.ts';
+import { Draft, initialResource, takeEvent } from '../../machines/resource/step.ts';
 import { compositionOf } from '../../src/machine-formats/joined/composition.ts';
 import { randomHistories } from '../../src/machine-formats/joined/histories.ts';
 import { recipientVectors } from '../../src/machine-formats/joined/recipients.ts';
@@ -86,7 +86,7 @@ function missedBy(histories: readonly (readonly ResourceInput[])[]) {
   const coverage = new Coverage();
   const followed = new Set<object>();
   const effects = new Set<string>();
-  const send = Object.getOwnPropertyDescriptor(Draft.prototype, 'send')?.value as Draft['send'];
+  const send = Reflect.get(Draft.prototype, 'send');
   const spy = vi.spyOn(Draft.prototype, 'send').mockImplementation(function (this: Draft, wire) {
     const count = this.taken.length;
     followed.add(wire);

@@ -12,7 +12,7 @@ const connectionFiles =
 /** The code in which a message can wait or a route can end. */
 const areas: Readonly<Record<string, RegExp>> = {
   'core: messages, presence, sessions, streams, routing':
-    /\/(machines\/messages|src\/core\/(messages|presence|resource|sessions|streams|routing))\//,
+    /\/(machines\/messages|src\/core\/(messages|presence|host|sessions|streams|routing))\//,
   'runtime: connections and driver': new RegExp(`/src/runtime/((connection|driver)/)?(${connectionFiles})\\.ts$`),
 };
 

@@ -11,7 +11,7 @@ import type { TimerEvent } from '../../../machines/step.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { write } from '../kernel/write.ts';
 import { NS } from '../xml/namespaces.ts';
-import { subscriptionOf } from '../privacy/list.ts';
+import { subscriptionOf } from '../state/privacy-list.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
 import type { RosterRecord } from '../store/store.ts';

@@ -3,8 +3,9 @@
  *  (messages/content.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { CoreConfig } from '../config.ts';
 import { invariant } from '../invariant.ts';
-import type { ArchiveHost } from '../kernel/delivery-hosts.ts';
+import type { Recent } from '../recent.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { OFFLINE_STORAGE, kindOf } from '../stanzas/kind.ts';
 import type { OfflineMessage } from '../store/store.ts';
@@ -13,6 +14,14 @@ import { flat } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { attributeXml, serialize } from '../xml/writer.ts';
 import type { ArchiveIds } from './ids.ts';
+
+/** Where the keys of the archives' identifiers are kept. */
+export interface ArchiveHost {
+  readonly config: CoreConfig;
+  readonly accounts: ReadonlyMap<BareJid, { archiveIds: ArchiveIds | undefined }>;
+  readonly archiveIds: Recent<ArchiveIds>;
+  readonly secrets: { archiveIds(secret: string, owner: BareJid): ArchiveIds };
+}
 
 /** The identifiers of the archive of an account. */
 export function idsOf({ accounts, archiveIds, secrets, config: { secret } }: ArchiveHost, owner: BareJid): ArchiveIds {

@@ -14,7 +14,7 @@ import { answerTo } from '../kernel/question.ts';
 import { accept } from '../messages/accept.ts';
 import { routeAgain, SKEW } from '../messages/repeated.ts';
 import { readPrivacy } from '../privacy/document.ts';
-import { denialBy, subscriptionOf, unknownContact } from '../privacy/list.ts';
+import { denialBy, subscriptionOf, unknownContact } from '../state/privacy-list.ts';
 import { inTurn, type Turns } from '../pubsub/turns.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';

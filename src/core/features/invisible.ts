@@ -26,13 +26,13 @@ function* hide(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> {
   const { probe = 'false' } = payload.attrs;
   if (!['true', '1', 'false', '0'].includes(probe)) return new StanzaError('bad-request');
   yield* rosterOf(resource.account);
-  host.resources.presence(resource, { type: 'presence.invisible', probe: probe === 'true' || probe === '1' });
+  host.advance(resource, { type: 'presence.invisible', probe: probe === 'true' || probe === '1' });
   return null;
 }
 
 function reveal(host: Host, { resource }: CoreRequest): IqAnswer {
   invariant(host instanceof Kernel, 'presence belongs to the core');
   if (resource === undefined) return new StanzaError('forbidden');
-  host.resources.presence(resource, { type: 'presence.visible' });
+  host.advance(resource, { type: 'presence.visible' });
   return null;
 }

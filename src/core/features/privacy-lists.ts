@@ -9,7 +9,7 @@ import { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { listElement, readItems } from '../privacy/document.ts';
 import { activate, keepPrivacy, noPrivacy, withList } from '../privacy/keep.ts';
-import type { PrivacyList } from '../privacy/list.ts';
+import type { PrivacyList } from '../state/privacy-list.ts';
 import type { Resource } from '../state/resources.ts';
 import type { Roster } from '../state/presence-records.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';

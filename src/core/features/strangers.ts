@@ -11,7 +11,7 @@ import { isAdmin, sourceOf, type Source } from '../kernel/authority.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isText } from '../messages/content.ts';
 import { isAllowed } from '../privacy/filter.ts';
-import { subscriptionOf } from '../privacy/list.ts';
+import { subscriptionOf } from '../state/privacy-list.ts';
 import { HourlyQuota } from '../quota.ts';
 import { Recent } from '../recent.ts';
 import { StanzaError } from '../stanzas/error.ts';

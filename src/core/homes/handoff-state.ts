@@ -140,7 +140,11 @@ function restore(kernel: Kernel, states: readonly OwnedState[], removals: readon
     const account = kernel.accounts.get(owner);
     return moved === undefined || account?.exists !== true
       ? undefined
-      : attempt(kernel, owner, () => unpackAccount(kernel, account, moved, Math.max(at, kernel.at)));
+      : attempt(kernel, owner, () =>
+          kernel.steps.run(account, { type: 'account.restored' }, () =>
+            unpackAccount(kernel, account, moved, Math.max(at, kernel.at)),
+          ),
+        );
   });
   for (const state of states)
     attempt(kernel, state.owner, () => state.shard && unpackShard(kernel, state.shard, fresh.includes(state)));

@@ -69,5 +69,5 @@ function disconnectClients(kernel: Kernel): void {
 
 /** Stops waiting for the goodbyes of rooms (DESIGN D5). */
 export function expireDrains(kernel: Kernel): void {
-  for (const resource of [...kernel.draining]) kernel.resources.route(resource, { type: 'route.displaced' });
+  for (const resource of [...kernel.draining]) kernel.advance(resource, { type: 'route.displaced' });
 }

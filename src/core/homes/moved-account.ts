@@ -2,6 +2,7 @@
  *  XEP-0198 §5, THEOREMS T4. Not here: one session (moved-session.ts), how the format may change (handoff-state.ts).
  *  @module */
 import { parse } from 'ltx';
+import { changeAccount } from '../../../machines/account/advance.ts';
 import { wait } from '../../../machines/messages/decide.ts';
 import { hold, schedule } from '../../../machines/messages/held.ts';
 import { awaitStored } from '../../../machines/messages/removals.ts';
@@ -64,7 +65,7 @@ export function packAccount(kernel: Kernel, account: Account): MovedAccount {
   for (const { deferred } of resources.values()) for (const { receipt } of deferred?.values() ?? []) receipt?.(true);
   const stanzas = new StanzaPacker(account);
   return {
-    resources: [...resources.values()].map((resource) => packSession(kernel, resource, stanzas)),
+    resources: [...resources.values()].map((resource) => packSession(resource, stanzas)),
     backlog: inbox.waiting.all().flatMap((held) => packHeld(kernel, held, stanzas) ?? []),
     messages: stanzas.messages,
     roster: roster && { isBehind: roster.isBehind },
@@ -116,14 +117,15 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
     );
   for (const session of sessions) session.admit();
   for (const holdAgain of backlog) holdAgain();
-  return () => {
-    for (const resource of account.resources.values()) {
-      awaitStored(kernel, resource);
-      beginWait(kernel, resource);
-    }
-    schedule(kernel, account);
-    takeTurns(kernel);
-  };
+  return () =>
+    changeAccount(kernel, account, 'recovery.ended', () => {
+      for (const resource of account.resources.values()) {
+        awaitStored(kernel, resource);
+        beginWait(kernel, resource);
+      }
+      schedule(kernel, account);
+      takeTurns(kernel, account);
+    });
 }
 
 /** Decides again about the messages of sessions that are not restored. Those that the archive has are left to the

@@ -1,6 +1,8 @@
 /** A session without a stream, on its way to the next home of its shard. Spec: XEP-0198 §5. Not here: what the sessions
  *  of an account share (moved-account.ts), how the format may change (handoff-state.ts). @module */
 import { parse } from 'ltx';
+import { fixedTimersIn } from '../../../machines/resource/timers.ts';
+import { awaitReturn, startTimer } from '../host/timers.ts';
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import { stepDelivery } from '../../../machines/delivery.ts';
 import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
@@ -19,8 +21,8 @@ import { Outbox } from '../state/outbox.ts';
 import { Resource, Stream } from '../state/resources.ts';
 import type { Account } from '../state/resources.ts';
 import type { Parting } from '../state/presence-records.ts';
-import { restoreMachines, saveMachines } from '../resource/saved.ts';
-import type { SavedMachines } from '../resource/saved.ts';
+import { restoreMachines, saveMachines } from '../host/saved.ts';
+import type { SavedMachines } from '../host/saved.ts';
 import { reportConnection } from '../sessions/visits.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
 import { countWaiting } from '../kernel/write.ts';
@@ -93,7 +95,7 @@ export type OutboxFields = NoneUndecided<
 >;
 
 /** Turns a detached session into plain data. The session is unusable afterwards. */
-export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaPacker): MovedSession {
+export function packSession(resource: Resource, stanzas: StanzaPacker): MovedSession {
   const {
     resourcepart,
     client,
@@ -117,7 +119,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     resourcepart,
     client,
     stream: { origin, lang, repeatsUntil, clientName },
-    ...saveMachines(resource, kernel.resources.visits),
+    ...saveMachines(resource),
     roster: packState(resource.roster),
     outbox: {
       state: packState(state),
@@ -151,7 +153,7 @@ export function unpackSession(
   { stanzas, now }: { readonly stanzas: StanzaUnpacker; readonly now: number },
 ): { readonly resource: Resource; readonly admit: () => void } {
   const resource = resourceOf(kernel, account, moved);
-  const visits = restoreMachines(resource, moved);
+  restoreMachines(resource, moved);
   const receiver = moved.receiver ?? formerStateOf(moved.since, resource.isAvailable);
   resource.receiver = unpackState(stepReceiver, { value: receiver, context: {} });
   const outbox = (resource.outbox = outboxOf(resource, moved.outbox, stanzas));
@@ -165,14 +167,13 @@ export function unpackSession(
     account.resources.set(resource.resourcepart, resource);
     kernel.resumable.set(id, resource);
     kernel.detached.add(resource);
-    for (const [room, visit] of visits) kernel.resources.visits.add(resource.jid, room, visit);
     outbox.movedAt = kernel.at;
     countWaiting(kernel, outbox, outbox.length);
     outbox.detachedAt = moved.outbox.detachedAt ?? kernel.at;
     reportConnection(kernel, resource, true);
     if (moved.push !== undefined) kernel.push?.restored(resource, moved.push.isOverflowed);
-    kernel.resources.startTimers(resource);
-    kernel.resources.awaitReturn(resource, Math.max(0, expiresAt - now));
+    for (const { timer } of fixedTimersIn(resource)) startTimer(kernel, resource, timer);
+    awaitReturn(kernel, resource, Math.max(0, expiresAt - now));
   };
   return { resource, admit };
 }

@@ -3,7 +3,6 @@
  *  what may not have reached other servers, and then the goodbyes. Spec: RFC 6121 §4.5.2, §4.6.3,
  *  XEP-0045 §7.14, THEOREMS T11, T15. Not here: who writes the notes (../kernel/notes.ts), when a recovery that has
  *  failed is tried again (restart.ts). @module */
-import { timers } from '../../../machines/resource/timers.ts';
 import { parse } from 'ltx';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
@@ -65,7 +64,7 @@ export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}):
   // Expired sessions end before new stanzas arrive, which would overtake their unacknowledged ones.
   for (const resource of [...kernel.detached])
     if ((resource.outbox?.expiresAt ?? 0) <= kernel.at)
-      kernel.resources.session(resource, timers.resumptionTimeout.event);
+      kernel.advance(resource, { type: 'timer.expired', timer: 'resumptionTimeout' });
 }
 
 /** Does the rest of a recovery that has failed, while the core serves. It restores nothing, since clients may have

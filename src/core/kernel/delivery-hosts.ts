@@ -1,5 +1,6 @@
 /** What each layer of delivery may use of the core (decision 0045). None has the wiring, the streams or the effects.
- *  Only `deliver` and `dismiss` lead out of delivery; what they cause for a waiting message is a later turn. @module */
+ *  Only `deliver` and `dismiss` lead out of delivery; what they cause waits for the end of the step. @module */
+import type { ArchiveHost } from '../archive/marked.ts';
 import type { Kernel } from './kernel.ts';
 
 /** Choosing reads the accounts, and changes nothing. */
@@ -11,7 +12,9 @@ export type ReportHost = Readonly<
 >;
 
 /** Running a machine takes the time, and timers. */
-export type MachineHost = Readonly<Pick<Kernel, 'at' | 'transit' | 'startTimer' | 'cancelTimer' | 'hasTimer'>>;
+export type MachineHost = Readonly<
+  Pick<Kernel, 'at' | 'steps' | 'transit' | 'startTimer' | 'cancelTimer' | 'hasTimer'>
+>;
 
 /** Writing reaches one session, and ends it if too much waits. */
 export interface WriteHost
@@ -21,14 +24,13 @@ export interface WriteHost
   waitingLength: number;
 }
 
-/** The keys of the archives' identifiers. */
-export type ArchiveHost = Readonly<Pick<Kernel, 'config' | 'accounts' | 'archiveIds' | 'secrets'>>;
-
 /** Refusing a message routes an error to its sender. */
 export type RefusalHost = ChoiceHost & ReportHost & Readonly<Pick<Kernel, 'deliver' | 'notes' | 'services'>>;
 
 /** The inbox uses the layers below it and the store, and tells push notifications and extensions. */
 export type InboxHost = WriteHost
-  & ArchiveHost
+  & Omit<ArchiveHost, 'accounts'>
   & RefusalHost
-  & Readonly<Pick<Kernel, 'ask' | 'run' | 'throttle' | 'shutdown' | 'push' | 'missed' | 'extensions' | 'ports'>>;
+  & Readonly<
+    Pick<Kernel, 'advance' | 'ask' | 'run' | 'throttle' | 'shutdown' | 'push' | 'missed' | 'extensions' | 'ports'>
+  >;

@@ -54,6 +54,9 @@ export function isBlocked({ blockedDomains }: Kernel, domain: string): boolean {
  *  @param stanza stamped with `from` and `to`
  *  @param to what its `to` says */
 export function route(kernel: Kernel, stanza: Element, to: Jid): Task | undefined {
+  // An account or a service may answer at once, so it gets nothing during the step of an account (DESIGN D21).
+  if (kernel.steps.account !== undefined && isServed(kernel, to.domain) && kernel.home?.has(to) !== false)
+    return kernel.steps.defer(() => deliver(kernel, stanza, to));
   if (isLocal(kernel, to)) return kernel.wiring.arrive(stanza, to);
   if (kernel.home?.has(to) === false) return handOver(kernel.home, stanza, to);
   const service = kernel.services.get(to.domain);

@@ -3,8 +3,13 @@
  *  modules reach each other (wiring.ts). @module */
 import type { Element } from 'ltx';
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
+import { isVisiting } from '../../../machines/resource/record.ts';
 import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
-import type { Ports } from '../../../machines/messages/host.ts';
+import { advanceSession } from '../../../machines/account/advance.ts';
+import type { SessionStepEvent } from '../../../machines/account/advance.ts';
+import type { AccountHost } from '../../../machines/account/lifecycle.ts';
+import { serverTable } from '../../../machines/resource/rules.ts';
+import type { Table } from '../../../machines/resource/rules.ts';
 import { stepShutdown } from '../../../machines/shutdown.ts';
 import type { Step, Stepper, TimerEvent } from '../../../machines/step.ts';
 import type { ArchiveIds } from '../archive/ids.ts';
@@ -25,8 +30,6 @@ import { Extensions } from './extensions.ts';
 import type { Feature, Host, Question } from './feature.ts';
 import { Reading } from './reading.ts';
 import { Recent } from '../recent.ts';
-import { ResourceHost } from '../resource/host.ts';
-import type { ResourcePorts } from '../resource/ports.ts';
 import type { Account, Resource, Stream } from '../state/resources.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { StreamId } from '../input.ts';
@@ -46,6 +49,16 @@ const outsideStep = 'an extension can send only while the core calls it; after a
 
 interface Valued {
   readonly value: unknown;
+}
+
+/** What the effects of a session's event need beside the session. */
+export interface Occasion {
+  /** The presence that the client has sent, `from` stamped. */
+  readonly stanza?: Element;
+  /** For a room's answer: passes it to the client. */
+  readonly deliver?: () => void;
+  /** Set by directed presence, where sending it leaves something to do. */
+  task?: Task | undefined;
 }
 
 export class Kernel extends TaskRunner implements Host {
@@ -71,16 +84,17 @@ export class Kernel extends TaskRunner implements Host {
   readonly questions = new Map<string, (result: Element | undefined, error?: Element, isAnswered?: true) => void>();
   readonly streams = new Map<StreamId, Stream>();
   readonly inboxes = new Inboxes();
-  /** What the rules of delivery ask of the core (messages/ports.ts). */
-  readonly ports: Ports<Task>;
+  /** What the steps of accounts ask of the core (host/ports.ts). */
+  readonly ports: AccountHost<Task, Occasion>['ports'];
+  table: Table;
   readonly accounts = new Map<BareJid, Account>();
   /** The accounts that other homes are removing (accounts/removal-fence.ts). */
   readonly fenced = new Set<BareJid>();
   /** By account, who waits for its privacy lists, in order; each is told whether they were loaded (admission.ts). */
   readonly screening = new Map<BareJid, ((isLoaded: boolean) => void)[]>();
   readonly groups = new SharedGroups();
-  /** Steps the machines of the resources. */
-  readonly resources: ResourceHost;
+  /** By full JID, the closed sessions to which rooms may still answer, until the JID is bound again. */
+  readonly former = new Map<string, Resource>();
   /** Since when accounts have been unavailable, or have looked so, to all who may know; of those that went most lately, and as long as the server runs
    *  (RFC 6121 §4.3.2 rule 3). */
   readonly lastUnavailable = new Recent<number>(MOST_REMEMBERED);
@@ -156,7 +170,7 @@ export class Kernel extends TaskRunner implements Host {
     features: readonly Feature[],
     secrets: Secrets,
     wiring: (kernel: Kernel) => Wiring,
-    portsOf: (kernel: Kernel) => { readonly resources: ResourcePorts; readonly delivery: Ports<Task> },
+    portsOf: (kernel: Kernel) => Kernel['ports'],
   ) {
     super();
     this.config = config;
@@ -169,9 +183,8 @@ export class Kernel extends TaskRunner implements Host {
     this.resumptionLimits = { ...defaultResumption, ...config.resumption };
     this.sizes = { ...defaultSizes, ...config.sizes };
     this.wiring = wiring(this);
-    const { resources, delivery } = portsOf(this);
-    this.resources = new ResourceHost(this, resources);
-    this.ports = delivery;
+    this.ports = portsOf(this);
+    this.table = serverTable({ limit: config.directedLimit, keepMs: config.delays.drainTimeout });
     this.features = features;
     this.interceptors = features.filter(({ stanza }) => stanza !== undefined);
     this.extensions = new Extensions(this);
@@ -219,11 +232,23 @@ export class Kernel extends TaskRunner implements Host {
     this.wiring.request(question, answered);
   }
 
-  /** Ends a session. Its client is told why, if it is there. */
+  /** Advances an account by an event of one of its sessions; behind the step that runs, if one does. */
+  advance(resource: Resource, event: SessionStepEvent, occasion?: Occasion): void {
+    advanceSession<Occasion>(this, resource, event, occasion);
+  }
+
+  /** The session that has a full JID, or had it last and still awaits rooms. */
+  latestAt({ bare, resource = '', full }: Jid): Resource | undefined {
+    return this.accounts.get(bare)?.resources.get(resource) ?? this.former.get(full ?? '');
+  }
+
+  /** Ends a session, behind the step that runs. Its client is told why, if it is there. */
   dismiss(resource: Resource, error: StreamErrorContent): void {
+    if (this.steps.account !== undefined)
+      return this.steps.defer(() => resource.hasEnded || this.dismiss(resource, error));
     // The app may be frozen, with its connection open.
     if (!resource.isDetached) resource.push?.advance({ type: 'session.terminated' });
-    if (resource.isDetached) this.resources.session(resource, { type: 'session.abandoned', reason: error.text ?? error.condition });
+    if (resource.isDetached) this.advance(resource, { type: 'session.abandoned', reason: error.text ?? error.condition });
     else this.wiring.stream(resource.stream, { type: 'stream.failed', ...error });
   }
 
@@ -240,8 +265,8 @@ export class Kernel extends TaskRunner implements Host {
   }
 
   /** Whether an address is in a room that the resource has come to in this session. */
-  isInRoom({ jid }: Resource, { bare }: Jid): boolean {
-    return this.resources.visits.current(jid, bare) !== undefined;
+  isInRoom(resource: Resource, { bare }: Jid): boolean {
+    return isVisiting(resource, bare);
   }
 
   /** Advances one machine by one event, in sight of whoever watches. */

@@ -1,5 +1,6 @@
 /** Requests to the store, and the tasks that wait for their replies. Not here: what a task is (task.ts), the state that
  *  tasks work on (kernel.ts). @module */
+import { StepQueue } from '../../../machines/engine/queue.ts';
 import { Departures } from '../store/departures.ts';
 import type { Effect } from '../effect.ts';
 import type { AllOperations } from '../store/operations.ts';
@@ -41,6 +42,7 @@ export class TaskRunner {
   effects: Effect[] = [];
   /** The stream that the work at hand is for, to be ended if an invariant breaks. */
   concerned: StreamId | undefined;
+  readonly steps = new StepQueue();
   readonly departures = new Departures();
   #lastRequest = 0;
   #lastBeforeStep = 0;
@@ -176,7 +178,12 @@ export class TaskRunner {
     const replied = (reply: StoreReply | Credentials): void => this.#resume(work, () => task.next(reply));
     const refused = (): void => this.#resume(work, () => task.throw(new StoreFailure()));
     if (next.value.op === 'credentials.derive') this.#derive(next.value.password, replied, refused);
-    else if (next.value.op === 'task.wait') next.value.begin((result) => replied(result as StoreReply), refused);
+    else if (next.value.op === 'task.wait')
+      // A wait may end within the step of an account, as by a receipt.
+      next.value.begin(
+        (result) => this.steps.defer(() => replied(result as StoreReply)),
+        () => this.steps.defer(refused),
+      );
     else if (this.departures.isOutdated(next.value, work.since)) refused();
     else this.ask(next.value, replied, refused);
   }

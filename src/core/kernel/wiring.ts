@@ -36,6 +36,8 @@ export interface Wiring {
   expel(account: BareJid): void;
   /** Takes a stanza for an address of the accounts' domain. */
   arrive(stanza: Element, to: Jid): Task | undefined;
+  /** Takes presence that may be the answer of a room (host/events.ts). */
+  hearPresence(to: Jid, presence: Element, deliver: () => void): void;
   /** Routes a stanza to any address (destination.ts). */
   deliver(stanza: Element, to: Jid): void;
   /** Asks the limit on strangers about a request to an account; undefined where the limit doesn't apply. */

@@ -62,7 +62,7 @@ function writeToSocket(host: WriteHost, resource: Resource, parcel: Parcel): voi
   socket.push(parcel);
   host.send(stream, parcel.xml, socket.confirms ? parcel.sequence : undefined);
   if (!socket.confirms && (socket.parcels.length >= host.sizes.socketCopies || socket.length >= MOST_UNASKED))
-    host.inboxes.toAsk.add(resource);
+    host.inboxes.add('toAsk', resource);
 }
 
 function writeNow(host: WriteHost, resource: Resource, parcel: Parcel): void {
@@ -87,7 +87,7 @@ function writeNow(host: WriteHost, resource: Resource, parcel: Parcel): void {
     host.send(resource.stream, xml);
     countWritten(host, resource, parcel);
   }
-  if (host.detached.size > 0) makeRoom(host);
+  if (host.waitingLength > host.resumptionLimits.waiting) host.steps.defer(() => makeRoom(host));
   if (isTooLong(host, outbox))
     host.dismiss(resource, { condition: 'resource-constraint', text: 'Too much waits to be acknowledged' });
 }

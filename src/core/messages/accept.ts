@@ -3,10 +3,9 @@
  *  XEP-0313 §3.5, §6.1, XEP-0359 §3, XEP-0280 §6. Not here: where it goes (machines/messages/), what is worth
  *  keeping (content.ts). @module */
 import type { Element } from 'ltx';
-import { advanceEntry, noteRefused } from '../../../machines/messages/entries.ts';
+import { noteMessage, settleAccount } from '../../../machines/account/advance.ts';
 import { sendersOf } from '../../../machines/messages/entry.ts';
 import { scheduleNext } from '../../../machines/messages/held.ts';
-import { takeTurns } from '../../../machines/messages/turns.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { dropClaims, mark, marked } from '../archive/marked.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../store/archive-operations.ts';
@@ -167,7 +166,7 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
   // The next core tells the application and the devices of a stored message, should this one end before it has.
   const isNoted = isStoring && kernel.missed.isToldAfterCrash(to.bare) && !isArchiveOnly(kernel, to);
   if (isNoted || (theirs !== undefined && !isStoring)) watchOver(kernel, to.bare);
-  if (isStoring && entry !== undefined) advanceEntry(kernel, entry, { type: 'store.asked' });
+  if (isStoring) noteMessage(kernel, entry, 'store.asked');
   const { kept } = kernel.inboxes;
   const last = (theirs ?? own) as ArchiveEntry;
   const event = attachEvent(kernel, message, to, last);
@@ -195,7 +194,7 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
   } finally {
     if (isNoted) updateLater(kernel, to.bare);
     if (entry !== undefined) scheduleNext(kernel, entry);
-    takeTurns(kernel);
+    if (entry !== undefined) settleAccount(kernel, entry.account);
   }
 }
 
@@ -216,13 +215,13 @@ function hasArrived(kernel: Kernel, message: Element, to: Jid, text: string, ent
   // A note outlives its account in memory for a moment.
   if (isStored && entry === undefined) noteLeft(kernel, to.bare, id);
   if (isStored) return hasBeenStored(kernel, message, to, entry);
-  if (entry?.state.hasTag('storing') === true) advanceEntry(kernel, entry, { type: 'store.refused' });
+  if (entry?.state.hasTag('storing') === true) noteMessage(kernel, entry, 'store.refused');
   // An anonymous user has sessions, and no archive (XEP-0175 §3).
   const isAnonymous = entry?.account.exists === false && entry.account.resources.size > 0;
   if (result === 'no-owner' && !isAnonymous) refuseUnknown(kernel, message, to);
   else if (result === 'overtaken' || result === 'guarded') bounceUnstored(kernel, message, to);
   else if (id === 0) bounceOverLimit(kernel, message, to);
   else return deliverMessage(kernel, message, to, entry, xml);
-  noteRefused(kernel, entry);
+  noteMessage(kernel, entry, 'message.refused');
   return untilErrorKept(kernel);
 }

@@ -2,12 +2,10 @@
  *  store, while the account is not in memory. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0016 §2.2. Not here: the
  *  archive (accept.ts), the decision (machines/messages/decide.ts). @module */
 import type { Element } from 'ltx';
+import { acceptMessage, noteMessage, settleAccount } from '../../../machines/account/advance.ts';
 import { addCopy } from '../../../machines/messages/copies.ts';
-import { decide } from '../../../machines/messages/decide.ts';
-import { advanceEntry } from '../../../machines/messages/entries.ts';
 import { sendersOf } from '../../../machines/messages/entry.ts';
 import { put, schedule } from '../../../machines/messages/held.ts';
-import { takeTurns } from '../../../machines/messages/turns.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { invariant } from '../invariant.ts';
@@ -50,12 +48,9 @@ export function deliverMessage(
   const { account } = entry;
   if (account.inbox.hasLeftBehind && needsStore(kernel, entry, message) && account.inbox.stopAwaiting()) {
     schedule(kernel, account);
-    takeTurns(kernel);
+    settleAccount(kernel, account);
   }
-  const task = decide(kernel, entry, message, xml);
-  // A task has yet to ask the store, and no later message may do so before.
-  if (task === undefined) takeTurns(kernel);
-  return task;
+  return acceptMessage(kernel, entry, message, xml);
 }
 
 /** Whether a new message can't wait in memory for the socket of an ended session: a crash would lose it, or too many
@@ -82,8 +77,8 @@ export function admitLost(kernel: Kernel, message: Element, to: Jid, at: number)
   const entry = admit(kernel, message, to, { at });
   if (entry !== undefined) {
     entry.xml = serialize(message);
-    advanceEntry(kernel, entry, { type: 'copy.lost' });
-    return takeTurns(kernel);
+    noteMessage(kernel, entry, 'copy.lost');
+    return settleAccount(kernel, entry.account);
   }
   const task =
     prepareRepeat(kernel, message, { to, at, notice: undefined }, traitsOf(message).isForTheMoment)
@@ -147,7 +142,8 @@ export function parcelOfError(kernel: Kernel, sender: Resource, error: Element):
   if (entry === undefined) return parcel;
   entry.xml = serialize(error);
   entry.about = aboutOf(kernel, error, to);
-  return addCopy(kernel, entry, sender, parcel, false) as Copy;
+  const add = () => addCopy(kernel, entry, sender, parcel, false);
+  return kernel.steps.run(entry.account, { type: 'error.written' }, add) as Copy;
 }
 
 /** Decides about a message once the account's privacy lists are at hand, and bounces it if they can't be loaded. */

@@ -4,8 +4,9 @@
  *  acknowledge (write.ts), when a socket is full (the runtime). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { changeAccount } from '../../../machines/account/advance.ts';
 import { settleCopy } from '../../../machines/messages/copies.ts';
-import { releaseBeforeStored, withoutReleasing } from '../../../machines/messages/held.ts';
+import { releaseBeforeStored } from '../../../machines/messages/held.ts';
 import { followSessions } from '../../../machines/messages/sessions.ts';
 import { advanceDelivery, beginWait, isBehindStore } from '../../../machines/messages/stored.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -26,18 +27,22 @@ import { exemptNext, noteCongested, noteDrained, takeWritten } from './stall.ts'
 /** The socket of a client takes no more: it is full, or dead. */
 export function congest(kernel: InboxHost, resource: Resource | undefined): void {
   if (resource === undefined || resource.outbox !== undefined || resource.isDraining || resource.isCongested) return;
-  advanceDelivery(kernel, resource, { type: 'socket.congested' });
-  noteCongested(kernel, resource);
+  changeAccount(kernel, resource.account, 'socket.congested', () => {
+    advanceDelivery(kernel, resource, { type: 'socket.congested' });
+    noteCongested(kernel, resource);
+  });
 }
 
 /** The socket has drained; release the stanzas held for this client, in order with what was stored meanwhile. */
 export function relieve(kernel: InboxHost, resource: Resource | undefined): void {
   if (resource === undefined || !resource.isCongested) return;
-  noteDrained(kernel, resource);
-  const isDue = !resource.hasOptedOut && !resource.isDraining && isBehindStore(kernel, resource);
-  if (isDue) releaseBeforeStored(kernel, resource);
-  advanceDelivery(kernel, resource, { type: 'socket.drained', isBehind: isDue });
-  beginWait(kernel, resource);
+  changeAccount(kernel, resource.account, 'socket.drained', () => {
+    noteDrained(kernel, resource);
+    const isDue = !resource.hasOptedOut && !resource.isDraining && isBehindStore(kernel, resource);
+    if (isDue) releaseBeforeStored(kernel, resource);
+    advanceDelivery(kernel, resource, { type: 'socket.drained', isBehind: isDue });
+    beginWait(kernel, resource);
+  });
 }
 
 /** A connection is gone, and these stanzas have not left the process. They are the last that were written, so they
@@ -81,7 +86,7 @@ function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
   const lost = takeWritten(kernel, resource, Infinity).filter(
     (parcel) => isCopy(parcel) || parcel.kind.source === 'live',
   );
-  withoutReleasing(kernel, () => {
+  changeAccount(kernel, account, 'socket.lost', () => {
     for (const parcel of lost) reportReturn(kernel, resource, parcel);
     kernel.push?.returned(
       resource,
@@ -96,8 +101,9 @@ function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
       // The inbox was let go on the presumption that its messages had left.
       else if (!parcel.entry.hasLeft) admitUnsent(kernel, account.jid, parse(parcel.entry.xml));
     }
+    const present = kernel.accounts.get(account.jid) ?? account;
+    changeAccount(kernel, present, 'socket.lost', () => followSessions(kernel, present));
   });
-  followSessions(kernel, kernel.accounts.get(account.jid) ?? account);
 }
 
 /** Takes what the socket of a former home's client gives back. The parcels are gone with that home, so a message comes

@@ -3,8 +3,8 @@
  *  offline store (offline.ts), bounces (fate.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { noteMessage } from '../../../machines/account/advance.ts';
 import { lacks } from '../../../machines/messages/choose.ts';
-import { advanceEntry, noteRefused } from '../../../machines/messages/entries.ts';
 import { put } from '../../../machines/messages/held.ts';
 import { idIn, mark } from '../archive/marked.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
@@ -138,17 +138,17 @@ export function* store(
   if (rule !== undefined) {
     const reason = { code: 'not-storable', kind: unstorableKindOf(message) } as const;
     settle(host, message, to, { fate: 'dropped', rule, reason });
-    return noteRefused(host, entry);
+    return noteMessage(host, entry, 'message.refused');
   }
-  if (entry !== undefined) advanceEntry(host, entry, { type: 'store.asked' });
+  noteMessage(host, entry, 'store.asked');
   const outcome = yield* keep(host, to.bare, message);
   if (outcome === 'stored') return hasBeenStored(host, message, to, entry);
-  if (entry !== undefined) advanceEntry(host, entry, { type: 'store.refused' });
+  noteMessage(host, entry, 'store.refused');
   if (outcome === 'guarded' && whenGuarded !== undefined) return yield* whenGuarded();
   if (outcome === 'full') bounceOverLimit(host, message, to);
   else if (outcome === 'no-account') refuseUnknown(host, message, to);
   else bounceUnstored(host, message, to);
-  noteRefused(host, entry);
+  noteMessage(host, entry, 'message.refused');
 }
 
 /** A message has been stored, also by who has archived it. Clients that get no messages by themselves have copies of
@@ -170,5 +170,5 @@ export function hasBeenStored(host: InboxHost, message: Element, to: Jid, entry:
     noteCopied(host, copy.route, message);
   }
   host.extensions.hasReached(to.bare, message);
-  if (entry !== undefined) advanceEntry(host, entry, { type: 'store.confirmed' });
+  noteMessage(host, entry, 'store.confirmed');
 }

@@ -1,7 +1,8 @@
 /** Lets held stanzas go before their turn, for reasons of presence and privacy. Not here: what is held, and until when
  *  (machines/messages/held.ts). @module */
 import { parse } from 'ltx';
-import { takeHeld, withoutReleasing } from '../../../machines/messages/held.ts';
+import { changeAccount } from '../../../machines/account/advance.ts';
+import { takeHeld } from '../../../machines/messages/held.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import { screen, wake, write } from '../kernel/write.ts';
 import { admits } from '../privacy/filter.ts';
@@ -24,7 +25,7 @@ export function dropDenied(host: InboxHost, resource: Resource): void {
     const stanza = parse(xml);
     return (stanza.name === 'presence' && stanza.attrs.type === 'unavailable') || admits(host, resource, stanza);
   };
-  withoutReleasing(host, () => {
+  changeAccount(host, resource.account, 'filter.changed', () => {
     screen(host, resource, isToBeSaid);
     for (const { receipt } of takeHeld<Parcel>(host, resource, (parcel) => !isToBeSaid(parcel))) receipt?.(false);
   });

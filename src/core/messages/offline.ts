@@ -3,6 +3,7 @@
  *  for the first with it (DESIGN D10, decision 0022). Spec: XEP-0160, XEP-0203, RFC 6120 §10.1. Not here: whether a message is stored
  *  (machines/whether.ts, content.ts), how stored ones go out (machines/messages/stored.ts). @module */
 import { Element, parse } from 'ltx';
+import { changeAccount } from '../../../machines/account/advance.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { numberIn } from '../archive/marked.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
@@ -68,7 +69,8 @@ export function noteKept(host: InboxHost, account: BareJid): void {
 
 /** Messages were stored late: the resources of their account may have read the store already. */
 export function offerStored(host: InboxHost, account: BareJid): void {
-  for (const resource of host.accounts.get(account)?.resources.values() ?? []) offerTo(host, resource);
+  for (const resource of host.accounts.get(account)?.resources.values() ?? [])
+    changeAccount(host, resource.account, 'messages.stored', () => offerTo(host, resource));
 }
 
 function stamped(host: InboxHost, message: Element, at = host.at): string {

@@ -1,6 +1,7 @@
 /** The receipts of a message's copies. A copy is received when its client acknowledges it, or else when its
  *  transport confirms it. Spec: XEP-0198 §4, DESIGN D11; decision 0045. Not here: what follows from a receipt
  *  (machines/inbox.ts), what a dead socket leaves unconfirmed (congested.ts). @module */
+import { changeAccount } from '../../../machines/account/advance.ts';
 import { settleCopy } from '../../../machines/messages/copies.ts';
 import { advanceEntry } from '../../../machines/messages/entries.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
@@ -24,8 +25,9 @@ export function copyOf(
 ): Copy {
   const receipt: Receipt = (isReceived) => {
     if (isReceived) reportDelivery(host, copy);
-    if (copy.sequence === undefined) settleCopy(host, copy, isReceived);
-    else noteWritten(host, copy);
+    changeAccount(host, entry.account, 'copy.settled', () =>
+      copy.sequence === undefined ? settleCopy(host, copy, isReceived) : noteWritten(host, copy),
+    );
   };
   const copy: Copy = { xml, kind, receipt, entry, sequence: undefined, route, mark };
   return copy;
@@ -56,12 +58,17 @@ function noteWritten(host: InboxHost, copy: Copy): void {
   if (entry.hasLeft) return;
   advanceEntry(host, entry, { type: 'copy.written' }, copy);
   if (route.socket?.confirms !== false) return;
-  if (mark !== undefined) host.inboxes.toAsk.add(route);
+  if (mark !== undefined) host.inboxes.add('toAsk', route);
   if (entry.archived !== undefined) updateLater(host, entry.account.jid);
 }
 
 /** The messages in the socket of a route have left the process, up to a number. */
 export function confirmWritten(host: InboxHost, route: Resource | undefined, sequence: number): void {
+  if (route?.socket !== undefined)
+    changeAccount(host, route.account, 'socket.confirmed', () => confirm(host, route, sequence));
+}
+
+function confirm(host: InboxHost, route: Resource, sequence: number): void {
   for (const parcel of takeWritten(host, route, sequence)) {
     parcel.waiters?.splice(0).forEach((waiter) => waiter(true));
     if (!isCopy(parcel)) continue;
@@ -101,5 +108,5 @@ export function askIfAwaited({ inboxes, notes }: InboxHost, route: Resource): vo
     route.route.hasTag('closed') && (notes !== undefined || copies.length > 1);
   const isAwaited = (parcel: Parcel): boolean =>
     isCopy(parcel) && !parcel.entry.hasLeft && (keepsAccount(parcel.entry) || parcel.mark !== undefined);
-  if (route.socket?.confirms === false && route.socket.parcels.some(isAwaited)) inboxes.toAsk.add(route);
+  if (route.socket?.confirms === false && route.socket.parcels.some(isAwaited)) inboxes.add('toAsk', route);
 }

@@ -1,5 +1,6 @@
 /** Runs the stall machine of a client that doesn't acknowledge. Spec: DESIGN D11; decision 0045. Not here: the states
  *  (machines/stall.ts), the unconfirmed messages (state/socket-queue.ts). @module */
+import { changeAccount } from '../../../machines/account/advance.ts';
 import { followSessions } from '../../../machines/messages/sessions.ts';
 import { stepStall } from '../../../machines/stall.ts';
 import type { StallEvent } from '../../../machines/stall.ts';
@@ -16,7 +17,7 @@ function advanceStall(host: InboxHost, { socket, account, route, jid }: Resource
   if (!route.hasTag('closed')) host.transit('stall', jid, stepStall, socket.stall, event);
   socket.stall = state;
   for (const { type } of effects) {
-    if (type === 'offerNow') followSessions(host, account);
+    if (type === 'offerNow') changeAccount(host, account, 'socket.stalled', () => followSessions(host, account));
     else if (type === 'offerLater') account.inbox.isOfferDue = true;
   }
 }

@@ -1,10 +1,11 @@
 /** Carries out what the reading of stored messages asks of the store, the archive and a client. Spec: XEP-0160.
  *  Not here: when each is due (machines/messages/stored.ts), storing (offline.ts). @module */
 import { parse } from 'ltx';
+import { changeAccount } from '../../../machines/account/advance.ts';
 import type { Ports, Read, Removal, StoredCopy } from '../../../machines/messages/host.ts';
-import { readsBehindCursor, takePage } from '../../../machines/messages/pages.ts';
+import { readsBehindCursor } from '../../../machines/messages/pages.ts';
 import { includes } from '../../../machines/messages/ranges.ts';
-import { endRemoval, settleStored, takeReceipt } from '../../../machines/messages/removals.ts';
+import { settleStored, takeReceipt } from '../../../machines/messages/removals.ts';
 import { advanceDelivery } from '../../../machines/messages/stored.ts';
 import { release } from '../accounts/account.ts';
 import type { Fetched } from '../archive/fetched.ts';
@@ -39,7 +40,7 @@ export function retaining<Args extends unknown[]>(
 export function readStored(host: InboxHost, resource: Resource, read: Read): void {
   const { account, cursor } = resource;
   const replied = retaining(host, account, (page?: OfflinePage) => {
-    takePage(host, resource, read, page);
+    host.advance(resource, { type: 'store.loaded', read, page });
     if (resource.delivery.hasTag('confirming')) reportAckDelay(host, resource);
   });
   const range = {
@@ -53,7 +54,9 @@ export function readStored(host: InboxHost, resource: Resource, read: Read): voi
 /** Tells the delivery machine if the outbox waits before it requests an acknowledgement. */
 export function reportAckDelay(host: InboxHost, resource: Resource): void {
   if (resource.isHeldBack && resource.outbox?.state.hasTag('due') === true)
-    advanceDelivery(host, resource, { type: 'ack.delayed' });
+    changeAccount(host, resource.account, 'ack.delayed', () =>
+      advanceDelivery(host, resource, { type: 'ack.delayed' }),
+    );
 }
 
 /** Sends a stored message, unless it is out of date or its sender has been blocked since (XEP-0191 §3.3). An active
@@ -88,14 +91,17 @@ export function awaitAcknowledgement(host: InboxHost, resource: Resource, parcel
 
 /** A client that acknowledges has a page when it says so; of others no more is known than that it was written. */
 export function awaitReceipt(host: InboxHost, resource: Resource, removal: Removal): void {
-  const receipt = (isReceived: boolean): void => takeReceipt(host, resource, removal, isReceived);
+  const receipt = (isReceived: boolean): void =>
+    changeAccount(host, resource.account, 'page.settled', () => takeReceipt(host, resource, removal, isReceived));
   whenReceived(resource, retaining(host, resource.account, receipt));
   requestReceipt(host, resource);
 }
 
 export function removeStored(host: InboxHost, resource: Resource, removal: Removal): void {
   const { account, outbox, stream } = resource;
-  const replied = retaining(host, account, (isDone: boolean) => endRemoval(host, resource, removal, isDone));
+  const replied = retaining(host, account, (isDone: boolean) =>
+    host.advance(resource, { type: 'store.removed', removal, isDone }),
+  );
   const { upTo, ranges, isAside = false, isPartial = false } = removal;
   if (!isPartial) host.missed.chats.receivedStored(account.jid);
   const aside = isAside && asideOfStored(host, resource);

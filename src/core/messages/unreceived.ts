@@ -52,7 +52,7 @@ function updateNotes(host: InboxHost): void {
     const entries = host.accounts.get(owner)?.inbox.entries();
     const written = entries?.filter(({ copies }) => copies.some(isUnasked)) ?? [];
     const unasked = written.flatMap(({ copies }) => copies.filter(isUnasked));
-    for (const { route } of unasked) host.inboxes.toAsk.add(route);
+    for (const { route } of unasked) host.inboxes.add('toAsk', route);
     if (unasked.length > 0) updateLater(host, owner);
     else updateNote(host, owner);
   }

@@ -3,6 +3,7 @@
  *  (rooms/wake-rounds.ts); devices that are in the room (features/push/notifier.ts), and their receipts
  *  (group-receipts.ts). @module */
 import type { Element } from 'ltx';
+import { isStaying } from '../../../machines/resource/record.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { deviceOf } from '../features/push/push-session.ts';
@@ -188,9 +189,8 @@ export class Groups {
   }
 
   #readersOf({ member: { account, readers }, unread }: Pick<Said, 'member' | 'unread'>): readonly Resource[] {
-    const { visits } = this.#kernel.resources;
     const sessions = [...(this.#kernel.accounts.get(account)?.resources.values() ?? [])];
-    return sessions.filter(({ jid }) => readers.includes(jid) || visits.isStaying(jid, unread.conversation as BareJid));
+    return sessions.filter((each) => readers.includes(each.jid) || isStaying(each, unread.conversation));
   }
 
   #sessionsOf(account: BareJid): readonly Resource[] {

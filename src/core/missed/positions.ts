@@ -3,6 +3,7 @@
  *  Not here: how a room records a leave (rooms/state/absence.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { isStaying } from '../../../machines/resource/record.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { claimedNumberOf } from '../archive/ids.ts';
 import { idsOf } from '../archive/marked.ts';
@@ -77,8 +78,7 @@ export class Positions {
    *  @returns whether the user leaves it: no other client of hers stays that is connected, and so could leave too */
   leaving(session: Resource, room: BareJid): boolean {
     const { jid: account, resources } = session.account;
-    const stays = (other: Resource): boolean =>
-      other !== session && !other.isDetached && this.#kernel.resources.visits.isStaying(other.jid, room);
+    const stays = (other: Resource): boolean => other !== session && !other.isDetached && isStaying(other, room);
     if ([...resources.values()].some(stays)) return false;
     this.#receipts.cancel(account, room);
     this.#end(account, room, 'conversation.left');

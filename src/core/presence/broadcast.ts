@@ -2,10 +2,7 @@
  *  Spec: RFC 6121 §4.2, §4.4, §4.5. Not here: when (machines/presence.ts), directed presence (directed.ts), subscriptions
  *  (subscriptions.ts), probes that come in (probe.ts). @module */
 import { Element, parse } from 'ltx';
-import type { TimerEvent } from '../../../machines/step.ts';
 import { put } from '../../../machines/messages/held.ts';
-import { followRank } from '../../../machines/messages/sessions.ts';
-import type { PresenceEvent } from '../../../machines/presence.ts';
 import { detached } from '../xml/detached.ts';
 import { storedRecord, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -14,7 +11,6 @@ import { outdate } from '../messages/coming.ts';
 import { releasePresence } from '../messages/held.ts';
 import { write } from '../kernel/write.ts';
 import { isAllowed } from '../privacy/filter.ts';
-import type { PresenceBefore } from '../resource/ports.ts';
 import type { Resource } from '../state/resources.ts';
 import { fanOut, serialize } from '../xml/writer.ts';
 import { deliverPresence } from './deliver.ts';
@@ -33,24 +29,15 @@ export function stopHearing(resource: Resource): void {
   if (resource.account.listening().next().done === true) resource.account.believed = undefined;
 }
 
-/** What follows from a change of presence for messages, checks and extensions.
+/** What follows from a change of presence for checks and extensions.
  *  @param stanza the presence that the client has sent, if it has */
-export function followPresence(
-  kernel: Kernel,
-  resource: Resource,
-  before: PresenceBefore,
-  event: PresenceEvent | TimerEvent,
-  stanza: Element | undefined,
-): void {
-  const wasShown = before.isShown;
-  // The end of a session sees to its messages itself.
-  if (event.type !== 'session.ended') followRank(kernel, resource, before);
+export function followPresence(kernel: Kernel, resource: Resource, wasShown: boolean, stanza?: Element): void {
   if (!wasShown && resource.isShown) kernel.reconciler?.watchContacts(resource.account);
   noteShown(kernel, resource);
   const from = !kernel.extensions.hasPresenceHooks || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);
   if (from === undefined) return;
   const said = stanza ?? resource.lastPresence ?? unavailableFrom(resource);
-  kernel.extensions.hasPassed({ stanza: said, from, resource, account: undefined });
+  kernel.steps.defer(() => kernel.extensions.hasPassed({ stanza: said, from, resource, account: undefined }));
 }
 
 /** The requests that wait for an answer (RFC 6121 §3.1.3), but for those of whom the user hears nothing any more. One that is being written
@@ -83,17 +70,14 @@ export function broadcast(kernel: Kernel, resource: Resource, stanza: Element): 
   const { account } = resource;
   const isUnavailable = stanza.attrs.type === 'unavailable';
   const xmlTo = fanOut(stanza);
-  // A write that overflows a queue can end the session, and then everybody has been told that it has gone.
-  const isOutdated = (): boolean => !isUnavailable && !resource.isShown;
   for (const other of account.resources.values()) {
-    if (other === resource || isOutdated()) continue;
+    if (other === resource) continue;
     if (other.hearsPresence) put(kernel, other, parcelAs(kinds.presence, xmlTo(account.jid)));
     else outdate(other, resource.jid);
   }
   let [told, subscribers] = [0, 0];
   const elsewhere: Jid[] = [];
   for (const contact of account.roster === undefined ? [] : subscribersOf(account.roster)) {
-    if (isOutdated()) break;
     const to = parseJid(contact);
     subscribers += 1;
     if (to === undefined || (isUnavailable && isWithdrawn(resource, contact)) || !isAllowed(kernel, resource, 'presence-out', to)) continue;
@@ -101,7 +85,6 @@ export function broadcast(kernel: Kernel, resource: Resource, stanza: Element): 
     if (kernel.home?.has(to) === false) elsewhere.push(to);
     else deliverPresence(kernel, to, stanza, xmlTo);
   }
-  if (isOutdated()) return;
   if (kernel.home !== undefined) shareWithHomes(kernel.home, stanza, elsewhere);
   noteSeen(kernel, account, isUnavailable ? countSeers(kernel, account) > 0 : told > 0 || subscribers === 0, told, subscribers);
 }

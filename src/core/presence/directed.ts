@@ -1,16 +1,15 @@
 /** Directed presence: a resource tells somebody of itself by name, and they are told when it goes. Spec: RFC 6121 §4.6.
- *  Not here: when (machines/directed-presence.ts), who has been told (told.ts), what rooms answer (rooms.ts). @module */
+ *  Not here: when (machines/directed-presence.ts), who has been told (told.ts), what rooms answer (host/). @module */
 import type { Element } from 'ltx';
+import { isJoin } from '../stanzas/presence-event.ts';
 import type { DirectedPresenceEvent } from '../../../machines/directed-presence.ts';
-import { roomEvents } from '../../../machines/resource/composition.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isLocal } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel/kernel.ts';
+import type { Kernel, Occasion } from '../kernel/kernel.ts';
 import type { Resource } from '../state/resources.ts';
 import { deliverDirected, forwardPresence } from './deliver.ts';
-import { unavailableFrom } from '../stanzas/unavailable.ts';
 import { forget, isPlaceTaken, isWithdrawn, noteAhead, placesTaken, renote } from './told.ts';
 import type { Home } from '../kernel/home.ts';
 import { unlessFailed, type Task } from '../store/task.ts';
@@ -36,7 +35,10 @@ export function sendDirected(kernel: Kernel, resource: Resource, stanza: Element
     if (needsPredecessors) withPredecessors(stanza, account.predecessors ?? Math.floor(kernel.at));
     resource.parted?.delete(peer);
     inquiries.get(resource)?.delete(peer);
-    return kernel.resources.directed(resource, peer, isAvailable ? roomEvents.told : roomEvents.untold, stanza);
+    const occasion: Occasion = { stanza };
+    const type = isAvailable ? 'directed.available' : 'directed.unavailable';
+    kernel.advance(resource, { type, room: peer, isJoin: isJoin(stanza) }, occasion);
+    return occasion.task;
   };
   // The session was replaced while this stanza waited for the store: nobody would ever say that it has gone.
   if (isAvailable && resource.hasEnded) return undefined;
@@ -93,19 +95,24 @@ export function hasGone(kernel: Kernel, address: string): boolean {
 
 /** Forgets those who have parted (RFC 6121 §4.6.1). A room that has put the resource out is forgotten once all that may have crossed its word
  *  has been answered (THEOREMS A4). Somebody else may still believe in the resource, so it is told, when there are too many of them. */
-function forgetParted(kernel: Kernel, resource: Resource): void {
-  const { config: { delays, directedLimit }, at } = kernel;
+export function forgetParted(kernel: Kernel, resource: Resource): void {
   const { parted } = resource;
-  for (const [address, { at: since, isKnown }] of parted ?? []) {
-    const isTooMany = (parted?.size ?? 0) > directedLimit;
-    if (isKnown && (isTooMany || at - since >= delays.drainTimeout)) forget(kernel, resource, address);
+  for (const [address, { isKnown }] of parted ?? []) {
+    const isTooMany = (parted?.size ?? 0) > kernel.config.directedLimit;
+    if ((isKnown && isTooMany) || hasLongParted(kernel, resource, address)) forget(kernel, resource, address);
     else if (isTooMany) endDirected(kernel, resource, address);
   }
 }
 
+/** Whether a room has put the resource out, and all that may have crossed its word has been answered. */
+export function hasLongParted({ at, config }: Kernel, { parted }: Resource, address: string): boolean {
+  const parting = parted?.get(address);
+  return parting?.isKnown === true && at - parting.at >= config.delays.drainTimeout;
+}
+
 /** An entity that was told directly is told that the resource is not available to it any more. */
 export function endDirected(kernel: Kernel, resource: Resource, peer: string): void {
-  advanceDirected(kernel, resource, peer, roomEvents.gone);
+  kernel.advance(resource, { type: 'directed.ended', room: peer });
 }
 
 /** A contact has been told by way of its subscription: what it was told directly counts no more. */
@@ -117,8 +124,7 @@ export function supersedeDirected(kernel: Kernel, resource: Resource, peer: Bare
     if (jid?.bare !== peer || (isSilent && jid.full !== undefined)) continue;
     if (jid.full !== undefined && !isAvailable && kernel.home?.isNeighbour(jid) === true) kernel.run(forgetIfHeard(kernel, kernel.home, resource, peer, told));
     if (jid.full !== undefined && kernel.accounts.get(peer)?.resources.get(jid.resource ?? '')?.hearsPresence !== true) continue;
-    const event: DirectedPresenceEvent = isAvailable ? { type: 'resource.available' } : { type: 'resource.unavailable', broadcast: true };
-    advanceDirected(kernel, resource, told, event);
+    kernel.advance(resource, { type: isAvailable ? 'directed.superseded' : 'directed.forgotten', room: told });
   }
 }
 
@@ -129,18 +135,6 @@ function* forgetIfHeard(kernel: Kernel, home: Home, resource: Resource, peer: Ba
   inquiries.set(resource, open.set(told, question));
   const isBelieved = yield* home.askAt(peer, question);
   if (open.get(told) === question && open.delete(told) && !isBelieved) forget(kernel, resource, told);
-}
-
-/** The addresses that are to hear of a change of the resource's presence for everybody. */
-export function addressesOf(kernel: Kernel, resource: Resource): readonly string[] {
-  if (resource.directed === undefined) return [];
-  forgetParted(kernel, resource);
-  return [...resource.directed.keys()];
-}
-
-function advanceDirected(kernel: Kernel, resource: Resource, peer: string, event: DirectedPresenceEvent): void {
-  const task = kernel.resources.directed(resource, peer, event, unavailableFrom(resource));
-  if (task !== undefined) kernel.run(task);
 }
 
 /** Sends a resource's directed presence on its way.

@@ -2,11 +2,11 @@
  *  shown it; the user is told likewise of others. Nobody remembers who was told what: it follows from subscriptions,
  *  directed presence and the filter, and is looked at before the change and after it (THEOREMS T6). Spec: XEP-0016
  *  §2.10, §2.11, XEP-0191 §3.3, §3.4. Not here: which changes there are (features/). @module */
+import { changeAccount } from '../../../machines/account/advance.ts';
 import { followFilter } from '../../../machines/messages/sessions.ts';
 import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
-import { hearPresence } from './rooms.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -47,7 +47,7 @@ export function changePrivacy(kernel: Kernel, account: Account, change: () => vo
     tellOthers(kernel, view, after);
     tellUser(kernel, view, after);
     noteShown(kernel, view.resource);
-    followFilter(kernel, view.resource);
+    changeAccount(kernel, account, 'filter.changed', () => followFilter(kernel, view.resource));
   }
   const isSeen = countSeers(kernel, account) > 0;
   if (isSeen || seers > 0) noteSeen(kernel, account, isSeen, seers, subscribers);
@@ -120,7 +120,7 @@ function* heardBy(kernel: Kernel, resource: Resource, { mentioned = [] }: Concer
     if (contacts.has(jid.bare) || told.includes(address) || (jid.full !== undefined && rooms.has(jid.bare))) yield address;
   }
   // A room that has been left, and has not said so yet: the resource goes on believing that it is in (THEOREMS T2.c).
-  for (const [room, { state, nick }] of kernel.resources.visits.of(resource.jid)) if (state.context.visits > 0) yield `${room}/${nick}`;
+  for (const [room, { state, nick }] of resource.visits ?? []) if (state.context.visits > 0) yield `${room}/${nick}`;
 }
 
 /** Nobody is told twice: who was hidden from and who is not, and only who is a subscriber all the time, or was told
@@ -162,7 +162,8 @@ function tellUser(kernel: Kernel, before: View, after: View): void {
 function speakFor(kernel: Kernel, resource: Resource, address: string): void {
   const goodbye = presence({ from: address, to: resource.jid, type: 'unavailable' });
   const to = parseJid(resource.jid);
-  if (to !== undefined) hearPresence(kernel, to, goodbye, () => put(kernel, resource, parcelOf(goodbye)));
+  if (to !== undefined)
+    kernel.wiring.hearPresence(to, goodbye, () => put(kernel, resource, parcelOf(goodbye)));
 }
 
 /** As a subscriber, or as one who was told directly, of whom no more is known than that it is available. */

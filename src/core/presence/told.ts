@@ -1,9 +1,6 @@
 /** The recipients of a resource's directed presence, and which of them have left since, kept so that the list stays
  *  bounded. Spec: RFC 6121 §4.6.1, §4.6.6. Not here: what they are told (directed.ts), when a room says that the
  *  resource has left (machines/visit.ts). @module */
-import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
-import type { DirectedPresenceEvent } from '../../../machines/directed-presence.ts';
-import type { Ordered } from '../../../machines/interpreter.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -14,33 +11,15 @@ import type { Notes } from '../kernel/notes.ts';
 import type { Resource } from '../state/resources.ts';
 import type { Task } from '../store/task.ts';
 
-/** Notes what an entity has been told; says nothing to it.
- *  @returns the effects that would tell it */
-export function note(
-  kernel: Kernel,
-  resource: Resource,
-  peer: string,
-  event: DirectedPresenceEvent,
-): readonly Ordered[] {
-  const directed = (resource.directed ??= new Map());
-  const before = directed.get(peer) ?? stepDirectedPresence.initial;
-  const { state, effects } = kernel.transit(
-    'directed-presence',
-    `${resource.jid} ${peer}`,
-    stepDirectedPresence,
-    before,
-    event,
-  );
+/** What an entity has been told has changed. */
+export function followDirected(kernel: Kernel, resource: Resource, peer: string): void {
+  const { directed, parted, account } = resource;
   const to = parseJid(peer);
   // What was withdrawn is worth remembering only where a broadcast would say it again.
-  const isForgotten =
-    state.hasTag('untold')
-    || (state.hasTag('withdrawn') && (to === undefined || !isSubscriber(resource.account.roster, to.bare)));
-  if (isForgotten) directed.delete(peer);
-  else directed.set(peer, state);
+  if (isWithdrawn(resource, peer as BareJid) && (to === undefined || !isSubscriber(account.roster, to.bare)))
+    directed?.delete(peer);
   renote(kernel, resource, peer);
-  if (isForgotten) resource.parted?.delete(peer);
-  return effects;
+  if (directed?.has(peer) !== true) parted?.delete(peer);
 }
 
 /** Notes a goodbye before the presence leaves for another server or a component, which no crash must overtake.
@@ -138,7 +117,7 @@ export function partFromRoom(kernel: Kernel, resource: Resource, room: BareJid, 
 }
 
 /** The address in a room at which the resource has told it of itself: this occupant's, or else that of another nick. */
-export function toldInRoom({ directed }: Resource, occupant: Jid): Jid | undefined {
+function toldInRoom({ directed }: Resource, occupant: Jid): Jid | undefined {
   if (directed?.get(occupant.full ?? '')?.hasTag('told') === true) return occupant;
   for (const [address, state] of directed ?? [])
     if (state.hasTag('told') && address.startsWith(`${occupant.bare}/`)) return parseJid(address);
@@ -146,9 +125,13 @@ export function toldInRoom({ directed }: Resource, occupant: Jid): Jid | undefin
 }
 
 /** The resource has told a room of itself, or was shown in: it may have been put out before, and is back.
- *  @param formerNick given if the room has confirmed the nick of the present visit */
+ *  @param formerNick given with a welcome */
 export function noteVisited(kernel: Kernel, resource: Resource, occupant: Jid, formerNick?: string): void {
-  if (formerNick !== undefined) moveWithin(kernel, resource, `${occupant.bare}/${formerNick}`, occupant);
+  const state = resource.visits?.get(occupant.bare)?.state;
+  // What a room says late, of a nick under which the client has left it since, makes nobody believe anew.
+  if (occupant.resource === undefined || state?.hasTag('owing') !== true) return;
+  if (formerNick !== undefined && state.hasTag('present'))
+    moveWithin(kernel, resource, `${occupant.bare}/${formerNick}`, occupant);
   resource.parted?.delete(occupant.full ?? '');
   kernel.reconciler?.watch(resource.account.jid, occupant);
 }
@@ -161,10 +144,10 @@ function moveWithin(kernel: Kernel, resource: Resource, last: string, occupant: 
   const after = occupant.full;
   if (before === undefined || after === undefined || before === after) return;
   forget(kernel, resource, before);
-  note(kernel, resource, after, { type: 'directed.available' });
+  kernel.advance(resource, { type: 'directed.moved', room: after });
 }
 
 /** Forgets a recipient of directed presence that knows already that the resource is unavailable. */
 export function forget(kernel: Kernel, resource: Resource, address: string): void {
-  note(kernel, resource, address, { type: 'resource.unavailable', broadcast: true });
+  kernel.advance(resource, { type: 'directed.forgotten', room: address });
 }

@@ -8,8 +8,8 @@ import { NS } from '../xml/namespaces.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import { serialize } from '../xml/writer.ts';
-import { namedKinds, subscriptionValues } from './list.ts';
-import type { Privacy, PrivacyItem, PrivacyKind, PrivacyList, PrivacyRule } from './list.ts';
+import { namedKinds, subscriptionValues } from '../state/privacy-list.ts';
+import type { Privacy, PrivacyItem, PrivacyKind, PrivacyList, PrivacyRule } from '../state/privacy-list.ts';
 
 /** xs:unsignedInt. */
 const MOST_ORDER = 4_294_967_295;

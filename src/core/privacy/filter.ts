@@ -10,8 +10,8 @@ import { NS } from '../xml/namespaces.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { relayedAuthorsOf } from './author.ts';
-import { denialBy, isBlock, subscriptionOf, unknownContact } from './list.ts';
-import type { PrivacyItem, PrivacyKind, PrivacyList } from './list.ts';
+import { denialBy, isBlock, subscriptionOf, unknownContact } from '../state/privacy-list.ts';
+import type { PrivacyItem, PrivacyKind, PrivacyList } from '../state/privacy-list.ts';
 
 /** For whom the filter is asked: a session, or the account as a whole (XEP-0016 §2.2: the default list). */
 export type Asked = Pick<Resource, 'account' | 'activeList'> | Account;

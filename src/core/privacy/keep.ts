@@ -10,8 +10,8 @@ import type { Account, Resource } from '../state/resources.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { writePrivacy } from './document.ts';
-import type { Privacy, PrivacyList } from './list.ts';
-import { blockedBy } from './list.ts';
+import type { Privacy, PrivacyList } from '../state/privacy-list.ts';
+import { blockedBy } from '../state/privacy-list.ts';
 
 /** What an account has that has no lists. */
 export const noPrivacy: Privacy = { lists: new Map(), default: undefined };

@@ -4,7 +4,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { NS } from '../xml/namespaces.ts';
-import type { Node, Relation } from './nodes.ts';
+import type { Node, Relation } from '../state/nodes.ts';
 import type { ItemRecord, NodeAffiliation } from '../store/node-operations.ts';
 import { optionOf } from './options.ts';
 import { isSameAccount, type RemovalTimes } from '../accounts/predecessors.ts';

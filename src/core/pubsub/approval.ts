@@ -10,7 +10,7 @@ import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Asked } from './asked.ts';
 import { keep } from './nodes.ts';
-import type { Node } from './nodes.ts';
+import type { Node } from '../state/nodes.ts';
 
 const formType = `${NS.pubsub}#subscribe_authorization`;
 

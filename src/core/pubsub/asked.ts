@@ -5,7 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { affiliationOf, pubsubError, readingRefusal } from './access.ts';
-import type { Collection, Node, Relation } from './nodes.ts';
+import type { Collection, Node, Relation } from '../state/nodes.ts';
 import type { RemovalTimes } from '../accounts/predecessors.ts';
 import type { Task } from '../store/task.ts';
 

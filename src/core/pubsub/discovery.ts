@@ -11,7 +11,7 @@ import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { readingRefusal } from './access.ts';
 import { isExpired } from './expiry.ts';
-import type { Collection, Relation } from './nodes.ts';
+import type { Collection, Relation } from '../state/nodes.ts';
 import { optionOf } from './options.ts';
 
 /** The nodes that a reader may read (§5.2); an empty list where the owner doesn't exist. */

@@ -3,7 +3,7 @@ import { Element, parse } from 'ltx';
 import { stampOf } from '../stanzas/time.ts';
 import { NS } from '../xml/namespaces.ts';
 import { attributeXml } from '../xml/writer.ts';
-import type { Node } from './nodes.ts';
+import type { Node } from '../state/nodes.ts';
 import type { ItemRecord } from '../store/node-operations.ts';
 import { isOn, optionOf } from './options.ts';
 import type { Options } from './options.ts';

@@ -2,7 +2,7 @@
  *  expired items at the next request to their node. @module */
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
-import type { Collection, Node } from './nodes.ts';
+import type { Collection, Node } from '../state/nodes.ts';
 import type { ItemRecord } from '../store/node-operations.ts';
 import { optionOf } from './options.ts';
 import type { Options } from './options.ts';

@@ -1,63 +1,20 @@
 /** The nodes of one owner, in memory while somebody needs them; the store has the same. Spec: XEP-0060 §3. Not here:
  *  items, which stay in the store. @module */
+import type { Collection, Node } from '../state/nodes.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { PubsubLimits } from '../config.ts';
-import type { QueueState } from '../ordered-queue.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
-import type { Jid } from '../stanzas/jid.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { fixedIn, usualOf } from './known-nodes.ts';
 import { mostItems, usualOptions } from './options.ts';
 import type { Options } from './options.ts';
-import type { NodeAffiliation, NodeRecord } from '../store/node-operations.ts';
+import type { NodeRecord } from '../store/node-operations.ts';
 
 /** Characters of a node's name. */
 const MOST_CHARACTERS = 1_023;
 
 /** Nodes of a service. */
 const MOST_NODES = 20_000;
-
-/** The relation of an address to the owner of nodes, independent of any node's affiliations. */
-export interface Relation {
-  /** Whether the address owns all these nodes. */
-  readonly isOwner: boolean;
-  /** Whether the address may create nodes; the owner of all nodes always may. */
-  readonly isCreator?: boolean;
-  /** Whether the address is subscribed to the owner's presence. */
-  readonly isSubscriber: boolean;
-  /** The owner's roster groups that contain the address. */
-  readonly groups: readonly string[];
-}
-
-/** One node. */
-export interface Node {
-  readonly name: string;
-  options: Options;
-  readonly affiliations: Map<BareJid, NodeAffiliation>;
-  /** Addresses that have subscribed by themselves. */
-  readonly subscriptions: Set<string>;
-}
-
-/** All nodes of an owner. */
-export interface Collection {
-  readonly owner: BareJid;
-  readonly limits: PubsubLimits;
-  readonly nodes: Map<string, Node>;
-  /** Whether the bookmarks of older clients have been converted to items (features/pep/bookmarks.ts). */
-  isMerged?: boolean;
-  /** How many item ids have been generated. */
-  named: number;
-  /** The access models that there are, where they aren't those of an account. */
-  readonly models?: readonly string[];
-  /** Options of a new node, where they aren't the usual ones. */
-  readonly usual?: Options;
-  /** The requests that wait for a node, by its name (turns.ts). */
-  turns?: Map<string, QueueState<() => void>>;
-  /** The names of the owner's roster groups. */
-  groups?(): readonly string[];
-  relationOf(somebody: Jid): Relation;
-}
 
 /** Removes the affiliation and subscriptions of a deleted account, so that a new account of that name inherits none.
  *  @returns whether the node had anything of it */

@@ -15,7 +15,7 @@ import { ownNode } from './asked.ts';
 import type { Asked } from './asked.ts';
 import { itemsEvent } from './events.ts';
 import { add, newNode } from './nodes.ts';
-import type { Collection, Node } from './nodes.ts';
+import type { Collection, Node } from '../state/nodes.ts';
 import { fixedIn } from './known-nodes.ts';
 import { isOn, mostItems, optionOf, PRIVATE_OPTION, readOptions, unmetIn } from './options.ts';
 import type { Options } from './options.ts';

@@ -14,7 +14,7 @@ import type { Asked } from './asked.ts';
 import { itemElement, itemsEvent } from './events.ts';
 import { isExpired } from './expiry.ts';
 import { keep } from './nodes.ts';
-import type { Node } from './nodes.ts';
+import type { Node } from '../state/nodes.ts';
 import type { ItemPage } from '../store/node-operations.ts';
 import { isOn, optionOf } from './options.ts';
 

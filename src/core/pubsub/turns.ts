@@ -4,7 +4,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { OrderedQueue } from '../ordered-queue.ts';
 import type { QueueState } from '../ordered-queue.ts';
 import type { Task } from '../store/task.ts';
-import type { Collection } from './nodes.ts';
+import type { Collection } from '../state/nodes.ts';
 
 /** What keeps the queues, by name. */
 export type Turns = Pick<Collection, 'turns'>;

@@ -6,7 +6,7 @@ import type { Element } from 'ltx';
 import { accept, acceptCopies } from '../messages/accept.ts';
 import { bounce } from '../messages/fate.ts';
 import { isForArchive } from '../messages/reach.ts';
-import { hearPresence } from '../presence/rooms.ts';
+import { hearPresence } from '../host/events.ts';
 import { receiveForeignIq } from './iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';

@@ -1,7 +1,7 @@
 /** Requests and their answers: to whom they go, and who answers when it is the server.
  *  Spec: RFC 6120 §8.2.3, §10.3, RFC 6121 §8.5. Not here: what is answered (features/). @module */
 import { Element } from 'ltx';
-import { isWaiting, postponeWait } from '../../../machines/messages/stored.ts';
+import { isWaiting } from '../../../machines/messages/stored.ts';
 import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
@@ -36,7 +36,7 @@ export function receiveIq(kernel: Kernel, resource: Resource, iq: Element, to: J
   const fault = faultOf(iq);
   if (fault !== undefined) return refuse(kernel, asker, iq, fault);
   if (kernel.config.postponesWait && isWaiting(resource) && isRequest(iq) && iq.getChild('ping', NS.ping) === undefined)
-    postponeWait(kernel, resource);
+    kernel.advance(resource, { type: 'request.received' });
   // Who answers has had the request, whether or not it lives to acknowledge it.
   if (!isRequest(iq) && to !== undefined) resource.unanswered?.delete(keyOf(to, iq));
   if (to !== undefined && !isLocal(kernel, to)) {

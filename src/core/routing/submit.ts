@@ -26,6 +26,7 @@ export function submit(kernel: Kernel, stanza: Element): void {
   withSource(stanza, 'program');
   attrs.from = from.full ?? from.bare;
   attrs.to = to.full ?? to.bare;
+  if (kernel.steps.account !== undefined) return kernel.steps.defer(() => submit(kernel, stanza));
   if (name !== 'message' || (isLocal(kernel, to) && to.local === undefined)) return deliver(kernel, stanza, to);
   // What is said in a user's name concerns his clients, and his archive.
   if (kernel.home?.isNeighbour(from) === true) return kernel.home.send(kernel.home.shardOf(from), { type: 'stanza.submit', stanza: pack(stanza) });

@@ -1,15 +1,13 @@
-/** Resource binding. Spec: RFC 6120 §7. Not here: the session that begins with it (resource/), binding with the log-in (bind2.ts). @module */
+/** Resource binding. Spec: RFC 6120 §7. Not here: the session that begins with it (host/), binding with the log-in (bind2.ts). @module */
 import { Element } from 'ltx';
-import { beginWait } from '../../../machines/messages/stored.ts';
-import { noteArrival } from '../messages/stall.ts';
+import { owingRooms } from '../../../machines/resource/record.ts';
 import type { BareJid, FullJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { regroupAll } from '../presence/groups.ts';
-import { speakForOtherHomes } from '../presence/rooms.ts';
 import { isSubscriptionType } from '../presence/subscriptions.ts';
 import { invariant } from '../invariant.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
-import { prepareResourcepart } from '../stanzas/jid.ts';
+import { parseJid, prepareResourcepart } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { childElements, ownText } from '../stanzas/stanza.ts';
@@ -127,14 +125,12 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   if (isFull) replaced?.push?.advance({ type: 'session.terminated' });
   // The newer stream wins, and the older one is told (RFC 6120 §7.7.2.2 rule 3).
   if (replaced !== undefined) replace(kernel, replaced);
-  kernel.resources.rebind(`${account.jid}/${resourcepart}` as FullJid);
   const resource = new Resource(`${account.jid}/${resourcepart}` as FullJid, account, stream, kernel.nextGeneration());
-  account.resources.set(resourcepart, resource);
   stream.resource = resource;
   kernel.inboxes.sockets.set(stream.id, resource);
-  kernel.resources.startTimers(resource);
-  noteArrival(kernel, resource);
-  beginWait(kernel, resource);
+  const former = kernel.former.get(resource.jid);
+  kernel.former.delete(resource.jid);
+  kernel.advance(resource, { type: 'resource.bound', former });
   // The program around the core may have made the account without a word.
   if (account.exists === true && kernel.groups.lacks(account.jid)) regroupAll(kernel);
   if (kernel.config.admins !== undefined) kernel.lastLogin.set(account.jid, kernel.at);
@@ -151,8 +147,12 @@ function endFormer(kernel: Kernel, { client }: Stream, account: Account): void {
 }
 
 function replace(kernel: Kernel, resource: Resource): void {
-  if (kernel.home !== undefined) speakForOtherHomes(kernel, kernel.home, resource);
-  kernel.resources.route(resource, { type: 'route.replaced' });
+  // A room of this server says goodbye before the session goes, so one of another home is spoken for.
+  for (const room of owingRooms(resource) as BareJid[]) {
+    if (parseJid(room)?.domain === kernel.config.rooms?.domain && kernel.home?.owns(room) === false)
+      kernel.advance(resource, { type: 'session.replacing', room });
+  }
+  kernel.advance(resource, { type: 'resource.replaced' });
 }
 
 function fail(kernel: Kernel, stream: Stream, condition: StanzaErrorCondition): void {

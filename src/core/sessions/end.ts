@@ -1,11 +1,7 @@
 /** What the effects of session and route do to a resource's queues, requests and place in the routing table.
  *  Spec: RFC 6120 §4.4, XEP-0198 §5, DESIGN D1, D5, D6. Not here: when each happens (machines/session.ts,
- *  machines/route.ts), who calls them (resource/). @module */
-import { followSessions, noteClosed, noteDraining, releaseCopies } from '../../../machines/messages/sessions.ts';
-import { takeTurns } from '../../../machines/messages/turns.ts';
-import { letGo } from '../accounts/account.ts';
+ *  machines/route.ts), who calls them (host/effects.ts). @module */
 import { resumeRequests, settleRequest, suspendRequests } from '../accounts/contacts.ts';
-import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../kernel/write.ts';
 import { arriveOrNot } from '../messages/coming.ts';
@@ -13,10 +9,11 @@ import { relieve } from '../messages/congested.ts';
 import { releasePresence } from '../messages/held.ts';
 import { markDisplaced } from '../messages/offline.ts';
 import { askIfAwaited } from '../messages/receipts.ts';
+import { retaining } from '../messages/stored.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
 import type { Resource } from '../state/resources.ts';
 import { remember } from './ended.ts';
-import { conclude, limitAway } from './resumption.ts';
+import { limitAway } from './resumption.ts';
 import { reportConnection } from './visits.ts';
 
 /** The client will answer none of the server's requests. */
@@ -30,16 +27,13 @@ export function stopIntake(kernel: Kernel, resource: Resource): void {
   if (resource.outbox !== undefined) resource.outbox.isClosed = true;
 }
 
-/** The rest of `drainRoute`. It comes last: what has waited for the resource is newer than what `releaseQueue` gives
- *  back. */
-export function beginDrain(kernel: Kernel, resource: Resource): void {
-  arriveOrNot(kernel, resource);
-  takeTurns(kernel);
+/** Displaces the oldest of too many routes that drain. */
+function limitDraining(kernel: Kernel): void {
   // A stop ends all sessions at once, and no new ones follow, so the limit would only cut goodbyes and receipts short.
   if (!kernel.shutdown.hasTag('serving')) return;
   const [oldest] = kernel.draining;
   if (oldest !== undefined && kernel.draining.size > kernel.config.drainingLimit)
-    kernel.resources.route(oldest, { type: 'route.displaced' });
+    kernel.advance(oldest, { type: 'route.displaced' });
 }
 
 /** What the old stream has brought and nobody has begun with is not handled: the client sends it again. Its end is one
@@ -51,10 +45,10 @@ export function dropUnhandled({ stream }: Resource): void {
 /** What has arrived is awaited as a room's goodbye is, or it would be stored and come twice. */
 export function awaitAck(kernel: Kernel, resource: Resource): void {
   if (resource.outbox === undefined || resource.outbox.written.length === 0) return;
-  kernel.resources.route(resource, { type: 'answer.owed' });
+  kernel.advance(resource, { type: 'answer.owed' });
   advanceOutbox(kernel, resource, { type: 'ack.wanted' });
   whenReceived(resource, (isReceived) => {
-    if (isReceived) kernel.resources.route(resource, { type: 'answer.settled' });
+    if (isReceived) kernel.advance(resource, { type: 'answer.settled' });
   });
 }
 
@@ -62,23 +56,22 @@ export function awaitAck(kernel: Kernel, resource: Resource): void {
 export function followRoute(kernel: Kernel, resource: Resource, before: Resource['route']): void {
   const { route } = resource;
   const hasEntered = (tag: 'draining' | 'detached'): boolean => route.hasTag(tag) && !before.hasTag(tag);
-  if (resource.isDraining && before.hasTag('takesMessages')) noteDraining(kernel, resource);
-  if (hasEntered('draining')) kernel.draining.add(resource);
-  else if (hasEntered('detached')) detach(kernel, resource);
+  if (hasEntered('detached')) detach(kernel, resource);
+  if (!hasEntered('draining')) return;
+  kernel.draining.add(resource);
+  arriveOrNot(kernel, resource);
+  kernel.steps.defer(() => limitDraining(kernel));
 }
 
 /** The stream is lost, or another one is to have the session. */
 function detach(kernel: Kernel, resource: Resource): void {
   keepForReturn(kernel, resource);
-  // First, since what is written from here on may overflow the queue and end the session.
   kernel.detached.add(resource);
   reportConnection(kernel, resource, true);
   // The socket may have been full since before the client enabled acknowledgements, and will never drain.
   relieve(kernel, resource);
-  takeTurns(kernel);
   suspendRequests(kernel, resource);
   limitAway(kernel, resource.account);
-  if (resource.claim === undefined) followSessions(kernel, resource.account);
 }
 
 export function deliverQueue(kernel: Kernel, resource: Resource): void {
@@ -86,42 +79,33 @@ export function deliverQueue(kernel: Kernel, resource: Resource): void {
   reportConnection(kernel, resource, false);
   resumeRequests(kernel, resource);
   sendAgain(kernel, resource, resource.outbox?.returnedWith ?? 0);
-  followSessions(kernel, resource.account);
-}
-
-export function redistributeQueue(kernel: Kernel, resource: Resource): void {
-  kernel.detached.delete(resource);
-  releaseOutbox(kernel, resource);
-  conclude(kernel, resource);
 }
 
 /** The client will acknowledge nothing more: what it has not is decided about again, in slices if it is much. */
 export function releaseOutbox(kernel: Kernel, resource: Resource): void {
   const { outbox, route } = resource;
+  kernel.detached.delete(resource);
   if (!route.hasTag('closed')) kernel.missed.losing(resource);
   if (outbox === undefined) return;
   if (outbox.resumption !== undefined) kernel.resumable.delete(outbox.resumption.id);
   markDisplaced(kernel, outbox);
-  releaseCopies(kernel, resource, () => advanceOutbox(kernel, resource, { type: 'queue.released' }));
+  advanceOutbox(kernel, resource, { type: 'queue.released' });
 }
 
 export function closeRoute(kernel: Kernel, resource: Resource): void {
-  const { account, resourcepart } = resource;
-  invariant(account.resources.get(resourcepart) === resource, 'a route that closes is in the routing table');
-  account.resources.delete(resourcepart);
+  const { account, outbox, stream } = resource;
   if (account.resources.size === 0) kernel.reconciler?.unwatch(account.jid);
   kernel.draining.delete(resource);
   kernel.missed.losing(resource);
   kernel.missed.ended(resource);
-  if (resource.outbox !== undefined && !resource.stream.state.hasTag('closed')) {
-    // Or the client sends again what was handled (XEP-0198 §4).
-    kernel.send(resource.stream, ackXml(resource.outbox.state.context.handled));
-    if (resource.stream.state.hasTag('suspended')) remember(kernel, resource);
-  }
-  releaseOutbox(kernel, resource);
+  if (outbox !== undefined && stream.state.hasTag('suspended')) remember(kernel, resource);
   askIfAwaited(kernel, resource);
   dropDeferred(resource);
   arriveOrNot(kernel, resource);
-  noteClosed(kernel, resource);
-  letGo(kernel, account);
+  // The account stays for the rooms' answers, and for what the rest of the step gives back.
+  const last = retaining(kernel, account, () => {
+    // Or the client sends again what was handled (XEP-0198 §4).
+    if (outbox && !stream.state.hasTag('closed')) kernel.send(stream, ackXml(outbox.state.context.handled));
+  });
+  kernel.steps.defer(last);
 }

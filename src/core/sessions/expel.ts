@@ -74,7 +74,7 @@ export function expel(kernel: Kernel, account: BareJid): void {
   endSessions(kernel, account, removed);
   // There is no time to wait for remote rooms: the server says their goodbyes, before the name can be registered again.
   for (const { resource } of [...kernel.streams.values()])
-    if (resource?.account.jid === account) kernel.resources.route(resource, { type: 'route.displaced' });
+    if (resource?.account.jid === account) kernel.advance(resource, { type: 'route.displaced' });
   kernel.accounts.delete(account);
   // Messages that its connections give back are not for whoever takes the name.
   for (const [

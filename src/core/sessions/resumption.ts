@@ -26,15 +26,14 @@ export function enable(kernel: Kernel, resource: Resource, { attrs }: Element): 
   const outbox = new Outbox();
   const time = timeFor(kernel, attrs['max']);
   const isWanted = isTrue(attrs['resume']);
-  kernel.resources.session(resource, { type: 'acks.enabled' });
   // Nobody can log in as an anonymous user again.
   if (isWanted && time > 0 && resource.account.exists === true) {
     // Unpredictable, and known to this client alone (XEP-0198 §5). The first part names it in traces.
     const id = resource.stream.entropy.slice(0, 16) + resource.stream.entropy.slice(32);
     outbox.resumption = { id, time };
     kernel.resumable.set(id, resource);
-    kernel.resources.session(resource, { type: 'resumption.enabled' });
   }
+  kernel.advance(resource, { type: outbox.resumption === undefined ? 'acks.enabled' : 'resumption.enabled' });
   resource.outbox = outbox;
   const { resumption } = outbox;
   return new Element('enabled', {
@@ -85,7 +84,7 @@ export function resumeSession(kernel: Kernel, stream: Stream): void {
   resource.claim = { stream, h };
   stream.claims = resource;
   stream.isBusy = true;
-  kernel.resources.session(resource, { type: 'session.claimed' });
+  kernel.advance(resource, { type: 'session.claimed' });
   // It has missed stanzas, so its client must begin anew, enter its rooms and ask their archives.
   if (resource.push?.state.context.isOverflowed === true)
     kernel.dismiss(resource, { condition: 'resource-constraint' });
@@ -110,7 +109,7 @@ export function proceed(kernel: Kernel, resource: Resource): void {
   stream.repeatsUntil = old.repeatsUntil;
   outbox.returnedWith = h;
   kernel.wiring.stream(stream, { type: 'resume.succeeded' });
-  kernel.resources.session(resource, { type: 'session.resumed' });
+  kernel.advance(resource, { type: 'session.resumed' });
   if (stream.isBusy) kernel.wiring.whenIdle(stream);
 }
 
@@ -131,7 +130,7 @@ export function dropClaim(kernel: Kernel, resource: Resource): void {
   if (claim === undefined) return;
   resource.claim = undefined;
   claim.stream.claims = undefined;
-  kernel.resources.session(resource, { type: 'stream.lost' });
+  kernel.advance(resource, { type: 'stream.lost' });
   limitAway(kernel, resource.account);
 }
 

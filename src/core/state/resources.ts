@@ -2,29 +2,26 @@
  *  these belong to. Data, and what a delivery decision may know of a route. Not here: what happens to
  *  them (the other modules of the core); what an account has stored (store.ts). @module */
 import type { Element } from 'ltx';
+import { ResourceRecord } from '../../../machines/resource/record.ts';
+import type { Visit } from '../../../machines/resource/record.ts';
 import { stepDelivery } from '../../../machines/delivery.ts';
-import type { stepDirectedPresence } from '../../../machines/directed-presence.ts';
 import type { stepIq } from '../../../machines/iq.ts';
 import type { HeldMessageOf, HeldStanzaOf } from '../../../machines/messages/backlog.ts';
 import type { SharedMessageOf } from '../../../machines/messages/entry.ts';
 import { InboxOf } from '../../../machines/messages/inbox.ts';
 import { holdsBack } from '../../../machines/messages/stored.ts';
-import { initialStates } from '../../../machines/resource/composition.ts';
 import { stepReceiver } from '../../../machines/receiver.ts';
 import { stepRoster } from '../../../machines/roster.ts';
 import { stepStream } from '../../../machines/stream.ts';
-import { viewOf } from '../../../machines/view.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
-import type { Eligibility } from '../../../machines/whether.ts';
-import type { PresenceView } from '../../../machines/which.ts';
 import type { ArchiveIds } from '../archive/ids.ts';
 import type { RecentPrivateMessages } from '../archive/private-messages.ts';
 import type { DeferredStanzas } from './client-state.ts';
 import type { SharedGroups } from '../groups.ts';
 import type { Channel, Input, StreamId } from '../input.ts';
 import type { Outbox } from './outbox.ts';
-import type { Privacy } from '../privacy/list.ts';
-import type { Collection, Node } from '../pubsub/nodes.ts';
+import type { Privacy } from './privacy-list.ts';
+import type { Collection, Node } from './nodes.ts';
 import type { Recent } from '../recent.ts';
 import type { ResourceView } from './resource-view.ts';
 import type { SessionPush } from './session-push.ts';
@@ -202,8 +199,16 @@ export interface Claim {
   readonly h: number;
 }
 
+/** A visit, with what the checks of other servers' rooms keep. */
+export interface CheckedVisit extends Visit {
+  /** The `id` of the last check, until its answer. */
+  checkId?: string;
+  /** Since when each check has had an error that the room can't be reached, in milliseconds since the epoch. */
+  unreachableSince?: number;
+}
+
 /** A resource from resource binding until its route has closed (RFC 6120 §7.1, DESIGN D1). */
-export class Resource implements Eligibility, PresenceView, ResourceView {
+export class Resource extends ResourceRecord implements ResourceView {
   readonly jid: FullJid;
   readonly account: Account;
   /** The present one, or the last (XEP-0198 §5). */
@@ -227,10 +232,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   deferred: DeferredStanzas | undefined;
   /** Tells this binding of the full JID from an earlier one (DESIGN D1). */
   readonly generation: number;
-  /** Only resource/ changes these three. */
-  session = initialStates.session;
-  presence = initialStates.presence;
-  route = initialStates.route;
+  declare visits: Map<string, CheckedVisit> | undefined;
   roster = stepRoster.initial;
   delivery = stepDelivery.initial;
   receiver = stepReceiver.initial;
@@ -239,9 +241,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   /** What the server has asked the client, by the request's `id`. */
   readonly requests = new Map<string, typeof stepIq.initial>();
   lastRequest = 0;
-  /** What was told to whom by directed presence, by the address that was told. */
-  directed: Map<string, typeof stepDirectedPresence.initial> | undefined;
-  /** Of those, who has parted since, by address: a room that has put the resource out, somebody who is unavailable. The first to part first. */
+  /** Of `directed`, who has parted since, by address: a room that has put the resource out, somebody who is unavailable. The first to part first. */
   parted: Map<string, Parting> | undefined;
   /** In a cluster, the resources of other homes that have told this one of themselves, whatever its filter made of that; true where they named its full JID. */
   neighbours: Map<string, boolean> | undefined;
@@ -260,6 +260,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   knowsBlocked = false;
 
   constructor(jid: FullJid, account: Account, stream: Stream, generation: number) {
+    super();
     this.jid = jid;
     this.account = account;
     this.stream = stream;
@@ -277,14 +278,6 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
 
   get resourcepart(): string {
     return this.jid.slice(this.account.jid.length + 1);
-  }
-
-  get isDraining(): boolean {
-    return viewOf(this.route.value, this.presence.value).isDraining;
-  }
-
-  get hasEnded(): boolean {
-    return this.session.hasTag('ended');
   }
 
   /** Stanzas for it are held back (machines/messages/held.ts). */
@@ -328,11 +321,6 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
     return (!this.route.hasTag('closed') || !this.hasEnded) && (!this.stream.state.hasTag('closed') || this.isDetached);
   }
 
-  /** It has said that it is available, to whomever. */
-  get isAvailable(): boolean {
-    return viewOf(this.route.value, this.presence.value).isAvailable;
-  }
-
   /** It hears presence that is sent to the bare JID: one in invisible mode also before it has sent any
    *  (RFC 6121 §8.5.2.1.2, XEP-0186 §3.1.1). */
   get hearsPresence(): boolean {
@@ -344,15 +332,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
     return this.lastPresence !== undefined;
   }
 
-  get hasOptedOut(): boolean {
-    return viewOf(this.route.value, this.presence.value).hasOptedOut;
-  }
-
   get isInterested(): boolean {
     return this.roster.hasTag('interested');
-  }
-
-  get priority(): number {
-    return this.presence.context.priority;
   }
 }

@@ -33,7 +33,8 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
         return kernel.dismiss(resource, { condition: 'undefined-condition', text: 'An acknowledgement has a count' });
       const count = kernel.config.promptAcks === true ? correctedCount(outbox, h, resource.uncounted) : h;
       resource.uncounted = 0;
-      advanceOutbox(kernel, resource, { type: 'ack.received', h: count });
+      const conclude = (): void => advanceOutbox(kernel, resource, { type: 'ack.received', h: count });
+      kernel.advance(resource, { type: 'messages.received', conclude });
       return reportAckDelay(kernel, resource);
     }
     default:

@@ -6,6 +6,7 @@ import type { BareJid, StreamErrorCondition } from '../../../machines/vocabulary
 import { stepStream } from '../../../machines/stream.ts';
 import type { StreamEvent } from '../../../machines/stream.ts';
 import type { EffectOf, TimerEvent } from '../../../machines/step.ts';
+import { hearStream } from '../host/events.ts';
 import { bindInline, boundXml } from '../sessions/bind2.ts';
 import { bindingError, bindRequestOf, bindResource, bindResultXml } from '../sessions/binding.ts';
 import { isBarred } from '../sessions/expel.ts';
@@ -47,7 +48,7 @@ export function advanceStream(kernel: Kernel, stream: Stream, event: StreamEvent
   if (stream.claims !== undefined && !state.hasTag('negotiating') && !stream.isBound) dropClaim(kernel, stream.claims);
   for (const effect of effects) {
     perform(kernel, stream, effect);
-    if (stream.resource !== undefined) kernel.resources.stream(stream.resource, event, effect);
+    if (stream.resource !== undefined) hearStream(kernel, stream.resource, event, effect);
   }
   return !ignored;
 }

@@ -73,7 +73,7 @@ function interrupt(kernel: Kernel, stream: Stream, resource: Resource, condition
   // It does not read, such as a telephone without a network.
   if (condition === 'resource-constraint') return advanceStream(kernel, stream, { type: 'reader.stuck' });
   if (condition !== 'system-shutdown') return false;
-  kernel.resources.session(resource, { type: 'session.suspended' });
+  kernel.advance(resource, { type: 'session.suspended' });
   return true;
 }
 
@@ -227,7 +227,7 @@ function completed(kernel: Kernel, resource: Resource, stanza: Element, onward: 
 
 function broadcastPresence(kernel: Kernel, resource: Resource, stanza: Element): Task | undefined {
   if (stanza.attrs.type === 'unavailable') {
-    kernel.resources.presence(resource, { type: 'presence.unavailable' }, stanza);
+    kernel.advance(resource, { type: 'presence.unavailable' }, { stanza });
     return undefined;
   }
   const event = availableEventOf(stanza);
@@ -235,7 +235,7 @@ function broadcastPresence(kernel: Kernel, resource: Resource, stanza: Element):
     const error = new StanzaError('bad-request', 'A priority is an integer from -128 to 127.');
     return refuse(kernel, resource, stanza, error);
   }
-  const become = (): void => kernel.resources.presence(resource, event, stanza);
+  const become = (): void => kernel.advance(resource, event, { stanza });
   if (resource.account.roster !== undefined) {
     become();
     return undefined;

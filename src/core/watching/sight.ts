@@ -8,8 +8,8 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Place } from '../kernel/observer.ts';
 import { denialOf } from '../privacy/filter.ts';
-import { isBlock } from '../privacy/list.ts';
-import type { PrivacyKind } from '../privacy/list.ts';
+import { isBlock } from '../state/privacy-list.ts';
+import type { PrivacyKind } from '../state/privacy-list.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { isLocal, mayFederate } from '../kernel/destination.ts';
 

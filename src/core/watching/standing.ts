@@ -1,5 +1,6 @@
 /** Where the machines stand and what waits, for whoever begins to watch later than they began. Not here: what happens
  *  from then on (observers.ts). @module */
+import { owingRooms } from '../../../machines/resource/record.ts';
 import type { FullJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -63,12 +64,18 @@ export function* placesOf(kernel: Kernel, links: () => Iterable<Place>): Generat
   for (const account of kernel.accounts.values()) if (!account.inbox.isEmpty) yield* placesOfInbox(account);
   yield* links();
   for (const service of kernel.services.values()) yield* service.places?.(most) ?? [];
-  const { visits } = kernel.resources;
-  for (const full of visits.awaiting) {
-    for (const [room, { state }] of firstOf(visits.owing(full)))
-      yield { machine: 'visit', of: `${full} ${room}`, state: state.value, waiting: 0 };
+  for (const resource of awaitingRooms(kernel)) {
+    const { jid, visits } = resource;
+    for (const room of firstOf(owingRooms(resource)))
+      yield { machine: 'visit', of: `${jid} ${room}`, state: visits?.get(room)?.state.value, waiting: 0 };
   }
   for (const account of kernel.accounts.values()) yield* placesOfAccount(account);
+}
+
+/** The sessions, closed ones included, to whose full JID a room owes a goodbye. */
+export function* awaitingRooms({ accounts, former }: Kernel): Generator<Resource> {
+  for (const { resources } of [...accounts.values(), { resources: former }])
+    for (const resource of resources.values()) if (owingRooms(resource).length > 0) yield resource;
 }
 
 function* placesOfInbox({ jid: account, inbox }: Account): Generator<InboxPlace> {

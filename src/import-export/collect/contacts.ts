@@ -2,8 +2,8 @@
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { readItems, writePrivacy } from '../../core/privacy/document.ts';
-import { subscriptionValues } from '../../core/privacy/list.ts';
-import type { PrivacyItem, PrivacyList } from '../../core/privacy/list.ts';
+import { subscriptionValues } from '../../core/state/privacy-list.ts';
+import type { PrivacyItem, PrivacyList } from '../../core/state/privacy-list.ts';
 import { StanzaError } from '../../core/stanzas/error.ts';
 import { parseBare, parseJid } from '../../core/stanzas/jid.ts';
 import { ownChildren } from '../../core/stanzas/stanza.ts';

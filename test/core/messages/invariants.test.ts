@@ -31,29 +31,37 @@ beforeEach(async () => {
 const enter = (position?: number) => admit(host, message, parseJid(juliet)!, { position })!;
 const copy = (entry: Entry) => addCopy(host, entry, phone, parcelOf(message), false);
 
-test('1: no message enters between two others', () => {
+const inStep = (name: string, check: () => void) =>
+  test(name, () => host.steps.run(phone.account, { type: 'test' }, check));
+
+test('no message changes outside a step of its account', () => {
+  expect(() => copy(enter())).toThrow('step of its own');
+  expect(() => host.steps.run({}, { type: 'test' }, () => copy(enter()))).toThrow('step of its own');
+});
+
+inStep('1: no message enters between two others', () => {
   expect(() => enter(0.5)).toThrow('position');
 });
 
-test('2: a message leaves once', () => {
+inStep('2: a message leaves once', () => {
   const entry = enter();
   advanceEntry(host, entry, { type: 'message.refused' });
   expect(() => copy(entry)).toThrow('leaves its inbox once');
 });
 
-test('3: a session has one copy', () => {
+inStep('3: a session has one copy', () => {
   const entry = enter();
   copy(entry);
   expect(() => copy(entry)).toThrow('one copy');
 });
 
-test('4: no message is sent or stored while an earlier one of its sender waits', () => {
+inStep('4: no message is sent or stored while an earlier one of its sender waits', () => {
   wait(host, enter(), message);
   expect(() => copy(enter())).toThrow('sent in order');
   expect(() => advanceEntry(host, enter(), { type: 'store.asked' })).toThrow('stored in order');
 });
 
-test('5: no copy overtakes a stored message', () => {
+inStep('5: no copy overtakes a stored message', () => {
   phone.account.inbox.noteStored('unreceived');
   expect(() => sendCopies(host, [copy(enter())])).toThrow('stored messages first');
 });

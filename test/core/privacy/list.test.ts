@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { parseJid } from '../../../src/core/stanzas/jid.ts';
 import type { Jid } from '../../../src/core/stanzas/jid.ts';
-import { blockedBy, denialBy, namedKinds, subscriptionValues, unknownContact, withBlocks } from '../../../src/core/privacy/list.ts';
-import type { PrivacyItem, PrivacyKind, PrivacyRule, RosterFacts } from '../../../src/core/privacy/list.ts';
+import { blockedBy, denialBy, namedKinds, subscriptionValues, unknownContact, withBlocks } from '../../../src/core/state/privacy-list.ts';
+import type { PrivacyItem, PrivacyKind, PrivacyRule, RosterFacts } from '../../../src/core/state/privacy-list.ts';
 
 const kinds: readonly PrivacyKind[] = [...namedKinds, 'other'];
 const all: PrivacyRule = { type: 'all' };

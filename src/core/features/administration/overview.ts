@@ -1,6 +1,7 @@
 /** Commands that report on accounts. A result says so when the server lacks some of the data. Spec:
  *  XEP-0133 §4.8, §4.9, §4.10, §4.13, §4.15, §4.18, §4.20. @module */
 import { Element } from 'ltx';
+import { roomsWhere } from '../../../../machines/resource/record.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
 import { storedItems } from '../../accounts/contacts.ts';
@@ -98,8 +99,9 @@ export function* profileOf(kernel: Kernel, jid: BareJid, withContacts: boolean):
     const resources = [...account.resources.values()]
       .filter(({ isDraining }) => !isDraining)
       .map(({ resourcepart }) => resourcepart);
-    const visits = [...account.resources.values()].flatMap((each) => kernel.resources.visits.owing(each.jid));
-    const rooms = visits.filter(([, { state }]) => state.context.isInside).map(([room]) => room);
+    const rooms = [...account.resources.values()].flatMap((each) =>
+      roomsWhere(each, ({ context }) => context.isInside),
+    );
     return {
       lastLogin: kernel.lastLogin.get(jid),
       resources,

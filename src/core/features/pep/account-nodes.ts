@@ -17,7 +17,7 @@ import type { Audience } from '../../pubsub/audience.ts';
 import { eventMessage, lastItemXml, typeOfEvents } from '../../pubsub/events.ts';
 import { isExpired } from '../../pubsub/expiry.ts';
 import { readNodes, restored } from '../../pubsub/nodes.ts';
-import type { Collection, Node, Relation } from '../../pubsub/nodes.ts';
+import type { Collection, Node, Relation } from '../../state/nodes.ts';
 import type { LastItem, NodeRecord, ReaderStanding } from '../../store/node-operations.ts';
 import { isOn, optionOf } from '../../pubsub/options.ts';
 import type { Account, Resource } from '../../state/resources.ts';
@@ -117,7 +117,7 @@ export class AccountNodes {
   /** Sends a client's presence once more, with something else in it. */
   showAgain(resource: Resource, presence: Element): void {
     const event = availableEventOf(presence);
-    if (event !== undefined) this.#kernel.resources.presence(resource, event, presence);
+    if (event !== undefined) this.#kernel.advance(resource, event, { stanza: presence });
   }
 
   /** Handles presence: a client that becomes available gets the last items of the nodes that it asks for (§4.3.2). */

@@ -5,7 +5,7 @@ import { Element, parse } from 'ltx';
 import { readingRefusal } from '../../pubsub/access.ts';
 import { itemsEvent } from '../../pubsub/events.ts';
 import { add, newNode, restored } from '../../pubsub/nodes.ts';
-import type { Node } from '../../pubsub/nodes.ts';
+import type { Node } from '../../state/nodes.ts';
 import type { ItemRecord, LastItem } from '../../store/node-operations.ts';
 import { mostItems, optionOf } from '../../pubsub/options.ts';
 import type { Account } from '../../state/resources.ts';

@@ -7,7 +7,7 @@ import type { Asked } from '../../pubsub/asked.ts';
 import { changesIn, listOf, othersIn } from '../../pubsub/bookmarks.ts';
 import { itemsEvent } from '../../pubsub/events.ts';
 import { add, newNode } from '../../pubsub/nodes.ts';
-import type { Node } from '../../pubsub/nodes.ts';
+import type { Node } from '../../state/nodes.ts';
 import type { ItemRecord } from '../../store/node-operations.ts';
 import { mostItems, optionsForm } from '../../pubsub/options.ts';
 import type { Account } from '../../state/resources.ts';

@@ -8,7 +8,7 @@ import type { ShardRequest } from '../../kernel/shard-request.ts';
 import type { Home } from '../../kernel/home.ts';
 import { listOf } from '../../privacy/filter.ts';
 import type { Interested } from '../../pubsub/audience.ts';
-import type { Node } from '../../pubsub/nodes.ts';
+import type { Node } from '../../state/nodes.ts';
 import type { Account } from '../../state/resources.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';

@@ -8,7 +8,7 @@ import type { Discovery, Feature, Host, IqAnswer, IqRequest, PrivateDocument } f
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';
 import { expires } from '../../pubsub/expiry.ts';
-import type { Relation } from '../../pubsub/nodes.ts';
+import type { Relation } from '../../state/nodes.ts';
 import { answerPubsub } from '../../pubsub/requests.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { infoElement } from '../../stanzas/info.ts';

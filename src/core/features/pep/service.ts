@@ -11,7 +11,7 @@ import { eventMessage } from '../../pubsub/events.ts';
 import { readingRefusal } from '../../pubsub/access.ts';
 import { decisionIn } from '../../pubsub/approval.ts';
 import { forgetPerson, readNodes, writeNode } from '../../pubsub/nodes.ts';
-import type { Collection, Node, Relation } from '../../pubsub/nodes.ts';
+import type { Collection, Node, Relation } from '../../state/nodes.ts';
 import { usualOptions } from '../../pubsub/options.ts';
 import { answerPubsub } from '../../pubsub/requests.ts';
 import { deliverCopies } from '../../routing/arrive.ts';

@@ -4,6 +4,7 @@
  *  and retries (dispatcher.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { awaitReturn } from '../../host/timers.ts';
 import { sendersOf } from '../../../../machines/messages/entry.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { chosenIn } from '../../../../machines/which.ts';
@@ -245,7 +246,7 @@ export class Notifier implements Push {
       if (push === undefined) this.#trackEarlier(resource, this.#attach(resource));
       else push.advance({ type: 'push.ended' });
       if (push?.state.context.isOverflowed === true) kernel.dismiss(resource, { condition: 'resource-constraint' });
-      else if (session.hasTag('detached')) kernel.resources.awaitReturn(resource);
+      else if (session.hasTag('detached')) awaitReturn(kernel, resource);
     }
   }
 

@@ -4,7 +4,6 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { stepNotification } from '../../../../machines/notification.ts';
 import type { NotificationEvent } from '../../../../machines/notification.ts';
-import { timers } from '../../../../machines/resource/timers.ts';
 import type { TimerEvent } from '../../../../machines/step.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Resource } from '../../state/resources.ts';
@@ -163,9 +162,11 @@ export class PushSession implements SessionPush {
     if (!this.#hidesMessage()) return this.limitQueue();
     // A session that another stream has claimed has no timer that could run out.
     const isClaimed = this.#resource.session.hasTag('returning');
-    this.#kernel.resources.session(
+    this.#kernel.advance(
       this.#resource,
-      isClaimed ? { type: 'session.abandoned', reason: 'resumptionTimeout' } : timers.resumptionTimeout.event,
+      isClaimed
+        ? { type: 'session.abandoned', reason: 'resumptionTimeout' }
+        : { type: 'timer.expired', timer: 'resumptionTimeout' },
     );
   }
 

@@ -2,6 +2,7 @@
  *  §2.1, §2.2, §2.3, §2.4, §2.5, §2.6, §2.7, §4. Not here: which messages it sees (listing.ts), slow readers
  *  (pacing.ts), that nothing is pushed to it (machines/receiver.ts). @module */
 import { Element, parse } from 'ltx';
+import { changeAccount } from '../../../../machines/account/advance.ts';
 import { isAvailableForStored } from '../../../../machines/messages/entry.ts';
 import { beginFetching } from '../../../../machines/messages/sessions.ts';
 import { textOf } from '../../archive/marked.ts';
@@ -57,7 +58,8 @@ function serve(
   if (action instanceof StanzaError) return action;
   const [kernel, resource] = [kernelOf(host), resourceOf(view)];
   // A client that only purges reads no stored messages itself, and must not keep them from the user's other clients.
-  if (action !== purge) beginFetching(kernel, resource);
+  if (action !== purge)
+    changeAccount(kernel, resource.account, 'fetch.requested', () => beginFetching(kernel, resource));
   return inTurn(kernel, resource, perform(kernel, resource, action));
 }
 

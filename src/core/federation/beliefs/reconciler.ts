@@ -2,6 +2,7 @@
  *  do with which domain, and has each domain checked. Spec: THEOREMS T17. Not here: when (domain-check.ts), what other
  *  domains have missed (goodbyes.ts). @module */
 import type { Element } from 'ltx';
+import { owingRooms } from '../../../../machines/resource/record.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { isBlocked, isForeign, isRemote } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -132,10 +133,9 @@ export class Reconciler implements Reconciliation {
     };
     for (const account of kernel.accounts.values()) {
       if (account.resources.size > 0) this.watchContacts(account);
-      const visits = [...account.resources.values()].flatMap(({ jid }) => kernel.resources.visits.owing(jid));
       watchAll(
         account.jid,
-        visits.map(([room]) => room),
+        [...account.resources.values()].flatMap((resource) => owingRooms(resource)),
       );
     }
     for (const [room, { sessions }] of roomsOf(kernel)?.loaded ?? []) watchAll(room, sessions.keys());

@@ -2,17 +2,17 @@
  *  Not here: when (domain-check.ts), what follows from an answer (machines/visit.ts), the guests of rooms here
  *  (guests.ts). @module */
 import { Element } from 'ltx';
+import { isVisiting, owingRooms } from '../../../../machines/resource/record.ts';
 import type { VisitEvent } from '../../../../machines/visit.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { deliver } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { isAllowed } from '../../privacy/filter.ts';
-import type { Visit } from '../../resource/visits.ts';
 import { conditionOf, isUnreachable } from '../../stanzas/error.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { childIn, resultOf } from '../../stanzas/stanza.ts';
-import type { Account, Resource } from '../../state/resources.ts';
+import type { Account, CheckedVisit, Resource } from '../../state/resources.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { SHORT_OUTAGE_MS } from './backoff.ts';
 import type { Check } from './domain-check.ts';
@@ -54,7 +54,7 @@ export class RoomChecks {
   /** One check for each visit of an account's sessions to a room of a domain. */
   *visitsOf({ resources }: Account, domain: string): Generator<Check> {
     for (const resource of resources.values()) {
-      for (const [room] of this.#kernel.resources.visits.owing(resource.jid)) {
+      for (const room of owingRooms(resource) as BareJid[]) {
         if (parseJid(room)?.domain !== domain || this.#visitOf(resource, room) === undefined) continue;
         yield {
           ask: () => this.#tell(resource, room, 'check.due'),
@@ -94,13 +94,13 @@ export class RoomChecks {
     return [];
   }
 
-  #visitOf(resource: Resource, room: BareJid): Visit | undefined {
+  #visitOf(resource: Resource, room: BareJid): CheckedVisit | undefined {
     const isLive = resource.account.resources.get(resource.resourcepart) === resource && !resource.isDraining;
-    return isLive ? this.#kernel.resources.visits.current(resource.jid, room) : undefined;
+    return isLive && isVisiting(resource, room) ? resource.visits?.get(room) : undefined;
   }
 
   #tell(resource: Resource, room: BareJid, type: CheckEvent): void {
-    if (this.#visitOf(resource, room) !== undefined) this.#kernel.resources.visit(resource, room, { type });
+    if (this.#visitOf(resource, room) !== undefined) this.#kernel.advance(resource, { type, room });
   }
 
   /** Sends the question that a visit has ordered. */

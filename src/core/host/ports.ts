@@ -1,33 +1,35 @@
-/** Makes the core a host of the rules of delivery (machines/messages/host.ts). @module */
+/** Makes the core the host of its accounts (machines/account/). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import type { Limits, Ports, SessionTimer } from '../../../machines/messages/host.ts';
-import { delayOf, expire } from '../../../machines/messages/stored.ts';
+import { changeAccount } from '../../../machines/account/advance.ts';
+import type { TimerKind } from '../../../machines/account/lifecycle.ts';
+import type { Limits } from '../../../machines/messages/host.ts';
 import { nextSlice } from '../../../machines/messages/turns.ts';
 import type { Reach } from '../../../machines/whether.ts';
 import { letGo } from '../accounts/account.ts';
-import type { InboxHost } from '../kernel/delivery-hosts.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { advanceOutbox, write } from '../kernel/write.ts';
 import { admits } from '../privacy/filter.ts';
 import { parcelOf } from '../state/parcel.ts';
 import type { Parcel } from '../state/parcel.ts';
 import type { Account, Entry, Resource } from '../state/resources.ts';
 import type { OfflineMessage } from '../store/store.ts';
-import type { Task } from '../store/task.ts';
-import { isAnyComing } from './coming.ts';
-import { passesBy } from './content.ts';
-import { decisionOf } from './decision.ts';
-import { carbonsOf, contentOf, heldOf, prepareRepeat, reachOrRefuse, store } from './deliver.ts';
-import { prepareAside, stamp } from './offline.ts';
-import { isRefusal, reachOf } from './reach.ts';
-import { askSocket, copyOf, isToBeSent } from './receipts.ts';
-import { mayBeReturn } from './returned.ts';
-import { noteArrival } from './stall.ts';
-import { awaitReceipt, readStored, removeStored, retaining, writeStored } from './stored.ts';
-import { noteLeft } from './unreceived.ts';
+import { isAnyComing } from '../messages/coming.ts';
+import { passesBy } from '../messages/content.ts';
+import { decisionOf } from '../messages/decision.ts';
+import { carbonsOf, contentOf, heldOf, prepareRepeat, reachOrRefuse, store } from '../messages/deliver.ts';
+import { prepareAside, stamp } from '../messages/offline.ts';
+import { isRefusal, reachOf } from '../messages/reach.ts';
+import { askSocket, copyOf, isToBeSent } from '../messages/receipts.ts';
+import { mayBeReturn } from '../messages/returned.ts';
+import { noteArrival } from '../messages/stall.ts';
+import { awaitReceipt, readStored, removeStored, retaining, writeStored } from '../messages/stored.ts';
+import { noteLeft } from '../messages/unreceived.ts';
+import { Effects } from './effects.ts';
+import { cancelTimer, startTimer } from './timers.ts';
 
 /** In characters. The configuration can change while the server runs. */
-const limitsOf = (host: InboxHost): Limits => ({
+const limitsOf = (host: Kernel): Limits => ({
   held: 4_194_304,
   allHeld: 67_108_864,
   repeated: 4 * host.resumptionLimits.queue,
@@ -37,11 +39,7 @@ const limitsOf = (host: InboxHost): Limits => ({
   },
 });
 
-const timerNames = { offlineWait: 'wait', offlineWaitLimit: 'wait-limit', storeRetry: 'stored' } as const;
-
-const timerOf = ({ generation }: Resource, timer: SessionTimer): string => `${timerNames[timer]} ${generation}`;
-
-export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
+export const portsOf = (host: Kernel): Kernel['ports'] => ({
   limits: limitsOf(host),
   reachOf: (entry: Entry, message: Element) => reachOrRefuse(host, entry, message),
   wouldStore: (_, message: Element) => passesBy(message) === undefined,
@@ -72,11 +70,9 @@ export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
   removeStored: (resource: Resource, removal) => removeStored(host, resource, removal),
   asideOf: (entry: Entry) => prepareAside(host, entry),
 
-  startTimer(resource: Resource, timer) {
-    const delayMs = delayOf(timer, host.ports.limits);
-    host.startTimer(timerOf(resource, timer), timer, () => expire(host, resource, timer), delayMs);
-  },
-  cancelTimer: (resource: Resource, timer) => host.cancelTimer(timerOf(resource, timer)),
+  startTimer: (resource: Resource, timer: TimerKind) => startTimer(host, resource, timer),
+  cancelTimer: (resource: Resource, timer: TimerKind) => cancelTimer(host, resource, timer),
+  performerOf: (resource: Resource, event, occasion) => new Effects(host, resource, event?.type, occasion),
 
   decided: ({ to }: Entry, message: Element, reach: Reach<Resource>) =>
     host.onDecision?.(decisionOf(host, message, to, reach)),
@@ -101,14 +97,17 @@ export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
   takeBack({ to }: Entry, message: Element) {
     const reach = mayBeReturn(host, message, to) ? reachOf(host, message, to) : undefined;
     const isToKeep = reach !== undefined && isRefusal(reach) && reach.reason.code === 'no-such-session';
-    return isToKeep ? () => host.deliver(message, to) : undefined;
+    if (isToKeep) host.deliver(message, to);
+    return isToKeep;
   },
   noteArrival: (resource: Resource) => noteArrival(host, resource),
   askSocket: (resource: Resource) => askSocket(host, resource),
   // The next slice is due when the store has answered all before it. A timer would not do: neither a stop nor a home
   // that moves waits for one.
   awaitSlice(account: Account) {
-    const goOn = retaining(host, account, () => nextSlice(host, account));
+    const goOn = retaining(host, account, () =>
+      changeAccount(host, account, 'slice.due', () => nextSlice(host, account)),
+    );
     host.ask({ op: 'account.read', account: account.jid }, goOn, goOn);
   },
   throttle: (isOn) => host.throttle(isOn),

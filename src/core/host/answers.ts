@@ -30,7 +30,3 @@ const hasStatus = ({ children }: Element, code: string): boolean =>
       && x.attrs.xmlns === NS.mucUser
       && x.getChildren('status').some(({ attrs }) => String(attrs.code) === code),
   );
-
-/** Whether presence asks to enter a room. The old way, without an element, is known only by the room's welcome. */
-export const isJoin = (presence: Element): boolean =>
-  presence.attrs.type === undefined && presence.getChild('x', NS.muc) !== undefined;

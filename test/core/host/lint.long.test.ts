@@ -1,4 +1,4 @@
-/** Only src/core/resource/ joins the machines of a resource, and the linter says so (DESIGN D18). @module */
+/** Only src/core/host/ joins the machines of a resource, and the linter says so (DESIGN D18). @module */
 import { join } from 'node:path';
 import { ESLint } from 'eslint';
 import { expect, test } from 'vitest';
@@ -18,5 +18,5 @@ test.for([
 ])('only the host may import %s', { timeout: 60_000 }, async ([name, file]) => {
   const code = `import { ${name} } from '../../../machines/${file}.ts';\nexport const used = ${name};\n`;
   expect(await rulesBrokenBy(code, 'src/core/presence/new.ts')).toEqual(['no-restricted-imports']);
-  expect(await rulesBrokenBy(code, 'src/core/resource/new.ts')).toEqual([]);
+  expect(await rulesBrokenBy(code, 'src/core/host/new.ts')).toEqual([]);
 });

@@ -1,0 +1,108 @@
+/** The steps of an account, which change it in place. The core calls these, and `stepAccount` is their pure form. Each
+ *  runs to its end, and one that arises meanwhile waits. Spec: DESIGN D8, D11, D18, D21. @module */
+import { decide } from '../messages/decide.ts';
+import { advanceEntry } from '../messages/entries.ts';
+import type { Account, Entry, Host, Read, Removal } from '../messages/host.ts';
+import { takePage } from '../messages/pages.ts';
+import type { Page } from '../messages/pages.ts';
+import { endRemoval } from '../messages/removals.ts';
+import { expire, postponeWait } from '../messages/stored.ts';
+import { takeTurns } from '../messages/turns.ts';
+import type { LifecycleEvent } from '../resource/rules.ts';
+import { bind, takeLifecycleEvent } from './lifecycle.ts';
+import type { AccountHost, BoundSession, TimerKind } from './lifecycle.ts';
+
+/** What happens to one session. */
+export type SessionStepEvent =
+  | LifecycleEvent
+  | { readonly type: 'resource.bound'; readonly former: BoundSession | undefined }
+  | { readonly type: 'request.received' }
+  /** `conclude` gives each stanza that the client has acknowledged its receipt. */
+  | { readonly type: 'messages.received'; readonly conclude: () => void }
+  /** The answer to `readStored`, without a page if the store has failed. */
+  | { readonly type: 'store.loaded'; readonly read: Read; readonly page: Page | undefined }
+  | { readonly type: 'store.removed'; readonly removal: Removal; readonly isDone: boolean }
+  | { readonly type: 'timer.expired'; readonly timer: TimerKind };
+
+/** Advances an account by an event of one of its sessions.
+ *  @returns whether the event means anything; undefined if it has to wait */
+export function advanceSession<Given>(
+  host: AccountHost<unknown, Given>,
+  session: BoundSession,
+  event: SessionStepEvent,
+  given?: NoInfer<Given>,
+): boolean | undefined {
+  const step = (): boolean => {
+    const isMeant = take(host, session, event, given) !== false;
+    // Nothing may be written to a new session before the result of its binding.
+    if (event.type !== 'resource.bound') takeTurns(host, session.account);
+    return isMeant;
+  };
+  return host.steps.run(session.account, event, step, session);
+}
+
+function take<Given>(host: AccountHost<unknown, Given>, session: BoundSession, event: SessionStepEvent, given?: Given) {
+  switch (event.type) {
+    case 'resource.bound':
+      return bind(host, session, event.former);
+    case 'request.received':
+      return postponeWait(host, session);
+    case 'messages.received':
+      return event.conclude();
+    case 'store.loaded':
+      return takePage(host, session, event.read, event.page);
+    case 'store.removed':
+      return endRemoval(host, session, event.removal, event.isDone);
+    case 'timer.expired':
+      return takeTimer(host, session, event.timer);
+    default:
+      return takeLifecycleEvent(host, session, event, given);
+  }
+}
+
+function takeTimer(host: AccountHost, session: BoundSession, timer: TimerKind): void {
+  if (timer === 'storeRetry' || timer === 'offlineWait' || timer === 'offlineWaitLimit') expire(host, session, timer);
+  else if (timer !== 'formerTimeout') takeLifecycleEvent(host, session, { type: 'timer.expired', timer });
+  else if (!host.table.restartsWait) takeLifecycleEvent(host, session, { type: 'former.expired' });
+  // A session that has ended has the whole time of its own drain.
+  else if (!session.isDraining) takeLifecycleEvent(host, session, { type: 'timer.expired', timer: 'drainTimeout' });
+}
+
+/** Advances an account by a message that has entered its inbox.
+ *  @param text the message, where the host has written it already
+ *  @returns what the host's `store` has returned, if the message goes there */
+export function acceptMessage<Work>(host: Host<Work>, entry: Entry, message: unknown, text?: string): Work | undefined {
+  const isQueued = host.steps.account !== undefined;
+  const step = (): Work | undefined => {
+    const work = decide(host, entry, message, text);
+    // The work has yet to ask the store, and no later message may do so before.
+    if (work === undefined) takeTurns(host, entry.account);
+    else if (isQueued) host.ports.run?.(work);
+    return work;
+  };
+  return host.steps.run(entry.account, accepted, step, entry);
+}
+
+const accepted = { type: 'message.accepted' };
+
+/** Tells a message what the host has done with it, or what the store has answered. */
+export function noteMessage(
+  host: Host,
+  entry: Entry | undefined,
+  type: 'store.asked' | 'store.confirmed' | 'store.refused' | 'message.refused' | 'copy.lost',
+): undefined {
+  if (entry !== undefined) changeAccount(host, entry.account, type, () => advanceEntry(host, entry, { type }));
+}
+
+/** Changes an account for a reason that only its host knows, such as a full socket or a privacy list. Where the host is
+ *  carrying out an effect of this account, the change is a part of that effect; otherwise it is a step.
+ *  @param type what observers call the event */
+export function changeAccount(host: Host, account: Account, type: string, change: () => void): void {
+  if (host.steps.account === account) change();
+  else host.steps.run(account, { type }, change);
+}
+
+/** Gives the messages of an account their turns, if such changes have left any due. */
+export function settleAccount(host: Host, account: Account): void {
+  if (host.inboxes.due.has(account)) host.steps.run(account, { type: 'turn.due' }, () => takeTurns(host, account));
+}

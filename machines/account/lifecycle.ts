@@ -1,0 +1,185 @@
+/** Joins the machines of a resource to the messages of its account, and to the host. Spec: XEP-0198 §5, DESIGN D1, D5,
+ *  D11. Not here: the table (../resource/rules.ts), what each call does to the messages (../messages/sessions.ts).
+ *  @module */
+import type { AnyStateMachine } from 'xstate';
+import type { Snapshot } from '../interpreter.ts';
+import type { Host, Session, SessionTimer } from '../messages/host.ts';
+import { followRank, followSessions, noteClosed, noteDraining, takeOver } from '../messages/sessions.ts';
+import { beginWait } from '../messages/stored.ts';
+import type { ResourceEffect, ResourceTimer } from '../resource/api.ts';
+import { dispatch, roomEvents } from '../resource/composition.ts';
+import type { Cause } from '../resource/composition.ts';
+import { formerRooms, isGone, owingRooms } from '../resource/record.ts';
+import type { ResourceRecord } from '../resource/record.ts';
+import type { LifecycleEvent, Table } from '../resource/rules.ts';
+import { ResourceRun } from '../resource/run.ts';
+import type { Sent } from '../resource/run.ts';
+import { steppers } from '../resource/saved.ts';
+import { fixedTimersIn } from '../resource/timers.ts';
+import { stepRoute } from '../route.ts';
+import type { Step } from '../step.ts';
+import { newRoute } from '../wires.ts';
+import type { Wiring } from '../wires.ts';
+
+export type BoundSession = Session & ResourceRecord;
+
+/** `formerTimeout` is how long the rooms' late answers to a closed route are awaited. */
+export type TimerKind = ResourceTimer | 'formerTimeout' | SessionTimer;
+
+export type SessionEffect = Exclude<ResourceEffect, { type: 'deliverOffline' | 'startTimer' | 'cancelTimer' }>;
+
+/** Carries out what one event of a session causes. The optional ones serve a host with streams and rosters. */
+export interface Performer {
+  perform(effect: SessionEffect, cause: Cause<string>): void;
+  /** Tells each copy that the client has not acknowledged that it is lost. */
+  releaseQueue(): void;
+  /** Takes an effect that stays among the machines, before its wire. */
+  performInner?(effect: string, cause: Cause<string>): void;
+  /** A machine has its new state, and its effects follow. */
+  moved?(sent: Sent, before: Snapshot): void;
+  /** All that follows from an event for the stream or for presence is done. */
+  followed?(sent: Sent): void;
+  /** Whether an address knows without directed presence that the resource is unavailable. */
+  knows?(address: string): boolean;
+}
+
+/** Whoever keeps accounts: the core, or `stepAccount`.
+ *  @typeParam Given what the host passes on from an event to its effects, such as a stanza */
+export interface AccountHost<Work = unknown, Given = never> extends Host<Work> {
+  readonly table: Table;
+  readonly ports: Host<Work>['ports'] & {
+    performerOf(session: BoundSession, event: LifecycleEvent | undefined, given?: Given): Performer;
+    startTimer(session: Session, timer: TimerKind): void;
+    cancelTimer(session: Session, timer: TimerKind): void;
+  };
+}
+
+/** Runs one event of a session's lifecycles, within a step of its account.
+ *  @returns whether it means anything */
+export function takeLifecycleEvent<Given>(
+  host: AccountHost<unknown, Given>,
+  session: BoundSession,
+  event: LifecycleEvent,
+  given?: Given,
+): boolean {
+  const { isDetached, hasEnded, route } = session;
+  const run = new SessionRun(host, session, host.ports.performerOf(session, event, given));
+  run.take(event);
+  // A wrong wiring has closed the route while the session went on; the rest of that is due now.
+  if (session.hasEnded && !hasEnded && route.hasTag('closed')) dispatch(run, { to: 'route', event }, closing);
+  // A session that another stream has claimed keeps its messages.
+  if (!isDetached && session.session.hasTag('detached')) followSessions(host, session.account);
+  return !run.ignored;
+}
+
+/** Gives a new session its route.
+ *  @param former the session that has its resourcepart, or had it last */
+export function bind(host: AccountHost, session: BoundSession, former: BoundSession | undefined): void {
+  const { ports, table } = host;
+  if (former !== undefined) {
+    takeLifecycleEvent(host, former, { type: 'resource.replaced' });
+    new SessionRun(host, session, ports.performerOf(session, undefined)).succeed(former);
+    if (table.restartsWait) ports.cancelTimer(former, 'formerTimeout');
+    if (table.restartsWait && formerRooms(session).length > 0) ports.startTimer(session, 'formerTimeout');
+  }
+  session.account.resources.set(session.resourcepart, session);
+  for (const { timer } of fixedTimersIn(session)) ports.startTimer(session, timer);
+  ports.noteArrival?.(session);
+  beginWait(host, session);
+}
+
+const closing = [{ type: 'closeRoute' }] as const;
+const { known } = roomEvents;
+/** Steps a route without a transition, for observers. */
+const reopen = Object.assign(() => ({ state: stepRoute.initial, effects: [], ignored: false }), stepRoute);
+
+class SessionRun extends ResourceRun<BoundSession> {
+  readonly wiring: Wiring | undefined;
+  readonly #host: AccountHost;
+  readonly #performer: Performer;
+
+  constructor(host: AccountHost, session: BoundSession, performer: Performer) {
+    super(session, host.table, host.at);
+    this.wiring = host.table.wiring;
+    this.#host = host;
+    this.#performer = performer;
+  }
+
+  override send(sent: Sent, effect?: string): void {
+    const { resource } = this;
+    const { to, event, room = '' } = sent;
+    // The end of a session sees to its messages itself.
+    if (to === 'presence' && event.type !== 'session.ended') {
+      const { isAvailable, hasOptedOut, priority } = resource;
+      super.send(sent);
+      followRank(this.#host, resource, { isAvailable, hasOptedOut, priority });
+    } else super.send(effect === 'endDirected' && this.#performer.knows?.(room) ? { to, event: known, room } : sent);
+    if (to === 'presence' || to === 'stream') this.#performer.followed?.(sent);
+  }
+
+  protected transit(sent: Sent, state: Snapshot): Step<AnyStateMachine> {
+    const [{ resource }, { to, event, room }] = [this, sent];
+    const stepper = steppers[to as keyof typeof steppers];
+    // The full JID may belong to another session by now, to which observers would attribute the step.
+    if (room === undefined && isGone(resource) && state.status === 'done') return stepper(state, event);
+    const of = room === undefined ? resource.jid : `${resource.jid} ${room}`;
+    const step = this.#host.transit(to === 'directed' ? 'directed-presence' : to, of, stepper, state, event);
+    // This effect is carried out in the state before, since nothing can be written to a closed route.
+    if (step.effects[0]?.type === 'flushPresence') this.performInner('flushPresence', sent);
+    return step;
+  }
+
+  protected moved(sent: Sent, before: Snapshot): void {
+    const { resource } = this;
+    if (sent.to === 'route' && resource.isDraining && before.hasTag('takesMessages'))
+      noteDraining(this.#host, resource);
+    this.#performer.moved?.(sent, before);
+  }
+
+  protected emit(effect: ResourceEffect, cause: Cause<string>): void {
+    const [host, { resource }] = [this.#host, this];
+    switch (effect.type) {
+      case 'deliverOffline':
+        return takeOver(host, resource);
+      case 'startTimer':
+      case 'cancelTimer':
+        return host.ports[effect.type](resource, effect.timer);
+      case 'closeRoute':
+        // A session whose route a wrong wiring closes keeps what it has.
+        return resource.hasEnded ? this.#close(effect, cause) : undefined;
+      case 'redistributeQueue':
+        this.#release();
+    }
+    this.#performer.perform(effect, cause);
+    if (effect.type === 'deliverQueue') followSessions(host, resource.account);
+  }
+
+  /** The client will acknowledge nothing more, and what it has not is decided about again. */
+  #release(): void {
+    this.#performer.releaseQueue();
+    followSessions(this.#host, this.resource.account);
+  }
+
+  #close(effect: SessionEffect, cause: Cause<string>): void {
+    const [host, { resource }] = [this.#host, this];
+    resource.account.resources.delete(resource.resourcepart);
+    this.#performer.perform(effect, cause);
+    // What was written is older than what was held back (RFC 6120 §10.1).
+    if (resource.session.context.isAcknowledged === true) this.#release();
+    noteClosed(host, resource);
+    host.ports.cancelTimer(resource, 'offlineWait');
+    host.ports.cancelTimer(resource, 'formerTimeout');
+    // A room that lives answers within this time, for whoever binds the full JID next (THEOREMS A4).
+    if (owingRooms(resource).length > 0) host.ports.startTimer(resource, 'formerTimeout');
+  }
+
+  performInner(effect: string, cause: Cause<string>): void {
+    this.#performer.performInner?.(effect, cause);
+  }
+
+  openRoute(): void {
+    const { jid, route } = this.resource;
+    if (route.hasTag('closed'))
+      this.resource.route = this.#host.transit('route', jid, reopen, route, newRoute.event as never).state;
+  }
+}

@@ -1,0 +1,46 @@
+/** Runs each step of an account to its end. What arises meanwhile, for whichever account, waits until then.
+ *  Spec: DESIGN D21. @module */
+import type { EventObject } from 'xstate';
+import { invariant } from '../messages/invariant.ts';
+
+/** Is told before each step, and returns what is to be called at its end.
+ *  @param subject the session or the message that the event is about */
+export type StepObserver = (account: object, event: EventObject, subject?: object) => () => void;
+
+export class StepQueue {
+  observer: StepObserver | undefined;
+  #account: object | undefined;
+  #arisen: (() => void)[] | undefined;
+
+  /** The account whose step is running. */
+  get account(): object | undefined {
+    return this.#account;
+  }
+
+  /** Does something once the running step has ended, in order with all else that it has caused; at once without one. */
+  defer(job: () => void): undefined {
+    if (this.#account === undefined) job();
+    else (this.#arisen ??= []).push(job);
+  }
+
+  /** Runs a step, and then what has arisen in it.
+   *  @returns undefined if it has to wait for another */
+  run<Result>(account: object, event: EventObject, step: () => Result, subject?: object): Result | undefined {
+    if (this.#account !== undefined) return this.defer(() => this.run(account, event, step, subject));
+    const ended = this.observer?.(account, event, subject);
+    this.#account = account;
+    try {
+      return step();
+    } finally {
+      const arisen = this.#arisen;
+      this.#account = this.#arisen = undefined;
+      ended?.();
+      if (arisen !== undefined) for (const job of arisen) job();
+    }
+  }
+
+  /** For whatever steps a machine of an account, or gives its messages their turns. */
+  assertRunning(account: object): void {
+    invariant(this.#account === account, 'an account changes only in a step of its own');
+  }
+}

@@ -1,0 +1,67 @@
+/** Turns the end of a stream and the presence of rooms into events of an account. The rooms may be anywhere. Spec:
+ *  XEP-0045 §7.14, DESIGN D5. Not here: which machine hears each event (machines/resource/rules.ts). @module */
+import type { Element } from 'ltx';
+import type { EventObject } from 'xstate';
+import type { Ordered } from '../../../machines/interpreter.ts';
+import { wireOf } from '../../../machines/resource/composition.ts';
+import { isOwing, isWithheld } from '../../../machines/visit.ts';
+import { wires } from '../../../machines/wires.ts';
+import type { Wire } from '../../../machines/wires.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { forget, noteVisited, part } from '../presence/told.ts';
+import { admits } from '../privacy/filter.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import { readdressed } from '../stanzas/stanza.ts';
+import type { Resource } from '../state/resources.ts';
+import { serialize } from '../xml/writer.ts';
+import { answerOf } from './answers.ts';
+import type { Answer } from './answers.ts';
+
+/** Takes an effect of a resource's stream. Of a replacement it is the account that has told the stream. */
+export function hearStream(kernel: Kernel, resource: Resource, cause: EventObject, effect: Ordered): void {
+  const wire = wireOf(kernel.table.wiring ?? wires, 'stream', effect) as Wire | undefined;
+  if (wire === undefined || cause.type === 'resource.replaced') return;
+  kernel.advance(resource, { type: wire.event.type === 'stream.ended' ? 'stream.ended' : 'stream.lost' });
+}
+
+/** Takes presence that is not a broadcast of this server's users: a room's, or that of somebody who may have parted.
+ *  @param deliver passes it to the client; it is not called for what the visit withholds */
+export function hearPresence(kernel: Kernel, to: Jid, presence: Element, deliver: () => void): void {
+  const from = parseJid(presence.attrs.from ?? '');
+  if (from === undefined) return deliver();
+  const resource = from.resource === undefined ? undefined : kernel.latestAt(to);
+  const visit = resource?.visits?.get(from.bare);
+  const wasOwing = visit !== undefined && isOwing(visit.state);
+  const answer = resource && answerOf(presence, from, visit?.nick);
+  if (resource === undefined || answer === undefined || (visit === undefined && answer.type !== 'room.entered')) {
+    if (visit === undefined || !isWithheld(visit.state.context)) deliver();
+  } else if (!kernel.former.has(resource.jid)) hearAnswer(kernel, resource, from, answer, deliver);
+  else if (visit !== undefined) {
+    // A replaced session waits for nobody, but a room of this server answers before the stream has ended.
+    if (resource.stream.isBound && answer.type === 'room.left' && admits(kernel, resource, presence))
+      kernel.send(resource.stream, serialize(readdressed(presence, { to: resource.jid })));
+    kernel.advance(resource, { ...answer, room: from.bare, nick: from.resource ?? '' });
+  }
+  if (!wasOwing) hearParting(kernel, to, from, presence);
+}
+
+function hearAnswer(kernel: Kernel, resource: Resource, from: Jid, answer: Answer, deliver: () => void): void {
+  const { bare: room, resource: nick = '' } = from;
+  const { state, nick: formerNick = '' } = resource.visits?.get(room) ?? {};
+  kernel.advance(resource, { ...answer, room, nick }, { deliver });
+  if (answer.type === 'room.entered') noteVisited(kernel, resource, from, formerNick);
+  else if (answer.type === 'room.refused' && state?.hasTag('present') === true && nick !== formerNick)
+    forget(kernel, resource, from.full ?? room);
+}
+
+/** Whoever says that it is unavailable, or can't be reached, has parted from those who have told it of themselves. */
+function hearParting(kernel: Kernel, to: Jid, from: Jid, presence: Element): void {
+  const { type } = presence.attrs;
+  if (type !== 'unavailable' && type !== 'error') return;
+  for (const resource of kernel.accounts.get(to.bare)?.resources.values() ?? []) {
+    if (resource.directed === undefined || (to.full !== undefined && resource.jid !== to.full)) continue;
+    part(kernel, resource, from.full ?? from.bare, answerOf(presence, from)?.type === 'room.left');
+    if (from.full !== undefined) part(kernel, resource, from.bare, false);
+  }
+}

@@ -1,0 +1,60 @@
+/** The timers of a session's machines, as the core's own. @module */
+import type { TimerKind } from '../../../machines/account/lifecycle.ts';
+import { delayOf } from '../../../machines/messages/stored.ts';
+import { fixedTimers } from '../../../machines/resource/timers.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { resumptionTimeOf } from '../sessions/resumption.ts';
+import type { Resource } from '../state/resources.ts';
+
+/** Saved traces have these names. */
+const names: Partial<Record<TimerKind, string>> = {
+  offlineWait: 'wait',
+  offlineWaitLimit: 'wait-limit',
+  storeRetry: 'stored',
+  drainTimeout: 'route',
+  resumptionTimeout: 'session',
+};
+
+const nameOf = ({ jid, generation }: Resource, timer: TimerKind): string =>
+  timer === 'formerTimeout' ? `farewell ${jid}` : `${names[timer] ?? timer} ${generation}`;
+
+function start(kernel: Kernel, resource: Resource, timer: TimerKind, delayMs?: number): void {
+  const expire = (): void => kernel.advance(resource, { type: 'timer.expired', timer });
+  kernel.startTimer(nameOf(resource, timer), timer, expire, delayMs);
+}
+
+/** A room of this server answers as soon as the step has ended, and needs no timer. */
+export function startTimer(kernel: Kernel, resource: Resource, timer: TimerKind): void {
+  switch (timer) {
+    case 'resumptionTimeout':
+      return awaitReturn(kernel, resource);
+    case 'drainTimeout':
+      return kernel.steps.defer(() => resource.route.hasTag('closed') || start(kernel, resource, timer));
+    case 'formerTimeout':
+      kernel.former.set(resource.jid, resource);
+      return kernel.steps.defer(() => awaitLateAnswers(kernel, resource));
+    default:
+      return start(kernel, resource, timer, fixedTimers.get(timer)?.delayMs ?? delayOf(timer, kernel.ports.limits));
+  }
+}
+
+export const cancelTimer = (kernel: Kernel, resource: Resource, timer: TimerKind): void =>
+  kernel.cancelTimer(nameOf(resource, timer));
+
+/** Starts the timer of a detached session, or starts it anew: its client has so many milliseconds to come back. */
+export function awaitReturn(kernel: Kernel, resource: Resource, timeMs = resumptionTimeOf(kernel, resource)): void {
+  cancelTimer(kernel, resource, 'resumptionTimeout');
+  if (resource.outbox !== undefined) resource.outbox.expiresAt = kernel.at + timeMs;
+  start(kernel, resource, 'resumptionTimeout', timeMs);
+}
+
+/** The account may leave memory meanwhile, so its next session is found by name. */
+function awaitLateAnswers(kernel: Kernel, resource: Resource): void {
+  const { jid, account, resourcepart, visits } = resource;
+  if (visits?.size === 0) return void kernel.former.delete(jid);
+  kernel.startTimer(nameOf(resource, 'formerTimeout'), 'drainTimeout', () => {
+    const next = kernel.accounts.get(account.jid)?.resources.get(resourcepart);
+    kernel.former.delete(jid);
+    if (next !== undefined) kernel.advance(next, { type: 'timer.expired', timer: 'formerTimeout' });
+  });
+}
