@@ -10,12 +10,12 @@ import { lineLength } from './src/build/line-length.js';
 /** These are older than the rules, and what is found in them is not reported. The list only gets shorter: a new file is never added, and
  *  `npm run lint` fails when a file here is gone, or has nothing left to report. */
 const exceptions = [
-  'machines/component.ts',
-  'machines/link.ts',
-  'machines/occupant.ts',
-  'machines/peer.ts',
-  'machines/step.ts',
-  'machines/stream.ts',
+  'machines/streams/component.ts',
+  'machines/streams/link.ts',
+  'machines/rooms/occupant.ts',
+  'machines/streams/peer.ts',
+  'machines/engine/step.ts',
+  'machines/streams/stream.ts',
   'properties/blocking.property.ts',
   'properties/checker/schedules/compare.ts',
   'properties/mutants.ts',

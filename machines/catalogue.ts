@@ -1,34 +1,34 @@
 /** Every machine with its name, the range of its specification, and an alphabet: representatives of
  *  each event, one for each way in which a guard can answer. For tests, pages and checkers. @module */
 import type { AnyStateMachine, EventFrom, EventObject } from 'xstate';
-import { acknowledgedExamples, stepAcknowledged } from './acknowledged.ts';
-import { boshExamples, stepBosh } from './bosh.ts';
-import { componentExamples, stepComponent } from './component.ts';
-import { deliveryExamples, stepDelivery } from './delivery.ts';
-import { directedPresenceExamples, stepDirectedPresence } from './directed-presence.ts';
-import { stepFarewell } from './farewell.ts';
-import { homeExamples, stepHome } from './home.ts';
-import { stepInbox } from './inbox.ts';
-import { stepIq } from './iq.ts';
-import { linkExamples, stepLink } from './link.ts';
-import { missedExamples, stepMissed } from './missed.ts';
-import { notificationExamples, stepNotification } from './notification.ts';
-import { peerExamples, stepPeer } from './peer.ts';
-import { occupantExamples, stepOccupant } from './occupant.ts';
+import { acknowledgedExamples, stepAcknowledged } from './resource/acknowledged.ts';
+import { boshExamples, stepBosh } from './streams/bosh.ts';
+import { componentExamples, stepComponent } from './streams/component.ts';
+import { deliveryExamples, stepDelivery } from './messages/delivery.ts';
+import { directedPresenceExamples, stepDirectedPresence } from './resource/directed-presence.ts';
+import { stepFarewell } from './compat/farewell.ts';
+import { homeExamples, stepHome } from './server/home.ts';
+import { stepInbox } from './messages/inbox.ts';
+import { stepIq } from './resource/iq.ts';
+import { linkExamples, stepLink } from './streams/link.ts';
+import { missedExamples, stepMissed } from './account/missed.ts';
+import { notificationExamples, stepNotification } from './account/notification.ts';
+import { peerExamples, stepPeer } from './streams/peer.ts';
+import { occupantExamples, stepOccupant } from './rooms/occupant.ts';
 import { presenceExamples, stepPresence } from './presence.ts';
-import { stepReceiver } from './receiver.ts';
-import { residenceExamples, stepResidence } from './residence.ts';
-import { roomExamples, stepRoom } from './room.ts';
-import { stepRoster } from './roster.ts';
+import { stepReceiver } from './messages/receiver.ts';
+import { residenceExamples, stepResidence } from './rooms/residence.ts';
+import { roomExamples, stepRoom } from './rooms/room.ts';
+import { stepRoster } from './resource/roster.ts';
 import { stepRoute } from './route.ts';
 import { stepSession } from './session.ts';
-import { stepShutdown } from './shutdown.ts';
-import { stepStall } from './stall.ts';
-import { stepStream, streamExamples } from './stream.ts';
-import { stepSubscription } from './subscription.ts';
-import { stepTransport, transportExamples } from './transport.ts';
-import { stepVisit, visitExamples } from './visit.ts';
-import type { Stepper, TimerEvent } from './step.ts';
+import { stepShutdown } from './server/shutdown.ts';
+import { stepStall } from './messages/stall.ts';
+import { stepStream, streamExamples } from './streams/stream.ts';
+import { stepSubscription } from './account/subscription.ts';
+import { stepTransport, transportExamples } from './streams/transport.ts';
+import { stepVisit, visitExamples } from './resource/visit.ts';
+import type { Stepper, TimerEvent } from './engine/step.ts';
 
 /** One machine of the house. */
 export interface CatalogueEntry<M extends AnyStateMachine = AnyStateMachine> {

@@ -2,8 +2,8 @@
  *  Not here: who subscribes (subscription.ts), presence sent to one entity (directed-presence.ts),
  *  whether the resource can be reached (route.ts): presence never opens or closes a route. @module */
 import { assign, setup } from 'xstate';
-import { stepOf } from './step.ts';
-import type { Cite } from './step.ts';
+import { stepOf } from './engine/step.ts';
+import type { Cite } from './engine/step.ts';
 
 /** What the client says of itself, and the end of its session. */
 export type PresenceEvent =

@@ -3,8 +3,8 @@
  *  route. Not here: the route's generation, which the core keeps with it; who is eligible
  *  (whether.ts). @module */
 import { assign, setup } from 'xstate';
-import { stepOf } from './step.ts';
-import type { Cite } from './step.ts';
+import { stepOf } from './engine/step.ts';
+import type { Cite } from './engine/step.ts';
 
 /** What concerns a route; presence is not among it. */
 export type RouteEvent =

@@ -2,8 +2,8 @@
  *  stream or, where it is resumable, over several. Spec: RFC 6120 §7, XEP-0198 §5.
  *  Not here: the resource's presence (presence.ts), its route (route.ts), acknowledgements. @module */
 import { assign, setup } from 'xstate';
-import { stepOf } from './step.ts';
-import type { Cite } from './step.ts';
+import { stepOf } from './engine/step.ts';
+import type { Cite } from './engine/step.ts';
 
 /** What concerns a session, whatever stream it has. */
 export type SessionEvent =

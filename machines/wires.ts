@@ -2,11 +2,11 @@
  *  another. The server, embedding programs and all checks run this table. Presence has no wire: it never opens or
  *  closes a route. Not here: who follows the wires, and effects that leave the machines (resource/composition.ts).
  *  @module */
-import type { NotificationEvent } from './notification.ts';
+import type { NotificationEvent } from './account/notification.ts';
 import type { PresenceEvent } from './presence.ts';
 import type { RouteEvent } from './route.ts';
 import type { SessionEvent } from './session.ts';
-import type { StreamEvent } from './stream.ts';
+import type { StreamEvent } from './streams/stream.ts';
 
 /** An event and the machine that it is for. */
 export type Wire =

@@ -77,7 +77,7 @@ describe('imports', () => {
 
   test('only interpreter.ts calls XState\'s interpreter, and the files that have actors for the inspector', () => {
     // inspect.ts prints, for people, how a program calls it; libraries.ts knows its name in a source that is read.
-    const allowed = ['machines/interpreter.ts', 'machines/hub/lifecycle.ts', 'src/cli/commands/inspect.ts', 'src/cli/modules/libraries.ts'];
+    const allowed = ['machines/engine/interpreter.ts', 'src/hub/lifecycle.ts', 'src/cli/commands/inspect.ts', 'src/cli/modules/libraries.ts'];
     allowed.push('machines/resource/actor.ts', 'machines/resource/children.ts');
     const strays = files.filter((file) => isIn(file, 'machines', 'src') && !allowed.includes(file) && /\b(createActor|getNextSnapshot|initialTransition)\b|\btransition\(/.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
@@ -107,7 +107,7 @@ describe('imports', () => {
 
   test('the hub builds on a resource, and a resource not on the hub', () => {
     const ofResource = files.filter((file) => isIn(file, 'machines/resource'));
-    expect(ofResource.filter((file) => importsOf(file).some((target) => isIn(target, 'machines/hub')))).toEqual([]);
+    expect(ofResource.filter((file) => importsOf(file).some((target) => isIn(target, 'src/hub')))).toEqual([]);
   });
 
   test('there is no cycle, types and what is only loaded later included', () => {
@@ -127,14 +127,14 @@ describe('imports', () => {
 describe('purity', () => {
   const impure = /\bDate\.now\b|new Date\(\)|\bMath\.random\b|\bconsole\.|\bprocess\.|\bset(Timeout|Interval|Immediate)\b(?!:)|\bperformance\.|\bcrypto\b|\bfetch\(/;
   test('machines, core and properties touch no clock, entropy, log or process', () => {
-    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges') && !isIn(file, 'machines/hub')).filter((file) => impure.test(withoutComments(sourceOf(file))));
+    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges') && !isIn(file, 'src/hub')).filter((file) => impure.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
   });
 
   test('the hub has them only through its options, whose defaults are in one file, and in its client', () => {
     const codeOf = (file: string): string => withoutComments(sourceOf(file)).replaceAll('clock.setTimeout', '');
-    const users = files.filter((file) => isIn(file, 'machines/hub') && impure.test(codeOf(file)));
-    expect(users.sort()).toEqual(['machines/hub/client.ts', 'machines/hub/platform.ts']);
+    const users = files.filter((file) => isIn(file, 'src/hub') && impure.test(codeOf(file)));
+    expect(users.sort()).toEqual(['src/hub/client.ts', 'src/hub/platform.ts']);
   });
 });
 
@@ -185,7 +185,7 @@ describe('machines', () => {
     const hosts = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/runtime', 'src/cluster'));
     const comparing = hosts.filter((file) => /\.value [!=]== '|\.matches\(['{]/.test(withoutComments(sourceOf(file))));
     // A program may watch a machine of its own, which has no tags.
-    expect(comparing).toEqual(['machines/watch.ts']);
+    expect(comparing).toEqual(['machines/compat/watch.ts']);
   });
 
   test.each(catalogue)('$name: every state can be reached, and every event of the alphabet means something somewhere (T12)', ({ step, alphabet }) => {

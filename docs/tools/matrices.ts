@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import type { Ordered } from '../../machines/interpreter.ts';
+import type { Ordered } from '../../machines/engine/interpreter.ts';
 import { eventText, keyOf, outcomeOf, reachedBy } from '../../src/inspector/data/matrix.ts';
 
 const effectsText = (effects: readonly Ordered[]): string =>

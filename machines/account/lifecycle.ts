@@ -2,7 +2,7 @@
  *  D11. Not here: the table (../resource/rules.ts), what each call does to the messages (../messages/sessions.ts).
  *  @module */
 import type { AnyStateMachine } from 'xstate';
-import type { Snapshot } from '../interpreter.ts';
+import type { Snapshot } from '../engine/interpreter.ts';
 import type { Host, Session, SessionTimer } from '../messages/host.ts';
 import { followRank, followSessions, noteClosed, noteDraining, takeOver } from '../messages/sessions.ts';
 import { beginWait } from '../messages/stored.ts';
@@ -17,7 +17,7 @@ import type { Sent } from '../resource/run.ts';
 import { steppers } from '../resource/saved.ts';
 import { fixedTimersIn } from '../resource/timers.ts';
 import { stepRoute } from '../route.ts';
-import type { Step } from '../step.ts';
+import type { Step } from '../engine/step.ts';
 import { newRoute } from '../wires.ts';
 import type { Wiring } from '../wires.ts';
 

@@ -1,13 +1,13 @@
 /** An account's sessions and messages while one step changes them, in the form that the rules of delivery work on.
  *  Not here: their JSON (saved.ts), the rules (machines/messages/). @module */
-import { stepDelivery } from '../delivery.ts';
+import { stepDelivery } from '../messages/delivery.ts';
 import { StoreCursor } from '../messages/cursor.ts';
 import { EntryOf } from '../messages/entry.ts';
 import type { Arrival } from '../messages/entry.ts';
 import type { Account, Copy, HeldMessage, HeldStanza, Read, Removal, Session, StoredCopy } from '../messages/host.ts';
-import { InboxOf } from '../messages/inbox.ts';
+import { InboxOf } from '../messages/account-inbox.ts';
 import { holdsBack } from '../messages/stored.ts';
-import { stepReceiver } from '../receiver.ts';
+import { stepReceiver } from '../messages/receiver.ts';
 import { ResourceRecord } from '../resource/record.ts';
 import { embedderTable, serverTable } from '../resource/rules.ts';
 import type { Occupants, Table } from '../resource/rules.ts';

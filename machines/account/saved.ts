@@ -1,13 +1,13 @@
 /** An account's records as JSON, and back. A release may add fields that can be missing; any other change takes a new
  *  `version`, and goes on reading the last. @module */
-import { stepDelivery } from '../delivery.ts';
-import { stepInbox } from '../inbox.ts';
+import { stepDelivery } from '../messages/delivery.ts';
+import { stepInbox } from '../messages/inbox.ts';
 import type { CursorState } from '../messages/cursor.ts';
 import type { MessageTraits } from '../messages/entry.ts';
 import type { HeldMessage, HeldStanza, Read, Removal, StoredCopy } from '../messages/host.ts';
-import type { InboxCounts } from '../messages/inbox.ts';
-import { formerStateOf } from '../messages/receiver.ts';
-import { stepReceiver } from '../receiver.ts';
+import type { InboxCounts } from '../messages/account-inbox.ts';
+import { formerStateOf } from '../messages/joining.ts';
+import { stepReceiver } from '../messages/receiver.ts';
 import { loadResource, plain, resolve, saveResource } from '../resource/saved.ts';
 import type { AnyPlainState } from '../resource/saved.ts';
 import { checked } from '../resource/step.ts';

@@ -1,7 +1,7 @@
 /** The timers that a machine's `after` transitions need. Spec: DESIGN D21. @module */
 import type { AnyStateMachine } from 'xstate';
-import { nodesOf } from '../interpreter.ts';
-import type { TimerEvent } from '../step.ts';
+import { nodesOf } from './interpreter.ts';
+import type { TimerEvent } from './step.ts';
 import { pathOf, snapshotAt } from './states.ts';
 
 export interface Delay {

@@ -4,8 +4,8 @@
 import { createMachine } from 'xstate';
 import type { AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
 import { valueOf } from './states.ts';
-import { interpret, nodesOf } from '../interpreter.ts';
-import type { Ordered } from '../interpreter.ts';
+import { interpret, nodesOf } from './interpreter.ts';
+import type { Ordered } from './interpreter.ts';
 
 /** Stands for `always`. After each transition, the branches of this event are tried in the new state. */
 export const ALWAYS = 'xstate.always';

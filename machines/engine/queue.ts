@@ -1,7 +1,7 @@
 /** Runs each step of an account to its end. What arises meanwhile, for whichever account, waits until then.
  *  Spec: DESIGN D21. @module */
 import type { EventObject } from 'xstate';
-import { invariant } from '../messages/invariant.ts';
+import { invariant } from './invariant.ts';
 
 /** Is told before each step, and returns what is to be called at its end.
  *  @param subject the session or the message that the event is about */

@@ -1,7 +1,7 @@
 /** What code outside a machine may know of its states: their paths, for people and files, and their tags, for
  *  decisions. A snapshot has `hasTag` itself; this is for states that are kept as data. Spec: DESIGN D21. @module */
 import type { AnyStateMachine, StateValue, TagsFrom } from 'xstate';
-import type { Snapshot } from '../interpreter.ts';
+import type { Snapshot } from './interpreter.ts';
 
 /** The path of a state, such as `opening.connecting`; no machine is in two states at once. */
 export function pathOf(value: unknown): string {

@@ -4,7 +4,7 @@
 import { whetherToBare } from '../whether.ts';
 import { chosenIn } from '../which.ts';
 import type { Entry, Host, Session } from './host.ts';
-import { passesOver } from './receiver.ts';
+import { passesOver } from './joining.ts';
 
 /** Whether a message waits for a chosen session. One that is away may stay held back for days, and is waited for only
  *  while no other client could go on. */

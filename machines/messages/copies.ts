@@ -1,10 +1,10 @@
 /** Copies of a message and their receipts. Spec: XEP-0198 §4, DESIGN D10, D11. Not here: what follows from a receipt
- *  (machines/inbox.ts), what counts as one (the host). @module */
+ *  (machines/messages/inbox.ts), what counts as one (the host). @module */
 import { advanceEntry } from './entries.ts';
 import { isWithoutPresence, markAvailability } from './entry.ts';
 import { put } from './held.ts';
 import type { Copy, Entry, Host, Session } from './host.ts';
-import { invariant } from './invariant.ts';
+import { invariant } from '../engine/invariant.ts';
 import { isBehindStore } from './stored.ts';
 
 /** Gives a session a copy, which is still to be written. Add all copies of a message before the first is written: one

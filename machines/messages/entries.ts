@@ -1,13 +1,13 @@
 /** Advances the machine of a message. Nothing is decided here: an event that calls for a decision only gives the
  *  message a turn. Spec: RFC 6120 §10.1, DESIGN D10, D11. Not here: the turns (turns.ts), the invariants (inbox.ts).
  *  @module */
-import type { AnyInboxEvent } from '../inbox.ts';
-import { stepInbox } from '../inbox.ts';
+import type { AnyInboxEvent } from './inbox.ts';
+import { stepInbox } from './inbox.ts';
 import type { InboxStep } from './entry.ts';
 import { hold, schedule, scheduleNext } from './held.ts';
 import type { Copy, Entry, Host } from './host.ts';
 import { mayComeBack } from './left-behind.ts';
-import { memoized } from './memoized-step.ts';
+import { memoized } from '../engine/memoized-step.ts';
 import { setAside } from './stored.ts';
 
 const stepEntry = memoized(stepInbox);

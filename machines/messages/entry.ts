@@ -1,10 +1,10 @@
-/** One message of an inbox, with its machine (machines/inbox.ts) and its copies. A host's subclass has the message
+/** One message of an inbox, with its machine (machines/messages/inbox.ts) and its copies. A host's subclass has the message
  *  itself. Spec: DESIGN D10, D11. Not here: the order of the messages, and the invariants (inbox.ts). @module */
-import { stepInbox } from '../inbox.ts';
-import type { AnyInboxEvent } from '../inbox.ts';
-import type { Step } from '../step.ts';
+import { stepInbox } from './inbox.ts';
+import type { AnyInboxEvent } from './inbox.ts';
+import type { Step } from '../engine/step.ts';
 import type { MessageType } from '../vocabulary.ts';
-import { invariant } from './invariant.ts';
+import { invariant } from '../engine/invariant.ts';
 
 /** What an inbox knows of a session. */
 export interface Recipient {

@@ -2,16 +2,16 @@
  *  `stepAccount` are hosts. To the rules a message is opaque, and whatever takes time is a request that the host
  *  answers by a later call. Spec: DESIGN D8, D10, D11, D17, D18. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
-import type { stepDelivery } from '../delivery.ts';
+import type { stepDelivery } from './delivery.ts';
 import type { StepQueue } from '../engine/queue.ts';
-import type { stepReceiver } from '../receiver.ts';
-import type { Step, Stepper, TimerEvent } from '../step.ts';
+import type { stepReceiver } from './receiver.ts';
+import type { Step, Stepper, TimerEvent } from '../engine/step.ts';
 import type { Eligibility, Reach } from '../whether.ts';
 import type { PresenceView } from '../which.ts';
 import type { HeldMessageOf, HeldStanzaOf } from './backlog.ts';
 import type { StoreCursor, StoredMessage } from './cursor.ts';
 import type { CopyOf, EntryOf, Parcel, Recipient } from './entry.ts';
-import type { InboxOf } from './inbox.ts';
+import type { InboxOf } from './account-inbox.ts';
 import type { Ranges, SequenceRange } from './ranges.ts';
 
 /** A resource, from its binding on. */

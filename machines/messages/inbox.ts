@@ -1,253 +1,203 @@
-/** The inbox of an account: the messages that it is owed, in the order in which they were accepted. The store has the
- *  older part, and each message in memory is an entry with a machine (machines/inbox.ts). The invariants:
- *
- *  1. A message enters once, and keeps its position until it leaves.
- *  2. It leaves only by a final state of its machine: a client has received it, the store has confirmed it, or it is
- *     returned. The end of a session removes nothing.
- *  3. An entry lists exactly the copies that its machine counts, and a session has at most one of them.
- *  4. No message is decided about while an earlier one of its sender waits for its first turn (backlog.ts), and none is
- *     stored while the inbox awaits an earlier one from an ended session. Errors are outside this order.
- *  5. A session gets the stored part before any copy of an entry, unless it has opted out, the store has failed, or the
- *     message is an error that is not archived.
- *
- *  All five are asserted, also in production: the last in copies.ts, the others here and in entry.ts. Spec:
- *  RFC 6120 §10.1, DESIGN D8, D10, D11; decisions 0036, 0045. @module */
-import type { AnyInboxEvent } from '../inbox.ts';
-import { BacklogOf } from './backlog.ts';
-import type { BacklogView, HeldMessageOf, HeldStanzaOf } from './backlog.ts';
-import type { CopyOf, EntryOf, InboxStep, Recipient } from './entry.ts';
-import { invariant } from './invariant.ts';
-import { LeftBehind } from './left-behind.ts';
+/** One message in the inbox of an account: from its acceptance until a client or the store has it, or it is returned.
+ *  Sessions have only copies of it, and losing a copy never loses the message. Spec: RFC 6121 §8.5, XEP-0198 §4, §5,
+ *  XEP-0160 §2, DESIGN D7, D10, D11. Not here: who gets a copy (whether.ts, which.ts), when a session may be written to
+ *  (delivery.ts), the order of the messages (messages/inbox.ts). @module */
+import { assign, setup } from 'xstate';
+import { stepOf } from '../engine/step.ts';
+import type { Cite } from '../engine/step.ts';
 
-/** The numbers of an inbox, for a host that keeps it as data. */
-export type InboxCounts = readonly [
-  last: number,
-  lastStored: number,
-  version: number,
-  emptyAt: number,
-  unreceivedAt: number,
-];
+/** What happens to one message for an account. */
+export type InboxEvent =
+  /** It can't be decided about yet: an earlier message of its sender waits, or all its sessions are held back. */
+  | { readonly type: 'message.held' }
+  /** No earlier message of its sender waits any more. */
+  | { readonly type: 'turn.begun' }
+  /** Its sender gets an error, or a rule drops it. */
+  | { readonly type: 'message.refused' }
+  | { readonly type: 'store.asked' }
+  | { readonly type: 'store.confirmed' }
+  | { readonly type: 'store.refused' }
+  /** A session is given the message, or a carbon of it. */
+  | { readonly type: 'copy.sent' }
+  /** The client has acknowledged its copy; if it doesn't acknowledge, its transport has confirmed the copy. */
+  | { readonly type: 'copy.received' }
+  /** The same by a client without available presence, which takes nothing away from the others. */
+  | { readonly type: 'copy.seen' }
+  /** The session has ended without it, or its connection without confirming it. */
+  | { readonly type: 'copy.lost' }
+  /** A session that lacks the message would be chosen for it now. */
+  | { readonly type: 'sessions.changed' }
+  /** The message has come from another core, where a client without available presence had received it. */
+  | { readonly type: 'receipt.restored' }
+  /** A client that has seen the message has become available. */
+  | { readonly type: 'client.available' };
 
-export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldStanzaOf> {
-  /** The size of what is on its way to the store, to be set aside. */
-  asideLength = 0;
-  /** The request to the store is pending whose reply begins the next slice of repeated messages. */
-  awaitsSlice = false;
-  /** Further sessions may be chosen for the entries. After a binding that waits for the next message, since the new
-   *  client may opt out. */
-  isOfferDue = false;
-  readonly #backlog = new BacklogOf<M, S>();
-  #newest: E | undefined;
-  #leftBehind: LeftBehind<E> | undefined;
-  /** By resourcepart, the position of the newest entry that it has seen. */
-  #lastSeen: Map<string, number> | undefined;
-  #size = 0;
-  #last = 0;
-  #lastStored = 0;
-  #version = 0;
-  #emptyAt = 0;
-  /** The last version that has brought a message which no client had received; 0 once all such are set aside. */
-  #unreceivedAt = 0;
+/** All events of the machine. Later releases may add some here, so a `switch` needs a `default`. */
+export type AnyInboxEvent =
+  | InboxEvent
+  /** A copy is in the transport of a client that doesn't acknowledge. */
+  | { readonly type: 'copy.written' };
 
-  get counts(): InboxCounts {
-    return [this.#last, this.#lastStored, this.#version, this.#emptyAt, this.#unreceivedAt];
-  }
-
-  set counts(counts: InboxCounts) {
-    [this.#last, this.#lastStored, this.#version, this.#emptyAt, this.#unreceivedAt] = counts;
-  }
-
-  /** How many messages are in memory. */
-  get size(): number {
-    return this.#size;
-  }
-
-  /** Whether none is. */
-  get isEmpty(): boolean {
-    return this.#newest === undefined;
-  }
-
-  /** Whether all that is in memory is in one socket each, and presumed to be received. */
-  get isPresumedEmpty(): boolean {
-    for (let entry = this.#newest; entry !== undefined; entry = entry.previous) {
-      const isPresumed = entry.copies.length === 1 && entry.copies[0]?.route.presumesReceipt === true;
-      if (!isPresumed || entry.neededBy !== 'nobody') return false;
-    }
-    return true;
-  }
-
-  /** The position of the newest message or held stanza. */
-  get lastPosition(): number {
-    return this.#last;
-  }
-
-  /** The position of the newest message that went to the store, which each session reads before any entry. */
-  get lastStored(): number {
-    return this.#lastStored;
-  }
-
-  /** A position behind all others. */
-  nextPosition(): number {
-    return (this.#last += 1);
-  }
-
-  add(entry: E): E {
-    const { position } = entry;
-    invariant(Number.isInteger(position) && position > 0, 'a message has a position that an inbox has given out');
-    this.#size += 1;
-    entry.previous = this.#newest;
-    if (this.#newest !== undefined) this.#newest.next = entry;
-    this.#newest = entry;
-    this.#noteReceivers(entry);
-    return entry;
-  }
-
-  /** The position of the newest message in memory that a client without presence has received under a name. */
-  lastSeenBy(resourcepart: string): number | undefined {
-    return this.#lastSeen?.get(resourcepart);
-  }
-
-  #noteReceivers(entry: E): void {
-    for (const name of entry.receivers) {
-      const last = this.lastSeenBy(name) ?? 0;
-      if (!entry.hasLeft) (this.#lastSeen ??= new Map()).set(name, Math.max(last, entry.position));
-      else if (last === entry.position) this.#lastSeen?.delete(name);
-    }
-  }
-
-  /** Applies a step of an entry's machine. This is the only way out of the inbox.
-   *  @param copy the one that the event is about */
-  apply(entry: E, event: AnyInboxEvent, step: InboxStep, copy?: CopyOf): void {
-    invariant(!entry.hasLeft, 'a message leaves its inbox once');
-    if (event.type === 'store.asked' || event.type === 'copy.sent') this.#assertInTurn(entry, event.type);
-    entry.follow(event, step, copy);
-    this.#noteReceivers(entry);
-    if (event.type === 'store.asked') this.#lastStored = Math.max(this.#lastStored, entry.position);
-    this.#leftBehind?.update(entry);
-    if (step.state.status !== 'done') return;
-    this.#size -= 1;
-    if (this.#leftBehind?.isEmpty === true) this.#leftBehind = undefined;
-    const { previous, next } = entry;
-    if (previous !== undefined) previous.next = next;
-    if (next === undefined) this.#newest = previous;
-    else next.previous = previous;
-    entry.previous = entry.next = undefined;
-  }
-
-  #assertInTurn({ senders, position, copies, traits }: E, type: 'store.asked' | 'copy.sent'): void {
-    if (copies.length > 0 || traits.routingType === 'error') return;
-    if (type === 'store.asked') return invariant(this.mayStore(senders, position), 'messages are stored in order');
-    for (const sender of senders) {
-      const earlier = this.#backlog.lastBefore(sender, position);
-      invariant(earlier === undefined || earlier.type === 'repeated', 'messages of one sender are sent in order');
-    }
-  }
-
-  /** Whether something of these senders, or for these sessions, waits before a position. */
-  isBehind(keys: readonly (string | Recipient)[], position = Infinity): boolean {
-    if (this.#backlog.isEmpty) return false;
-    return keys.some((key) => (this.#backlog.first(key)?.position ?? position) < position);
-  }
-
-  /** Whether the store may get a message now, since no earlier one of its senders could follow it there. */
-  mayStore(senders: readonly string[], position = Infinity): boolean {
-    for (const sender of senders) {
-      const earlier: HeldMessageOf | undefined = this.#backlog.lastBefore(sender, position);
-      if (earlier !== undefined && (earlier.type === 'probe' || !earlier.entry.state.hasTag('storing'))) return false;
-    }
-    return !this.awaitsEnded(senders, position);
-  }
-
-  /** Whether a message of these senders, before a position, may still come back from an ended session. */
-  awaitsEnded(senders: readonly string[], position = Infinity): boolean {
-    const left = this.#leftBehind;
-    return left !== undefined && senders.some((sender) => left.awaits(sender, position));
-  }
-
-  /** Whether an ended session may have a copy. */
-  get hasLeftBehind(): boolean {
-    return this.#leftBehind !== undefined;
-  }
-
-  /** A session has ended.
-   *  @returns the messages of which it has copies */
-  noteEnded(session: Recipient): readonly E[] {
-    const entries = this.entries().filter(({ copies }) => copies.some(({ route }) => route === session));
-    for (const entry of entries) (this.#leftBehind ??= new LeftBehind()).add(entry);
-    return entries;
-  }
-
-  /** Later messages no longer wait for those of ended sessions, unless these are bound for the store in any case.
-   *  @returns whether any has been awaited */
-  stopAwaiting(): boolean {
-    return this.#leftBehind?.stopAwaiting() === true;
-  }
-
-  /** What waits for its turn. */
-  get waiting(): BacklogView<M, S> {
-    return this.#backlog;
-  }
-
-  hold(held: M | S): void {
-    const { position, entry } = held as Partial<Extract<HeldMessageOf, { entry: unknown }>>;
-    invariant(entry === undefined || position === entry.position, 'a message keeps its position');
-    this.#backlog.add(held);
-  }
-
-  release(held: M | S): void {
-    this.#backlog.remove(held);
-  }
-
-  /** Releases some of the stanzas for a session. */
-  releaseStanzas(session: Recipient, isTaken: (parcel: S['parcel']) => boolean): readonly S[] {
-    return this.#backlog.take(session, isTaken);
-  }
-
-  /** The messages in memory, by position. */
-  entries(): readonly E[] {
-    const entries = new Array<E>(this.#size);
-    let [index, isSorted] = [this.#size, true];
-    for (let entry = this.#newest; entry !== undefined; entry = entry.previous) {
-      entries[(index -= 1)] = entry;
-      isSorted &&= entry.next === undefined || entry.position <= entry.next.position;
-    }
-    return isSorted ? entries : entries.sort((a, b) => a.position - b.position);
-  }
-
-  /** The version of the stored part: it grows whenever the store is asked to keep something. */
-  get storedVersion(): number {
-    return this.#version;
-  }
-
-  get mayHaveStored(): boolean {
-    return this.#version !== this.#emptyAt;
-  }
-
-  /** Whether the store may have a message that no client has received, unlike those that are set aside. */
-  get mayHaveUnreceivedStored(): boolean {
-    return this.#unreceivedAt > this.#emptyAt;
-  }
-
-  /** Whether a message in memory has reached no client yet. */
-  get hasUnreceivedEntry(): boolean {
-    let entry = this.#newest;
-    while (entry?.state.hasTag('seen') === true) entry = entry.previous;
-    return entry !== undefined;
-  }
-
-  /** To be called in the step in which the store is asked to keep something, or turns out to have something. */
-  noteStored(kind: 'unreceived' | 'aside'): void {
-    this.#version += 1;
-    if (kind === 'unreceived') this.#unreceivedAt = this.#version;
-  }
-
-  /** The store has set aside all that it had at a version. */
-  noteSetAside(version: number): void {
-    if (this.#unreceivedAt <= version) this.#unreceivedAt = 0;
-  }
-
-  /** The store has nothing left of what it had at a version. */
-  noteEmptied(version: number): void {
-    this.#emptyAt = Math.max(this.#emptyAt, version);
-  }
+/** What is kept of the copies. */
+export interface InboxContext {
+  /** How many are neither received nor lost. */
+  readonly copies: number;
 }
+
+const order = { spec: 'RFC 6120 §10.1' } as const;
+const fate = { spec: 'DESIGN D7' } as const;
+const offline = { spec: 'XEP-0160 §2' } as const;
+const receipt = { spec: ['XEP-0198 §4', 'DESIGN D11'] } as const;
+const loss = { spec: ['XEP-0198 §5', 'DESIGN D11'] } as const;
+const choice = { spec: ['RFC 6121 §8.5.2.1.1', 'XEP-0198 §5'] } as const;
+const aside = { spec: 'DESIGN D10' } as const;
+
+/** The outcomes of a decision. */
+const decided = {
+  'copy.sent': { target: 'sent', meta: receipt, actions: 'noteSent' },
+  'store.asked': { target: 'storing', meta: offline },
+  'message.refused': { target: 'returned', meta: fate },
+} as const;
+
+/** The transitions that `sent`, `written` and `seen` share. */
+const whileSent = {
+  'copy.sent': { meta: receipt, actions: 'noteSent' },
+  'copy.written': { meta: receipt },
+  'copy.received': { target: 'received', meta: receipt },
+  'sessions.changed': { meta: choice, actions: 'requeue' },
+  'turn.begun': { meta: choice, actions: 'offer' },
+} as const;
+
+/** Those that `sent` and `written` share. */
+const whileUnreceived = {
+  ...whileSent,
+  'copy.seen': [
+    { target: 'aside', guard: 'isLast', meta: aside, actions: ['noteSettled', 'setAside'] },
+    { target: 'seen', meta: aside, actions: 'noteSettled' },
+  ],
+  'copy.lost': [
+    { target: 'lost', guard: 'isLast', meta: loss, actions: ['noteSettled', 'requeue'] },
+    { meta: loss, actions: 'noteSettled' },
+  ],
+} as const;
+
+/** What the server asks of a state. */
+type InboxTag = 'accepted' | 'seen' | 'lost' | 'awaitsTurn' | 'storing' | 'received' | 'reachedClient' | 'returned';
+
+/** The statechart; {@link stepInbox} advances it.
+ *  @example
+ *  import { createActor } from 'xstate';
+ *  // The phone and the desk get it, the phone's session ends, and the desk acknowledges.
+ *  const message = createActor(inboxMachine).start();
+ *  for (const type of ['copy.sent', 'copy.sent', 'copy.lost', 'copy.received'] as const) message.send({ type });
+ *  message.getSnapshot().value; // 'received' */
+export const inboxMachine = setup({
+  types: { context: {} as InboxContext, events: {} as AnyInboxEvent, tags: '' as InboxTag, meta: {} as Cite },
+  actions: {
+    /** Give the message another turn, at its position. */
+    requeue: () => {},
+    /** Decide about the message as if it had just come, and stamp it with its time. */
+    decideAgain: () => {},
+    /** Give a stamped copy to each session that is chosen now, and lacks one. */
+    offer: () => {},
+    /** Have the store keep the message for the first client that becomes available. */
+    setAside: () => {},
+    noteSent: assign({ copies: ({ context }) => context.copies + 1 }),
+    noteSettled: assign({ copies: ({ context }) => context.copies - 1 }),
+  },
+  guards: { isLast: ({ context }) => context.copies <= 1 },
+}).createMachine({
+  id: 'inbox',
+  context: { copies: 0 },
+  initial: 'accepted',
+  states: {
+    accepted: {
+      tags: 'accepted',
+      description: 'The message has its position; the archive takes it, or it is being decided about.',
+      meta: order,
+      on: {
+        ...decided,
+        'message.held': { target: 'queued', meta: order },
+        'copy.lost': { target: 'lost', meta: fate, actions: 'requeue' },
+      },
+    },
+    queued: {
+      tags: 'awaitsTurn',
+      description: 'The message waits for its turn, or for a session that can be written to.',
+      meta: order,
+      on: decided,
+    },
+    sent: {
+      description: 'Sessions have copies, and no client has received one.',
+      meta: receipt,
+      on: {
+        ...whileUnreceived,
+        'copy.written': { target: 'written', meta: receipt },
+        'receipt.restored': { target: 'seen', meta: aside },
+      },
+    },
+    written: {
+      description: 'A copy has been written to a socket or a BOSH session, and no copy is confirmed.',
+      meta: receipt,
+      on: whileUnreceived,
+    },
+    seen: {
+      tags: 'seen',
+      description: 'Only clients without available presence have received it, and other sessions have copies.',
+      meta: aside,
+      on: {
+        ...whileSent,
+        'client.available': { target: 'received', meta: aside },
+        'copy.seen': [
+          { target: 'aside', guard: 'isLast', meta: aside, actions: ['noteSettled', 'setAside'] },
+          { meta: aside, actions: 'noteSettled' },
+        ],
+        'copy.lost': [
+          { target: 'aside', guard: 'isLast', meta: aside, actions: ['noteSettled', 'setAside'] },
+          { meta: loss, actions: 'noteSettled' },
+        ],
+      },
+    },
+    lost: {
+      tags: ['lost', 'awaitsTurn'],
+      description: 'All its copies are lost, and the message waits for another turn.',
+      meta: loss,
+      on: { 'turn.begun': { target: 'accepted', meta: loss, actions: 'decideAgain' } },
+    },
+    storing: {
+      tags: 'storing',
+      description: 'No session takes it, and the store is asked to keep it.',
+      meta: offline,
+      on: {
+        'store.confirmed': { target: 'stored', meta: offline },
+        'store.refused': { target: 'accepted', meta: fate },
+      },
+    },
+    received: {
+      tags: ['received', 'reachedClient'],
+      description: 'A client has it; other copies need no receipt.',
+      meta: receipt,
+      type: 'final',
+    },
+    stored: { description: 'The store has it until a client has received it.', meta: offline, type: 'final' },
+    aside: {
+      tags: 'reachedClient',
+      description: 'A client has it, and the store keeps it for an available one.',
+      meta: aside,
+      type: 'final',
+    },
+    returned: {
+      tags: 'returned',
+      description: 'It was bounced, or dropped by a named rule.',
+      meta: fate,
+      type: 'final',
+    },
+  },
+});
+
+/** Advances one message of an inbox by one event; performs nothing.
+ *  @example
+ *  // The only session with a copy ends.
+ *  const { state: sent } = stepInbox(stepInbox.initial, { type: 'copy.sent' });
+ *  stepInbox(sent, { type: 'copy.lost' }).effects; // [{ type: 'requeue' }] */
+export const stepInbox = stepOf(inboxMachine);

@@ -6,7 +6,7 @@ import { addCopy, isForAside, sendCopies } from './copies.ts';
 import { advanceEntry } from './entries.ts';
 import { schedule } from './held.ts';
 import type { Account, Entry, Host, Session } from './host.ts';
-import { advanceReceiver, hasJoined } from './receiver.ts';
+import { advanceReceiver, hasJoined } from './joining.ts';
 import { endWait, flush } from './stored.ts';
 
 /** A resource is about to get a message, and gets first what the inbox has had for longer.

@@ -5,7 +5,7 @@ import { wasAvailable } from './entry.ts';
 import type { Host, Read, Session } from './host.ts';
 import { includes, lastOf, prefixEndOf } from './ranges.ts';
 import type { SequenceRange } from './ranges.ts';
-import { awaitsFetch, hasJoined, passesOverKept } from './receiver.ts';
+import { awaitsFetch, hasJoined, passesOverKept } from './joining.ts';
 import { coverOf } from './removals.ts';
 import { advanceDelivery, canFlush, endReading, readLater } from './stored.ts';
 

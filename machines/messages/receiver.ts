@@ -1,57 +1,98 @@
-/** Runs the receiver machine of a session, and says what its state means for earlier messages. Spec: XEP-0013 §2.2,
- *  DESIGN D19. Not here: the states (machines/receiver.ts). @module */
-import { stepReceiver } from '../receiver.ts';
-import type { ReceiverEvent } from '../receiver.ts';
-import { isAvailableForStored } from './entry.ts';
-import type { Entry, Host, Session } from './host.ts';
+/** One session as a receiver of its user's messages: which of the earlier ones it is to get. Spec: RFC 6121 §8.5,
+ *  XEP-0160 §2, XEP-0013 §2.2, DESIGN D10, D19. Not here: when they are written (delivery.ts), who gets a new message
+ *  (whether.ts, which.ts), the session's positions (messages/cursor.ts). @module */
+import { setup } from 'xstate';
+import { stepOf } from '../engine/step.ts';
+import type { Cite } from '../engine/step.ts';
 
-/** Advances a session by one event. The caller makes the offer that becomes due, behind the stored messages. */
-export function advanceReceiver(host: Host, session: Session, event: ReceiverEvent): void {
-  const { account, cursor } = session;
-  host.steps.assertRunning(account);
-  const { state, effects } = host.transit('receiver', session.jid, stepReceiver, session.receiver, event);
-  session.receiver = state;
-  for (const { type } of effects) {
-    if (type === 'recordPosition') cursor.noteJoined(account.inbox.lastPosition);
-    else if (type === 'offerUnreceived') account.inbox.isOfferDue = true;
-    else if (type === 'claimKept') {
-      cursor.noteAvailable();
-      if (account.hasRanges) cursor.rewind();
-      if (account.canSetAside) cursor.invalidate();
-    }
-  }
-}
+/** What makes a session a receiver. Later releases may add events, so a `switch` needs a `default`. */
+export type ReceiverEvent =
+  /** It is about to get a message for its full JID, or a carbon of one. */
+  | { readonly type: 'session.addressed' }
+  /** It is about to get a message for the user, or its wait for stored messages is over. */
+  | { readonly type: 'session.chosen' }
+  /** Its client has become available, with a priority that is not negative. */
+  | { readonly type: 'client.available' }
+  /** Its client has asked for the stored messages, or for their number or headers. */
+  | { readonly type: 'fetch.requested' };
 
-/** The state of a session that was saved without this machine.
- *  @param since its `since`: absent before its first message, and -1 after one for its full JID only */
-export function formerStateOf(since: number | undefined, wasAvailable: boolean): Session['receiver']['value'] {
-  if (since === undefined || since === -1) return since === undefined ? 'bound' : 'addressed';
-  return wasAvailable ? 'available' : 'joined';
-}
+const full = { spec: 'RFC 6121 §8.5.3.1' } as const;
+const once = { spec: ['RFC 6121 §8.5.2.1.1', 'DESIGN D19'] } as const;
+const all = { spec: ['XEP-0160 §2', 'DESIGN D10', 'DESIGN D19'] } as const;
+const fetched = { spec: 'XEP-0013 §2.2' } as const;
 
-/** Whether a session has been offered what the inbox has for the user. */
-export const hasJoined = ({ receiver }: Session): boolean => receiver.hasTag('joined');
+const join = ['recordPosition', 'offerUnreceived'] as const;
+const takeOver = ['claimKept', ...join] as const;
 
-/** Whether a session is spared what other clients without presence have had. A store without ranges would mark such a
- *  message as had together with the next one, and so lose it for the session's later presence. */
-export const passesOverKept = (session: Session): boolean =>
-  session.account.hasRanges
-  && session.account.canSetAside
-  && !session.receiver.hasTag('available')
-  && !isAvailableForStored(session);
+/** The transitions that `bound` and `addressed` share. */
+const beforeJoining = {
+  'session.chosen': { target: 'joined', meta: once, actions: join },
+  'client.available': { target: 'available', meta: all, actions: takeOver },
+  'fetch.requested': { target: 'fetching', meta: fetched, actions: join },
+} as const;
 
-/** Whether a session passes over a message in memory. It goes on behind the last that its name has had, and the store
- *  has the older ones. */
-export function passesOver(session: Session, { account, receivers, position }: Entry): boolean {
-  if (receivers.length === 0 || !passesOverKept(session)) return false;
-  const last = account.inbox.lastSeenBy(session.resourcepart);
-  return last === undefined ? session.cursor.lastHad === 0 : position < last;
-}
+/** What the server asks of a state. */
+type ReceiverTag = 'bound' | 'available' | 'joined' | 'fetching';
 
-/** Whether stored messages stay where they are, because a client fetches them. One that is away decides only for
- *  itself, or a sleeping phone would keep them from all others. */
-export function awaitsFetch(session: Session): boolean {
-  for (const each of session.account.resources.values())
-    if (each.receiver.hasTag('fetching') && (each === session || !(each.isAway || each.isDraining))) return true;
-  return false;
-}
+/** The statechart; {@link stepReceiver} advances it.
+ *  @example
+ *  import { createActor } from 'xstate';
+ *  const bot = createActor(receiverMachine).start();
+ *  bot.send({ type: 'session.chosen' });
+ *  bot.getSnapshot().value; // 'joined' */
+export const receiverMachine = setup({
+  types: { events: {} as ReceiverEvent, tags: '' as ReceiverTag, meta: {} as Cite },
+  actions: {
+    /** Remember the inbox's last position. The session may take over earlier messages of one that is detached. */
+    recordPosition: () => {},
+    /** Choose again for each message of which other sessions have copies. */
+    offerUnreceived: () => {},
+    /** Count what the session has had as received, and read again the stored messages that it has passed over. */
+    claimKept: () => {},
+  },
+}).createMachine({
+  id: 'receiver',
+  initial: 'bound',
+  states: {
+    bound: {
+      tags: 'bound',
+      description: 'The session has had no message, and has been offered no earlier one.',
+      meta: { spec: 'RFC 6120 §7.1' },
+      on: { ...beforeJoining, 'session.addressed': { target: 'addressed', meta: full, actions: 'offerUnreceived' } },
+    },
+    addressed: {
+      description: 'It has had messages for its full JID only, and gets none that name another session.',
+      meta: full,
+      on: beforeJoining,
+    },
+    joined: {
+      tags: 'joined',
+      description: 'Without presence, it gets what no client has received, and what follows the last that it has had.',
+      meta: once,
+      on: {
+        'client.available': { target: 'available', meta: all, actions: takeOver },
+        'fetch.requested': { target: 'fetching', meta: fetched },
+      },
+    },
+    available: {
+      tags: ['available', 'joined'],
+      description: 'It is or has been available, and gets all that it has not had.',
+      meta: all,
+      on: {
+        'client.available': { meta: all, actions: takeOver },
+        'fetch.requested': { target: 'fetching', meta: fetched },
+      },
+    },
+    fetching: {
+      tags: ['fetching', 'joined'],
+      description: 'Its client asks for stored messages. While it is connected, no session gets them unasked.',
+      meta: fetched,
+      on: { 'client.available': { meta: fetched, actions: takeOver } },
+    },
+  },
+});
+
+/** Advances one session as a receiver by one event; performs nothing.
+ *  @example
+ *  stepReceiver(stepReceiver.initial, { type: 'session.addressed' }).effects; // [{ type: 'offerUnreceived' }] */
+export const stepReceiver = stepOf(receiverMachine);

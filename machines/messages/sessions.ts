@@ -5,7 +5,7 @@ import type { Parcel } from './entry.ts';
 import { takeHeld } from './held.ts';
 import type { Account, Copy, Host, Session } from './host.ts';
 import { catchUp, noteTakers, offerUnreceived } from './offer.ts';
-import { advanceReceiver } from './receiver.ts';
+import { advanceReceiver } from './joining.ts';
 import { advanceDelivery, beginWait, canFlush, endWait, offerStored } from './stored.ts';
 import { takeTurns } from './turns.ts';
 

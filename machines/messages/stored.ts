@@ -1,16 +1,16 @@
 /** Runs the delivery machine of a resource: when it reads its stored messages, and when what was held back behind them
- *  is released. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10, D17, D19. Not here: the states (machines/delivery.ts),
+ *  is released. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10, D17, D19. Not here: the states (machines/messages/delivery.ts),
  *  the pages (pages.ts), their receipts (removals.ts), what is held (held.ts). @module */
 import { delaysIn, runsIn } from '../engine/delays.ts';
-import { stepDelivery } from '../delivery.ts';
-import type { AnyDeliveryEvent } from '../delivery.ts';
+import { stepDelivery } from './delivery.ts';
+import type { AnyDeliveryEvent } from './delivery.ts';
 import { MAX_DELAY_MS } from '../resource/clock.ts';
-import type { TimerEvent } from '../step.ts';
+import type { TimerEvent } from '../engine/step.ts';
 import { STORE_RETRY_MS } from './cursor.ts';
 import { isAvailableForStored, markAvailability } from './entry.ts';
 import { schedule } from './held.ts';
 import type { Entry, Host, Limits, Read, Session, SessionTimer } from './host.ts';
-import { awaitsFetch, hasJoined, passesOverKept } from './receiver.ts';
+import { awaitsFetch, hasJoined, passesOverKept } from './joining.ts';
 
 /** Whether a delivery machine holds stanzas back. */
 export const holdsBack = (delivery: Session['delivery']): boolean => delivery.hasTag('holdsBack');

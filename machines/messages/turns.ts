@@ -5,7 +5,7 @@ import { decide, decideAgain } from './decide.ts';
 import { advanceEntry, noteRefused } from './entries.ts';
 import { schedule, unhold, writeHeld } from './held.ts';
 import type { Account, HeldMessage, HeldStanza, Host } from './host.ts';
-import { invariant } from './invariant.ts';
+import { invariant } from '../engine/invariant.ts';
 import { catchUp, offer } from './offer.ts';
 import { removeAcknowledged } from './removals.ts';
 import { canFlush } from './stored.ts';

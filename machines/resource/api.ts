@@ -1,11 +1,11 @@
 /** What goes into `stepResource` and what comes out: its state, events and effects, all plain data. @module */
 import type { AnyStateMachine, ContextFrom, EventObject, StateValueFrom } from 'xstate';
-import type { directedPresenceMachine } from '../directed-presence.ts';
-import type { farewellMachine } from '../farewell.ts';
+import type { directedPresenceMachine } from './directed-presence.ts';
+import type { farewellMachine } from '../compat/farewell.ts';
 import type { PresenceEvent, presenceMachine } from '../presence.ts';
 import type { routeMachine } from '../route.ts';
 import type { sessionMachine } from '../session.ts';
-import type { visitMachine } from '../visit.ts';
+import type { visitMachine } from './visit.ts';
 
 /** The state of one machine, as JSON. */
 export interface PlainState<M extends AnyStateMachine> {

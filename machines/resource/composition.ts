@@ -5,12 +5,12 @@
 import type { EventObject, StateValue } from 'xstate';
 import { timers } from './timers.ts';
 import { hasTag } from '../engine/states.ts';
-import type { DirectedPresenceEvent } from '../directed-presence.ts';
-import type { Ordered } from '../interpreter.ts';
+import type { DirectedPresenceEvent } from './directed-presence.ts';
+import type { Ordered } from '../engine/interpreter.ts';
 import { stepPresence } from '../presence.ts';
 import { stepRoute } from '../route.ts';
 import { stepSession } from '../session.ts';
-import type { VisitEvent } from '../visit.ts';
+import type { VisitEvent } from './visit.ts';
 import { newRoute, wires } from '../wires.ts';
 import type { Wire, Wiring } from '../wires.ts';
 import type { ResourceEffect } from './api.ts';

@@ -1,8 +1,8 @@
 /** What each effect of a resource's machines means for the client, for others and for each room. This is data, so that
  *  `waystate export` can write it. Not here: who carries it out (composition.ts), the wires (../wires.ts). @module */
 import { fixedTimers } from './timers.ts';
-import type { DirectedPresenceEvent } from '../directed-presence.ts';
-import type { VisitEvent } from '../visit.ts';
+import type { DirectedPresenceEvent } from './directed-presence.ts';
+import type { VisitEvent } from './visit.ts';
 import type { ResourceEffect, ResourceTimer } from './api.ts';
 
 /** What a room's machines are sent. Each event is one object, because the explorer caches steps by identity. */

@@ -3,8 +3,8 @@
 import type { StateValue } from 'xstate';
 import { hasTag } from '../engine/states.ts';
 import { routeMachine } from '../route.ts';
-import { isHearing, viewOf } from '../view.ts';
-import type { StateView } from '../view.ts';
+import { isHearing, viewOf } from './view.ts';
+import type { StateView } from './view.ts';
 import type { MessageType, NonEmpty } from '../vocabulary.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
 import { chosenIn } from '../which.ts';

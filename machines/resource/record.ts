@@ -1,9 +1,9 @@
 /** The states of one resource's machines, which a step changes in place, and what they say of its rooms. Not here: the
  *  step (run.ts), their JSON (saved.ts). @module */
-import { stepDirectedPresence } from '../directed-presence.ts';
-import { viewOf } from '../view.ts';
-import { isOwing } from '../visit.ts';
-import type { stepVisit } from '../visit.ts';
+import { stepDirectedPresence } from './directed-presence.ts';
+import { viewOf } from './view.ts';
+import { isOwing } from './visit.ts';
+import type { stepVisit } from './visit.ts';
 import { initialStates } from './composition.ts';
 
 export interface Visit {

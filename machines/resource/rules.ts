@@ -2,13 +2,13 @@
  *  data, so that `waystate export` can write it. Spec: DESIGN D1, D4, D5, D6, D18.
  *  Not here: who runs it (run.ts), what follows in the other machines (composition.ts). @module */
 import type { EventObject } from 'xstate';
-import type { DirectedPresenceEvent } from '../directed-presence.ts';
+import type { DirectedPresenceEvent } from './directed-presence.ts';
 import { hasTag } from '../engine/states.ts';
 import { presenceExamples, presenceMachine } from '../presence.ts';
 import type { PresenceEvent } from '../presence.ts';
 import { fixedTimers, timers } from './timers.ts';
-import type { Ordered } from '../interpreter.ts';
-import { visitMachine } from '../visit.ts';
+import type { Ordered } from '../engine/interpreter.ts';
+import { visitMachine } from './visit.ts';
 import type { Wiring } from '../wires.ts';
 import type { ResourceEffect, ResourceEvent } from './api.ts';
 import { welcomes } from './composition.ts';

@@ -2,10 +2,10 @@
  *  step session, presence, route and visits here. Spec: DESIGN D1, D5, D18. Not here: which machine hears of an event
  *  first (rules.ts), and what follows in the others (composition.ts). @module */
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { stepDirectedPresence } from '../directed-presence.ts';
-import type { Snapshot } from '../interpreter.ts';
-import type { Step } from '../step.ts';
-import { isOwing } from '../visit.ts';
+import { stepDirectedPresence } from './directed-presence.ts';
+import type { Snapshot } from '../engine/interpreter.ts';
+import type { Step } from '../engine/step.ts';
+import { isOwing } from './visit.ts';
 import type { ResourceEffect } from './api.ts';
 import { dispatch, roomEvents } from './composition.ts';
 import type { Cause, Host } from './composition.ts';

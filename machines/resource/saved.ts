@@ -1,16 +1,16 @@
 /** A resource's record as JSON, and back. Not here: the record (record.ts). @module */
 import type { AnyStateMachine, EventObject, SnapshotFrom } from 'xstate';
 import { snapshotAt } from '../engine/states.ts';
-import { stepDirectedPresence } from '../directed-presence.ts';
-import { stepFarewell } from '../farewell.ts';
-import type { Snapshot } from '../interpreter.ts';
+import { stepDirectedPresence } from './directed-presence.ts';
+import { stepFarewell } from '../compat/farewell.ts';
+import type { Snapshot } from '../engine/interpreter.ts';
 import { stepPresence } from '../presence.ts';
 import { stepRoute } from '../route.ts';
 import { stepSession } from '../session.ts';
-import type { Stepper } from '../step.ts';
-import { stepVisit } from '../visit.ts';
+import type { Stepper } from '../engine/step.ts';
+import { stepVisit } from './visit.ts';
 import type { ResourceState, ResourceVisit } from './api.ts';
-import { farewellOf, visitOf } from './farewell-view.ts';
+import { farewellOf, visitOf } from '../compat/farewell-view.ts';
 import { directedAt } from './record.ts';
 import type { ResourceRecord } from './record.ts';
 import { retentionOf } from './rules.ts';

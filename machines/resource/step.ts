@@ -3,10 +3,10 @@
  *  @module */
 import type { AnyStateMachine } from 'xstate';
 import { hasTag, pathOf } from '../engine/states.ts';
-import type { Snapshot } from '../interpreter.ts';
+import type { Snapshot } from '../engine/interpreter.ts';
 import { routeMachine } from '../route.ts';
-import type { Step } from '../step.ts';
-import type { VisitState } from '../visit.ts';
+import type { Step } from '../engine/step.ts';
+import type { VisitState } from './visit.ts';
 import type {
   ResourceEffect,
   ResourceEvent,
@@ -15,7 +15,7 @@ import type {
   ResourceStep,
   ResourceTransition,
 } from './api.ts';
-import { farewellOf } from './farewell-view.ts';
+import { farewellOf } from '../compat/farewell-view.ts';
 import { ResourceRecord } from './record.ts';
 import { embedderTable, rebinding } from './rules.ts';
 import { ResourceRun } from './run.ts';

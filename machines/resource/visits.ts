@@ -1,6 +1,6 @@
 /** Which visits a resource keeps, by the settings of its table (rules.ts). Spec: XEP-0045 §7, DESIGN D5; decision 0011.
- *  Not here: what happens in a visit (../visit.ts). @module */
-import { isOwing, stepVisit } from '../visit.ts';
+ *  Not here: what happens in a visit (./visit.ts). @module */
+import { isOwing, stepVisit } from './visit.ts';
 import type { RoomWire } from './composition.ts';
 import { roomEvents } from './expansions.ts';
 import { isGone, isStaying, isVisiting, owingRooms, roomsWhere } from './record.ts';

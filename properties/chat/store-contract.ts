@@ -1,6 +1,6 @@
 /** The contract of a hub's store, as rules that a program can run on a store of its own. @module */
-import type { HubOwnership, HubRoomLogs } from '../../machines/hub/storage/capabilities.ts';
-import type { HubStore, HubStoredMessage } from '../../machines/hub/store.ts';
+import type { HubOwnership, HubRoomLogs } from '../../src/hub/storage/capabilities.ts';
+import type { HubStore, HubStoredMessage } from '../../src/hub/store.ts';
 import type { Awaitable } from '../server/tested-server.ts';
 
 /** A rule of the contract that a store breaks. */

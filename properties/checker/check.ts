@@ -1,6 +1,6 @@
 /** A check: a system of machines, what must hold of it, and the bounds within which it is explored.
  *  Whoever explores, mutates or reports reads checks, and nothing else. @module */
-import type { Stepper } from '../../machines/step.ts';
+import type { Stepper } from '../../machines/engine/step.ts';
 import type { AnyStateMachine } from 'xstate';
 import type { System } from './explore.ts';
 

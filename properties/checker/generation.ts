@@ -1,7 +1,7 @@
 /** One generation of a resource: the machines that it has from resource binding to its end, joined
  *  as in `stepResource`. Not here: the client and its bounds (resource.ts), rooms, other
  *  resources. @module */
-import { stepDirectedPresence } from '../../machines/directed-presence.ts';
+import { stepDirectedPresence } from '../../machines/resource/directed-presence.ts';
 import { stepPresence } from '../../machines/presence.ts';
 import { dispatch, roomEvents, timers, welcomeOf } from '../../machines/resource/composition.ts';
 import type { Cause, Host, OuterEffect, RoomWire } from '../../machines/resource/composition.ts';
@@ -9,10 +9,10 @@ import { expansions } from '../../machines/resource/expansions.ts';
 import type { RoomOrder } from '../../machines/resource/expansions.ts';
 import { stepRoute } from '../../machines/route.ts';
 import { stepSession } from '../../machines/session.ts';
-import { stepStream } from '../../machines/stream.ts';
-import type { TimerEvent } from '../../machines/step.ts';
-import { isOwing, stepVisit } from '../../machines/visit.ts';
-import type { VisitEvent } from '../../machines/visit.ts';
+import { stepStream } from '../../machines/streams/stream.ts';
+import type { TimerEvent } from '../../machines/engine/step.ts';
+import { isOwing, stepVisit } from '../../machines/resource/visit.ts';
+import type { VisitEvent } from '../../machines/resource/visit.ts';
 import { wires } from '../../machines/wires.ts';
 import type { Wire, Wiring } from '../../machines/wires.ts';
 import { pathOf } from '../../machines/engine/states.ts';

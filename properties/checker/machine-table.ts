@@ -1,7 +1,7 @@
 /** A machine as a table of small numbers: the real machine's steps, each taken once and remembered.
  *  The table is filled as it is asked, so it holds no more than what was reached. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
-import type { EffectOf, Stepper, TimerEvent } from '../../machines/step.ts';
+import type { EffectOf, Stepper, TimerEvent } from '../../machines/engine/step.ts';
 import type { Transition } from '../../src/core/kernel/observer.ts';
 import { Numbering } from './numbering.ts';
 

@@ -1,6 +1,6 @@
 /** What goes between the server and a room in the composed system. Not here: who sends what when (resource.ts,
  *  remote.ts). @module */
-import type { VisitEvent } from '../../machines/visit.ts';
+import type { VisitEvent } from '../../machines/resource/visit.ts';
 
 /** What a room is sent. A ping is a check of T17. */
 export const requests = ['join', 'unavailable', 'ping'] as const;

@@ -2,7 +2,7 @@
 import type { AnyStateMachine } from 'xstate';
 import { catalogue } from '../../machines/catalogue.ts';
 import { snapshotAt } from '../../machines/engine/states.ts';
-import { nodesOf } from '../../machines/interpreter.ts';
+import { nodesOf } from '../../machines/engine/interpreter.ts';
 
 /** The paths of a machine's innermost states, such as `visiting.present`. */
 export const leavesOf = ({ root }: AnyStateMachine): readonly string[] =>

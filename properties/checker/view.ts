@@ -1,6 +1,6 @@
 /** What a delivery decision knows of one route of the composed system. Not here: the decision (machines/whether.ts,
  *  machines/which.ts). @module */
-import { viewOf as viewOfStates } from '../../machines/view.ts';
+import { viewOf as viewOfStates } from '../../machines/resource/view.ts';
 import type { Variant } from './generation.ts';
 import type { Observed } from './monitors.ts';
 

@@ -3,7 +3,7 @@
  *  mutants that answer otherwise, and are none the worse for it (lockstep.ts). @module */
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import { catalogue } from '../../machines/catalogue.ts';
-import type { Stepper } from '../../machines/step.ts';
+import type { Stepper } from '../../machines/engine/step.ts';
 import type { Check, CheckScope } from '../checker/check.ts';
 import { explore } from '../checker/explore.ts';
 import { keyOf } from '../checker/machine-table.ts';

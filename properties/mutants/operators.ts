@@ -3,8 +3,8 @@
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import { stepOf } from '../../machines/step.ts';
-import type { Stepper } from '../../machines/step.ts';
+import { stepOf } from '../../machines/engine/step.ts';
+import type { Stepper } from '../../machines/engine/step.ts';
 import { signatureOf, stepTableOf } from '../checker/machines/step-table.ts';
 import type { Alphabet } from '../checker/machines/step-table.ts';
 import { mutationsOf } from './mutations.ts';

@@ -3,7 +3,7 @@
  *  (src/machine-formats/table.ts). Not here: how machines work together. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import type { Stepper, TimerEvent } from '../../machines/step.ts';
+import type { Stepper, TimerEvent } from '../../machines/engine/step.ts';
 import { tableOf } from '../../src/machine-formats/table.ts';
 import type { Branch, Deed, Table } from '../../src/machine-formats/table.ts';
 import { MachineTable } from '../checker/machine-table.ts';

@@ -1,7 +1,7 @@
 /** One message of an inbox of which nothing is known, and everything that can happen to it, with any number of copies.
  *  What it comes to is given as formulas. Not here: what must hold of it (theorems.ts), the store's part of the
  *  inbox, the order of several messages. @module */
-import type { AnyInboxEvent, inboxMachine } from '../../machines/inbox.ts';
+import type { AnyInboxEvent, inboxMachine } from '../../machines/messages/inbox.ts';
 import type { Substitutes } from '../checker/check.ts';
 import { entryOf } from '../checker/machines/alone.ts';
 import { Choices } from './choices.ts';

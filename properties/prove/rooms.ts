@@ -5,10 +5,10 @@ import type { ResourceEvent, ResourceState, ResourceStep, ResourceVisit } from '
 import { dispatch } from '../../machines/resource/composition.ts';
 import type { Host } from '../../machines/resource/composition.ts';
 import { visitsOf } from '../../machines/resource/saved.ts';
-import { farewellOf } from '../../machines/resource/farewell-view.ts';
+import { farewellOf } from '../../machines/compat/farewell-view.ts';
 import { initialResource, stepResource } from '../../machines/resource/step.ts';
 import { fixedTimers } from '../../machines/resource/timers.ts';
-import { isOwing } from '../../machines/visit.ts';
+import { isOwing } from '../../machines/resource/visit.ts';
 import { pathOf } from '../../machines/engine/states.ts';
 import { tableOf } from '../../src/machine-formats/table.ts';
 import { isWired } from '../checker/generation.ts';

@@ -1,7 +1,7 @@
 /** The world of one history: servers, network and devices, and the record of what the devices have sent and read.
  *  Not here: what happens in it (perform.ts), in which order (play.ts), and what must hold (theorems/). @module */
 import type { Element } from 'ltx';
-import { stepSubscription } from '../../machines/subscription.ts';
+import { stepSubscription } from '../../machines/account/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
 import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
 import type { Transition } from '../../src/core/kernel/observer.ts';

@@ -1,6 +1,6 @@
 /** The default of a history state. XState keeps it as text, and looks it up only when it is needed. @module */
 import type { AnyStateNode } from 'xstate';
-import { nodesOf } from '../../machines/interpreter.ts';
+import { nodesOf } from '../../machines/engine/interpreter.ts';
 
 /** The states that a history state names as its default, without those that don't exist; none for any other state. */
 export function historyTargetsOf({ type, parent, config, machine }: AnyStateNode): readonly AnyStateNode[] {

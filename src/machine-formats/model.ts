@@ -3,7 +3,7 @@
  *  (diagram/). @module */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import type { Cite } from '../../machines/step.ts';
+import type { Cite } from '../../machines/engine/step.ts';
 import { historyTargetsOf } from './history.ts';
 
 /** One state of a machine. */

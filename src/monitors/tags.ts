@@ -1,9 +1,9 @@
 /** What the monitors ask of the states in a transition, which are values and no snapshots. @module */
 import type { AnyStateMachine, TagsFrom } from 'xstate';
-import { nodesOf } from '../../machines/interpreter.ts';
-import { deliveryMachine } from '../../machines/delivery.ts';
+import { nodesOf } from '../../machines/engine/interpreter.ts';
+import { deliveryMachine } from '../../machines/messages/delivery.ts';
 import { hasTag, pathOf } from '../../machines/engine/states.ts';
-import { receiverMachine } from '../../machines/receiver.ts';
+import { receiverMachine } from '../../machines/messages/receiver.ts';
 import { routeMachine } from '../../machines/route.ts';
 import { sessionMachine } from '../../machines/session.ts';
 

@@ -2,7 +2,7 @@
  *  §13.12, XEP-0205. Not here: the time a stream has to authenticate and the number of messages kept
  *  for an account, which the core counts (its configuration); the sums that apply these numbers
  *  (rate.ts, admission.ts, connection.ts). @module */
-import { lingerDelays } from '../../machines/transport.ts';
+import { lingerDelays } from '../../machines/streams/transport.ts';
 import type { PeerKind } from '../core/input.ts';
 import type { ReaderLimits } from '../core/xml/reader.ts';
 import type { Allowance } from './rate.ts';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { io } from 'socket.io-client';
 import { WebSocket } from 'ws';
-import { createHubClient } from '../../machines/hub/client.ts';
+import { createHubClient } from '../../src/hub/client.ts';
 import { start } from './hub/process.ts';
 import { table } from './report.ts';
 

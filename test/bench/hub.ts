@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { io } from 'socket.io-client';
-import { createHubClient } from '../../machines/hub/client.ts';
+import { createHubClient } from '../../src/hub/client.ts';
 import { createHub } from '../../machines/index.ts';
 import { previous } from '../released/hub.ts';
 import { start } from './hub/process.ts';

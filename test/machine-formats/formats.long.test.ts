@@ -7,7 +7,7 @@ import type { AnyStateMachine } from 'xstate';
 import { pathOf } from '../../machines/engine/states.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import { stepOf } from '../../machines/step.ts';
+import { stepOf } from '../../machines/engine/step.ts';
 import { composedInPromela } from '../../properties/checker/promela/composed-model.ts';
 import { composedScopes } from '../../properties/checker/scopes.ts';
 import { formats } from '../../src/machine-formats/formats.ts';

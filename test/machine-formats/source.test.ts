@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as xstate from 'xstate';
-import { stepOf } from '../../machines/step.ts';
+import { stepOf } from '../../machines/engine/step.ts';
 import { evaluate } from '../../src/machine-formats/expression.ts';
 import { placeIn, readExpressions } from '../../src/machine-formats/source/machine.ts';
 import { violationsOf } from '../../src/machine-formats/source/supported.ts';

@@ -2,13 +2,13 @@
  *  @module */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { stepInbox } from '../../machines/inbox.ts';
-import type { AnyInboxEvent } from '../../machines/inbox.ts';
+import { stepInbox } from '../../machines/messages/inbox.ts';
+import type { AnyInboxEvent } from '../../machines/messages/inbox.ts';
 import { BacklogOf } from '../../machines/messages/backlog.ts';
 import type { HeldMessageOf, HeldStanzaOf } from '../../machines/messages/backlog.ts';
 import { EntryOf } from '../../machines/messages/entry.ts';
 import type { CopyOf, Recipient } from '../../machines/messages/entry.ts';
-import { InboxOf } from '../../machines/messages/inbox.ts';
+import { InboxOf } from '../../machines/messages/account-inbox.ts';
 import { runs } from '../effort.ts';
 
 type Held = HeldMessageOf | HeldStanzaOf;

@@ -2,8 +2,8 @@
 import { setup } from 'xstate';
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../machines/catalogue.ts';
-import { compile } from '../../machines/compiled.ts';
-import { interpreted, stepOf } from '../../machines/step.ts';
+import { compile } from '../../machines/engine/compiled.ts';
+import { interpreted, stepOf } from '../../machines/engine/step.ts';
 
 /** Contexts that count have no last state; so many show every cell with every answer of its guards. */
 const most = 400;

@@ -2,8 +2,8 @@
  *  outermost caller or `onError`. @module */
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import { createConnection } from '../../machines/connection.ts';
-import type { ConnectionOptions } from '../../machines/connection.ts';
+import { createConnection } from '../../src/hub/connection.ts';
+import type { ConnectionOptions } from '../../src/hub/connection.ts';
 import { SteppedClock } from '../../properties/world/stepped-clock.ts';
 
 const acts = [

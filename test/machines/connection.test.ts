@@ -2,8 +2,8 @@
  *  D4, D6. @module */
 import { SimulatedClock } from 'xstate';
 import { expect, test, vi } from 'vitest';
-import { createConnection } from '../../machines/connection.ts';
-import type { Connection, ConnectionOptions } from '../../machines/connection.ts';
+import { createConnection } from '../../src/hub/connection.ts';
+import type { Connection, ConnectionOptions } from '../../src/hub/connection.ts';
 
 interface Played {
   readonly connection: Connection<string, string>;

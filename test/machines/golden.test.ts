@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { matrixText } from '../../docs/tools/matrices.ts';
 import { catalogue } from '../../machines/catalogue.ts';
-import { nodesOf } from '../../machines/interpreter.ts';
+import { nodesOf } from '../../machines/engine/interpreter.ts';
 import { reachedBy } from '../../src/inspector/data/matrix.ts';
 
 describe('golden state × event matrix; after an intended change, run npm run generate', () => {

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { SimulatedClock, and, assign, cancel, createActor, createMachine, enqueueActions, not, raise } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
-import { stepOf } from '../../machines/step.ts';
+import { stepOf } from '../../machines/engine/step.ts';
 
 const effectsOf = (machine: AnyStateMachine, ...types: string[]) => {
   const step = stepOf(machine);

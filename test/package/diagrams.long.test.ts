@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { nodesOf } from '../../machines/interpreter.ts';
+import { nodesOf } from '../../machines/engine/interpreter.ts';
 import { application } from '../cli/commands/application.ts';
 import { browsing, isInstalled, showDetails } from '../inspector/browser/browsing.ts';
 import * as shapes from '../inspector/own/shapes.ts';

@@ -35,7 +35,7 @@ test('hub: the examples compile with the options that the guide names', async ()
 });
 
 test('hub: the client is one file without imports, of under 5 kB minified and compressed', () => {
-  const code = readFileSync(join(project.folder, 'node_modules/waystate/dist/machines/hub/client.js'), 'utf8');
+  const code = readFileSync(join(project.folder, 'node_modules/waystate/dist/src/hub/client.js'), 'utf8');
   expect(code).not.toMatch(/^import /m);
   expect(gzipSync(minifySync('client.js', code).code).length).toBeLessThan(5_000);
 });

@@ -39,7 +39,7 @@ test('the proof succeeds after a replacement that changes nothing', () => {
 test.each([
   [
     'the shared view takes no presence for opting out',
-    'machines/view.ts',
+    'machines/resource/view.ts',
     'hasOptedOut: (bits & 2) !== 0',
     'hasOptedOut: (bits & 1) === 0',
     theorem,

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { gunzipSync } from 'node:zlib';
-import type { createHubClient } from '../../machines/hub/client.ts';
+import type { createHubClient } from '../../src/hub/client.ts';
 import type { postgresHubStore } from '../../src/stores/hub/postgres.ts';
 import type { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
 import type { createHub, createMemoryHubStore, HubStore } from '../../machines/index.ts';

@@ -60,7 +60,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'The hub has delivery, presence and rooms for your own sockets and logins.',
       guide: 'guides/hub.md',
       first: ['createHub', 'createHubClient'],
-      paths: ['machines/hub/', 'src/stores/hub/', 'properties/chat/store-contract.ts'],
+      paths: ['src/hub/', 'src/stores/hub/', 'properties/chat/store-contract.ts'],
     },
     {
       title: 'Add an XMPP server to your program',
@@ -129,7 +129,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'Monitors report a violation in a running core, or in your XState actors.',
       guide: 'reference/embed-core.md#add-monitors-and-metrics',
       first: ['Monitors', 'watch'],
-      paths: ['src/monitors/', 'machines/watch.ts'],
+      paths: ['src/monitors/', 'machines/compat/watch.ts'],
     },
   ],
   'Adapt a server': [
@@ -175,14 +175,14 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'The session, presence, route and rooms of one resource run as a pure step, an actor or callbacks.',
       guide: 'reference/embed-resource.md',
       first: ['stepResource', 'fromResource', 'createConnection'],
-      paths: ['machines/resource/', 'machines/connection.ts'],
+      paths: ['machines/resource/', 'src/hub/connection.ts'],
     },
     {
       title: 'Run the core yourself',
       about: 'The core has all XMPP rules, as data in and data out.',
       guide: 'reference/embed-core.md',
       first: ['createCore', 'Input', 'Effect'],
-      paths: ['src/core/', 'machines/messages/invariant.ts'],
+      paths: ['src/core/', 'machines/engine/invariant.ts'],
     },
     {
       title: 'Build a server from its parts',

@@ -72,10 +72,10 @@ export const suites: readonly SuiteRow[] = [
 
 /** Where many files are about a specification, the one to begin with. */
 export const mainFiles: ReadonlyMap<string, string> = new Map([
-  ['RFC 6120', 'machines/stream.ts'],
+  ['RFC 6120', 'machines/streams/stream.ts'],
   ['RFC 6121', 'machines/presence.ts'],
   ['RFC 7395', 'src/runtime/connection/websocket.ts'],
-  ['XEP-0045', 'machines/room.ts'],
+  ['XEP-0045', 'machines/rooms/room.ts'],
   ['XEP-0163', 'src/core/features/pep/pep.ts'],
   ['XEP-0206', 'src/runtime/bosh/connection.ts'],
 ]);

@@ -3,9 +3,9 @@
  *  stream has no end: what is bounded is how much waits to be acknowledged. Spec: XEP-0198 §4, §5, §6. Taken for
  *  granted: a line is cut for both ends at once. Whatever one of them writes before it notices is lost, and whatever it
  *  reads has come before. @module */
-import { stepAcknowledged } from '../../../machines/acknowledged.ts';
-import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
-import type { TimerEvent } from '../../../machines/step.ts';
+import { stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
+import type { AcknowledgedEvent } from '../../../machines/resource/acknowledged.ts';
+import type { TimerEvent } from '../../../machines/engine/step.ts';
 import { stepperOf } from '../check.ts';
 import type { Substitutes } from '../check.ts';
 import type { Move } from '../explore.ts';

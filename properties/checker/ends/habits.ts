@@ -1,8 +1,8 @@
 /** What an end of a stream does around its counts: what it counts, what it tells the other when they meet again, and
  *  what it makes of the orders of its machine. Spec: XEP-0198 §4, §5. Not here: ends that do it wrong (wrong-ends.ts).
  *  @module */
-import { isWithin } from '../../../machines/acknowledged.ts';
-import type { AcknowledgedContext } from '../../../machines/acknowledged.ts';
+import { isWithin } from '../../../machines/resource/acknowledged.ts';
+import type { AcknowledgedContext } from '../../../machines/resource/acknowledged.ts';
 
 /** Stanzas are known by their numbers, in the order in which they were written. */
 export interface Habits {

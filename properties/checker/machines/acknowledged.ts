@@ -2,8 +2,8 @@
  *  other end may say any number, and the counts begin anew after a few stanzas. Spec: XEP-0198 §4, §5, §6. Not here:
  *  the stanzas themselves (core), who may resume (session.ts). Taken for granted: nothing is written while there is no
  *  stream, and fewer stanzas wait than can be counted. @module */
-import { isWithin } from '../../../machines/acknowledged.ts';
-import type { AcknowledgedContext } from '../../../machines/acknowledged.ts';
+import { isWithin } from '../../../machines/resource/acknowledged.ts';
+import type { AcknowledgedContext } from '../../../machines/resource/acknowledged.ts';
 import { checkAlone, due, nothing, timesOut } from './alone.ts';
 import type { Due, Memory, Occurrence } from './alone.ts';
 

@@ -5,7 +5,7 @@
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
-import type { Stepper } from '../../../machines/step.ts';
+import type { Stepper } from '../../../machines/engine/step.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { Check, Substitutes } from '../check.ts';
 import { pinnedOf } from '../counts.ts';

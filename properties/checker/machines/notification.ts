@@ -1,6 +1,6 @@
 /** The notifications of one session, alone. Spec: XEP-0357 §7, XEP-0198 §5. Not here: which messages are worth one,
  *  which the simulation judges. @module */
-import type { NotificationContext, NotificationEvent } from '../../../machines/notification.ts';
+import type { NotificationContext, NotificationEvent } from '../../../machines/account/notification.ts';
 import { checkAlone, nothing, timesOut } from './alone.ts';
 import type { Occurrence } from './alone.ts';
 

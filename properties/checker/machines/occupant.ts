@@ -1,6 +1,6 @@
 /** One occupant of one room, alone: its role at any time, and who is told what. Spec: XEP-0045 §5.1, §7-§11. The
  *  observer knows the tables of §5.1.2 and §5.1.3 and counts for himself. Not here: the room (room.ts). @module */
-import type { OccupantEvent } from '../../../machines/occupant.ts';
+import type { OccupantEvent } from '../../../machines/rooms/occupant.ts';
 import type { Affiliation } from '../../../machines/vocabulary.ts';
 import { checkAlone, entryOf, nothing } from './alone.ts';
 import type { Due } from './alone.ts';

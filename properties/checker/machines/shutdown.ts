@@ -1,7 +1,7 @@
 /** The end of a core, alone: its links outlive its clients, and the first request decides whether sessions are kept.
  *  Spec: DESIGN D5, XEP-0198 §5. Not here: the order in which a home asks (home.ts). @module */
-import { hasClosedLinks } from '../../../machines/shutdown.ts';
-import type { stepShutdown } from '../../../machines/shutdown.ts';
+import { hasClosedLinks } from '../../../machines/server/shutdown.ts';
+import type { stepShutdown } from '../../../machines/server/shutdown.ts';
 import { checkAlone, nothing } from './alone.ts';
 import type { Memory } from './alone.ts';
 

@@ -1,8 +1,8 @@
 /** The whole table of a machine over its alphabet, and when two tables are the same: bisimulation, as
  *  seen from outside by what is ordered and what is kept. Not here: how a machine is advanced
- *  (machines/step.ts). @module */
+ *  (machines/engine/step.ts). @module */
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
-import type { Stepper } from '../../../machines/step.ts';
+import type { Stepper } from '../../../machines/engine/step.ts';
 import { keyOf } from '../machine-table.ts';
 import { Numbering } from '../numbering.ts';
 

@@ -4,7 +4,7 @@
  *  while a change of status is unanswered; and no new visit begins while a repeated join is unanswered, or behind a
  *  leave that is lost. A new session may join behind either if the server has said the former one's goodbye; the room
  *  then answers that presence before it ends the former visit. @module */
-import type { VisitEvent } from '../../../machines/visit.ts';
+import type { VisitEvent } from '../../../machines/resource/visit.ts';
 import { checkAlone } from './alone.ts';
 import type { Due, Memory } from './alone.ts';
 import { AGAIN, JOIN, LEAVE, NONE, SPOKEN_FOR, STATUS, Visitor, places } from './visitor.ts';

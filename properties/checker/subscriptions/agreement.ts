@@ -1,7 +1,7 @@
 /** Whether two rosters say the same of one subscription, and whether a further exchange would make them.
  *  The subscriber's side says `to` or pending out, the publisher's `from` or pending in.
  *  Not here: how the two get where they are (pair.ts). @module */
-import type { stepSubscription, SubscriptionEvent } from '../../../machines/subscription.ts';
+import type { stepSubscription, SubscriptionEvent } from '../../../machines/account/subscription.ts';
 import type { MachineTable } from '../machine-table.ts';
 import { STANZAS } from './appendix-a.ts';
 import type { SubscriptionStanza } from './appendix-a.ts';

@@ -2,8 +2,8 @@
  *  in order, and may lose what it carries. One move is one atomic step: a user sends a stanza or removes
  *  the other from its roster, a server takes what has arrived, or that is lost. What the machines order
  *  becomes traffic. Spec: RFC 6121 §3, §A, §2.5.2. Not here: whether the two agree (agreement.ts). @module */
-import { stepSubscription } from '../../../machines/subscription.ts';
-import type { SubscriptionEvent } from '../../../machines/subscription.ts';
+import { stepSubscription } from '../../../machines/account/subscription.ts';
+import type { SubscriptionEvent } from '../../../machines/account/subscription.ts';
 import { stepperOf } from '../check.ts';
 import type { Substitutes } from '../check.ts';
 import type { Move } from '../explore.ts';

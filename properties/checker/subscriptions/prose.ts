@@ -1,8 +1,8 @@
 /** What RFC 6121 §3 has a server do beside Appendix A (roster pushes, presence, to whom a stanza is
  *  delivered), and where our machine deviates from it on purpose. Not here: the appendix itself
  *  (appendix-a.ts), the comparison (tables.ts). @module */
-import type { EffectOf, Section } from '../../../machines/step.ts';
-import type { subscriptionMachine } from '../../../machines/subscription.ts';
+import type { EffectOf, Section } from '../../../machines/engine/step.ts';
+import type { subscriptionMachine } from '../../../machines/account/subscription.ts';
 import type { SubscriptionState } from '../../../machines/vocabulary.ts';
 import { cellOf } from './appendix-a.ts';
 import type { Direction, SubscriptionStanza } from './appendix-a.ts';

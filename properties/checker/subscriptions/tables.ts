@@ -1,7 +1,7 @@
 /** The machine beside the RFC, cell by cell: its states are those of the real machine, and each stanza in
  *  each of them is held against appendix-a.ts and prose.ts. @module */
-import { stepSubscription } from '../../../machines/subscription.ts';
-import type { SubscriptionEvent } from '../../../machines/subscription.ts';
+import { stepSubscription } from '../../../machines/account/subscription.ts';
+import type { SubscriptionEvent } from '../../../machines/account/subscription.ts';
 import type { SubscriptionState } from '../../../machines/vocabulary.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { stepperOf } from '../check.ts';

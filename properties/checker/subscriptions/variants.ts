@@ -1,9 +1,9 @@
 /** Subscription machines that get it wrong, each in one cell: the negative controls of the two checks. Two
  *  of them follow the letter of §3.2.3 and §3.3.3 where Appendix A says otherwise (DESIGN D3). @module */
 import type { AnyStateMachine } from 'xstate';
-import type { Stepper } from '../../../machines/step.ts';
-import { stepSubscription } from '../../../machines/subscription.ts';
-import type { SubscriptionEvent } from '../../../machines/subscription.ts';
+import type { Stepper } from '../../../machines/engine/step.ts';
+import { stepSubscription } from '../../../machines/account/subscription.ts';
+import type { SubscriptionEvent } from '../../../machines/account/subscription.ts';
 import type { SubscriptionState } from '../../../machines/vocabulary.ts';
 import type { Substitutes } from '../check.ts';
 import type { PairScope, pairStatements } from './pair.ts';

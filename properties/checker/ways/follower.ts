@@ -3,7 +3,7 @@
  *  must be what it puts out. Where the composed system leaves a choice, such as whether a room answers at once, the run
  *  decides. Not here: what belongs to whom in a trace (ways.ts). @module */
 import { pathOf } from '../../../machines/engine/states.ts';
-import { isOwing } from '../../../machines/visit.ts';
+import { isOwing } from '../../../machines/resource/visit.ts';
 import { viewOf } from '../view.ts';
 import type { View } from '../view.ts';
 import { Generations } from '../generation.ts';

@@ -1,5 +1,5 @@
 /** The exports for programs without XMPP: one connection, and the hub. Spec: DESIGN D1, D6, D7, D11. @module */
-import { createHubClient } from '../../../machines/hub/client.ts';
+import { createHubClient } from '../../../src/hub/client.ts';
 import type { ChatClock, TestedChat } from '../../chat/adapter.ts';
 import { checkChat } from '../../chat/check.ts';
 import { SteppedClock } from '../../world/stepped-clock.ts';

@@ -1,6 +1,6 @@
 /** The handoff barrier brings a home that moves to rest, however much is sent to it. Requests of other homes are left
  *  for its successor. Those of homes that move themselves are taken until it writes its handoff state: otherwise two
- *  homes would wait for each other's answers. Not here: the home's states (machines/home.ts), what it hands over
+ *  homes would wait for each other's answers. Not here: the home's states (machines/server/home.ts), what it hands over
  *  (src/core/homes/handoff-state.ts). @module */
 import type { FromHome } from './envelope.ts';
 

@@ -1,5 +1,5 @@
 /** One core on its node, a home or the pre-authentication core. It steps the core and the home machine, and carries the
- *  core's effects to its streams, other homes and the store. Not here: its states (machines/home.ts), its streams
+ *  core's effects to its streams, other homes and the store. Not here: its states (machines/server/home.ts), its streams
  *  (hosted-streams.ts), its requests to other homes (request-sender.ts). @module */
 import type { Effect } from '../../core/effect.ts';
 import type { ShardRequest, HomeRequest, HomeNotice } from '../../core/kernel/shard-request.ts';
@@ -12,8 +12,8 @@ import { RequestSender } from './request-sender.ts';
 import { HandoffBarrier } from './handoff-barrier.ts';
 import { HostedStreams } from './hosted-streams.ts';
 import type { Edge } from './edge.ts';
-import { stepHome } from '../../../machines/home.ts';
-import type { HomeEvent, HomeState } from '../../../machines/home.ts';
+import { stepHome } from '../../../machines/server/home.ts';
+import type { HomeEvent, HomeState } from '../../../machines/server/home.ts';
 import type { Address, FromEdge, FromHome, Envelope, NodeContext } from './envelope.ts';
 
 type StoreEffect = Extract<Effect, { type: 'store' }>;

@@ -15,7 +15,7 @@ import type { HomeConfig } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { SessionStatus } from '../../core/watching/sessions.ts';
 import { Edge } from './edge.ts';
-import type { HomeState } from '../../../machines/home.ts';
+import type { HomeState } from '../../../machines/server/home.ts';
 import { Link } from './link.ts';
 import type { Address, AdminQuery, Envelope } from './envelope.ts';
 import { Dispatcher } from './dispatcher.ts';

@@ -1,6 +1,6 @@
 /** The status of a whole server, put together from each node's report. `waystate status --json` prints it as it
  *  is. @module */
-import type { HomeState } from '../../../machines/home.ts';
+import type { HomeState } from '../../../machines/server/home.ts';
 
 /** Only a node that is `serving` is ready for clients. */
 export type NodeState = 'starting' | 'serving' | 'without lease' | 'stopping';

@@ -3,11 +3,11 @@
  *  (presence/subscriptions.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid, SubscriptionState } from '../../../machines/vocabulary.ts';
-import { stepIq } from '../../../machines/iq.ts';
-import { stepRoster } from '../../../machines/roster.ts';
-import type { IqEvent } from '../../../machines/iq.ts';
-import type { RosterEvent } from '../../../machines/roster.ts';
-import type { TimerEvent } from '../../../machines/step.ts';
+import { stepIq } from '../../../machines/resource/iq.ts';
+import { stepRoster } from '../../../machines/resource/roster.ts';
+import type { IqEvent } from '../../../machines/resource/iq.ts';
+import type { RosterEvent } from '../../../machines/resource/roster.ts';
+import type { TimerEvent } from '../../../machines/engine/step.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { write } from '../kernel/write.ts';
 import { NS } from '../xml/namespaces.ts';

@@ -1,11 +1,11 @@
 /** Stream management between two servers: sent stanzas are kept until the peer acknowledges them, and received ones are
  *  acknowledged once handled. The state outlives a stream that may be resumed. Spec: XEP-0198 §4, §5. Not here: the
- *  rules of counting (machines/acknowledged.ts), who may resume a stream (link.ts, resumptions.ts), what becomes of
+ *  rules of counting (machines/resource/acknowledged.ts), who may resume a stream (link.ts, resumptions.ts), what becomes of
  *  stanzas that nobody has acknowledged (link-queue.ts). @module */
 import type { Element } from 'ltx';
-import { isWithin, stepAcknowledged } from '../../../machines/acknowledged.ts';
-import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
-import type { TimerEvent } from '../../../machines/step.ts';
+import { isWithin, stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
+import type { AcknowledgedEvent } from '../../../machines/resource/acknowledged.ts';
+import type { TimerEvent } from '../../../machines/engine/step.ts';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { MODULUS, ackXml, countIn, requestXml, tooHighXml } from '../stanzas/acknowledgements.ts';

@@ -1,6 +1,6 @@
 /** Received stanzas that are not handled yet. They are counted in the order of their arrival, so none is counted before
  *  an earlier one that waits for the store. Spec: XEP-0198 §4. Not here: the count
- *  (machines/acknowledged.ts). @module */
+ *  (machines/resource/acknowledged.ts). @module */
 
 interface Arrival {
   isHandled: boolean;

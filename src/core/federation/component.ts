@@ -1,11 +1,11 @@
 /** A component: somebody who connects from outside, knows a secret, and serves a domain of this server.
- *  Spec: XEP-0114 §3. Not here: the rules of the order of it all (machines/component.ts). @module */
+ *  Spec: XEP-0114 §3. Not here: the rules of the order of it all (machines/streams/component.ts). @module */
 import { sha1 } from '@noble/hashes/legacy.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Element } from 'ltx';
-import { stepComponent } from '../../../machines/component.ts';
-import type { ComponentEvent } from '../../../machines/component.ts';
-import type { EffectOf, TimerEvent } from '../../../machines/step.ts';
+import { stepComponent } from '../../../machines/streams/component.ts';
+import type { ComponentEvent } from '../../../machines/streams/component.ts';
+import type { EffectOf, TimerEvent } from '../../../machines/engine/step.ts';
 import type { ComponentConfig } from '../config.ts';
 import type { Input, StreamHeader, StreamId } from '../input.ts';
 import { addressesOf, admit } from '../routing/intercept.ts';

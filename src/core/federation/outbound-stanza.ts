@@ -1,7 +1,7 @@
 /** A stanza for another server, and how its fate is reported. Spec: RFC 6120 §10.4.3. Not here: what waits for a link
  *  (link-queue.ts), what is on its way over a stream (acknowledgements.ts). @module */
 import type { Element } from 'ltx';
-import { hasClosedLinks } from '../../../machines/shutdown.ts';
+import { hasClosedLinks } from '../../../machines/server/shutdown.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { isOfDomain, isOwnProbe } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';

@@ -2,7 +2,7 @@
  *  Spec: XEP-0178 §3, XEP-0220 §2.2, §2.5. Not here: what follows on the stream (inbound.ts), how somebody is asked about a key
  *  (verifications.ts). @module */
 import type { Element } from 'ltx';
-import type { PeerEvent } from '../../../machines/peer.ts';
+import type { PeerEvent } from '../../../machines/streams/peer.ts';
 import type { SaslFailureCondition, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Channel } from '../input.ts';
 import type { Principal } from '../kernel/authority.ts';

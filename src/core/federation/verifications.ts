@@ -1,7 +1,7 @@
 /** Keys that the server of a domain is asked about, and what it says of them. Spec: XEP-0220 §2.1.2. Not here: over which stream
  *  (link.ts), whose keys they are (proofs.ts). @module */
 import type { Element } from 'ltx';
-import type { LinkFailure } from '../../../machines/link.ts';
+import type { LinkFailure } from '../../../machines/streams/link.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { dialbackXml } from './dialback.ts';
 import type { Pair } from './dialback.ts';

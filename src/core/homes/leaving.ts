@@ -1,8 +1,8 @@
 /** Carries out the effects of the shutdown machine: a core that stops or moves ends its streams. Spec: XEP-0198 §5,
- *  RFC 6120 §4.9.3.20. Not here: the order of these steps (machines/shutdown.ts), what a core hands over
+ *  RFC 6120 §4.9.3.20. Not here: the order of these steps (machines/server/shutdown.ts), what a core hands over
  *  (handoff-state.ts). @module */
-import { stepShutdown } from '../../../machines/shutdown.ts';
-import type { ShutdownEvent } from '../../../machines/shutdown.ts';
+import { stepShutdown } from '../../../machines/server/shutdown.ts';
+import type { ShutdownEvent } from '../../../machines/server/shutdown.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { enqueue } from '../streams/queue.ts';

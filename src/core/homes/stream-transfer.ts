@@ -1,7 +1,7 @@
 /** Transfers a stream to its home. A client negotiates with the pre-authentication core of the process that has its
  *  socket. When SASL has succeeded, and before the client hears so, its stream goes on at the home of its account.
  *  Spec: RFC 6120 §6.4.6. Not here: how inputs and effects get there and back (src/cluster/node). @module */
-import { stepStream } from '../../../machines/stream.ts';
+import { stepStream } from '../../../machines/streams/stream.ts';
 import type { AuthenticatedStream } from '../kernel/shard-request.ts';
 import type { Home } from '../kernel/home.ts';
 import type { Input, StreamId } from '../input.ts';

@@ -1,6 +1,6 @@
 /** Turns a room's presence into the event of a visit. Spec: XEP-0045 §7.2, §7.6, §7.14. @module */
 import type { Element } from 'ltx';
-import type { VisitEvent } from '../../../machines/visit.ts';
+import type { VisitEvent } from '../../../machines/resource/visit.ts';
 import { conditionOf, isUnreachable } from '../stanzas/error.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { NS } from '../xml/namespaces.ts';

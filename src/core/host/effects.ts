@@ -2,12 +2,12 @@
  *  end of the step. Not here: which effects an event has (machines/account/), those of messages (ports.ts). @module */
 import { Element } from 'ltx';
 import type { Performer, SessionEffect } from '../../../machines/account/lifecycle.ts';
-import type { Snapshot } from '../../../machines/interpreter.ts';
+import type { Snapshot } from '../../../machines/engine/interpreter.ts';
 import { put } from '../../../machines/messages/held.ts';
 import type { Cause } from '../../../machines/resource/composition.ts';
 import type { Sent } from '../../../machines/resource/run.ts';
 import { timers } from '../../../machines/resource/timers.ts';
-import type { StreamEvent } from '../../../machines/stream.ts';
+import type { StreamEvent } from '../../../machines/streams/stream.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { notificationWires } from '../../../machines/wires.ts';
 import type { Kernel, Occasion } from '../kernel/kernel.ts';

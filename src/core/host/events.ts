@@ -2,9 +2,9 @@
  *  XEP-0045 §7.14, DESIGN D5. Not here: which machine hears each event (machines/resource/rules.ts). @module */
 import type { Element } from 'ltx';
 import type { EventObject } from 'xstate';
-import type { Ordered } from '../../../machines/interpreter.ts';
+import type { Ordered } from '../../../machines/engine/interpreter.ts';
 import { wireOf } from '../../../machines/resource/composition.ts';
-import { isOwing, isWithheld } from '../../../machines/visit.ts';
+import { isOwing, isWithheld } from '../../../machines/resource/visit.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wire } from '../../../machines/wires.ts';
 import type { Kernel } from '../kernel/kernel.ts';

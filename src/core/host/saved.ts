@@ -1,11 +1,11 @@
 /** The states of a resource's machines as plain data, for the next core. Not here: the rest of a saved session
  *  (homes/moved-session.ts). @module */
 import { stepPresence } from '../../../machines/presence.ts';
-import { farewellOf, visitOf } from '../../../machines/resource/farewell-view.ts';
-import type { FarewellState } from '../../../machines/resource/farewell-view.ts';
+import { farewellOf, visitOf } from '../../../machines/compat/farewell-view.ts';
+import type { FarewellState } from '../../../machines/compat/farewell-view.ts';
 import { stepRoute } from '../../../machines/route.ts';
 import { stepSession } from '../../../machines/session.ts';
-import { isOwing, isWithheld, stepVisit } from '../../../machines/visit.ts';
+import { isOwing, isWithheld, stepVisit } from '../../../machines/resource/visit.ts';
 import { mapEntries, packState, unpackState } from '../kernel/moved.ts';
 import type { Entries, MovedState } from '../kernel/moved.ts';
 import type { CheckedVisit, Resource } from '../state/resources.ts';

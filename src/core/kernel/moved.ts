@@ -1,7 +1,7 @@
 /** Conversions between the core's values and the plain data of the handoff state. Reading throws at invalid data. Not
  *  here: the handoff state itself (homes/handoff-state.ts). @module */
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
-import type { Stepper } from '../../../machines/step.ts';
+import type { Stepper } from '../../../machines/engine/step.ts';
 import { invariant } from '../invariant.ts';
 import type { Recent } from '../recent.ts';
 import { parseJid } from '../stanzas/jid.ts';

@@ -3,9 +3,9 @@
 import type { Element } from 'ltx';
 import type { PushNote } from './notes.ts';
 import type { Observer } from './observer.ts';
-import type { StreamEvent } from '../../../machines/stream.ts';
+import type { StreamEvent } from '../../../machines/streams/stream.ts';
 import type { BareJid, StreamErrorCondition } from '../../../machines/vocabulary.ts';
-import type { TimerEvent } from '../../../machines/step.ts';
+import type { TimerEvent } from '../../../machines/engine/step.ts';
 import type { Question } from './feature.ts';
 import type { Account, Resource, Stream } from '../state/resources.ts';
 import type { Jid } from '../stanzas/jid.ts';

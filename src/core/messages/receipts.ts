@@ -1,6 +1,6 @@
 /** The receipts of a message's copies. A copy is received when its client acknowledges it, or else when its
  *  transport confirms it. Spec: XEP-0198 §4, DESIGN D11; decision 0045. Not here: what follows from a receipt
- *  (machines/inbox.ts), what a dead socket leaves unconfirmed (congested.ts). @module */
+ *  (machines/messages/inbox.ts), what a dead socket leaves unconfirmed (congested.ts). @module */
 import { changeAccount } from '../../../machines/account/advance.ts';
 import { settleCopy } from '../../../machines/messages/copies.ts';
 import { advanceEntry } from '../../../machines/messages/entries.ts';

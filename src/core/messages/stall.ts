@@ -1,9 +1,9 @@
 /** Runs the stall machine of a client that doesn't acknowledge. Spec: DESIGN D11; decision 0045. Not here: the states
- *  (machines/stall.ts), the unconfirmed messages (state/socket-queue.ts). @module */
+ *  (machines/messages/stall.ts), the unconfirmed messages (state/socket-queue.ts). @module */
 import { changeAccount } from '../../../machines/account/advance.ts';
 import { followSessions } from '../../../machines/messages/sessions.ts';
-import { stepStall } from '../../../machines/stall.ts';
-import type { StallEvent } from '../../../machines/stall.ts';
+import { stepStall } from '../../../machines/messages/stall.ts';
+import type { StallEvent } from '../../../machines/messages/stall.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import { socketOf } from '../kernel/write.ts';
 import type { Parcel } from '../state/parcel.ts';

@@ -1,7 +1,7 @@
 /** What is kept of one conversation in which an account is behind: its machine, its unread messages, and the devices
  *  that were woken. Not here: who advances the machine (conversations.ts). @module */
-import { stepMissed } from '../../../machines/missed.ts';
-import type { MissedEvent } from '../../../machines/missed.ts';
+import { stepMissed } from '../../../machines/account/missed.ts';
+import type { MissedEvent } from '../../../machines/account/missed.ts';
 import type { Unread } from '../state/parcel.ts';
 import { numberOf } from './unread.ts';
 

@@ -1,8 +1,8 @@
 /** The conversations in which one account is behind: advances their machines, and carries out the effects. Spec:
  *  THEOREMS T16. Not here: where they are kept (documents.ts), where the events come from (chats.ts, group-messages.ts,
  *  positions.ts). @module */
-import { stepMissed } from '../../../machines/missed.ts';
-import type { MissedEvent } from '../../../machines/missed.ts';
+import { stepMissed } from '../../../machines/account/missed.ts';
+import type { MissedEvent } from '../../../machines/account/missed.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isReported } from '../kernel/missed.ts';

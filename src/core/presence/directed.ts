@@ -1,8 +1,8 @@
 /** Directed presence: a resource tells somebody of itself by name, and they are told when it goes. Spec: RFC 6121 §4.6.
- *  Not here: when (machines/directed-presence.ts), who has been told (told.ts), what rooms answer (host/). @module */
+ *  Not here: when (machines/resource/directed-presence.ts), who has been told (told.ts), what rooms answer (host/). @module */
 import type { Element } from 'ltx';
 import { isJoin } from '../stanzas/presence-event.ts';
-import type { DirectedPresenceEvent } from '../../../machines/directed-presence.ts';
+import type { DirectedPresenceEvent } from '../../../machines/resource/directed-presence.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isLocal } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';

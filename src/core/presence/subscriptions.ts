@@ -1,10 +1,10 @@
 /** Subscription stanzas between two accounts of this server: each side's machine is advanced, its
  *  roster is written, and then the effects are carried out. Spec: RFC 6121 §3, §A. Not here: what
- *  follows from which state (machines/subscription.ts). @module */
+ *  follows from which state (machines/account/subscription.ts). @module */
 import type { Element } from 'ltx';
 import { put } from '../../../machines/messages/held.ts';
-import { stepSubscription } from '../../../machines/subscription.ts';
-import type { SubscriptionEvent } from '../../../machines/subscription.ts';
+import { stepSubscription } from '../../../machines/account/subscription.ts';
+import type { SubscriptionEvent } from '../../../machines/account/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { isFull, isSubscriber, pushContact, writeContact } from '../accounts/contacts.ts';

@@ -1,6 +1,6 @@
 /** The recipients of a resource's directed presence, and which of them have left since, kept so that the list stays
  *  bounded. Spec: RFC 6121 §4.6.1, §4.6.6. Not here: what they are told (directed.ts), when a room says that the
- *  resource has left (machines/visit.ts). @module */
+ *  resource has left (machines/resource/visit.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';

@@ -1,7 +1,7 @@
 /** A room with all who are in it, on its way to the next home of its shard. Not here: when it goes, and how the format
  *  may change (homes/handoff-state.ts). @module */
-import { stepOccupant } from '../../../machines/occupant.ts';
-import { stepRoom } from '../../../machines/room.ts';
+import { stepOccupant } from '../../../machines/rooms/occupant.ts';
+import { stepRoom } from '../../../machines/rooms/room.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { invariant } from '../invariant.ts';
 import { mapEntries, packJid, packState, refill, unpackJid, unpackState } from '../kernel/moved.ts';

@@ -2,7 +2,7 @@
  *  about a request is checked before anything of the session changes. Spec: XEP-0198 §3, §5. Not here: the counts
  *  (outbox.ts), when a session may be had (machines/session.ts), what is remembered of one that has ended (ended.ts).
  *  @module */
-import { isWithin } from '../../../machines/acknowledged.ts';
+import { isWithin } from '../../../machines/resource/acknowledged.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { defaultDelays } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';

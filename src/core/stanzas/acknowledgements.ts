@@ -1,5 +1,5 @@
 /** The elements by which two ends of a stream acknowledge each other's stanzas. Spec: XEP-0198 §3 to §6. Not here: the
- *  counts (machines/acknowledged.ts). @module */
+ *  counts (machines/resource/acknowledged.ts). @module */
 import { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { NS } from '../xml/namespaces.ts';

@@ -1,6 +1,6 @@
 /** What is on its way to a client that acknowledges what it gets: data. Spec: XEP-0198 §4, §5. Not here: what happens
- *  to it (write.ts), the counts (machines/acknowledged.ts). @module */
-import { stepAcknowledged } from '../../../machines/acknowledged.ts';
+ *  to it (write.ts), the counts (machines/resource/acknowledged.ts). @module */
+import { stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
 import type { Parcel } from './parcel.ts';
 

@@ -1,14 +1,14 @@
 /** What an extension may read of a session: its addresses, account, stream, presence, machine states and flags.
  *  Not here: what the core keeps for itself, and changes (resources.ts). @module */
 import type { Element } from 'ltx';
-import type { stepAcknowledged } from '../../../machines/acknowledged.ts';
-import type { stepDirectedPresence } from '../../../machines/directed-presence.ts';
-import type { stepIq } from '../../../machines/iq.ts';
+import type { stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
+import type { stepDirectedPresence } from '../../../machines/resource/directed-presence.ts';
+import type { stepIq } from '../../../machines/resource/iq.ts';
 import type { stepPresence } from '../../../machines/presence.ts';
-import type { stepRoster } from '../../../machines/roster.ts';
+import type { stepRoster } from '../../../machines/resource/roster.ts';
 import type { stepRoute } from '../../../machines/route.ts';
 import type { stepSession } from '../../../machines/session.ts';
-import type { stepStream } from '../../../machines/stream.ts';
+import type { stepStream } from '../../../machines/streams/stream.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import type { Channel, StreamId } from '../input.ts';
 import type { RosterRecord } from '../store/store.ts';

@@ -1,5 +1,5 @@
 /** What is kept of a session that fetches its stored messages itself: data. Spec: XEP-0013 §2. Not here: that nothing
- *  is pushed to it (machines/receiver.ts), its requests (features/retrieval). @module */
+ *  is pushed to it (machines/messages/receiver.ts), its requests (features/retrieval). @module */
 import type { Ranges } from '../../../machines/messages/ranges.ts';
 
 export interface Retrieval {

@@ -5,7 +5,7 @@ import { StoreCursor } from '../../../machines/messages/cursor.ts';
 import type { CursorState, Stored } from '../../../machines/messages/cursor.ts';
 import type { Session } from '../../../machines/messages/host.ts';
 import { prefixEndOf } from '../../../machines/messages/ranges.ts';
-import { hasJoined } from '../../../machines/messages/receiver.ts';
+import { hasJoined } from '../../../machines/messages/joining.ts';
 import { Fetched } from '../archive/fetched.ts';
 import { Recent } from '../recent.ts';
 import type { OfflineMessage } from '../store/store.ts';

@@ -1,6 +1,6 @@
 /** What the core asks of the push notifications of one session. Not here: the answers (features/push). @module */
 import type { Element } from 'ltx';
-import type { NotificationEvent, stepNotification } from '../../../machines/notification.ts';
+import type { NotificationEvent, stepNotification } from '../../../machines/account/notification.ts';
 import type { Notice, Parcel, Receipt } from './parcel.ts';
 
 /** The notifications of a session whose device has a push service. */

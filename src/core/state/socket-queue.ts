@@ -1,6 +1,6 @@
 /** The messages that were written to a client without acknowledgements, until its transport confirms them: data.
  *  Spec: RFC 6120 §10.1; decision 0045. Not here: what follows from a confirmation (messages/receipts.ts). @module */
-import { stepStall } from '../../../machines/stall.ts';
+import { stepStall } from '../../../machines/messages/stall.ts';
 import type { StreamId } from '../input.ts';
 import type { Parcel } from './parcel.ts';
 

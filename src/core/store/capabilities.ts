@@ -1,6 +1,6 @@
 /** What the package's stores can do beyond `StoreOperations`, and which of that a program's wrapper gets. Not here: how
- *  a wrapper is recognized (machines/stores/wrappers.ts). @module */
-import { markBuiltIn, offers } from '../../../machines/stores/wrappers.ts';
+ *  a wrapper is recognized (src/store-wrappers.ts). @module */
+import { markBuiltIn, offers } from '../../store-wrappers.ts';
 import type { FullStore } from './operations.ts';
 
 type Flags = Partial<Omit<FullStore, 'perform' | 'close'>>;

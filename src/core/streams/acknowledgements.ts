@@ -1,7 +1,7 @@
 /** What a client says of stanzas that it has or wants acknowledged. Spec: XEP-0198 §3, §4, §6. Not here: the counts
  *  (outbox.ts), sessions that are asked for before a resource is bound (sessions/resumption.ts). @module */
 import type { Element } from 'ltx';
-import { isWithin } from '../../../machines/acknowledged.ts';
+import { isWithin } from '../../../machines/resource/acknowledged.ts';
 import type { Outbox } from '../state/outbox.ts';
 import { reportAckDelay } from '../messages/stored.ts';
 import type { Kernel } from '../kernel/kernel.ts';

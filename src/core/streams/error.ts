@@ -1,4 +1,4 @@
-/** Stream errors. Spec: RFC 6120 §4.9. Not here: when one is sent (machines/stream.ts). @module */
+/** Stream errors. Spec: RFC 6120 §4.9. Not here: when one is sent (machines/streams/stream.ts). @module */
 import { Element, parse } from 'ltx';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import { NS } from '../xml/namespaces.ts';

@@ -1,5 +1,5 @@
 /** More time for a login during which a person compares the fingerprint of the server's certificate. Spec: RFC 6120
- *  §13.12. Not here: what happens when the time is up (machines/stream.ts). @module */
+ *  §13.12. Not here: what happens when the time is up (machines/streams/stream.ts). @module */
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Stream } from '../state/resources.ts';
 

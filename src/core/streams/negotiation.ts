@@ -1,11 +1,11 @@
 /** Stream negotiation: what comes over a stream before a resource is bound becomes events of its
  *  machine, and the machine's effects become XML. Spec: RFC 6120 §4-§7. Not here: the rules of the
- *  order of it all (machines/stream.ts), SASL mechanisms (runtime), binding (sessions/binding.ts). @module */
+ *  order of it all (machines/streams/stream.ts), SASL mechanisms (runtime), binding (sessions/binding.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid, StreamErrorCondition } from '../../../machines/vocabulary.ts';
-import { stepStream } from '../../../machines/stream.ts';
-import type { StreamEvent } from '../../../machines/stream.ts';
-import type { EffectOf, TimerEvent } from '../../../machines/step.ts';
+import { stepStream } from '../../../machines/streams/stream.ts';
+import type { StreamEvent } from '../../../machines/streams/stream.ts';
+import type { EffectOf, TimerEvent } from '../../../machines/engine/step.ts';
 import { hearStream } from '../host/events.ts';
 import { bindInline, boundXml } from '../sessions/bind2.ts';
 import { bindingError, bindRequestOf, bindResource, bindResultXml } from '../sessions/binding.ts';

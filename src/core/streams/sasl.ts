@@ -2,7 +2,7 @@
  *  first has a text. Spec: RFC 6120 §6.4, XEP-0388 §2. Not here: the mechanisms (runtime), what SASL2 does beside
  *  (sasl2.ts). @module */
 import { Element } from 'ltx';
-import type { StreamEvent } from '../../../machines/stream.ts';
+import type { StreamEvent } from '../../../machines/streams/stream.ts';
 import type { SaslFailureCondition } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Stream } from '../state/resources.ts';

@@ -1,6 +1,6 @@
 /** SASL2: a client asks for all that it needs together with its log-in, and hears of it in one answer. Spec: XEP-0388,
  *  and for tokens XEP-0484. Not here: how an exchange goes on and fails (sasl.ts), the order of it all
- *  (machines/stream.ts), mechanisms and tokens (runtime). @module */
+ *  (machines/streams/stream.ts), mechanisms and tokens (runtime). @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';

@@ -115,7 +115,7 @@ function transitionOf(transition: AnyTransitionDefinition): TransitionSheet {
     event: eventType,
     ...(target?.[0] !== undefined && { target: pathOf(target[0]) }),
     ...(guard !== undefined && { guard: nameOf(guard as Named) }),
-    // What only keeps something in the context orders nothing (machines/step.ts).
+    // What only keeps something in the context orders nothing (machines/engine/step.ts).
     effects: (actions as readonly Named[]).map(nameOf).filter((name) => !name.startsWith('note')),
     spec: sectionsOf(meta),
     ...embeddingOf(meta),

@@ -2,7 +2,7 @@
  *  alone, and takes every guard to be true at some time and false at another. So each finding is certain, and a state
  *  that only a guard's code makes unreachable is not found. @module */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
-import { nodesOf } from '../../../machines/interpreter.ts';
+import { nodesOf } from '../../../machines/engine/interpreter.ts';
 import { historyTargetsOf } from '../../machine-formats/history.ts';
 import { definedIn, NO_STATE, pathOf } from '../../machine-formats/model.ts';
 

@@ -1,7 +1,7 @@
 /** Makes an XState machine of a definition, to be drawn or played. Runs in browsers too. @module */
 import { and, cancel, createMachine, fromCallback, not, or, raise, stateIn } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
-import { nodesOf } from '../../../machines/interpreter.ts';
+import { nodesOf } from '../../../machines/engine/interpreter.ts';
 import { definedIn } from '../../machine-formats/model.ts';
 import type { Definition } from './definition.ts';
 import type { BuiltInAction, GuardExpression } from './names.ts';

@@ -1,8 +1,8 @@
 /** A user's machine that is played without its code: the visitor answers for each guard, fires the timers and ends the
  *  invoked actors, and actions only say that it was their turn. XState's interpreter takes the steps. @module */
 import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
-import { begin, macrostep, nodesOf, surroundings } from '../../../machines/interpreter.ts';
-import type { Snapshot } from '../../../machines/interpreter.ts';
+import { begin, macrostep, nodesOf, surroundings } from '../../../machines/engine/interpreter.ts';
+import type { Snapshot } from '../../../machines/engine/interpreter.ts';
 import { definedIn, eventLabel, pathOf, transitionId } from '../../machine-formats/model.ts';
 import { statesOf } from '../data/sheets.ts';
 import type { Definition } from '../own/definition.ts';

@@ -2,7 +2,7 @@
  *  Not here: how it is shown (page/views/play/play-machines.js), a whole server (server.ts). @module */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
-import type { Step, Stepper } from '../../../machines/step.ts';
+import type { Step, Stepper } from '../../../machines/engine/step.ts';
 import { sheets, statePath } from '../data/sheets.ts';
 import { allTakenOf } from '../page/shared/taken.js';
 import { guardsOf } from './refusals.ts';

@@ -1,6 +1,6 @@
 /** Which guards have refused an event that a machine has ignored: all that were asked. @module */
 import type { AnyStateNode, EventObject } from 'xstate';
-import type { Snapshot } from '../../../machines/interpreter.ts';
+import type { Snapshot } from '../../../machines/engine/interpreter.ts';
 import { definedIn, guardOf } from '../../machine-formats/model.ts';
 import { recheck } from './running.ts';
 

@@ -202,7 +202,7 @@ export class Actors implements Source {
   }
 }
 
-/** Timers are called as the machines of the core call theirs (machines/step.ts). */
+/** Timers are called as the machines of the core call theirs (machines/engine/step.ts). */
 function effectOf({ type, params }: { readonly type: string; readonly params: unknown }): { type: string } {
   const { event, delay, sendId } = (params ?? {}) as { readonly event?: { readonly type: string }; readonly delay?: unknown; readonly sendId?: unknown };
   if (type === 'xstate.raise' && event?.type.startsWith('xstate.after.')) return { type: 'startTimer', params: bounded({ timer: event.type, delay }) } as { type: string };

@@ -1,6 +1,6 @@
 /** Why a route was closed: the steps from what ended the session to the closing tag, each with its section, read from
  *  the transitions that were recorded. Spec: RFC 6120 §4.4, DESIGN D5. Not here: the order itself, which is the
- *  machines' (machines/stream.ts, session.ts, route.ts, visit.ts). @module */
+ *  machines' (machines/streams/stream.ts, session.ts, route.ts, visit.ts). @module */
 import type { Reason } from './reason.ts';
 import { hasTag, takenOf } from '../data/sheets.ts';
 import { isAway } from '../record/subject.ts';

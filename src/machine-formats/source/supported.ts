@@ -4,7 +4,7 @@ import type { AnyStateNode } from 'xstate';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { delaysIn } from '../../../machines/engine/delays.ts';
 import { cycleOf } from '../../../machines/engine/flat.ts';
-import { nodesOf } from '../../../machines/interpreter.ts';
+import { nodesOf } from '../../../machines/engine/interpreter.ts';
 import { MAX_DELAY_MS } from '../../../machines/resource/clock.ts';
 import { expansions, innerEffects } from '../../../machines/resource/expansions.ts';
 import { fixedTimers } from '../../../machines/resource/timers.ts';

@@ -1,7 +1,7 @@
 /** The requests of one BOSH session: puts them in the order of their `rid`, answers each once, and keeps the last
  *  answers for requests that are repeated. Spec: XEP-0124 §9.2, §14. Not here: when a request is answered
- *  (machines/bosh.ts), what requests and answers carry (connection.ts). @module */
-import { stepBosh } from '../../../machines/bosh.ts';
+ *  (machines/streams/bosh.ts), what requests and answers carry (connection.ts). @module */
+import { stepBosh } from '../../../machines/streams/bosh.ts';
 import type { Transition } from '../../core/kernel/observer.ts';
 import type { Clock } from '../clock.ts';
 import { MachineRunner } from '../connection/machine-runner.ts';

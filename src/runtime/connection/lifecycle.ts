@@ -1,6 +1,6 @@
 /** The transport machine of one connection, and what the connection reads of its state. Not here: the rules
- *  (machines/transport.ts), timers (machine-runner.ts), what the effects do (connection.ts). @module */
-import { stepTransport } from '../../../machines/transport.ts';
+ *  (machines/streams/transport.ts), timers (machine-runner.ts), what the effects do (connection.ts). @module */
+import { stepTransport } from '../../../machines/streams/transport.ts';
 import type { Clock } from '../clock.ts';
 import { MachineRunner } from './machine-runner.ts';
 import type { Governed as GovernedBy, OwnEffect } from './machine-runner.ts';

@@ -1,7 +1,7 @@
 /** Runs one machine of a connection: keeps its state and its timers, and hands on its other effects. Not here: the
- *  rules (machines/transport.ts, machines/bosh.ts), what the effects do. @module */
+ *  rules (machines/streams/transport.ts, machines/streams/bosh.ts), what the effects do. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
-import type { CancelTimer, EffectOf, StartTimer, Stepper, TimerEvent } from '../../../machines/step.ts';
+import type { CancelTimer, EffectOf, StartTimer, Stepper, TimerEvent } from '../../../machines/engine/step.ts';
 import type { Transition } from '../../core/kernel/observer.ts';
 import type { Clock, Timeout } from '../clock.ts';
 

@@ -1,6 +1,6 @@
 /** Warns of rooms that a built-in store has and its wrapper doesn't list. Anybody can take their names. The server
  *  doesn't open them by itself, since the wrapper may have deleted them, or keep them for another tenant. @module */
-import { originalOf, replaces } from '../../../machines/stores/wrappers.ts';
+import { originalOf, replaces } from '../../store-wrappers.ts';
 import { hasCapability } from '../../core/store/capabilities.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';

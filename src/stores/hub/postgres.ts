@@ -1,10 +1,10 @@
 /** `waystate/hub-postgres`: the store of a hub in PostgreSQL.
  *  @module waystate/hub-postgres */
 import pg from 'pg';
-import { systemClock } from '../../../machines/hub/platform.ts';
-import type { HubOwnership, HubRoomLogs } from '../../../machines/hub/storage/capabilities.ts';
-import type { HubStore } from '../../../machines/hub/store.ts';
-import { within } from '../../../machines/hub/work.ts';
+import { systemClock } from '../../hub/platform.ts';
+import type { HubOwnership, HubRoomLogs } from '../../hub/storage/capabilities.ts';
+import type { HubStore } from '../../hub/store.ts';
+import { within } from '../../hub/work.ts';
 import { stateOf } from '../postgres/failure.ts';
 import { FencedOut, isWrite } from './database.ts';
 import type { Database, Row } from './database.ts';

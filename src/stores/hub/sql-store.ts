@@ -1,9 +1,9 @@
 /** The methods of a hub's store as statements, and the ownership that fences them. Not here: SQL and locks (sqlite.ts,
  *  postgres.ts). @module */
 import { randomUUID } from 'node:crypto';
-import type { HubLogCheckpoint, HubOwnership, HubRoomLogs } from '../../../machines/hub/storage/capabilities.ts';
-import type { HubStore } from '../../../machines/hub/storage/contract.ts';
-import { builtIn } from '../../../machines/hub/storage/wrappers.ts';
+import type { HubLogCheckpoint, HubOwnership, HubRoomLogs } from '../../hub/storage/capabilities.ts';
+import type { HubStore } from '../../hub/storage/contract.ts';
+import { builtIn } from '../../hub/storage/wrappers.ts';
 import { FencedOut, isWrite } from './database.ts';
 import type { Database, Row, Statement } from './database.ts';
 import { Groups } from './groups.ts';

@@ -3,8 +3,8 @@
 import { realpathSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import type { StatementSync } from 'node:sqlite';
-import type { HubOwnership, HubRoomLogs } from '../../../machines/hub/storage/capabilities.ts';
-import type { HubStore } from '../../../machines/hub/store.ts';
+import type { HubOwnership, HubRoomLogs } from '../../hub/storage/capabilities.ts';
+import type { HubStore } from '../../hub/store.ts';
 import { thisProcess } from '../postgres/ownership.ts';
 import { LogEraser, overwriteDeleted, rewrite } from '../sqlite/erasure.ts';
 import { tryLock } from '../sqlite/lock.ts';

@@ -1,4 +1,4 @@
-/** Each of the five invariants of an inbox is asserted (machines/messages/inbox.ts). @module */
+/** Each of the five invariants of an inbox is asserted (machines/messages/account-inbox.ts). @module */
 import { parse } from 'ltx';
 import { beforeEach, expect, test } from 'vitest';
 import { addCopy, sendCopies } from '../../../machines/messages/copies.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { createMachine } from 'xstate';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { begin, macrostep, nodesOf } from '../../../machines/interpreter.ts';
+import { begin, macrostep, nodesOf } from '../../../machines/engine/interpreter.ts';
 import { definitionOf } from '../../../src/inspector/own/definition.ts';
 import { ownMachine } from '../../../src/inspector/own/shown.ts';
 import { draw } from '../../../src/machine-formats/diagram/draw.ts';

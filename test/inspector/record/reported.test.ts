@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { createActor, setup } from 'xstate';
 import type { InspectionEvent, Observer } from 'xstate';
-import { createConnection } from '../../../machines/connection.ts';
+import { createConnection } from '../../../src/hub/connection.ts';
 import { Actors } from '../../../src/inspector/record/actors.ts';
 import { Recorder } from '../../../src/inspector/record/recorder.ts';
 import { Reported } from '../../../src/inspector/record/reported.ts';

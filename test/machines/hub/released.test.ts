@@ -1,6 +1,6 @@
 /** Pages, snapshots and saved clients of release 0.3.0 beside today's hub and client. @module */
 import { expect, test } from 'vitest';
-import { createHubClient } from '../../../machines/hub/client.ts';
+import { createHubClient } from '../../../src/hub/client.ts';
 import { createHub } from '../../../machines/index.ts';
 import { released } from '../../released/hub.ts';
 import { codeOf, Network } from './network.ts';

@@ -1,6 +1,6 @@
 /** The sockets of a hub: one that reads nothing is dropped, a slow one is not, and no loop is fast. @module */
 import { expect, test } from 'vitest';
-import { createHubClient } from '../../../machines/hub/client.ts';
+import { createHubClient } from '../../../src/hub/client.ts';
 import { createHub } from '../../../machines/index.ts';
 import { SteppedClock } from '../../../properties/world/stepped-clock.ts';
 import { codeOf, Network } from './network.ts';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { initialResource, stepResource } from '../../../machines/index.ts';
 import type { ResourceEffect, ResourceEvent, ResourceState } from '../../../machines/index.ts';
 import { openfireWires } from '../../../machines/openfire-wires.ts';
-import { stepVisit } from '../../../machines/visit.ts';
+import { stepVisit } from '../../../machines/resource/visit.ts';
 import { Generations, events } from '../../../properties/checker/generation.ts';
 import type { Generation, Variant } from '../../../properties/checker/generation.ts';
 import { alphabet } from './events.ts';

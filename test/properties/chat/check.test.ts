@@ -1,7 +1,7 @@
 /** `checkChat` finds nothing in a right server, and each of its theorems refutes a wrong one. @module */
 import { describe, expect, test } from 'vitest';
 import * as example from '../../../docs/examples/check-hub-adapter.ts';
-import { createHubClient } from '../../../machines/hub/client.ts';
+import { createHubClient } from '../../../src/hub/client.ts';
 import { createHub, createMemoryHubStore } from '../../../machines/index.ts';
 import { createClock } from '../../../properties/chat/clock.ts';
 import { statements } from '../../../properties/chat/theorems.ts';

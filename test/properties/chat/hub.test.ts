@@ -1,7 +1,7 @@
 /** `checkChat` on the hub with its real client: it holds, and wrong hubs and that of 0.3.0 are refuted. @module */
 import { describe, expect, test } from 'vitest';
 import * as example from '../../../docs/examples/check-hub-adapter.ts';
-import { createHubClient } from '../../../machines/hub/client.ts';
+import { createHubClient } from '../../../src/hub/client.ts';
 import { createHub, createMemoryHubStore } from '../../../machines/index.ts';
 import type { HubStore } from '../../../machines/index.ts';
 import { checkChat } from '../../../properties/index.ts';

@@ -1,10 +1,10 @@
 /** Runs the notification machine of one session. Spec: XEP-0357 §7, XEP-0198 §5. Not here: the states
- *  (machines/notification.ts), who has a push service (push.ts). @module */
+ *  (machines/account/notification.ts), who has a push service (push.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { stepNotification } from '../../../../machines/notification.ts';
-import type { NotificationEvent } from '../../../../machines/notification.ts';
-import type { TimerEvent } from '../../../../machines/step.ts';
+import { stepNotification } from '../../../../machines/account/notification.ts';
+import type { NotificationEvent } from '../../../../machines/account/notification.ts';
+import type { TimerEvent } from '../../../../machines/engine/step.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Resource } from '../../state/resources.ts';
 import type { SessionPush } from '../../state/session-push.ts';

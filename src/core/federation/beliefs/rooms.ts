@@ -1,9 +1,9 @@
 /** Checks whether a session is still in a room of another domain. Spec: XEP-0410 §3.2, XEP-0045 §11.1, THEOREMS T17.
- *  Not here: when (domain-check.ts), what follows from an answer (machines/visit.ts), the guests of rooms here
+ *  Not here: when (domain-check.ts), what follows from an answer (machines/resource/visit.ts), the guests of rooms here
  *  (guests.ts). @module */
 import { Element } from 'ltx';
 import { isVisiting, owingRooms } from '../../../../machines/resource/record.ts';
-import type { VisitEvent } from '../../../../machines/visit.ts';
+import type { VisitEvent } from '../../../../machines/resource/visit.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { deliver } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';

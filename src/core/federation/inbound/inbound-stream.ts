@@ -1,9 +1,9 @@
 /** What is said on a stream that another server has opened, until stanzas come: headers, features, TLS and proofs.
- *  Spec: RFC 6120 §4 to §6, XEP-0178 §3, XEP-0220 §2.2. Not here: what follows from it (machines/peer.ts, inbound.ts), what a header says
+ *  Spec: RFC 6120 §4 to §6, XEP-0178 §3, XEP-0220 §2.2. Not here: what follows from it (machines/streams/peer.ts, inbound.ts), what a header says
  *  (inbound-header.ts), whether a proof is good (proofs.ts), streams that this server opens (link-stream.ts). @module */
 import type { Element } from 'ltx';
-import type { PeerEvent, stepPeer } from '../../../../machines/peer.ts';
-import type { EffectOf } from '../../../../machines/step.ts';
+import type { PeerEvent, stepPeer } from '../../../../machines/streams/peer.ts';
+import type { EffectOf } from '../../../../machines/engine/step.ts';
 import type { Channel, Input, StreamHeader, StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { streamErrorXml } from '../../streams/error.ts';

@@ -1,10 +1,10 @@
 /** A stream that another server has opened: the order of what comes over it, and the stanzas that it may send. Spec: RFC 6120 §8.1, §10.1, §10.5.
- *  Not here: the rules of the order of it all (machines/peer.ts), what is said until stanzas come (inbound-stream.ts), what is acknowledged and what goes
+ *  Not here: the rules of the order of it all (machines/streams/peer.ts), what is said until stanzas come (inbound-stream.ts), what is acknowledged and what goes
  *  back the same way (inbound-management.ts), asking another server about a key (link.ts). @module */
 import type { Element } from 'ltx';
-import { stepPeer } from '../../../../machines/peer.ts';
-import type { PeerEvent } from '../../../../machines/peer.ts';
-import type { EffectOf, TimerEvent } from '../../../../machines/step.ts';
+import { stepPeer } from '../../../../machines/streams/peer.ts';
+import type { PeerEvent } from '../../../../machines/streams/peer.ts';
+import type { EffectOf, TimerEvent } from '../../../../machines/engine/step.ts';
 import type { StreamErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { Input, StreamId } from '../../input.ts';
 import { addressesOf, admit } from '../../routing/intercept.ts';

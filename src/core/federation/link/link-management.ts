@@ -2,7 +2,7 @@
  *  Spec: XEP-0198 §3, §5. Not here: counting (acknowledgements.ts), the other server's part (inbound-management.ts),
  *  when a stream is opened anew (link.ts). @module */
 import { Element } from 'ltx';
-import type { LinkEvent } from '../../../../machines/link.ts';
+import type { LinkEvent } from '../../../../machines/streams/link.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { countIn, isTrue } from '../../stanzas/acknowledgements.ts';
 import { NS } from '../../xml/namespaces.ts';

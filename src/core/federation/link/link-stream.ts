@@ -1,9 +1,9 @@
 /** The stream of a link: what the other server says of itself and offers, how this one proves who it is, and what may come back the same
- *  way. Spec: RFC 6120 §4 to §6, §8.1, XEP-0178, XEP-0220 §2.1.1, XEP-0288. Not here: what follows from it (machines/link.ts, link.ts),
+ *  way. Spec: RFC 6120 §4 to §6, §8.1, XEP-0178, XEP-0220 §2.1.1, XEP-0288. Not here: what follows from it (machines/streams/link.ts, link.ts),
  *  which offer is taken (offer.ts), stanzas that come back (link-inbox.ts), streams that other servers open (inbound.ts). @module */
 import { Element } from 'ltx';
-import type { LinkEvent } from '../../../../machines/link.ts';
-import { hasClosedLinks } from '../../../../machines/shutdown.ts';
+import type { LinkEvent } from '../../../../machines/streams/link.ts';
+import { hasClosedLinks } from '../../../../machines/server/shutdown.ts';
 import type { FederationConfig } from '../../config.ts';
 import type { Channel, Input, StreamHeader, StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';

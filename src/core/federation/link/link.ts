@@ -1,13 +1,13 @@
 /** One link to another server, where it begins: a stanza for it goes out at once, or waits until its machine has brought up a stream.
- *  Spec: RFC 6120 §10.1, §10.4, XEP-0198 §5, XEP-0220 §2.1.2, XEP-0288 §2.2. Not here: the rules of the order of it all (machines/link.ts), what
+ *  Spec: RFC 6120 §10.1, §10.4, XEP-0198 §5, XEP-0220 §2.1.2, XEP-0288 §2.2. Not here: the rules of the order of it all (machines/streams/link.ts), what
  *  waits (link-queue.ts), what is on its way (acknowledgements.ts), what is said on the stream (link-stream.ts), keys that are asked about (verifications.ts), which links there
  *  are (federation.ts). @module */
 import type { Element } from 'ltx';
 import { pathOf } from '../../../../machines/engine/states.ts';
-import { stepLink } from '../../../../machines/link.ts';
-import type { LinkEvent, LinkFailure } from '../../../../machines/link.ts';
-import { hasClosedLinks } from '../../../../machines/shutdown.ts';
-import type { EffectOf, TimerEvent } from '../../../../machines/step.ts';
+import { stepLink } from '../../../../machines/streams/link.ts';
+import type { LinkEvent, LinkFailure } from '../../../../machines/streams/link.ts';
+import { hasClosedLinks } from '../../../../machines/server/shutdown.ts';
+import type { EffectOf, TimerEvent } from '../../../../machines/engine/step.ts';
 import type { Input, StreamId } from '../../input.ts';
 import { invariant } from '../../invariant.ts';
 import { isBlocked } from '../../kernel/destination.ts';

@@ -1,7 +1,7 @@
 /** What a link can do next: the best that the other server offers and this one's policy permits. Spec: RFC 6120 §5.3, §6.3,
- *  XEP-0178 §3, XEP-0220 §2.4. Not here: in which order (machines/link.ts). @module */
+ *  XEP-0178 §3, XEP-0220 §2.4. Not here: in which order (machines/streams/link.ts). @module */
 import type { Element } from 'ltx';
-import type { Offer } from '../../../../machines/link.ts';
+import type { Offer } from '../../../../machines/streams/link.ts';
 import type { FederationConfig } from '../../config.ts';
 import type { Channel } from '../../input.ts';
 import { NS } from '../../xml/namespaces.ts';

@@ -1,5 +1,5 @@
 /** Who may change an affiliation or a role to what, and which role comes with which affiliation: tables. Spec: XEP-0045
- *  §5.1.2, §5.1.3, §5.2.2, §8-§10. Not here: what a change leads to (machines/occupant.ts, admin.ts). @module */
+ *  §5.1.2, §5.1.3, §5.2.2, §8-§10. Not here: what a change leads to (machines/rooms/occupant.ts, admin.ts). @module */
 import type { Affiliation, Role, StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
 
 /** From the least to the most; an outcast is below everybody. */

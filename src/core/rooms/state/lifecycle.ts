@@ -1,8 +1,8 @@
 /** The life of a room as a whole: advances it by an event, and carries out what its machine orders. Spec: XEP-0045
- *  §10.1, §10.9. Not here: the machine (machines/room.ts), the store (directory.ts). @module */
+ *  §10.1, §10.9. Not here: the machine (machines/rooms/room.ts), the store (directory.ts). @module */
 import { Element } from 'ltx';
-import { stepRoom } from '../../../../machines/room.ts';
-import type { RoomEvent } from '../../../../machines/room.ts';
+import { stepRoom } from '../../../../machines/rooms/room.ts';
+import type { RoomEvent } from '../../../../machines/rooms/room.ts';
 import { advanceOccupant } from './occupants.ts';
 import type { Word } from './presence.ts';
 import type { Jid } from '../../stanzas/jid.ts';

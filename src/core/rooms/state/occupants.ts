@@ -1,8 +1,8 @@
 /** The occupants of a room: advances one by an event, and carries out what its machine orders. Spec: XEP-0045 §7.
- *  Not here: the machine (machines/occupant.ts), the wording (presence.ts). @module */
+ *  Not here: the machine (machines/rooms/occupant.ts), the wording (presence.ts). @module */
 import { Element, parse } from 'ltx';
-import { stepOccupant } from '../../../../machines/occupant.ts';
-import type { OccupantEvent } from '../../../../machines/occupant.ts';
+import { stepOccupant } from '../../../../machines/rooms/occupant.ts';
+import type { OccupantEvent } from '../../../../machines/rooms/occupant.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { RoomEventData } from '../../chat-event.ts';
 import { serialize } from '../../xml/writer.ts';

@@ -1,5 +1,5 @@
 /** What is kept of a persistent room, and how it comes back. Spec: XEP-0045 §4.2. Occupants and history are not kept. @module */
-import { stepRoom } from '../../../../machines/room.ts';
+import { stepRoom } from '../../../../machines/rooms/room.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { RoomListing, RoomRecord } from '../../store/store.ts';
 import { optionsOf, restored } from './configuration-form.ts';

@@ -3,9 +3,9 @@
  *  (inbox.ts). @module */
 import type { Element } from 'ltx';
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
-import type { occupantMachine } from '../../../../machines/occupant.ts';
-import { stepRoom } from '../../../../machines/room.ts';
-import type { Step, Stepper } from '../../../../machines/step.ts';
+import type { occupantMachine } from '../../../../machines/rooms/occupant.ts';
+import { stepRoom } from '../../../../machines/rooms/room.ts';
+import type { Step, Stepper } from '../../../../machines/engine/step.ts';
 import type { Affiliation, BareJid, FullJid, Role, StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { AuditedChange } from '../../kernel/audit.ts';
 import type { Events } from '../../kernel/events.ts';

@@ -1,7 +1,7 @@
 /** Leaving a room: because the occupant says so, or because what was sent to it comes back. Spec: XEP-0045 §7.14, §11.1,
  *  §18.1.2. Not here: being removed by others (admin.ts, owner.ts). @module */
 import type { Element } from 'ltx';
-import type { OccupantEvent } from '../../../../machines/occupant.ts';
+import type { OccupantEvent } from '../../../../machines/rooms/occupant.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { childElements, ownChildren } from '../../stanzas/stanza.ts';
 import { serialize } from '../../xml/writer.ts';

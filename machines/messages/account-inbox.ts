@@ -1,0 +1,253 @@
+/** The inbox of an account: the messages that it is owed, in the order in which they were accepted. The store has the
+ *  older part, and each message in memory is an entry with a machine (machines/messages/inbox.ts). The invariants:
+ *
+ *  1. A message enters once, and keeps its position until it leaves.
+ *  2. It leaves only by a final state of its machine: a client has received it, the store has confirmed it, or it is
+ *     returned. The end of a session removes nothing.
+ *  3. An entry lists exactly the copies that its machine counts, and a session has at most one of them.
+ *  4. No message is decided about while an earlier one of its sender waits for its first turn (backlog.ts), and none is
+ *     stored while the inbox awaits an earlier one from an ended session. Errors are outside this order.
+ *  5. A session gets the stored part before any copy of an entry, unless it has opted out, the store has failed, or the
+ *     message is an error that is not archived.
+ *
+ *  All five are asserted, also in production: the last in copies.ts, the others here and in entry.ts. Spec:
+ *  RFC 6120 §10.1, DESIGN D8, D10, D11; decisions 0036, 0045. @module */
+import type { AnyInboxEvent } from './inbox.ts';
+import { BacklogOf } from './backlog.ts';
+import type { BacklogView, HeldMessageOf, HeldStanzaOf } from './backlog.ts';
+import type { CopyOf, EntryOf, InboxStep, Recipient } from './entry.ts';
+import { invariant } from '../engine/invariant.ts';
+import { LeftBehind } from './left-behind.ts';
+
+/** The numbers of an inbox, for a host that keeps it as data. */
+export type InboxCounts = readonly [
+  last: number,
+  lastStored: number,
+  version: number,
+  emptyAt: number,
+  unreceivedAt: number,
+];
+
+export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldStanzaOf> {
+  /** The size of what is on its way to the store, to be set aside. */
+  asideLength = 0;
+  /** The request to the store is pending whose reply begins the next slice of repeated messages. */
+  awaitsSlice = false;
+  /** Further sessions may be chosen for the entries. After a binding that waits for the next message, since the new
+   *  client may opt out. */
+  isOfferDue = false;
+  readonly #backlog = new BacklogOf<M, S>();
+  #newest: E | undefined;
+  #leftBehind: LeftBehind<E> | undefined;
+  /** By resourcepart, the position of the newest entry that it has seen. */
+  #lastSeen: Map<string, number> | undefined;
+  #size = 0;
+  #last = 0;
+  #lastStored = 0;
+  #version = 0;
+  #emptyAt = 0;
+  /** The last version that has brought a message which no client had received; 0 once all such are set aside. */
+  #unreceivedAt = 0;
+
+  get counts(): InboxCounts {
+    return [this.#last, this.#lastStored, this.#version, this.#emptyAt, this.#unreceivedAt];
+  }
+
+  set counts(counts: InboxCounts) {
+    [this.#last, this.#lastStored, this.#version, this.#emptyAt, this.#unreceivedAt] = counts;
+  }
+
+  /** How many messages are in memory. */
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Whether none is. */
+  get isEmpty(): boolean {
+    return this.#newest === undefined;
+  }
+
+  /** Whether all that is in memory is in one socket each, and presumed to be received. */
+  get isPresumedEmpty(): boolean {
+    for (let entry = this.#newest; entry !== undefined; entry = entry.previous) {
+      const isPresumed = entry.copies.length === 1 && entry.copies[0]?.route.presumesReceipt === true;
+      if (!isPresumed || entry.neededBy !== 'nobody') return false;
+    }
+    return true;
+  }
+
+  /** The position of the newest message or held stanza. */
+  get lastPosition(): number {
+    return this.#last;
+  }
+
+  /** The position of the newest message that went to the store, which each session reads before any entry. */
+  get lastStored(): number {
+    return this.#lastStored;
+  }
+
+  /** A position behind all others. */
+  nextPosition(): number {
+    return (this.#last += 1);
+  }
+
+  add(entry: E): E {
+    const { position } = entry;
+    invariant(Number.isInteger(position) && position > 0, 'a message has a position that an inbox has given out');
+    this.#size += 1;
+    entry.previous = this.#newest;
+    if (this.#newest !== undefined) this.#newest.next = entry;
+    this.#newest = entry;
+    this.#noteReceivers(entry);
+    return entry;
+  }
+
+  /** The position of the newest message in memory that a client without presence has received under a name. */
+  lastSeenBy(resourcepart: string): number | undefined {
+    return this.#lastSeen?.get(resourcepart);
+  }
+
+  #noteReceivers(entry: E): void {
+    for (const name of entry.receivers) {
+      const last = this.lastSeenBy(name) ?? 0;
+      if (!entry.hasLeft) (this.#lastSeen ??= new Map()).set(name, Math.max(last, entry.position));
+      else if (last === entry.position) this.#lastSeen?.delete(name);
+    }
+  }
+
+  /** Applies a step of an entry's machine. This is the only way out of the inbox.
+   *  @param copy the one that the event is about */
+  apply(entry: E, event: AnyInboxEvent, step: InboxStep, copy?: CopyOf): void {
+    invariant(!entry.hasLeft, 'a message leaves its inbox once');
+    if (event.type === 'store.asked' || event.type === 'copy.sent') this.#assertInTurn(entry, event.type);
+    entry.follow(event, step, copy);
+    this.#noteReceivers(entry);
+    if (event.type === 'store.asked') this.#lastStored = Math.max(this.#lastStored, entry.position);
+    this.#leftBehind?.update(entry);
+    if (step.state.status !== 'done') return;
+    this.#size -= 1;
+    if (this.#leftBehind?.isEmpty === true) this.#leftBehind = undefined;
+    const { previous, next } = entry;
+    if (previous !== undefined) previous.next = next;
+    if (next === undefined) this.#newest = previous;
+    else next.previous = previous;
+    entry.previous = entry.next = undefined;
+  }
+
+  #assertInTurn({ senders, position, copies, traits }: E, type: 'store.asked' | 'copy.sent'): void {
+    if (copies.length > 0 || traits.routingType === 'error') return;
+    if (type === 'store.asked') return invariant(this.mayStore(senders, position), 'messages are stored in order');
+    for (const sender of senders) {
+      const earlier = this.#backlog.lastBefore(sender, position);
+      invariant(earlier === undefined || earlier.type === 'repeated', 'messages of one sender are sent in order');
+    }
+  }
+
+  /** Whether something of these senders, or for these sessions, waits before a position. */
+  isBehind(keys: readonly (string | Recipient)[], position = Infinity): boolean {
+    if (this.#backlog.isEmpty) return false;
+    return keys.some((key) => (this.#backlog.first(key)?.position ?? position) < position);
+  }
+
+  /** Whether the store may get a message now, since no earlier one of its senders could follow it there. */
+  mayStore(senders: readonly string[], position = Infinity): boolean {
+    for (const sender of senders) {
+      const earlier: HeldMessageOf | undefined = this.#backlog.lastBefore(sender, position);
+      if (earlier !== undefined && (earlier.type === 'probe' || !earlier.entry.state.hasTag('storing'))) return false;
+    }
+    return !this.awaitsEnded(senders, position);
+  }
+
+  /** Whether a message of these senders, before a position, may still come back from an ended session. */
+  awaitsEnded(senders: readonly string[], position = Infinity): boolean {
+    const left = this.#leftBehind;
+    return left !== undefined && senders.some((sender) => left.awaits(sender, position));
+  }
+
+  /** Whether an ended session may have a copy. */
+  get hasLeftBehind(): boolean {
+    return this.#leftBehind !== undefined;
+  }
+
+  /** A session has ended.
+   *  @returns the messages of which it has copies */
+  noteEnded(session: Recipient): readonly E[] {
+    const entries = this.entries().filter(({ copies }) => copies.some(({ route }) => route === session));
+    for (const entry of entries) (this.#leftBehind ??= new LeftBehind()).add(entry);
+    return entries;
+  }
+
+  /** Later messages no longer wait for those of ended sessions, unless these are bound for the store in any case.
+   *  @returns whether any has been awaited */
+  stopAwaiting(): boolean {
+    return this.#leftBehind?.stopAwaiting() === true;
+  }
+
+  /** What waits for its turn. */
+  get waiting(): BacklogView<M, S> {
+    return this.#backlog;
+  }
+
+  hold(held: M | S): void {
+    const { position, entry } = held as Partial<Extract<HeldMessageOf, { entry: unknown }>>;
+    invariant(entry === undefined || position === entry.position, 'a message keeps its position');
+    this.#backlog.add(held);
+  }
+
+  release(held: M | S): void {
+    this.#backlog.remove(held);
+  }
+
+  /** Releases some of the stanzas for a session. */
+  releaseStanzas(session: Recipient, isTaken: (parcel: S['parcel']) => boolean): readonly S[] {
+    return this.#backlog.take(session, isTaken);
+  }
+
+  /** The messages in memory, by position. */
+  entries(): readonly E[] {
+    const entries = new Array<E>(this.#size);
+    let [index, isSorted] = [this.#size, true];
+    for (let entry = this.#newest; entry !== undefined; entry = entry.previous) {
+      entries[(index -= 1)] = entry;
+      isSorted &&= entry.next === undefined || entry.position <= entry.next.position;
+    }
+    return isSorted ? entries : entries.sort((a, b) => a.position - b.position);
+  }
+
+  /** The version of the stored part: it grows whenever the store is asked to keep something. */
+  get storedVersion(): number {
+    return this.#version;
+  }
+
+  get mayHaveStored(): boolean {
+    return this.#version !== this.#emptyAt;
+  }
+
+  /** Whether the store may have a message that no client has received, unlike those that are set aside. */
+  get mayHaveUnreceivedStored(): boolean {
+    return this.#unreceivedAt > this.#emptyAt;
+  }
+
+  /** Whether a message in memory has reached no client yet. */
+  get hasUnreceivedEntry(): boolean {
+    let entry = this.#newest;
+    while (entry?.state.hasTag('seen') === true) entry = entry.previous;
+    return entry !== undefined;
+  }
+
+  /** To be called in the step in which the store is asked to keep something, or turns out to have something. */
+  noteStored(kind: 'unreceived' | 'aside'): void {
+    this.#version += 1;
+    if (kind === 'unreceived') this.#unreceivedAt = this.#version;
+  }
+
+  /** The store has set aside all that it had at a version. */
+  noteSetAside(version: number): void {
+    if (this.#unreceivedAt <= version) this.#unreceivedAt = 0;
+  }
+
+  /** The store has nothing left of what it had at a version. */
+  noteEmptied(version: number): void {
+    this.#emptyAt = Math.max(this.#emptyAt, version);
+  }
+}
