@@ -72,7 +72,7 @@ const message = 'Only machines/account/ steps the machines of a resource; call `
 const oneHost = {
   'no-restricted-imports': ['error', {
     patterns: [
-      { regex: '/machines/(index|wires|openfire-wires|farewell|catalogue|resource/(step|run|saved))\\.ts$', allowTypeImports: true, message },
+      { regex: '/machines/(index|wires|openfire-wires|compat/farewell|catalogue|resource/(step|run|saved))\\.ts$', allowTypeImports: true, message },
       { regex: '/machines/', importNamePattern: '^(step(Session|Presence|Route|Visit)|(session|presence|route|visit)Machine|dispatch)$', allowTypeImports: true, message },
     ],
   }],

@@ -171,3 +171,18 @@ export const catalogue: readonly CatalogueEntry[] = [
     spec: 'RFC 6120 §4.9.3.20, XEP-0198 §5', step: stepShutdown,
   }),
 ];
+
+/** The machines of each folder. The three lifecycles are at the top. */
+const folders = Object.entries({
+  'resource/': ['acknowledged', 'directed-presence', 'iq', 'roster', 'visit'],
+  'messages/': ['delivery', 'inbox', 'receiver', 'stall'],
+  'account/': ['missed', 'notification', 'subscription'],
+  'streams/': ['bosh', 'component', 'link', 'peer', 'stream', 'transport'],
+  'rooms/': ['occupant', 'residence', 'room'],
+  'server/': ['home', 'shutdown'],
+  'compat/': ['farewell'],
+});
+
+/** The source of a machine, from the root of the project: `machines/rooms/room.ts` for `room`. */
+export const machineFile = (name: string): string =>
+  `machines/${folders.find(([, names]) => names.includes(name))?.[0] ?? ''}${name}.ts`;

@@ -17,11 +17,11 @@ const codeOf = (source: string): string =>
     .replaceAll(/,(?=[)\]}])/g, '');
 
 /** A hash of the sources in a folder of machines. It reads the sources and not the machines' tables, because those lack
- *  the guards' code, the wires and the delivery decision. It leaves out the hub, which no report is about. */
+ *  the guards' code, the wires and the delivery decision. */
 export function fingerprintOf(folder: string): string {
   const hash = createHash('sha256');
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => file.replaceAll(sep, '/'));
-  for (const file of files.filter((each) => each.endsWith('.ts') && !each.startsWith('hub/')).sort())
+  for (const file of files.filter((each) => each.endsWith('.ts')).sort())
     hash.update(`${file}\n${codeOf(readFileSync(join(folder, file), 'utf8'))}\n`);
   return hash.digest('hex').slice(0, 12);
 }

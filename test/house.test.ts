@@ -9,7 +9,7 @@ import {
   folders, importsAgainstOrder, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore,
   partsOfServer, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore,
 } from '../docs/tools/layers.ts';
-import { catalogue } from '../machines/catalogue.ts';
+import { catalogue, machineFile } from '../machines/catalogue.ts';
 
 const modules = [...files, ...pageModules];
 
@@ -69,8 +69,9 @@ describe('imports', () => {
     expect(readdirSync(join(import.meta.dirname, '../src/core'), { withFileTypes: true }).filter((entry) => entry.isDirectory()).map(({ name }) => name).sort()).toEqual(partsOfCore.toSorted());
   });
 
-  test('machines import no package but xstate; the core none of Node\'s', () => {
-    const ofMachines = files.filter((file) => isIn(file, 'machines')).flatMap((file) => importsOf(file).filter((target) => !isIn(target, 'machines') && target !== 'xstate').map((target) => `${file} → ${target}`));
+  test('machines and the hub import no package but xstate; the core none of Node\'s', () => {
+    const own = ['machines', 'src/hub', 'src/store-wrappers.ts'];
+    const ofMachines = files.filter((file) => isIn(file, ...own)).flatMap((file) => importsOf(file).filter((target) => !isIn(target, ...own) && target !== 'xstate').map((target) => `${file} → ${target}`));
     const ofCore = files.filter((file) => isIn(file, 'src/core', 'properties') && !isIn(file, ...commands, ...simulation)).flatMap((file) => importsOf(file).filter((target) => target.startsWith('node:')).map((target) => `${file} → ${target}`));
     expect([...ofMachines, ...ofCore]).toEqual([]);
   });
@@ -105,11 +106,6 @@ describe('imports', () => {
     expect(own.flatMap(importsOf).filter((file) => !isIn(file, 'properties'))).toEqual([]);
   });
 
-  test('the hub builds on a resource, and a resource not on the hub', () => {
-    const ofResource = files.filter((file) => isIn(file, 'machines/resource'));
-    expect(ofResource.filter((file) => importsOf(file).some((target) => isIn(target, 'src/hub')))).toEqual([]);
-  });
-
   test('there is no cycle, types and what is only loaded later included', () => {
     const done = new Set<string>();
     const cycles: string[] = [];
@@ -127,7 +123,7 @@ describe('imports', () => {
 describe('purity', () => {
   const impure = /\bDate\.now\b|new Date\(\)|\bMath\.random\b|\bconsole\.|\bprocess\.|\bset(Timeout|Interval|Immediate)\b(?!:)|\bperformance\.|\bcrypto\b|\bfetch\(/;
   test('machines, core and properties touch no clock, entropy, log or process', () => {
-    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges') && !isIn(file, 'src/hub')).filter((file) => impure.test(withoutComments(sourceOf(file))));
+    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges', 'src/store-wrappers.ts')).filter((file) => impure.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
   });
 
@@ -158,11 +154,14 @@ describe('names and headers', () => {
 
 describe('machines', () => {
   test('every machine is in the catalogue, under its file\'s name', () => {
-    const others = ['index', 'vocabulary', 'step', 'interpreter', 'compiled', 'catalogue', 'closing', 'connection', 'watch', 'wires', 'openfire-wires', 'view', 'whether', 'which'];
-    others.push('probe');
-    const names = files.filter((file) => dirname(file) === 'machines')
-      .map((file) => file.slice('machines/'.length, -'.ts'.length)).filter((name) => !others.includes(name));
-    expect(catalogue.map(({ name }) => name).sort()).toEqual(names.sort());
+    const isStatechart = (file: string): boolean => /\bcreateMachine\(/.test(withoutComments(sourceOf(file)));
+    const statecharts = files.filter((file) => isIn(file, 'machines') && !isIn(file, 'machines/engine'))
+      .filter(isStatechart);
+    expect(catalogue.map(({ name }) => machineFile(name)).sort()).toEqual(statecharts.sort());
+  });
+
+  test('at most twelve files are at the top of their folder, the README included', () => {
+    expect(files.filter((file) => dirname(file) === 'machines').length + 1).toBeLessThanOrEqual(12);
   });
 
   const citation = /^(RFC \d+ §(A\.)?\d+(\.\d+)*(\.\d+)?|RFC \d+ §A(\.\d+)*|XEP-\d{4} §\d+(\.\d+)*|DESIGN D\d+)$/;
@@ -182,7 +181,7 @@ describe('machines', () => {
   });
 
   test('their hosts ask for tags, and compare no name of a state (DESIGN D21)', () => {
-    const hosts = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/runtime', 'src/cluster'));
+    const hosts = files.filter((file) => isIn(file, 'machines', 'src/hub', 'src/core', 'src/runtime', 'src/cluster'));
     const comparing = hosts.filter((file) => /\.value [!=]== '|\.matches\(['{]/.test(withoutComments(sourceOf(file))));
     // A program may watch a machine of its own, which has no tags.
     expect(comparing).toEqual(['machines/compat/watch.ts']);

@@ -14,16 +14,16 @@ const rows: readonly (readonly (readonly [folder: string, about: string])[])[] =
     ['src/config', 'keys and their checks'], ['src/runtime', 'sockets, TLS, SASL'], ['src/inspector', 'the page'],
     ['src/stores', 'memory, SQL'], ['src/machine-formats', 'diagrams, SCXML'],
   ],
-  [['src/core', 'a whole server without I/O: step(input, at) → effects']],
+  [['src/core', 'a whole server without I/O: step(input, at) → effects'], ['src/hub', 'chat without XMPP']],
   [['machines', 'the lifecycles as statecharts, and the tables of delivery']],
 ];
 
 /** Without a box: the build scripts; the server for tests of clients, which builds on runtime and stores as the command line does; the few theorems that are held against a
  *  running core; the import and export of accounts; the client of `waystate verify`; the console;
- *  the search for counterexamples; and what only a cluster loads. */
+ *  the search for counterexamples; an entry point; and what only a cluster loads. */
 const aside: readonly string[] = [
   'src/build', 'src/testing', 'src/import-export', 'src/judges', 'properties/verify',
-  'src/console', 'src/console/page', 'src/counterexamples',
+  'src/console', 'src/console/page', 'src/counterexamples', 'machines/index.ts',
   'src/monitors', 'src/cluster/node', 'src/cluster/workers', 'src/cluster/network',
 ];
 

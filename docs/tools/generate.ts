@@ -3,7 +3,7 @@
  *  `--check` it writes nothing and fails on any difference. Not here: the API pages, which TypeDoc makes of the doc comments. @module */
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { catalogue } from '../../machines/catalogue.ts';
+import { catalogue, machineFile } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { notificationWires, wires } from '../../machines/wires.ts';
 import type { Wire } from '../../machines/wires.ts';
@@ -80,9 +80,9 @@ function pageOf(entry: CatalogueEntry): string {
   const { name, about, spec, states, transitions } = model;
   return lines(
     `# Machine: ${name}`, '',
-    generated(`machines/${name}.ts`), '',
+    generated(machineFile(name)), '',
     `${about} Specification: ${spec}.`, '',
-    `Source: [machines/${name}.ts](../../../machines/${name}.ts).`,
+    `Source: [${machineFile(name)}](../../../${machineFile(name)}).`,
     `Every state against every event: [golden matrix](../../../test/machines/golden/${name}.txt).`, '',
     picture(name, about), '',
     'A transition that leaves the state as it is stands in a list inside the state; a clock marks a timer. The same as text,',

@@ -27,8 +27,11 @@ export const pageModules: readonly string[] = ['src/inspector/page', 'src/consol
 /** Which folders a folder's files may import from, besides their own; packages apart. */
 export const mayImport: readonly (readonly [folder: string, ...others: string[]])[] = [
   ['machines'],
-  ['src/core', 'machines'],
-  ['src/stores', 'src/core', 'machines'],
+  // The entry point `waystate/machines` also exports the hub.
+  ['machines/index.ts', 'machines', 'src/hub'],
+  ['src/hub', 'machines', 'src/store-wrappers.ts'],
+  ['src/core', 'machines', 'src/store-wrappers.ts'],
+  ['src/stores', 'src/core', 'src/hub', 'machines'],
   ['src/runtime', 'src/core', 'machines', 'src/node-http.ts'],
   ['src/cluster/node', 'src/core', 'machines'],
   ['src/cluster/workers', 'src/cluster/node', 'src/core', 'src/stores', 'src/runtime', 'machines'],
@@ -49,13 +52,13 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/config', 'src/core', 'src/stores', 'src/runtime', 'machines', 'src/printable.ts'],
   [
     'src/server', 'src/config', 'src/core', 'src/stores', 'src/runtime', 'src/cluster', 'src/monitors', 'src/inspector',
-    'src/counted.ts', 'src/machine-formats/source',
+    'src/counted.ts', 'src/store-wrappers.ts', 'src/machine-formats/source',
     'src/console', 'src/version.ts', 'src/node-version.ts', 'src/node-http.ts', 'machines',
   ],
   ['src/counterexamples', 'src/core', 'src/inspector', 'properties/checker', 'properties/mutants/list.ts'],
   ['src/cli', 'src', 'machines', 'properties'],
   ['src/embedded', 'src/config', 'src/server', 'src/counterexamples', 'src/core', 'src/runtime', 'machines'],
-  ['properties', 'machines', 'src/core', 'src/judges', 'src/cluster/node', 'src/machine-formats',
+  ['properties', 'machines', 'src/core', 'src/hub', 'src/judges', 'src/cluster/node', 'src/machine-formats',
     'src/stores/memory/memory.ts', 'src/stores/operations.ts'],
   ['properties/verify', 'properties', 'machines', 'src/core', 'src/config', 'src/stores', 'src/runtime', 'src/printable.ts'],
 ];

@@ -2,6 +2,7 @@
  *  (checker/machine-table.ts), and answers with formulas. It is made from the machine's definition
  *  (src/machine-formats/table.ts). Not here: how machines work together. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
+import { machineFile } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import type { Stepper, TimerEvent } from '../../machines/engine/step.ts';
 import { tableOf } from '../../src/machine-formats/table.ts';
@@ -161,7 +162,7 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
       return work(all[name]);
     } catch (error) {
       if (!(error instanceof UnprovableError)) throw error;
-      throw new UnprovableError(`machines/${this.name}.ts: the proofs can't follow ${name}, since ${error.message}.`);
+      throw new UnprovableError(`${machineFile(this.name)}: the proofs can't follow ${name}, since ${error.message}.`);
     }
   }
 

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { HubSnapshot } from '../../machines/index.ts';
-import { Network } from '../src/hub/network.ts';
+import { Network } from '../machines/hub/network.ts';
 
 const { snapshot, clients } = JSON.parse(readFileSync(new URL('hub-0.3.0.json', import.meta.url), 'utf8')) as {
   readonly snapshot: HubSnapshot;

@@ -53,7 +53,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: "`stepAccount` is one user's sessions and messages as a pure step.",
       guide: 'guides/embed-machine.md',
       first: ['stepAccount', 'initialAccount'],
-      paths: ['machines/account/'],
+      paths: ['machines/account/api.ts', 'machines/account/step.ts'],
     },
     {
       title: 'Chat without XMPP',
@@ -175,7 +175,10 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'The session, presence, route and rooms of one resource run as a pure step, an actor or callbacks.',
       guide: 'reference/embed-resource.md',
       first: ['stepResource', 'fromResource', 'createConnection'],
-      paths: ['machines/resource/', 'src/hub/connection.ts'],
+      paths: [
+        ...['actor', 'api', 'recipients', 'step'].map((name) => `machines/resource/${name}.ts`),
+        'src/hub/connection.ts',
+      ],
     },
     {
       title: 'Run the core yourself',

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
+import { machineFile } from '../../../machines/catalogue.ts';
 import { root } from '../code/fault.ts';
 import { mutationsOf } from '../code/generate.ts';
 
@@ -18,7 +19,7 @@ export interface SourceMutant {
   readonly source: string;
 }
 
-export const fileOf = (machine: string): string => join(root, 'machines', `${machine}.ts`);
+export const fileOf = (machine: string): string => join(root, machineFile(machine));
 
 function nodesIn(node: ts.Node): readonly ts.Node[] {
   const nodes = [node];

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import ts from 'typescript';
+import { machineFile } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { readExpressions } from '../../../src/machine-formats/source/machine.ts';
 import { tableOf } from '../../../src/machine-formats/table.ts';
@@ -25,7 +26,7 @@ type Source = Pick<SourceMutant, 'machine' | 'source'>;
 /** The table that is exported for a text in place of a machine's file.
  *  @param entry the machine of that text, if it has other states or transitions */
 export function exportOf({ machine, source }: Source, entry = entryOf(machine)): Table {
-  const own = `machines/${machine}.ts`;
+  const own = machineFile(machine);
   const read = (name: string): string => (name === own ? source : readFileSync(join(root, name), 'utf8'));
   return tableOf(entry, readExpressions(own, read));
 }

@@ -53,6 +53,8 @@ export interface MachineSheet {
   readonly spec: string;
   /** The title under which one of Waystate's machines is listed. */
   readonly group?: string;
+  /** The path of its source in the project. Only a page has it. */
+  readonly file?: string;
   /** What the events of a lifecycle mean, by type. Only a page has these (`sheetsText`). */
   readonly meanings?: Readonly<Record<string, string>>;
   readonly states: readonly StateSheet[];

@@ -1,7 +1,8 @@
 /** The files of the page: those that are there when the server starts, by name, so that no path is ever made of
  *  what a browser asks for. @module */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { extname, join } from 'node:path';
+import { basename, extname, join } from 'node:path';
+import { machineFile } from '../../../machines/catalogue.ts';
 import { changedMachines } from '../data/drawn.ts';
 import { grouped, lifecycles } from '../data/groups.ts';
 import { eventMeanings } from '../data/meanings.ts';
@@ -77,7 +78,7 @@ export function pageFiles({ live, hasOwn = false, isWatched = false }: PageKind)
 function sheetsText(files: ReadonlyMap<string, PageFile>): string {
   const listed = grouped([...sheets.values()]).map((sheet) => {
     const source = lifecycles.includes(sheet.name) ? files.get(`/machines/${sheet.name}.ts`) : undefined;
-    return { ...sheet, ...(source && { meanings: eventMeanings(source.body.toString()) }) };
+    return { ...sheet, file: machineFile(sheet.name), meanings: source && eventMeanings(source.body.toString()) };
   });
   return JSON.stringify(listed);
 }
@@ -103,7 +104,7 @@ export function filesIn(
 function machineTexts(): readonly (readonly [string, PageFile])[] {
   // The built code is one folder deeper, in `dist/`, which has neither.
   const root = join(import.meta.dirname, '..', '..', '..', import.meta.filename.endsWith('.ts') ? '' : '..');
-  return [...sheets.keys()].flatMap((name) => [[`${name}.ts`, join(root, 'machines')], [`${name}.md`, join(root, 'docs', 'reference', 'machines')]] as const)
-    .filter(([name, folder]) => existsSync(join(folder, name)))
-    .map(([name, folder]) => [`/machines/${name}`, { type: 'text/plain; charset=utf-8', body: readFileSync(join(folder, name)) }]);
+  return [...sheets.keys()].flatMap((name) => [machineFile(name), `docs/reference/machines/${name}.md`])
+    .map((file) => join(root, file)).filter((file) => existsSync(file))
+    .map((file) => [`/machines/${basename(file)}`, { type: 'text/plain; charset=utf-8', body: readFileSync(file) }]);
 }

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { catalogue } from '../../../machines/catalogue.ts';
+import { catalogue, machineFile } from '../../../machines/catalogue.ts';
 import type { MachineExpressions } from '../expression.ts';
 import { placeIn, readExpressions } from './machine.ts';
 import { refuse } from './refusal.ts';
@@ -13,7 +13,6 @@ type ByMachine = Readonly<Record<string, MachineExpressions>>;
 
 const root = join(import.meta.dirname, '../../..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
-const fileOf = (machine: string): string => `machines/${machine}.ts`;
 
 let checked: ByMachine | undefined;
 
@@ -25,10 +24,10 @@ export function checkMachines(): ByMachine {
   const folder = 'src/machine-formats/source';
   const own = readdirSync(join(root, folder)).filter((name) => /^[\w-]+\.ts$/.test(name));
   const translator = digestOf([...own, '../expression.ts'].map((name) => read(`${folder}/${name}`)));
-  const all = Object.fromEntries(catalogue.map(({ name }) => [name, cachedExpressions(fileOf(name), translator)]));
+  const all = Object.fromEntries(catalogue.map(({ name }) => [name, cachedExpressions(machineFile(name), translator)]));
   for (const entry of catalogue) {
     for (const [path, reason] of violationsOf(entry, all[entry.name] as MachineExpressions))
-      refuse(placeIn(fileOf(entry.name), read, path), reason);
+      refuse(placeIn(machineFile(entry.name), read, path), reason);
   }
   return (checked = all);
 }

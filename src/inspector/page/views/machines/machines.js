@@ -128,7 +128,7 @@ async function otherPageOf(sheet, kind) {
   const { name } = sheet;
   if (kind === 'matrix') return (await import('./matrix.js')).matrixPage(sheet);
   if (kind === 'page') return (await import('./reference.js')).referencePage(name);
-  return (await import('./source.js')).sourcePage(`/machines/${name}.ts`, `machines/${name}.ts`);
+  return (await import('./source.js')).sourcePage(`/machines/${name}.ts`, sheet.file ?? name);
 }
 
 /** @param {MachineSheet} sheet
