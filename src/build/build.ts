@@ -1,9 +1,9 @@
 /** `npm run build`: the package as it is published, in `dist/`: JavaScript modules with declarations, and
- *  the files that are read at run time; and the server once more, in few files (bundle.ts). The folders are those of the sources, so that every relative path stays what it is.
+ *  the files that are read at run time; and the server once more, in few files (bundle.ts). The folders are those of the sources, except the hub's.
  *  Types are not checked again: `npm test` does that. Not here: when npm wants it by itself (prepare.js). @module */
 import { execFileSync } from 'node:child_process';
-import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, normalize, sep } from 'node:path';
+import { cpSync, globSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, normalize, posix, sep } from 'node:path';
 import ts from 'typescript';
 import { checkMachines } from '../machine-formats/source/derived.ts';
 import packageFile from '../../package.json' with { type: 'json' };
@@ -65,6 +65,20 @@ export function compile(files: readonly string[], out: string): void {
   const passes = [{ removeComments: true }, { declaration: true, emitDeclarationOnly: true, stripInternal: true }];
   const complaints = passes.map((options) => runCompiler(files, { ...common, ...options })).join('');
   if (complaints !== '') throw new Error(complaints);
+  moveHub(out);
+}
+
+/** Programs serve the folder of `waystate/machines` to browsers, so it must have all that the entry point imports. */
+function moveHub(out: string): void {
+  const moved = (file: string): string => file.replace(/^src\/(?=hub\/|store-wrappers\.)/, 'machines/');
+  for (const file of globSync('**/*.{js,ts}', { cwd: out }).map((name) => name.replaceAll(sep, '/'))) {
+    const redirected = (target: string): string =>
+      posix.relative(dirname(moved(file)), moved(posix.join(file, '..', target))).replace(/^(?!\.)/, './');
+    change(join(out, file), (text) => text.replaceAll(/(?<=(?:from |import\()['"])\.\.?\/[^'"]+/g, redirected));
+    mkdirSync(join(out, dirname(moved(file))), { recursive: true });
+    renameSync(join(out, file), join(out, moved(file)));
+  }
+  rmSync(join(out, 'src/hub'), { recursive: true });
 }
 
 /** The declaration files that the entry points lead to. `exports` lets no program import the others. */

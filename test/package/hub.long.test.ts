@@ -35,7 +35,7 @@ test('hub: the examples compile with the options that the guide names', async ()
 });
 
 test('hub: the client is one file without imports, of under 5 kB minified and compressed', () => {
-  const code = readFileSync(join(project.folder, 'node_modules/waystate/dist/src/hub/client.js'), 'utf8');
+  const code = readFileSync(join(project.folder, 'node_modules/waystate/dist/machines/hub/client.js'), 'utf8');
   expect(code).not.toMatch(/^import /m);
   expect(gzipSync(minifySync('client.js', code).code).length).toBeLessThan(5_000);
 });
@@ -221,7 +221,7 @@ describe.skipIf(!isInstalled)('hub in Chromium', () => {
     await shows(romeo, '[data-room=staff] li', ...lines);
 
     // The copy is made on a page without a client, so both tabs start from what the chat has saved. The
-    // headless shell has no back-forward cache; test/machines/hub/storage.test.ts plays its events.
+    // headless shell has no back-forward cache; test/hub/storage.test.ts plays its events.
     await romeo.click('text=About');
     await romeo.waitForSelector('h1');
     const [copy] = await Promise.all([romeo.context().waitForEvent('page'), romeo.evaluate("void open('/')")]);

@@ -52,6 +52,12 @@ test('its README, its hub and its client compile without the types of Node, and 
   expect(run(process.execPath, 'use.ts')).toMatch(/'Good night', 'Are you there\?'.*'closeRoute'.*function function/s);
 });
 
+test('the folder of its entry point works alone, as when a program serves it to browsers', () => {
+  cpSync(join(installed, 'dist/machines'), join(project, 'public/served'), { recursive: true });
+  const program = "console.log(typeof (await import('./public/served/index.js')).createHub)";
+  expect(run(process.execPath, '--input-type=module', '--eval', program)).toBe('function\n');
+});
+
 test('the example says what is wrong with its port', () => {
   const start = () => execFileSync(process.execPath, ['xmpp-server.ts', 'http'], { cwd: project, stdio: 'pipe' });
   expect(start).toThrow('The port must be a whole number');
