@@ -45,7 +45,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'a bot under one name',
     harm: 'Stored messages wait for presence.',
     file: 'stored.ts',
-    old: 'host.inboxes.toCatchUp.add(resource)',
+    old: "host.inboxes.add('toCatchUp', resource)",
     new: 'void 0',
   },
   {
@@ -71,7 +71,7 @@ export const accountFaults: readonly AccountFault[] = [
     theorem: 'T3 kept for presence',
     scope: 'late presence behind a script',
     harm: 'A client with late presence never gets what a script has had.',
-    file: 'receiver.ts',
+    file: 'joining.ts',
     old: 'cursor.rewind()',
     new: 'void 0',
   },

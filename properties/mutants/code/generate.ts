@@ -11,7 +11,7 @@ import type { CodeMutant } from './schemata.ts';
 /** The folders and files that are measured. */
 const measured = [
   /^machines\/messages\//,
-  /^src\/core\/(messages|resource|sessions|presence|homes|federation|backend|features\/push)\//,
+  /^src\/core\/(messages|host|sessions|presence|homes|federation|backend|features\/push)\//,
   /^src\/core\/state\/session-cursor\./,
   /^src\/runtime\/bosh\//,
   /^src\/server\/operations\//,
