@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { createHub, createMemoryHubStore } from '../../machines/index.ts';
-import { Network } from '../machines/hub/network.ts';
+import { Network } from '../hub/network.ts';
 import { defaultsOf, type Defaults } from './defaults.ts';
 import { previous, withOwners, withWrappers } from './hub.ts';
 import { commits, root, type Commit } from './suites/commits.ts';

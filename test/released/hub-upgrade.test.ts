@@ -6,7 +6,7 @@ import { createMemoryHubStore } from '../../machines/index.ts';
 import type { HubStore } from '../../machines/index.ts';
 import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
-import { codeOf, Network } from '../machines/hub/network.ts';
+import { codeOf, Network } from '../hub/network.ts';
 import { checkUpgrade } from './hub-upgrade.ts';
 import { previous, withOwners, withWrappers } from './hub.ts';
 

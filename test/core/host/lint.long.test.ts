@@ -12,7 +12,7 @@ async function rulesBrokenBy(code: string, filePath: string): Promise<(string | 
 
 test.for([
   ['stepRoute', 'route'],
-  ['stepVisit', 'visit'],
+  ['stepVisit', 'resource/visit'],
   ['wires', 'wires'],
   ['dispatch', 'resource/composition'],
 ])('only the host may import %s', { timeout: 60_000 }, async ([name, file]) => {

@@ -135,7 +135,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
 
   test('a file that does not load gives its error and line, and the page stays usable', async () => {
     const page = await open(`${copy.address}#/guarantees`);
-    const [state, initial, imported] = ['    draining: {', "initial: 'open',", "from './step.ts'"];
+    const [state, initial, imported] = ['    draining: {', "initial: 'open',", "from './engine/step.ts'"];
     const faults = [
       [ROUTE, [initial, "initial: 'open' oops,"], lineOf(ROUTE, initial), "Expected ','"],
       [ROUTE, [imported, "from './stop.ts'"], lineOf(ROUTE, imported), "Cannot find module 'machines/stop.ts'"],

@@ -5,7 +5,7 @@ import { createHub } from '../../../machines/index.ts';
 import type { HubOwnership, HubStore } from '../../../machines/index.ts';
 import { checkHubStore } from '../../../properties/index.ts';
 import { postgresHubStore } from '../../../src/stores/hub/postgres.ts';
-import { codeOf, Network } from '../../machines/hub/network.ts';
+import { codeOf, Network } from '../../hub/network.ts';
 import { checkUpgrade } from '../../released/hub-upgrade.ts';
 import { previous, withOwners, withWrappers } from '../../released/hub.ts';
 import { checkOddNames } from '../hub-names.ts';

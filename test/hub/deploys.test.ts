@@ -3,10 +3,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { createHub } from '../../../machines/index.ts';
-import type { HubOptions } from '../../../machines/index.ts';
-import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
-import { temporaryFolder } from '../../embedded/embedded.ts';
+import { createHub } from '../../machines/index.ts';
+import type { HubOptions } from '../../machines/index.ts';
+import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
+import { temporaryFolder } from '../embedded/embedded.ts';
 import { codeOf, Network } from './network.ts';
 
 async function fleet() {
@@ -99,7 +99,7 @@ test('a snapshot that a later hub has gone on from brings nobody back', async ()
   expect((await launch({ restore })).hub.membersOf('staff')).toEqual(['juliet']);
 });
 
-test("the first hub keeps a store that a second is given, and a stop at once finishes its requests", async () => {
+test('the first hub keeps a store that a second is given, and a stop at once finishes its requests', async () => {
   const { net, old } = await fleet();
   const hub = createHub({ store: old.store, clock: net.clock });
   const sent = codeOf(hub.send({ user: 'nurse' }, 'kept'));

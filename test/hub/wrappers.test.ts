@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { HubStore } from '../../../machines/index.ts';
-import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
-import { temporaryFolder } from '../../embedded/embedded.ts';
+import type { HubStore } from '../../machines/index.ts';
+import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
+import { temporaryFolder } from '../embedded/embedded.ts';
 import { codeOf, Network } from './network.ts';
 
 const persistent = () => true;

@@ -1,8 +1,8 @@
 /** Pages, snapshots and saved clients of release 0.3.0 beside today's hub and client. @module */
 import { expect, test } from 'vitest';
-import { createHubClient } from '../../../src/hub/client.ts';
-import { createHub } from '../../../machines/index.ts';
-import { released } from '../../released/hub.ts';
+import { createHubClient } from '../../src/hub/client.ts';
+import { createHub } from '../../machines/index.ts';
+import { released } from '../released/hub.ts';
 import { codeOf, Network } from './network.ts';
 
 test('an upgrade: old pages resume at the new hub, and are reloaded with the new client', async () => {

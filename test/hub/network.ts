@@ -1,9 +1,9 @@
 /** A hub and its real clients on a simulated network and clock. Frames move only when a test says so. @module */
-import { createHubClient } from '../../../src/hub/client.ts';
-import type { HubClient, HubClientOptions, HubEvent } from '../../../src/hub/client.ts';
-import type { Hub, HubOptions } from '../../../src/hub/hub-api.ts';
-import { createHub } from '../../../src/hub/hub.ts';
-import { SteppedClock } from '../../../properties/world/stepped-clock.ts';
+import { createHubClient } from '../../src/hub/client.ts';
+import type { HubClient, HubClientOptions, HubEvent } from '../../src/hub/client.ts';
+import type { Hub, HubOptions } from '../../src/hub/hub-api.ts';
+import { createHub } from '../../src/hub/hub.ts';
+import { SteppedClock } from '../../properties/world/stepped-clock.ts';
 
 /** One socket: what is on its way in each direction. Nothing arrives over a dead one. */
 export interface Wire {

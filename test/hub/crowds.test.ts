@@ -1,9 +1,9 @@
 /** Large rooms: one log with cursors, and changes in batches. @module */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createHubClient } from '../../../src/hub/client.ts';
-import { createMemoryHubStore } from '../../../machines/index.ts';
-import { previous } from '../../released/hub.ts';
+import { createHubClient } from '../../src/hub/client.ts';
+import { createMemoryHubStore } from '../../machines/index.ts';
+import { previous } from '../released/hub.ts';
 import { codeOf, intercepted, Network } from './network.ts';
 import type { Tab } from './network.ts';
 

@@ -1,10 +1,10 @@
 /** A store that its hub doesn't have to itself: the program reads it, or gives it to a second hub. @module */
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { createHub, createMemoryHubStore } from '../../../machines/index.ts';
-import type { HubStore } from '../../../machines/index.ts';
-import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
-import { temporaryFolder } from '../../embedded/embedded.ts';
+import { createHub, createMemoryHubStore } from '../../machines/index.ts';
+import type { HubStore } from '../../machines/index.ts';
+import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
+import { temporaryFolder } from '../embedded/embedded.ts';
 import { codeOf, intercepted, Network } from './network.ts';
 
 const persistent = () => true;

@@ -1,8 +1,8 @@
 /** The sockets of a hub: one that reads nothing is dropped, a slow one is not, and no loop is fast. @module */
 import { expect, test } from 'vitest';
-import { createHubClient } from '../../../src/hub/client.ts';
-import { createHub } from '../../../machines/index.ts';
-import { SteppedClock } from '../../../properties/world/stepped-clock.ts';
+import { createHubClient } from '../../src/hub/client.ts';
+import { createHub } from '../../machines/index.ts';
+import { SteppedClock } from '../../properties/world/stepped-clock.ts';
 import { codeOf, Network } from './network.ts';
 
 /** A socket that reads nothing, and how many characters it was given. */

@@ -1,8 +1,8 @@
 /** The users of a hub: who is let in, who sees whom, and what is left of those who have gone. @module */
 import { describe, expect, test } from 'vitest';
-import { createHubClient } from '../../../src/hub/client.ts';
-import type { HubClientOptions } from '../../../src/hub/client.ts';
-import { createMemoryHubStore } from '../../../machines/index.ts';
+import { createHubClient } from '../../src/hub/client.ts';
+import type { HubClientOptions } from '../../src/hub/client.ts';
+import { createMemoryHubStore } from '../../machines/index.ts';
 import { codeOf, Network } from './network.ts';
 
 describe('a connect function', () => {

@@ -1,8 +1,8 @@
 /** A hub whose store is away: requests wait, nothing is confirmed before it is stored, and a stop ends in time.
  *  @module */
 import { describe, expect, test } from 'vitest';
-import { createMemoryHubStore } from '../../../machines/index.ts';
-import type { HubSnapshot } from '../../../machines/index.ts';
+import { createMemoryHubStore } from '../../machines/index.ts';
+import type { HubSnapshot } from '../../machines/index.ts';
 import { codeOf, intercepted, Network } from './network.ts';
 
 /** `answers lost`: each call has its effect, and then fails. */

@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { AnyActorRef, AnyMachineSnapshot } from 'xstate';
-import { createHub } from '../../../src/hub/hub.ts';
-import { createMemoryHubStore } from '../../../src/hub/store.ts';
-import type { HubStore } from '../../../src/hub/store.ts';
+import { createHub } from '../../src/hub/hub.ts';
+import { createMemoryHubStore } from '../../src/hub/store.ts';
+import type { HubStore } from '../../src/hub/store.ts';
 import { codeOf, Network } from './network.ts';
 
 describe('hub: delivery', () => {

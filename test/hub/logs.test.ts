@@ -1,7 +1,7 @@
 /** The logs of rooms when members have left or are full. @module */
 import { expect, test, vi } from 'vitest';
-import { createMemoryHubStore } from '../../../machines/index.ts';
-import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
+import { createMemoryHubStore } from '../../machines/index.ts';
+import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
 import { codeOf, intercepted, Network } from './network.ts';
 
 const persistent = () => true;
