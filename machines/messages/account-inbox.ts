@@ -1,5 +1,5 @@
 /** The inbox of an account: the messages that it is owed, in the order in which they were accepted. The store has the
- *  older part, and each message in memory is an entry with a machine (machines/messages/inbox.ts). The invariants:
+ *  older part, and each message in memory is an entry with a machine (inbox.ts). The invariants:
  *
  *  1. A message enters once, and keeps its position until it leaves.
  *  2. It leaves only by a final state of its machine: a client has received it, the store has confirmed it, or it is

@@ -1,6 +1,6 @@
 /** What waits for its turn in an account: messages of its inbox, and stanzas for a session that is held back. Each has
  *  a position of the inbox, and waits for whatever is before it with the same sender or for the same session. Spec: RFC
- *  6120 §10.1. Only the inbox has one (inbox.ts). @module */
+ *  6120 §10.1. Only the inbox has one (account-inbox.ts). @module */
 import type { EntryOf, Parcel, Recipient } from './entry.ts';
 import { PositionQueue } from './position-queue.ts';
 

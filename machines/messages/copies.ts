@@ -1,5 +1,5 @@
 /** Copies of a message and their receipts. Spec: XEP-0198 §4, DESIGN D10, D11. Not here: what follows from a receipt
- *  (machines/messages/inbox.ts), what counts as one (the host). @module */
+ *  (inbox.ts), what counts as one (the host). @module */
 import { advanceEntry } from './entries.ts';
 import { isWithoutPresence, markAvailability } from './entry.ts';
 import { put } from './held.ts';

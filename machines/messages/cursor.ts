@@ -1,5 +1,5 @@
 /** How far one session has come in its account's inbox. Spec: XEP-0160 §2, DESIGN D8, D10, D19. Not here: the
- *  reading (pages.ts), the session's states (machines/messages/receiver.ts). @module */
+ *  reading (pages.ts), the session's states (receiver.ts). @module */
 import { hasGap, includes, lastOf, NO_RANGES, prefix, prefixEndOf, union, without } from './ranges.ts';
 import type { Ranges, SequenceRange } from './ranges.ts';
 

@@ -1,6 +1,6 @@
 /** Advances the machine of a message. Nothing is decided here: an event that calls for a decision only gives the
- *  message a turn. Spec: RFC 6120 §10.1, DESIGN D10, D11. Not here: the turns (turns.ts), the invariants (inbox.ts).
- *  @module */
+ *  message a turn. Spec: RFC 6120 §10.1, DESIGN D10, D11. Not here: the turns (turns.ts), the invariants
+ *  (account-inbox.ts). @module */
 import type { AnyInboxEvent } from './inbox.ts';
 import { stepInbox } from './inbox.ts';
 import type { InboxStep } from './entry.ts';

@@ -1,5 +1,5 @@
-/** One message of an inbox, with its machine (machines/messages/inbox.ts) and its copies. A host's subclass has the message
- *  itself. Spec: DESIGN D10, D11. Not here: the order of the messages, and the invariants (inbox.ts). @module */
+/** One message of an inbox, with its machine (inbox.ts) and its copies. A host's subclass has the message itself. Spec:
+ *  DESIGN D10, D11. Not here: the order of the messages, and the invariants (account-inbox.ts). @module */
 import { stepInbox } from './inbox.ts';
 import type { AnyInboxEvent } from './inbox.ts';
 import type { Step } from '../engine/step.ts';

@@ -1,7 +1,7 @@
 /** One message in the inbox of an account: from its acceptance until a client or the store has it, or it is returned.
  *  Sessions have only copies of it, and losing a copy never loses the message. Spec: RFC 6121 §8.5, XEP-0198 §4, §5,
  *  XEP-0160 §2, DESIGN D7, D10, D11. Not here: who gets a copy (whether.ts, which.ts), when a session may be written to
- *  (delivery.ts), the order of the messages (messages/inbox.ts). @module */
+ *  (delivery.ts), the order of the messages (account-inbox.ts). @module */
 import { assign, setup } from 'xstate';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';

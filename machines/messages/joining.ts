@@ -1,5 +1,5 @@
 /** Runs the receiver machine of a session, and says what its state means for earlier messages. Spec: XEP-0013 §2.2,
- *  DESIGN D19. Not here: the states (machines/messages/receiver.ts). @module */
+ *  DESIGN D19. Not here: the states (receiver.ts). @module */
 import { stepReceiver } from './receiver.ts';
 import type { ReceiverEvent } from './receiver.ts';
 import { isAvailableForStored } from './entry.ts';

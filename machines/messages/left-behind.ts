@@ -1,5 +1,5 @@
 /** The messages of an inbox of which an ended session has had a copy. Later ones of their senders are not stored while
- *  these may still come back. Spec: RFC 6120 §10.1, DESIGN D11. Only the inbox has them (inbox.ts). @module */
+ *  these may still come back. Spec: RFC 6120 §10.1, DESIGN D11. Only the inbox has them (account-inbox.ts). @module */
 import { isWithoutPresence } from './entry.ts';
 import type { EntryOf } from './entry.ts';
 import { PositionQueue } from './position-queue.ts';

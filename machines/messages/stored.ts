@@ -1,6 +1,7 @@
 /** Runs the delivery machine of a resource: when it reads its stored messages, and when what was held back behind them
- *  is released. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10, D17, D19. Not here: the states (machines/messages/delivery.ts),
- *  the pages (pages.ts), their receipts (removals.ts), what is held (held.ts). @module */
+ *  is released. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10, D17, D19. Not here: the states
+ *  (machines/messages/delivery.ts), the pages (pages.ts), their receipts (removals.ts), what is held (held.ts).
+ *  @module */
 import { delaysIn, runsIn } from '../engine/delays.ts';
 import { stepDelivery } from './delivery.ts';
 import type { AnyDeliveryEvent } from './delivery.ts';

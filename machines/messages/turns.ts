@@ -1,6 +1,6 @@
 /** Gives what waits in the inboxes its turn, by position. The layers below never call this file: they advance a
  *  machine, and schedule the account. Spec: RFC 6120 §10.1, DESIGN D10, D11, D12; decision 0045. Not here: the
- *  invariants (inbox.ts), what a turn decides (decide.ts, offer.ts). @module */
+ *  invariants (account-inbox.ts), what a turn decides (decide.ts, offer.ts). @module */
 import { decide, decideAgain } from './decide.ts';
 import { advanceEntry, noteRefused } from './entries.ts';
 import { schedule, unhold, writeHeld } from './held.ts';

@@ -47,7 +47,7 @@ export function promelaOfEnds(system: Ends): string {
     tableOf(system, name, [alphabet].flat()),
   );
   return `${[
-    '/* Written by properties/checker/promela; the steps of the machine are those of machines/resource/acknowledged.ts. */',
+    '/* Written by properties/checker/promela; the steps of the machine are those of resource/acknowledged.ts. */',
     declarations(system),
     '#define handledIn '
       + `${lookUp(count(system.table.size).map((number) => [number, system.table.state(number).context.handled]))}`,

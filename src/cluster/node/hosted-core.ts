@@ -1,6 +1,6 @@
 /** One core on its node, a home or the pre-authentication core. It steps the core and the home machine, and carries the
- *  core's effects to its streams, other homes and the store. Not here: its states (machines/server/home.ts), its streams
- *  (hosted-streams.ts), its requests to other homes (request-sender.ts). @module */
+ *  core's effects to its streams, other homes and the store. Not here: its states (machines/server/home.ts), its
+ *  streams (hosted-streams.ts), its requests to other homes (request-sender.ts). @module */
 import type { Effect } from '../../core/effect.ts';
 import type { ShardRequest, HomeRequest, HomeNotice } from '../../core/kernel/shard-request.ts';
 import { isOrder } from '../../core/input.ts';

@@ -1,7 +1,7 @@
 /** Stream management between two servers: sent stanzas are kept until the peer acknowledges them, and received ones are
  *  acknowledged once handled. The state outlives a stream that may be resumed. Spec: XEP-0198 §4, §5. Not here: the
- *  rules of counting (machines/resource/acknowledged.ts), who may resume a stream (link.ts, resumptions.ts), what becomes of
- *  stanzas that nobody has acknowledged (link-queue.ts). @module */
+ *  rules of counting (machines/resource/acknowledged.ts), who may resume a stream (link.ts, resumptions.ts), what
+ *  becomes of stanzas that nobody has acknowledged (link-queue.ts). @module */
 import type { Element } from 'ltx';
 import { isWithin, stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../machines/resource/acknowledged.ts';

@@ -1,8 +1,8 @@
 /** The one door through which everything goes that is for a client, whether or not it has a stream at the moment. Where
  *  the client acknowledges what it gets, a stanza is kept until it has, and whoever has sent it is told what came of
- *  it. Spec: XEP-0198 §4, §5. Not here: what is kept (outbox.ts), how it is counted (machines/resource/acknowledged.ts), what a
- *  client says about it (streams/acknowledgements.ts), who comes back (sessions/resumption.ts), what waits for stored
- *  messages (machines/messages/held.ts). @module */
+ *  it. Spec: XEP-0198 §4, §5. Not here: what is kept (outbox.ts), how it is counted
+ *  (machines/resource/acknowledged.ts), what a client says about it (streams/acknowledgements.ts), who comes back
+ *  (sessions/resumption.ts), what waits for stored messages (machines/messages/held.ts). @module */
 import { stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
 import type { AnyAcknowledgedEvent } from '../../../machines/resource/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/engine/step.ts';

@@ -1,5 +1,5 @@
-/** Who has missed what: joins the sources of the events of machines/account/missed.ts for the rest of the core. Spec: THEOREMS
- *  T16; decision 0047. @module */
+/** Who has missed what: joins the sources of the events of machines/account/missed.ts for the rest of the core. Spec:
+ *  THEOREMS T16; decision 0047. @module */
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Missed } from '../kernel/missed.ts';
 import { Chats } from './chats.ts';

@@ -1,5 +1,5 @@
 /** Ends the sessions of an account that was removed or whose password was changed. Spec: XEP-0077 §3.2, RFC
- *  6120 §4.9.3.12, §4.9.3.16. Not here: the removal (removal.ts), the end of one session (resource/). @module */
+ *  6120 §4.9.3.12, §4.9.3.16. Not here: the removal (removal.ts), the end of one session (end.ts). @module */
 import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
 import type { Lockout } from '../accounts/lockout.ts';
 import { revokeStored } from '../accounts/push-services.ts';

@@ -1,7 +1,7 @@
 /** One connection of a peer, whatever carries it: joins the driver and a socket to the transport machine, and carries
- *  out that machine's effects. Spec: RFC 6120 §4.4. Not here: the rules of its end (machines/streams/transport.ts), when it is
- *  read from (flow-control.ts) and written to (writer.ts), bytes and handshakes (tcp.ts, websocket.ts, ../bosh), what
- *  any of it means (src/core). @module */
+ *  out that machine's effects. Spec: RFC 6120 §4.4. Not here: the rules of its end (machines/streams/transport.ts),
+ *  when it is read from (flow-control.ts) and written to (writer.ts), bytes and handshakes (tcp.ts, websocket.ts,
+ *  ../bosh), what any of it means (src/core). @module */
 import type { ServerHeader } from '../../core/effect.ts';
 import type { Channel, PeerKind, StreamId } from '../../core/input.ts';
 import type { Transition } from '../../core/kernel/observer.ts';
