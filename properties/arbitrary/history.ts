@@ -50,7 +50,19 @@ export type DeedOfConnection =
   /** Binds its full JID anew over another connection, and does not resume (RFC 6120 §7.7.2.2). */
   | { readonly do: 'replace' }
   /** If it can resume, its connection dies without the server's knowing, and loses all that is written to it. */
-  | { readonly do: 'stall' };
+  | { readonly do: 'stall' }
+  /** What it has sent just before it stalled arrives only now: an acknowledgement of what it had heard, or an iq. */
+  | { readonly do: 'late'; readonly what: 'acknowledgement' | 'request' }
+  /** If it is away, it resumes, and stalls again before it has read anything. */
+  | { readonly do: 'resumeAndStall' }
+  /** Sends so many chat messages at once. */
+  | { readonly do: 'burst'; readonly to: string; readonly count: number }
+  /** The server crashes and starts again, and no client comes back to its session. */
+  | { readonly do: 'restart' };
+
+/** The act, after which `checkServer` plays the next one without letting the server come to rest. */
+export const racing = (act: Act): Act => ({ ...act, isRacing: true }) as Act;
+export const isRacing = (act: Act): boolean => 'isRacing' in act;
 
 /** How a room on another server takes it that somebody leaves: it says so (XEP-0045 §7.14), it says nothing, or its server's connections break. */
 export type RoomManner = 'answers' | 'silent' | 'dies';
@@ -242,6 +254,13 @@ export function labelsOf(history: History): readonly string[] {
       away.clear();
       return 'time passes, and nobody can come back any more';
     }
+    if (deed.do === 'restart') {
+      connected.clear();
+      away.clear();
+      return wordsOf(deed);
+    }
+    if (deed.do === 'late' || deed.do === 'resumeAndStall')
+      return `${who}: ${away.has(who) ? wordsOf(deed) : 'does nothing'}`;
     if (deed.do === 'replace' && (away.delete(who) || connected.has(who))) {
       connected.add(who);
       counting.delete(who);
@@ -261,7 +280,7 @@ export function labelsOf(history: History): readonly string[] {
     if (deed.do === 'renew') for (const each of connected) if (each.startsWith(`${by.name}/`)) connected.delete(each);
     if ((deed.do === 'cut' || deed.do === 'stall') && counting.has(who)) away.add(who);
     if (away.has(who)) connected.delete(who);
-    return `${who}: ${wordsOf(deed)}`;
+    return `${who}: ${wordsOf(deed)}${isRacing(act) ? ', and at once:' : ''}`;
   });
 }
 
@@ -292,6 +311,10 @@ export function wordsOf(deed: AnyDeed): string {
     case 'close': return 'closes its stream';
     case 'cut': return 'is cut off';
     case 'stall': return 'loses its connection, and the server does not know';
+    case 'late': return `has sent a last ${deed.what}, which arrives now`;
+    case 'resumeAndStall': return 'resumes, and loses that connection before it has read anything';
+    case 'burst': return `${deed.count} chat messages to ${deed.to}`;
+    case 'restart': return 'the server crashes and starts again';
     case 'replace': return 'logs in anew, over another connection';
     case 'unavailable': case 'roster': case 'hold': case 'answer': case 'wait': return deed.do;
     default: return wordsAtNodes(deed);

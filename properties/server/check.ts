@@ -110,6 +110,8 @@ async function checkParts(makeServer: ServerMaker, { only, ...options }: ServerR
   if (unknown !== undefined) throw new RangeError(`"${unknown}" is none of: ${[...parts.keys()].join(', ')}.`);
   const outcomes = new Map<ServerPart, readonly Verdict[] | string>();
   for (const [part, offered] of parts) {
+    // Released programs take an empty `unchecked` for a pass, and their adapters can't restart.
+    if (part === 'restarts' && server.restart === undefined && only?.includes(part) !== true) continue;
     const theorems = only?.includes(part) === false ? 'the option only leaves it out' : offered;
     const verdicts: Verdict[] = [];
     if (typeof theorems !== 'string')

@@ -22,11 +22,24 @@ export interface SessionState extends Session {
   readonly hasList: boolean;
   /** How many items of `heard` the server knows to be received. */
   readonly confirmed: number;
+  /** The ids of its messages that the server has acknowledged. */
+  readonly handedOver: readonly number[];
   /** The first wrong or missing answer of stream management. */
   readonly fault: string | undefined;
 }
 
+export const rosterGet = (id: string): string => `<iq type="get" id="${id}"><query xmlns="${NS.roster}"/></iq>`;
+
 export const isAway = ({ state }: Pick<SessionState, 'state'>): boolean => state === 'stalled' || state === 'detached';
+
+/** Names a stanza that a resumption must repeat. Later presence of its sender may stand in for it, and the server may
+ *  give up its own requests. Messages have rules of their own (custody.ts). */
+function repeatable(item: Element | 'closed'): string | undefined {
+  if (item === 'closed') return undefined;
+  const { from, type, id } = item.attrs;
+  if (item.name === 'presence') return `the presence of ${from}`;
+  return item.name === 'iq' && (type === 'result' || type === 'error') ? `the answer to the iq "${id}"` : undefined;
+}
 
 export class Client implements Session {
   readonly jid: string;
@@ -46,6 +59,11 @@ export class Client implements Session {
   #awaited: 'enabled' | 'a' | 'resumed' | undefined;
   #fault: string | undefined;
   readonly #requests: Element[] = [];
+  /** What was written to a stalled connection, and has not come again. */
+  readonly #missed = new Set<string>();
+  /** For the id of each message, its number among the counted stanzas; and the server's latest count. */
+  readonly #numbers = new Map<number, number>();
+  #handled = 0;
 
   constructor(server: TestedServer, jid: string, onHeard: (item: Element | 'closed', xml: string) => void) {
     this.#server = server;
@@ -56,6 +74,8 @@ export class Client implements Session {
   /** To be taken when the server has come to rest, since an answer that has not come counts as missing. */
   snapshot(): SessionState {
     if (this.#awaited !== undefined) this.#fault ??= `${this.jid} waits in vain for <${this.#awaited}/>`;
+    const [missed] = this.state === 'connected' ? this.#missed : [];
+    if (missed !== undefined) this.#fault ??= `${this.jid} resumes, and does not get ${missed}, which it has missed`;
     return {
       jid: this.jid,
       heard: [...this.heard],
@@ -65,6 +85,7 @@ export class Client implements Session {
       isInvisible: this.#isInvisible,
       hasList: this.#hasList,
       confirmed: this.#counts === undefined ? this.heard.length : this.#acknowledged.items,
+      handedOver: [...this.#numbers].flatMap(([id, number]) => (number <= this.#handled ? id : [])),
       fault: this.#fault,
     };
   }
@@ -73,8 +94,10 @@ export class Client implements Session {
     this.#connection = await this.#server.connect(this.jid, this.#reader());
   }
 
-  /** Sends the stanzas of a deed. */
-  async perform(deed: AnyDeed, stanzas: readonly string[]): Promise<void> {
+  /** Sends the stanzas of a deed.
+   *  @param id that of its message, if it is one */
+  async perform(deed: AnyDeed, stanzas: readonly string[], id = 0): Promise<void> {
+    if (deed.do === 'message' && this.#counts !== undefined) this.#numbers.set(id, this.#counts.sent + 1);
     if (deed.do === 'available') [this.priority, this.#hasBeenAvailable] = [deed.priority, true];
     if (deed.do === 'unavailable') this.priority = undefined;
     for (const stanza of stanzas) await this.send(stanza);
@@ -103,6 +126,21 @@ export class Client implements Session {
     this.state = 'stalled';
   }
 
+  /** The server has crashed, so there is no connection left to end. */
+  abandon(): void {
+    this.#reading.isLost = true;
+    this.#connection = undefined;
+    this.state = 'expired';
+  }
+
+  /** Sends over a stalled connection. An acknowledgement covers only a part of what the server has written. */
+  async sendLate(what: 'acknowledgement' | 'request'): Promise<void> {
+    if (this.state !== 'stalled' || this.#counts === undefined) return;
+    if (what === 'request') return this.send(rosterGet('late'));
+    this.#confirm(this.#counts, undefined);
+    await this.#connection?.send(this.#counts.ackXml);
+  }
+
   /** Ends the connection, if it still has one. */
   async release(): Promise<void> {
     const connection = this.#connection;
@@ -126,12 +164,14 @@ export class Client implements Session {
     await this.#connection?.send(`<r xmlns="${SM}"/>`);
   }
 
-  /** @returns the former connection, if the server has not been told of its end */
-  async resume(): Promise<TestedClient | undefined> {
+  /** @param stalls the new connection loses all that is written to it
+   *  @returns the former connection, if the server has not been told of its end */
+  async resume(stalls: boolean): Promise<TestedClient | undefined> {
     const [former, counts] = [this.#connection, this.#counts as Acknowledging];
     this.#connection = await this.#server.connectUnbound?.(this.jid.replace(/\/.*/, ''), this.#reader());
     this.state = 'connected';
-    this.#confirm(counts, 'resumed');
+    if (stalls) this.stall();
+    this.#confirm(counts, stalls ? undefined : 'resumed');
     await this.#connection?.send(counts.resumeXml);
     return former;
   }
@@ -144,7 +184,7 @@ export class Client implements Session {
     }
   }
 
-  #confirm(counts: Acknowledging, awaited: 'a' | 'resumed'): void {
+  #confirm(counts: Acknowledging, awaited: 'a' | 'resumed' | undefined): void {
     this.#acknowledged = { stanzas: counts.heard, items: this.heard.length };
     this.#awaited = awaited;
   }
@@ -152,8 +192,11 @@ export class Client implements Session {
   #reader(): (xml: string) => void {
     const reading = (this.#reading = { isLost: false });
     return (xml) => {
-      if (reading.isLost) return;
+      if (reading.isLost && this.state !== 'stalled') return;
       const item = itemOf(xml);
+      const name = repeatable(item);
+      if (name !== undefined) this.#missed[reading.isLost ? 'add' : 'delete'](name);
+      if (reading.isLost) return;
       this.heard.push(item);
       if (item !== 'closed' && item.name === 'iq') this.#noteIq(item);
       if (item !== 'closed' && this.#counts !== undefined) this.#count(item, this.#counts);
@@ -177,6 +220,7 @@ export class Client implements Session {
     const { name, attrs } = element;
     if (isStanza(name) && counts.isEnabled) counts.heard += 1;
     if (name === 'r') this.#requests.push(element);
+    if (name === 'a') this.#handled = Number(attrs.h);
     if (name === 'failed') this.#fault ??= `${this.jid} hears <failed/> instead of <${this.#awaited}/>`;
     if (name !== this.#awaited) return;
     this.#awaited = undefined;

@@ -77,9 +77,10 @@ function misdelivered(message: Message, facts: Facts): string | undefined {
   return undefined;
 }
 
-/** Only a server without a store returns a message, and only if no client can take it. */
+/** A message is returned only if no client can take it, and there is no store, or a burst may have filled it. */
 function returned(message: Message, { moments, hasStore }: Facts): string | undefined {
-  const isWrong = ({ moment }: Reading): boolean => hasStore || sessionsOf(message, moments[moment]).some(isWilling);
+  const hasSpace = hasStore && moments[message.sent]?.deed.do !== 'burst';
+  const isWrong = ({ moment }: Reading): boolean => hasSpace || sessionsOf(message, moments[moment]).some(isWilling);
   return message.bounces.some(isWrong) ? `message ${message.id} is returned to its sender` : undefined;
 }
 

@@ -1,7 +1,8 @@
-/** The theorems about what a server offers beyond the plainest one. All are judged by the same rules (custody.ts,
- *  ends.ts), and differ in their histories: Romeo writes and watches, and Juliet acts with two resources. @module */
+/** The theorems about what a server offers beyond the plainest one. All but that of restarts are judged by the same
+ *  rules (custody.ts, ends.ts), and differ in their histories: Romeo writes and watches, and Juliet acts with two
+ *  resources. @module */
 import fc from 'fast-check';
-import { jidOf } from '../arbitrary/history.ts';
+import { jidOf, racing } from '../arbitrary/history.ts';
 import type { Act, Actor, AnyDeed, Deed, History } from '../arbitrary/history.ts';
 import type { Theorem } from '../theorem.ts';
 import { isAway } from './client.ts';
@@ -9,6 +10,7 @@ import { custodyFault, lateMessages } from './custody.ts';
 import { sessionFault } from './ends.ts';
 import { answersIn, checkedRoom } from './optional.ts';
 import type { Moment, PlayedRun } from './play.ts';
+import { messagesBeforeCrash, restartFault } from './restarts.ts';
 
 /** A theorem as `checkServer` plays it. */
 export interface PlayedTheorem extends Theorem {
@@ -35,6 +37,9 @@ function actsOf(by: Actor) {
     replace: act(by, { do: 'replace' }),
     enable: act(by, { do: 'enable' }),
     acknowledge: act(by, { do: 'acknowledge' }),
+    lateAck: act(by, { do: 'late', what: 'acknowledgement' }),
+    lateRequest: act(by, { do: 'late', what: 'request' }),
+    resumeAndStall: act(by, { do: 'resumeAndStall' }),
     hide: act(by, { do: 'invisible', probe: true }),
     reveal: act(by, { do: 'visible' }),
     deny: act(by, { do: 'list', list: 0 }),
@@ -48,6 +53,8 @@ function actsOf(by: Actor) {
 const romeo = actsOf(sender);
 const [a, b] = [actsOf({ name: 'juliet', resource: 'a' }), actsOf({ name: 'juliet', resource: 'b' })];
 const write = act(sender, { do: 'message', to: 'juliet@localhost', type: 'chat' });
+/** More than two pages of a store that is read by the hundred. */
+const burst = act(sender, { do: 'burst', to: 'juliet@localhost', count: 210 });
 const wait = act(sender, { do: 'wait' });
 /** Romeo sees Juliet's presence, if the server has subscriptions. */
 const subscribe: History = [
@@ -104,6 +111,11 @@ export const storedMessages = theoremOf({
     [a.logIn, a.optOut, write, a.withdraw, write],
     [a.logIn, a.optOut, write, a.mail, a.withdraw, wait],
     [write, a.logIn, a.show, a.close, a.logIn, a.show],
+    [write, a.logIn, racing(a.show), write, a.close, write, b.logIn, b.show],
+    [write, a.logIn, racing(a.show), racing(a.close), write],
+    [write, racing(write), racing(a.logIn), racing(a.show), write],
+    [burst, a.logIn, a.show, a.close],
+    [burst, a.logIn, wait, a.show],
   ],
   premise: 'The server stores a message, and delivers it later.',
   witness: lateMessages,
@@ -160,8 +172,10 @@ export const streamManagement = (replaces: boolean): PlayedTheorem =>
     formula: '□ (accepted(m) ⇒ ◇ heard(m)) ∧ ∀ r : #out(r, m) ≤ 1',
     spec: ['XEP-0198 §4', 'XEP-0198 §5', 'DESIGN D6', 'DESIGN D11'],
     start: [a.logIn, a.enable],
-    acts: ({ enable, acknowledge, cut, stall, prefer, replace }) =>
-      [enable, enable, acknowledge, cut, stall, stall, prefer, wait].concat(replaces ? replace : []),
+    acts: ({ enable, acknowledge, cut, stall, prefer, replace, lateAck, resumeAndStall }) =>
+      [enable, enable, acknowledge, cut, stall, stall, prefer, wait, lateAck, resumeAndStall].concat(
+        replaces ? replace : [],
+      ),
     examples: [
       [a.show, write, a.acknowledge, write, a.stall, write, a.mail, a.logIn, write, a.acknowledge, a.close],
       [b.logIn, b.show, a.show, write, a.cut, write, a.mail, a.logIn, a.acknowledge],
@@ -169,11 +183,45 @@ export const streamManagement = (replaces: boolean): PlayedTheorem =>
       [b.logIn, b.show, a.show, write, write, a.close],
       [a.show, a.stall, write, write, wait, b.logIn, b.show],
       [a.close, write, write, a.logIn, a.enable, a.show, a.stall, write, a.logIn],
+      [a.show, write, a.stall, write, a.lateAck, wait],
+      [a.show, write, a.stall, write, a.lateAck, write, a.logIn],
+      [a.close, write, a.logIn, a.enable, a.show, a.stall, write, a.resumeAndStall, wait],
+      [a.show, write, a.stall, write, a.resumeAndStall, write, a.logIn],
+      [a.show, b.logIn, a.stall, b.show, a.lateRequest, a.logIn, a.cut, b.close, a.logIn],
       ...(replaces ? [[b.logIn, b.show, a.show, a.cut, write, write, a.mail, a.replace]] : []),
     ],
     premise: 'A client enables resumption, and loses its connection.',
     witness: count(({ sessions }) => sessions.some(isAway)),
   });
+
+/** @param hasAcks the server has stream management */
+export function restarts(hasAcks: boolean): PlayedTheorem {
+  const managed = (...acts: History): History => (hasAcks ? acts : []);
+  const start = [romeo.logIn, ...managed(romeo.enable)];
+  const send = [write, ...managed(romeo.acknowledge)];
+  const crash = [act(sender, { do: 'restart' }), ...start];
+  const stall = [a.logIn, ...managed(a.enable), a.prefer, a.stall];
+  const step = fc.constantFrom<History>(send, send, send, crash, stall, [a.close], [b.logIn, b.show], [b.close]);
+  return {
+    name: 'a restart loses no message that the server has taken',
+    statement: 'After a crash, each message that the server has acknowledged is delivered, or returned to its sender.',
+    formula: '□ (acknowledged(m) ⇒ ◇ (heard(m) ∨ bounced(m)))',
+    spec: ['XEP-0198 §4', 'XEP-0160'],
+    bounds: '1 sender, 1 recipient with 2 resources, 8 groups of steps, chat messages',
+    examples: [
+      [send, send, crash, send, crash, send],
+      [send.map(racing), crash],
+      [stall, send, crash],
+      [b.logIn, b.show, stall, send, crash],
+      [send, a.logIn, racing(a.show), crash],
+      [a.logIn, a.show, crash, send],
+    ].map((steps) => [...start, ...steps.flat()]),
+    given: fc.array(step, { minLength: 1, maxLength: 8, size: 'max' }).map((steps) => [...start, ...steps.flat()]),
+    fault: (run) => restartFault(run as PlayedRun),
+    premise: 'The server takes a message, and then crashes.',
+    witness: (run) => messagesBeforeCrash(run as PlayedRun),
+  };
+}
 
 export function silentRoom(jid: string, replaces: boolean): PlayedTheorem {
   const room = checkedRoom(jid);

@@ -77,10 +77,12 @@ export const isInside = (answers: readonly Presence[]): boolean => answers.lengt
 export const isWayOut = (deed: Turn['deed']): boolean =>
   deed.do === 'close' || deed.do === 'unavailable' || (deed.do === 'directed' && !deed.isAvailable);
 
+export const isRoomJid = (jid: string): boolean => /^[^\s"&/<>@]+@[^\s"&/<>@]+$/.test(jid);
+
 /** A room's JID in lower case.
  *  @throws TypeError if it is not a bare JID */
 export function checkedRoom(jid: string): string {
-  if (!/^[^\s"&/<>@]+@[^\s"&/<>@]+$/.test(jid)) throw new TypeError(`The room "${jid}" is not a bare JID.`);
+  if (!isRoomJid(jid)) throw new TypeError(`The room "${jid}" is not a bare JID.`);
   return jid.toLowerCase();
 }
 

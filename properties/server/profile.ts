@@ -10,6 +10,7 @@ import { goodbyeFirst, noGhosts, noLeak } from '../presence.property.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Run, Session } from '../world/run.ts';
 import { isElsewhere, historiesElsewhere, theoremsElsewhere } from './elsewhere.ts';
+import { isStorable } from './play.ts';
 import type { ProfileName, ServerTheorem } from './server-theorem.ts';
 import { courseOf } from './situation.ts';
 import type { Addressed, Situation } from './situation.ts';
@@ -51,6 +52,19 @@ export const questions: readonly { readonly choice: ChoiceName; readonly history
     ],
   })),
 );
+
+const writes = { by: juliet, deed: { do: 'message', to: 'romeo@localhost', type: 'chat' } } as const;
+
+/** A message for a user who is absent, one when he is connected, and one when he is available. If only the stored one
+ *  waits for presence, the second overtakes it. Random histories seldom show that. */
+export const backlog: History = [
+  { by: juliet, deed: connects },
+  writes,
+  { by: romeo, deed: connects },
+  writes,
+  { by: romeo, deed: { do: 'available', priority: 0 } },
+  writes,
+];
 
 /** What became of a message, by its number. */
 export function outcomeOf(run: Run, id: number): Outcome {
@@ -143,7 +157,7 @@ const atOnce = ofMessages(
     name: 'a message to a connected resource is delivered at once',
     statement:
       'A message to the full JID of a connected resource is delivered to it '
-      + 'before whatever its sender sends it next, and is not stored or returned.',
+      + 'without any further act of a client, and is not stored or returned.',
     formula: '□ (in(m to r) ∧ connected(r) ⇒ live(m))',
     spec: ['RFC 6121 §8.5.3.1', 'RFC 6120 §10.1'],
     premise: 'Two clients are connected, and one sends a message to the full JID of the other.',
@@ -181,6 +195,21 @@ const connectedReached = ofMessages(
 );
 
 const isConnectedOnly = (situation: Situation): boolean => situation === 'silent' || situation === 'unavailable';
+
+/** The ids of the messages that a server owes a client without any further act.
+ *  @param choices as far as they are known; until then a connected client is taken to get its messages
+ *  @param withErrors also those that are mostly returned, and that some servers drop or store */
+export function dueAtOnce(history: History, choices: Partial<Choices>, withErrors: boolean): ReadonlySet<number> {
+  const isDue = (message: Addressed): boolean => {
+    const { type, situation, isDirect, isMatched } = message;
+    if (withErrors && type !== 'headline' && !isStorable(message)) return true;
+    if (isDirect) return isMatched;
+    if (situation === 'available') return hasWords(message) || type === 'headline';
+    const chosen = choices[`${type} to ${situation}` as ChoiceName] ?? 'delivered';
+    return hasWords(message) && (chosen === 'bounced' || (chosen === 'delivered' && isConnectedOnly(situation)));
+  };
+  return new Set(courseOf({ sessions: [] }, history).messages.flatMap((each) => (isDue(each) ? each.id : [])));
+}
 
 const sameChoice = (choices: Choices): ServerTheorem =>
   ofMessages(

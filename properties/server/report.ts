@@ -1,6 +1,14 @@
 /** The parts of a server that `checkServer` checks, what each needs of the adapter, and the report. @module */
 import type { Theorem, Verdict } from '../theorem.ts';
-import { invisibility, plainExample, replacement, silentRoom, storedMessages, streamManagement } from './offered.ts';
+import {
+  invisibility,
+  plainExample,
+  replacement,
+  restarts,
+  silentRoom,
+  storedMessages,
+  streamManagement,
+} from './offered.ts';
 import { checkedRoom, ownPresence, roomGoodbye } from './optional.ts';
 import type { TestedServer } from './tested-server.ts';
 
@@ -15,6 +23,7 @@ export type ServerPart =
   | 'a replaced resource'
   | 'stream management'
   | 'a silent room'
+  | 'restarts'
   | (string & {});
 
 /** What came of checking a whole server. It has passed in full if `failures` and `unchecked` are both empty.
@@ -24,7 +33,8 @@ export interface ServerReport {
   readonly verdicts: readonly Verdict[];
   /** The verdicts that have a failure. */
   readonly failures: readonly Verdict[];
-  /** The parts that were not played, and those with a theorem that had nothing to judge. */
+  /** The parts that were not played, and those with a theorem that had nothing to judge. For an adapter
+   *  without `restart`, it has `restarts` only if the option `only` names them. */
   readonly unchecked: readonly { readonly part: ServerPart; readonly reason: string }[];
   /** All of this for a terminal, with the story of each failure. */
   readonly text: string;
@@ -58,6 +68,7 @@ export function partsOf(
       'a silent room',
       rooms.silentRoom === undefined ? lacks('offers.silentRoom') : [silentRoom(rooms.silentRoom, replaces)],
     ],
+    ['restarts', server.restart === undefined ? lacks('restart') : [restarts(resumptionMs !== undefined)]],
   ]);
 }
 

@@ -39,7 +39,7 @@ export interface Course {
 }
 
 /** Follows a history that was played. */
-export function courseOf(run: Run, history: History): Course {
+export function courseOf(run: Pick<Run, 'sessions'>, history: History): Course {
   const bySession: Situation[] = [];
   const messages: Addressed[] = [];
   for (const { jid, deed, session, connected, id } of turnsOf(history)) {

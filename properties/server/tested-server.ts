@@ -23,6 +23,9 @@ export interface TestedServer {
    *  @param account the bare JID
    *  @param hear as for `connect` */
   connectUnbound?(account: string, hear: (xml: string) => void): Awaitable<TestedClient>;
+  /** Ends the server as a crash does, and starts it from what it has saved. Its connections, timers and open requests
+   *  to the store are lost. With this function the part `restarts` is checked. */
+  restart?(): Awaitable<void>;
 }
 
 /** What a server and its adapter can do beyond the plainest ones. With any of these, `hear` must get every first-level

@@ -17,6 +17,7 @@ function verbOf(deed: AnyDeed): string {
       return 'becomes unavailable';
     case 'message':
       return deed.isTyping === true ? wordsOf(deed) : `writes a ${deed.type} message to ${addressOf(deed.to)}`;
+    case 'burst':
     case 'directed':
     case 'subscription':
     case 'reject':

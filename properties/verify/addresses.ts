@@ -17,14 +17,17 @@ export type AccountsByName = Readonly<Record<(typeof NAMES)[number], VerifyAccou
 /** The addresses of one history. */
 export class Addresses {
   readonly #tag: string;
+  readonly #room: string | undefined;
   readonly #bare: ReadonlyMap<string, string>;
   readonly #theirs: RegExp;
   /** Resources that the server has named itself, by their full JID, and the other way round. */
   readonly #renamed = new Map<string, string>();
 
   /** @param tag of letters and digits, another one for each history
-   *  @param other the domain of the other server, where there is one */
-  constructor(cast: AccountsByName, domain: string, tag: string, other?: string) {
+   *  @param other the domain of the other server, where there is one
+   *  @param room the bare JID of a room that the history visits */
+  constructor(cast: AccountsByName, domain: string, tag: string, other?: string, room?: string) {
+    this.#room = room;
     this.#tag = tag;
     this.#bare = new Map([
       ...NAMES.map((name) => [`${cast[name].username}@${domain}`, `${name}@localhost`] as const),
@@ -78,9 +81,10 @@ export class Addresses {
     return element.name === 'message' ? xml.replace(` id="${this.#tag}-`, ' id="') : xml;
   }
 
-  /** Whether a JID is the address of an account, or of a resource that this history has. */
+  /** Whether a JID is the address of an account, or of a room or resource that this history has. */
   #isOurs(jid: string): boolean {
     const [bare = '', resource] = jid.split('/');
+    if (bare === this.#room) return true;
     return (
       this.#renamed.has(jid) || (this.#bare.has(bare) && (resource === undefined || resource.endsWith(`-${this.#tag}`)))
     );

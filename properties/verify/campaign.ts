@@ -2,15 +2,26 @@
  *  Not here: how a history reaches the server (remote-server.ts), what it is judged by (properties/server/profile.ts),
  *  how the outcome is told (report.ts). @module */
 import type { History } from '../arbitrary/history.ts';
+import { oneFate } from '../message.property.ts';
 import { playOn } from '../server/play.ts';
 import { isElsewhere } from '../server/elsewhere.ts';
-import { answers, historiesFor, isSame, outcomeOf, questions, theoremsOf } from '../server/profile.ts';
+import {
+  answers,
+  backlog,
+  dueAtOnce,
+  historiesFor,
+  isSame,
+  outcomeOf,
+  questions,
+  theoremsOf,
+} from '../server/profile.ts';
 import type { Choices, ProfileName, ServerTheorem } from '../server/profile.ts';
 import { list, shrinkAsync } from '../shrink.ts';
 import type { Run } from '../world/run.ts';
 import { forgetEachOther } from './accounts.ts';
 import { RemoteServer } from './remote-server.ts';
 import type { ObservedBehaviour, PlayOptions } from './remote-server.ts';
+import { goesTo, roomHistories, roomTheorem } from './room.ts';
 import { ServerFault } from './stream.ts';
 
 /** The server, the theorems and the extent of a check. */
@@ -30,6 +41,10 @@ export interface Campaign {
   readonly isOver?: () => boolean;
   /** How many histories are played to make one shorter; 100 unless given. */
   readonly search?: number;
+  /** How many milliseconds a message that is due may take after its mark; 2,000 unless given. */
+  readonly waitMs?: number | undefined;
+  /** The bare JID of a room of the server, in lower case. */
+  readonly room?: string | undefined;
 }
 
 /** The smallest history that was found, and what is wrong with it. */
@@ -56,6 +71,8 @@ export interface Outcomes {
   readonly choices: Choices | undefined;
   readonly played: number;
   readonly judgements: readonly Judgement[];
+  /** How long a message that was due was awaited, and the longest wait that has ended with one, in milliseconds. */
+  readonly waits?: { readonly limitMs: number; readonly longestMs: number };
 }
 
 /** The result of playing a history once. */
@@ -64,24 +81,32 @@ interface Played {
   readonly run?: Run;
   /** The server did not serve its clients. */
   readonly failure?: string;
+  /** Something was due and has not come: in all of the stated wait, or in a shorter one, which proves nothing. */
+  readonly missed?: 'in full' | 'in haste' | undefined;
 }
 
 /** The timeouts for playing a history. */
-type Timeouts = Pick<PlayOptions, 'quietMs' | 'endMs' | 'markMs'>;
+type Timeouts = Pick<PlayOptions, 'quietMs' | 'endMs' | 'markMs'> & {
+  /** Messages are awaited only about as long as any has taken so far. */
+  readonly isBrief?: boolean;
+  /** Errors are awaited too. A server may leave most of them out, so only a replay takes that time. */
+  readonly withErrors?: boolean;
+};
 
+const defaultWaitMs = 2_000;
 const usual: Timeouts = { endMs: 1_500, markMs: 4_500 };
 /** How long a server may take to close the stream of somebody who is in a room elsewhere
  *  (properties/server/elsewhere.ts). */
 const longestCloseMs = 10_000;
 /** A failed history is replayed with this much silence after each act. */
-const patient: Timeouts = { ...usual, quietMs: 40 };
+const patient: Timeouts = { ...usual, quietMs: 40, withErrors: true };
 /** A server that has been seen to fail is not waited for so long. */
-const hasty: Timeouts = { endMs: 300, markMs: 300 };
+const hasty: Timeouts = { endMs: 300, markMs: 300, isBrief: true };
 
 /** Checks a server, to which the accounts can log in. */
 export async function verify(campaign: Campaign): Promise<Outcomes> {
-  const player = new Player(campaign);
   const choices: Record<string, string> = {};
+  const player = new Player(campaign, choices);
   for (const { choice, history } of questions) {
     const { run, failure } = await player.play(history);
     if (run === undefined) {
@@ -91,30 +116,53 @@ export async function verify(campaign: Campaign): Promise<Outcomes> {
     choices[choice] = outcomeOf(run, 1);
   }
   const elsewhere = campaign.options.other !== undefined;
-  const theorems = distinct(campaign.profiles.flatMap((profile) => theoremsOf(profile, choices as Choices, elsewhere)));
+  const { profiles, room } = campaign;
+  const ofRoom = room === undefined ? [] : [roomTheorem(room, profiles.includes('strict'))];
+  const theorems = [
+    ...distinct(profiles.flatMap((profile) => theoremsOf(profile, choices as Choices, elsewhere))),
+    ...ofRoom,
+  ];
+  const histories = [
+    ...historiesFor(campaign.runs, campaign.seed, elsewhere),
+    ...(room === undefined ? [] : roomHistories(room)),
+  ];
+  const losing = questions.filter(({ choice }) => choices[choice] === 'lost').map(({ history }) => history);
+  // A server that is known to lose messages would take the whole wait for each one.
+  let isBrief = losing.length > 0;
   const seen = new Map<ServerTheorem, number>();
   const findings = new Map<ServerTheorem, Finding>();
   let played = 0;
-  for (const history of historiesFor(campaign.runs, campaign.seed, elsewhere)) {
+  for (const history of [...histories, backlog, ...losing]) {
     if (campaign.isOver?.() === true) break;
-    const outcome = await player.play(history);
+    const outcome: Played = await player.play(history, { ...usual, isBrief });
     played += 1;
-    for (const theorem of theorems) {
+    for (const theorem of goesTo(room, history) ? [answers, ...ofRoom] : theorems) {
       if (findings.has(theorem) || theorem.speaksOf?.(history) === false) continue;
       if (outcome.run !== undefined)
         seen.set(theorem, (seen.get(theorem) ?? 0) + theorem.witness(outcome.run, history));
       const fault = faultOf(theorem, outcome, history);
       if (fault === undefined) continue;
-      campaign.found?.(theorem);
-      findings.set(theorem, await player.smallest(theorem, { fault, history, run: outcome.run }));
+      const isOfLoss = theorem.formula === oneFate.formula && hasLoss(outcome.run);
+      const isCertain = isOfLoss ? outcome.missed === 'in full' : outcome.missed !== 'in haste';
+      if (isCertain) campaign.found?.(theorem);
+      const finding = await player.smallest(theorem, { fault, history, run: outcome.run }, isCertain);
+      if (finding === undefined) continue;
+      if (!isCertain) campaign.found?.(theorem);
+      findings.set(theorem, finding);
+      isBrief ||= outcome.missed !== undefined;
     }
   }
   return {
     choices: choices as Choices,
-    played,
+    // The last few belong to the questions, which are not counted.
+    played: Math.min(played, histories.length),
+    waits: player.waits,
     judgements: theorems.map((theorem) => ({ theorem, seen: seen.get(theorem) ?? 0, finding: findings.get(theorem) })),
   };
 }
+
+const hasLoss = (run: Run | undefined): boolean =>
+  run?.messages.some((_, index) => !run.fates.some(({ id }) => id === String(index + 1))) ?? false;
 
 /** Removes duplicates, so that a theorem of two profiles is judged once. */
 const distinct = (theorems: readonly ServerTheorem[]): readonly ServerTheorem[] =>
@@ -126,31 +174,49 @@ function faultOf(theorem: ServerTheorem, { run, failure }: Played, history: Hist
 }
 
 class Player {
+  readonly waits: { readonly limitMs: number; longestMs: number };
   readonly #campaign: Campaign;
+  readonly #choices: Partial<Choices>;
   readonly #observed: ObservedBehaviour = { returnsLost: undefined, losses: 0 };
   #played = 0;
 
-  constructor(campaign: Campaign) {
+  constructor(campaign: Campaign, choices: Partial<Choices>) {
+    this.waits = { limitMs: campaign.waitMs ?? defaultWaitMs, longestMs: 0 };
+    this.#choices = choices;
     this.#campaign = campaign;
   }
 
   /** Plays a history, and leaves nothing of it. */
-  async play(history: History, timeouts: Timeouts = usual): Promise<Played> {
+  async play(
+    history: History,
+    { isBrief = false, withErrors = false, ...timeouts }: Timeouts = usual,
+  ): Promise<Played> {
     const { options, tag, progress } = this.#campaign;
     this.#played += 1;
     progress?.(this.#played);
     const { other, ...near } = options;
+    const room = goesTo(this.#campaign.room, history) ? this.#campaign.room : undefined;
     const server = new RemoteServer({
       ...near,
       ...timeouts,
+      ...(room !== undefined && { room, closeMs: longestCloseMs }),
       observed: this.#observed,
       ...(isElsewhere(history) && other !== undefined && { other, closeMs: longestCloseMs }),
       tag: `${tag}${this.#played.toString(36)}`,
     });
+    let missed: Played['missed'];
+    const until = async (hasCome: () => boolean): Promise<void> => {
+      if (hasCome()) return;
+      const [{ limitMs, longestMs }, began] = [this.waits, performance.now()];
+      await server.until(hasCome, isBrief ? Math.min(limitMs, 2 * longestMs) : limitMs);
+      if (hasCome()) this.waits.longestMs = Math.max(longestMs, Math.ceil(performance.now() - began));
+      else missed = isBrief ? 'in haste' : 'in full';
+    };
     try {
-      const run = { ...(await playOn(server, history)), rooms: server.rooms };
+      const patience = { due: dueAtOnce(history, this.#choices, withErrors), until, looksTwice: !isBrief };
+      const run = { ...(await playOn(server, history, room, patience)), rooms: server.rooms };
       if (server.isMarked) await forgetEachOther(options.access, options.cast);
-      return { run, ...(server.fault !== undefined && { failure: server.fault }) };
+      return { run, missed, ...(server.fault !== undefined && { failure: server.fault }) };
     } catch (error) {
       if (!(error instanceof ServerFault)) throw error;
       if (server.isMarked) await forgetEachOther(options.access, options.cast).catch(() => {});
@@ -158,8 +224,14 @@ class Player {
     }
   }
 
-  /** Shrinks a history that fails again, as far as the budget of the search allows. */
-  async smallest(theorem: ServerTheorem, found: Omit<Finding, 'again'>): Promise<Finding> {
+  /** Shrinks a history that fails again, as far as the budget of the search allows.
+   *  @param isCertain false if the fault may be due to a brief wait
+   *  @returns undefined if such a fault doesn't occur with the whole wait */
+  async smallest(
+    theorem: ServerTheorem,
+    found: Omit<Finding, 'again'>,
+    isCertain: boolean,
+  ): Promise<Finding | undefined> {
     const again = { failed: 0, played: 0 };
     const judge = async (history: History, timeouts: Timeouts): Promise<Finding | undefined> => {
       if (theorem.speaksOf?.(history) === false) return undefined;
@@ -167,26 +239,23 @@ class Player {
       const fault = faultOf(theorem, outcome, history);
       return fault === undefined ? undefined : { fault, history, run: outcome.run, again };
     };
-    let best: Finding = { ...found, again };
-    while (again.played < 3) {
-      const repeated = await judge(found.history, patient);
-      again.played += 1;
-      if (repeated !== undefined) {
-        again.failed += 1;
-        best = repeated;
-      }
-      if (again.failed === again.played) break;
+    const whole: Finding = { ...found, again };
+    let shortest = whole.history;
+    if ((await judge(shortest, { ...patient, isBrief: true })) !== undefined) {
+      const until = this.#played + (this.#campaign.search ?? 100);
+      const goesOn = (): boolean => this.#played < until && this.#campaign.isOver?.() !== true;
+      shortest = await shrinkAsync(shortest, list(), async (each) => goesOn() && !!(await judge(each, hasty)));
     }
-    if (again.failed === 0) return best;
-    const whole = best;
-    const until = this.#played + (this.#campaign.search ?? 100);
-    await shrinkAsync(whole.history, list(), async (history) => {
-      if (this.#played >= until || this.#campaign.isOver?.() === true) return false;
-      const smaller = await judge(history, hasty);
-      best = smaller ?? best;
-      return smaller !== undefined;
-    });
     // A failure found with short timeouts must also occur with long ones.
-    return best === whole ? whole : ((await judge(best.history, patient)) ?? whole);
+    const shrunk = shortest === whole.history ? undefined : await judge(shortest, patient);
+    if (shrunk !== undefined) return { ...shrunk, again: { failed: 1, played: 1 } };
+    let best = isCertain ? whole : undefined;
+    do {
+      const repeated = await judge(whole.history, patient);
+      again.played += 1;
+      if (repeated !== undefined) again.failed += 1;
+      best = repeated ?? best;
+    } while (best !== undefined && again.failed < again.played && again.played < 3);
+    return best;
   }
 }

@@ -1,8 +1,8 @@
-/** A server behind sockets, for one history. After each act it waits until everything has come that the act brings
- *  about, and it does so by barriers: a marked IQ takes the way of what is tested. A server processes what comes on a
- *  stream in its order (RFC 6120 §10.1), and delivers results to the resource that they are for (RFC 6121 §8.5.3.1), so
- *  what has not come before the mark does not come. Only the end of a stream can leave no mark. Not here: who logs in
- *  (accounts.ts), what is done and judged (campaign.ts). @module */
+/** A server behind sockets, for one history. After each act it waits at barriers: a marked IQ takes the way of what is
+ *  tested. A server processes what comes on a stream in its order (RFC 6120 §10.1), and delivers results to the
+ *  resource that they are for (RFC 6121 §8.5.3.1). The end of a stream leaves no mark, and a mark may overtake a
+ *  message that waits for the store, so these two are awaited by time. Not here: who logs in (accounts.ts), what is
+ *  done and judged (campaign.ts). @module */
 import type { Element } from 'ltx';
 import { parse } from 'ltx';
 import { ELSEWHERE, VISITED } from '../arbitrary/history.ts';
@@ -36,6 +36,8 @@ export interface PlayOptions {
   readonly closeMs?: number;
   /** The server of another domain, in histories that go there. */
   readonly other?: OtherServer;
+  /** The bare JID of a room of the server, in histories that go there. */
+  readonly room?: string | undefined;
 }
 
 /** The silence that ends an act where no mark gets through. */
@@ -91,7 +93,7 @@ export class RemoteServer implements TestedServer {
   constructor(options: PlayOptions) {
     const { cast, access, tag, other } = options;
     this.#options = options;
-    this.#addresses = new Addresses(cast, access.domain, tag, other?.domain);
+    this.#addresses = new Addresses(cast, access.domain, tag, other?.domain, options.room);
     const jid = `${VISITED}@${ELSEWHERE}/a`;
     const send = (xml: string): void =>
       void (xml.startsWith('</') || this.#elsewhere?.send(xml, this.#addresses.there(jid)));
@@ -218,10 +220,10 @@ export class RemoteServer implements TestedServer {
     line.isOver = true;
     this.#pending = { by: line, isSocial: true };
     const isClosed = (): boolean => line.heard.at(-1) === 'closed' || line.stream.isGone;
-    if (how === 'closed') await this.#until(isClosed, closeMs);
+    if (how === 'closed') await this.until(isClosed, closeMs);
     await line.stream.leave(endMs);
     await this.#elsewhere?.meet();
-    await this.#until(() => this.#live.every((other) => !beliefsOf(other).believed.includes(line.jid)), endMs);
+    await this.until(() => this.#live.every((other) => !beliefsOf(other).believed.includes(line.jid)), endMs);
     await this.#vanished(line, endMs);
   }
 
@@ -240,7 +242,8 @@ export class RemoteServer implements TestedServer {
     observed.returnsLost ??= false;
   }
 
-  async #until(isSo: () => boolean, ms: number): Promise<void> {
+  /** Waits until something that clients hear makes a condition true, or the time is over. */
+  async until(isSo: () => boolean, ms: number): Promise<void> {
     const come = new Promise<void>((resolve) => {
       this.#changed = () => void (isSo() && resolve());
       this.#changed();

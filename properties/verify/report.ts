@@ -25,7 +25,7 @@ const countOf = (judgements: readonly Judgement[], verdict: ReturnType<typeof ve
 
 /** The report as text.
  *  @param hasStories each failure is told as a story, in place of its dialogue */
-export function textOf({ choices, judgements, played }: Outcomes, hasStories = false): string {
+export function textOf({ choices, judgements, played, waits }: Outcomes, hasStories = false): string {
   const [hold, fail, unseen] = (['holds', 'fails', 'not seen'] as const).map((each) => countOf(judgements, each));
   return [
     ...(choices === undefined
@@ -37,9 +37,15 @@ export function textOf({ choices, judgements, played }: Outcomes, hasStories = f
         ]),
     ...judgements.flatMap((judgement) => paragraphOf(judgement, hasStories)),
     '',
+    ...(waits === undefined ? [] : waitsInWords(waits)),
     `${played} ${played === 1 ? 'history' : 'histories'}: ${hold} hold, ${fail} fail, ${unseen} not seen`,
   ].join('\n');
 }
+
+const waitsInWords = ({ limitMs, longestMs }: NonNullable<Outcomes['waits']>): readonly string[] => [
+  `A message counts as lost after a wait of ${limitMs} ms (--wait), and as much again at a second login.`,
+  ...(longestMs > 0 ? [`Stanzas came up to ${longestMs} ms after an IQ that was sent later.`] : []),
+];
 
 function paragraphOf(judgement: Judgement, hasStories: boolean): readonly string[] {
   const {

@@ -67,6 +67,8 @@ export class ClientStream {
   #wake: (() => void) | undefined;
   #end = (): void => {};
   #fault: string | undefined;
+  /** Nothing may follow the closing tag, not even a keepalive (RFC 6120 §4.4). */
+  #hasClosed = false;
 
   private constructor(access: Access, socket: Socket) {
     this.#access = access;
@@ -201,7 +203,8 @@ export class ClientStream {
   }
 
   send(xml: string): void {
-    if (!this.#socket.destroyed && this.#socket.writable) this.#socket.write(xml);
+    if (!this.#hasClosed && !this.#socket.destroyed && this.#socket.writable) this.#socket.write(xml);
+    this.#hasClosed ||= xml === '</stream:stream>';
   }
 
   /** Ends the connection without a word, and waits until the server has seen that. */

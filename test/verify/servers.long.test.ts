@@ -101,7 +101,7 @@ describe('what the command finds', async () => {
       const peer = await start({ ...theirs, modules });
       const { exitCode, printed } = await check(
         `${peer.c2s.host}:${peer.c2s.port}`,
-        { domain: peer.domain, ...s2 },
+        { domain: peer.domain, wait: 300, ...s2 },
         { profiles: ['rfc6121', 'strict'], search: 5 },
       ).finally(() => peer.stop());
       expect(printed).toContain('is stored although connected');
@@ -119,7 +119,7 @@ describe('what the command finds', async () => {
       const naive = await startNaiveServer();
       const { printed } = await check(
         naive.address,
-        { register: false, accounts: 'a:x,b:x,c:x' },
+        { register: false, accounts: 'a:x,b:x,c:x', wait: 100 },
         { search: 5 },
       ).finally(() => naive.stop());
       expect(printed).toContain('fails     a message to a connected resource is delivered at once (');
@@ -133,7 +133,7 @@ describe('what the command finds', async () => {
       const proxy = await startWrongProxy(server.c2s, make);
       const { exitCode, printed } = await check(
         proxy.address,
-        { domain: 'waystate.test', ...(isElsewhere === true && { ...elsewhere, runs: 1 }) },
+        { domain: 'waystate.test', wait: 100, ...(isElsewhere === true && { ...elsewhere, runs: 1 }) },
         { search: 5 },
       ).finally(() => proxy.stop());
       expect(printed).toContain(`fails     ${refutes} (`);

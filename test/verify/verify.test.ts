@@ -70,6 +70,14 @@ describe('a server that is right', () => {
       expect([await server.roster(name), await server.offline(name)]).toEqual([[], []]);
   });
 
+  test.each([
+    ['rfc6121', 'garden@rooms.localhost', /^holds {5}a client hears a room's goodbye .*seen 4 times/m],
+    ['strict', 'Garden@rooms.localhost', /^holds {5}a client hears a room's goodbye .*seen 6 times/m],
+  ] as const)('holds with a room of its own, by the profile %s', async (profile, room, verdict) => {
+    const { exitCode, printed } = await check(address, { profile, room, runs: 1 });
+    expect([exitCode, printed]).toEqual([0, expect.stringMatching(verdict)]);
+  });
+
   test('an account that has contacts is refused: its contacts would be told', async () => {
     await using own = await startTestServer({ accounts: { a: 'secret', b: 'secret', c: 'secret', friend: 'secret' } });
     const target = readVerifyTarget(new URL(own.url).host);
@@ -129,7 +137,7 @@ test('a server of another domain is named, and no message leaves it', async () =
 test('a server that is wrong: the dialogue, a trace for the inspector, and a scenario that comes true on Waystate', async () => {
   const proxy = await startWrongProxy(Number(address.split(':')[1]), dropping);
   const [traces, junit] = [join(directory, 'traces'), join(directory, 'junit.xml')];
-  const { exitCode, printed, complaint } = await check(proxy.address, { traces, junit });
+  const { exitCode, printed, complaint } = await check(proxy.address, { traces, junit, wait: 100 });
   await proxy.stop();
   expect(printed).toMatch(/^Found a fault in "every message has one fate"[^]*^Where RFC 6121/m);
   expect(printed).toMatch(/^fails {5}every message has one fate \(/m);
@@ -150,7 +158,11 @@ test('with --stories, the report and the JUnit file tell the story that the trac
   const [traces, junit] = [join(directory, 'stories'), join(directory, 'stories.xml')];
   const unshrunk: VerifyContext['check'] = (access, wanted, options, context) =>
     checkTheorems(access, wanted, { ...options, search: 0 }, context);
-  const { printed } = await check(proxy.address, { traces, junit, stories: true, runs: 1 }, { check: unshrunk });
+  const { printed } = await check(
+    proxy.address,
+    { traces, junit, stories: true, runs: 1, wait: 100 },
+    { check: unshrunk },
+  );
   await proxy.stop();
   const { story } = decodeTrace(readFileSync(join(traces, 'every-message-has-one-fate.jsonl'), 'utf8')).header;
   const text = storyText(story!, true);
@@ -391,6 +403,8 @@ describe('what is decided before any socket is opened', () => {
       { accounts, asServer: 's2.test', key: '/no/such.pem', cert: '/no/such.pem' },
       '/no/such.pem',
     ],
+    ['an occupant for a room', { accounts, room: 'a@rooms.localhost/me' }, 'the bare JID of a room'],
+    ['a room of another domain', { accounts, room: 'a@rooms.test' }, '--i-run-this-server'],
     ['a port for a server that is not there', { accounts, s2s: 'localhost:5269' }, '--s2s needs --as-server'],
   ])('%s: wrong usage', async (_title, options, complaint) => {
     const checked: unknown[] = [];

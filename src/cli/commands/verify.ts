@@ -6,6 +6,7 @@ import type { EventEmitter } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { isRoomJid } from '../../../properties/server/optional.ts';
 import type { ProfileName } from '../../../properties/server/profile.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
 import { loadCertificate } from '../../runtime/tls/certificate.ts';
@@ -25,6 +26,7 @@ import { OtherServer } from '../../../properties/verify/other-server.ts';
 import type { OtherServerOptions } from '../../../properties/verify/other-server.ts';
 import { traceOf } from '../../../properties/server/trace.ts';
 import { junitOf, textOf } from '../../../properties/verify/report.ts';
+import { goesTo } from '../../../properties/verify/room.ts';
 import { scenarioOf } from '../../../properties/verify/scenario.ts';
 import { ServerFault } from '../../../properties/verify/stream.ts';
 import type { Access } from '../../../properties/verify/stream.ts';
@@ -44,6 +46,9 @@ export interface VerifyOptions extends OtherServerText {
   readonly profile: ProfileName;
   readonly runs: number;
   readonly seed?: number;
+  /** In milliseconds. */
+  readonly wait?: number;
+  readonly room?: string;
   readonly stories?: boolean;
   readonly junit?: string;
   readonly traces?: string;
@@ -90,6 +95,11 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
     || (options.cert !== undefined && other === undefined)
   )
     return misused('--cert and --key belong together, and to --as-server. See docs/reference/cli.md');
+  const room = options.room?.toLowerCase();
+  if (room !== undefined && !isRoomJid(room))
+    return misused('--room needs the bare JID of a room, such as test@rooms.localhost');
+  if (room?.endsWith(`.${domain}`) === false && options.iRunThisServer !== true)
+    return misused(`--room is not at a subdomain of ${domain}. If you run its service too, add --i-run-this-server`);
   const seed = options.seed ?? randomInt(0x7fffffff);
   const access: Access = { target, domain, isDirect: options.tls === true, ...(ca !== undefined && { ca }) };
   let certificate: OtherServerOptions['certificate'];
@@ -108,6 +118,8 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
         profiles: [options.profile],
         runs: options.runs,
         seed,
+        waitMs: options.wait,
+        room,
         ...(other && {
           other: {
             ...other,
@@ -128,7 +140,7 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
 }
 
 /** The options of a check. */
-export interface CheckOptions extends Pick<Campaign, 'profiles' | 'runs' | 'seed' | 'search'> {
+export interface CheckOptions extends Pick<Campaign, 'profiles' | 'runs' | 'seed' | 'search' | 'waitMs' | 'room'> {
   readonly other?: OtherServerOptions;
 }
 
@@ -195,7 +207,7 @@ export async function checkTheorems(
 function save(
   outcomes: Outcomes,
   server: string,
-  { junit, traces, stories }: VerifyOptions,
+  { junit, traces, stories, room }: VerifyOptions,
   print: (text: string) => void,
 ): Outcome {
   const findings = outcomes.judgements.filter(({ finding }) => finding !== undefined);
@@ -208,6 +220,7 @@ function save(
       mkdirSync(traces, { recursive: true });
       writeFileSync(`${path}.jsonl`, encodeTrace(traceOf(theorem, finding, server)));
       print(`trace: ${path}.jsonl (waystate inspect shows it)`);
+      if (goesTo(room?.toLowerCase(), finding.history)) continue;
       const scenario = scenarioOf(theorem, finding.fault, finding.history);
       if (scenario === undefined) continue;
       writeFileSync(`${path}.txt`, scenario);

@@ -95,6 +95,8 @@ export function addToolCommands(program: Command): void {
     .addOption(
       new Option('--seed <number>', 'Play the same histories as the run that printed this seed.').argParser(countOf),
     )
+    .option('--wait <ms>', 'How long a message that is due may take, as behind a slow store (default: 2000).', countOf)
+    .option('--room <jid>', 'Also join and leave this room of your server, such as test@rooms.localhost.')
     .option('--stories', 'Tell each failure as a story, with what each client has read.')
     .option('--junit <file>', 'Write the results as JUnit XML.')
     .option('--traces <directory>', 'Write each failure as a trace and as a scenario.')
