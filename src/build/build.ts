@@ -53,6 +53,8 @@ export function build(out = dist): void {
   for (const file of declarations) if (!needed.has(normalize(file))) rmSync(file);
   const play = execFileSync(process.execPath, [join(import.meta.dirname, 'play.ts')], { maxBuffer: 2 ** 24 });
   writeFileSync(join(out, 'src/inspector/play/bundle.json'), play);
+  const script = execFileSync(process.execPath, [join(import.meta.dirname, 'machines-script.ts')]);
+  writeFileSync(join(out, 'src/machine-formats/bundle/waystate-machines.js'), script);
   execFileSync(process.execPath, [join(import.meta.dirname, 'bundle.ts'), out]);
   writeNodeEntries(out);
   writeFileSync(join(out, mark), made);

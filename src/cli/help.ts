@@ -126,12 +126,14 @@ export const exportText = `
 To implement a machine in another language, use table and golden: table describes the
 machine, and golden has traces that test the implementation. composition has the joined
 machines of a resource, and golden without --machine has vectors for them. promela is
-one model of all machines together.
+one model of all machines together. bundle is one script that runs the machines in an
+embedded JavaScript engine, such as GraalJS on the JVM.
 
 Examples:
   waystate export --format scxml --out machines
   waystate export --format table --format golden --machine route --out machines
   waystate export --format composition --format golden --out machines
+  waystate export --format bundle --out machines
   waystate export src/door.ts --format mermaid --out diagrams`;
 
 /** Under the help of `account move`. */

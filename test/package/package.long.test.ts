@@ -3,6 +3,7 @@
  *  (node.long.test.ts), as npm installs it (install.long.test.ts). @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { runInNewContext } from 'node:vm';
 import { publint } from 'publint';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -60,6 +61,13 @@ describe('package', () => {
   test('nothing public has changed without its report', () => {
     const installed = join(project.folder, 'node_modules', 'waystate');
     expect(isStale(installed), 'run: npx node docs/tools/api-report.ts, and tell of it in CHANGELOG.md').toBe(false);
+  });
+
+  test('it exports the bundle, without a bundler', async () => {
+    const command = join('node_modules', 'waystate', packageFile.bin.waystate);
+    await project.run(process.execPath, command, 'export', '--format', 'bundle', '--out', '.');
+    const script = readFileSync(join(project.folder, 'waystate-machines.js'), 'utf8');
+    expect(runInNewContext(`${script}; waystate.hearsPresence(waystate.initialResource())`)).toBe('false');
   });
 
   test('publint finds nothing to say of it', async () => {

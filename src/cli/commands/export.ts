@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { checkMachines } from '../../machine-formats/source/derived.ts';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
+import { machinesScript, scriptName } from '../../machine-formats/bundle/script.ts';
 import { Renderer } from '../../machine-formats/diagram/renderer.ts';
 import { formats } from '../../machine-formats/formats.ts';
 import { joinedFiles } from '../../machine-formats/joined/files.ts';
@@ -15,7 +16,7 @@ import { writeDiagrams } from './inspect-module.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 
 /** The formats that are one file for several machines. */
-export const jointFormats: readonly string[] = ['promela', 'composition'];
+export const jointFormats: readonly string[] = ['promela', 'composition', 'bundle'];
 
 /** Every format that there is. */
 export const exportFormats: readonly string[] = [...Object.keys(formats), 'svg', ...jointFormats];
@@ -46,6 +47,7 @@ export async function exportMachines({ format, machine: wanted, out }: ExportOpt
   if (strange !== undefined) return misused(`there is no format ${JSON.stringify(strange)}; choose from ${exportFormats.join(', ')}`);
   const joint = format.find((name) => jointFormats.includes(name));
   if (wanted !== undefined && joint !== undefined) {
+    if (joint === 'bundle') return misused('bundle is one script with the machines of an account; remove --machine');
     const which = joint === 'promela' ? 'all machines' : 'the machines of a resource';
     return misused(`${joint} is one model of ${which}; remove --machine`);
   }
@@ -93,6 +95,7 @@ async function filesOf(format: string, wanted: readonly string[]): Promise<reado
     return [['composed.pml', composedInPromela]];
   }
   if (format === 'composition') return [];
+  if (format === 'bundle') return [[scriptName, machinesScript]];
   if (format === 'svg') {
     const renderer = new Renderer();
     const drawn = async (entry: CatalogueEntry): Promise<ExportFile> => {

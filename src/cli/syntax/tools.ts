@@ -111,7 +111,7 @@ export function addToolCommands(program: Command): void {
     .argument('[file]', "a source file or a folder whose machines to write, as mermaid or svg, in place of Waystate's")
     .requiredOption(
       '--format <name>',
-      'json, table, scxml, mermaid, dot, svg, golden, composition or promela; can be repeated.',
+      'json, table, scxml, mermaid, dot, svg, golden, composition, bundle or promela; can be repeated.',
       oneMore,
     )
     .option('--machine <name>', 'Only this machine; can be repeated.', oneMore)

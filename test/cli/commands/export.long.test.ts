@@ -49,7 +49,7 @@ describe('command line: export', () => {
     ['no format', ['--out', directory], 2, /^waystate: required option '--format <name>' not specified\n$/],
     ['no directory', ['--format', 'dot'], 2, /^waystate: required option '--out <directory>' not specified\n$/],
     ['a format that is none', ['--format', 'yaml', '--out', directory], 2,
-      /^waystate: there is no format "yaml"; choose from json, table, scxml, mermaid, dot, golden, svg, promela, composition\n$/],
+      /^waystate: there is no format "yaml"; choose from json, table, scxml, mermaid, dot, golden, svg, promela, composition, bundle\n$/],
     ['a machine that is none', ['--format', 'dot', '--machine', 'rout', '--out', directory], 2, /^waystate: there is no machine "rout"; choose from stream, session, .*\n$/],
     ['Promela of one machine', ['--format', 'promela', '--machine', 'route', '--out', directory], 2, /^waystate: promela is one model of all machines; remove --machine\n$/],
     ['the composition of one machine', ['--format', 'composition', '--machine', 'route', '--out', directory], 2,
