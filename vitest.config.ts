@@ -43,6 +43,7 @@ const computing = [
   'properties/ways.long.test.ts',
   'properties/guarantees.long.test.ts',
   'properties/wrong-cores.test.ts',
+  'examples/jvm.long.test.ts',
 ];
 
 /** The files of `npm test` that take longest. Without recorded times, vitest would order them by their size. */

@@ -42,7 +42,8 @@ const fileOf = (block: CodeBlock): string => `${nameOf(block).replaceAll(/[/:]/g
 
 describe('docs: code', () => {
   test('every language is checked, or excused', () => {
-    const known = [...Object.keys(faultsOf), ...compiles, 'python', ...Object.keys(unchecked)];
+    // test/examples/jvm.long.test.ts compiles the Java.
+    const known = [...Object.keys(faultsOf), ...compiles, 'python', 'java', ...Object.keys(unchecked)];
     expect(named.filter(({ language }) => !known.includes(language)).map(({ name, language }) => `${name}: ${language}`)).toEqual([]);
   });
 

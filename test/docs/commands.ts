@@ -34,7 +34,7 @@ const others: Readonly<Record<string, string>> = {
   mv: 'moves old data aside',
   mktemp: 'makes a folder for old data',
   curl: 'calls the HTTP API',
-  mvn: 'fetches Smack for the table of libraries',
+  mvn: 'fetches Smack for the table of libraries, and runs the example for the JVM',
   '/usr/bin/python3': 'installs slixmpp for the Python with which that table runs',
   'venv/bin/pip': 'installs the packages of the Python example',
   'venv/bin/python': 'runs a copy of that example',

@@ -34,7 +34,7 @@ const digestOf = (texts: readonly string[]): string => createHash('sha256').upda
 
 /** The examples that a test names, and those that these name. */
 function examplesOf(graph: ImportGraph, test: string): readonly string[] {
-  const all = globSync('docs/examples/*', { cwd: graph.folder }).filter((file) => !file.endsWith('.d.ts'));
+  const all = globSync('docs/examples/*.*', { cwd: graph.folder }).filter((file) => !file.endsWith('.d.ts'));
   const named = new Set([test]);
   for (const file of named) for (const each of all) if (graph.textOf(file).includes(basename(each))) named.add(each);
   return [...named].slice(1);
