@@ -1,0 +1,101 @@
+/** The account that a core keeps, as a state of `stepAccount`. A message is its position. @module */
+import { AccountRecord, MessageEntry, SessionRecord } from '../../../machines/account/records.ts';
+import type { MessageCopy, Unacknowledged } from '../../../machines/account/records.ts';
+import type { Removal, StoredCopy } from '../../../machines/messages/host.ts';
+import { loadResource, saveResource } from '../../../machines/resource/saved.ts';
+import type { Kernel } from '../../../src/core/kernel/kernel.ts';
+import type { Parcel } from '../../../src/core/state/parcel.ts';
+import { isCopy } from '../../../src/core/state/resources.ts';
+import type { Account, Copy, Entry, Resource } from '../../../src/core/state/resources.ts';
+
+/** What the core keeps in closures: the stored messages and pages that the receipt of a parcel settles. */
+export type Awaited = WeakMap<Parcel, ({ readonly stored: StoredCopy } | { readonly removal: Removal })[]>;
+
+export const idOf = ({ generation }: Resource): string => `s${generation}`;
+
+export const unacknowledgedOf = ({ outbox }: Resource): readonly Parcel[] =>
+  outbox === undefined ? [] : [...outbox.written, ...outbox.waiting];
+
+/** An account with these sessions' lifecycles, and no message. */
+export function lifecyclesOf(kernel: Kernel, account: Account, sessions: Iterable<Resource>): AccountRecord {
+  const { table, config } = kernel;
+  const limits = { offlineWait: 1, pageSize: 1, queueLimit: 1_000_000, storeRanges: account.hasRanges };
+  const record = new AccountRecord({
+    ...config.delays,
+    ...limits,
+    ...(table.occupants && { occupants: table.occupants }),
+  });
+  record.at = kernel.at - 1;
+  for (const resource of sessions) {
+    const session = new SessionRecord(record, idOf(resource), resource.resourcepart);
+    record.sessions.set(session.id, loadResource(session, saveResource(resource, table)));
+  }
+  return record;
+}
+
+/** Adds the messages.
+ *  @param coming the one that the step is about to accept */
+export function addMessages(record: AccountRecord, account: Account, awaited: Awaited, coming?: Entry): void {
+  const { inbox } = record;
+  const [last, ...counts] = account.inbox.counts;
+  inbox.counts = [coming === undefined ? last : coming.position - 1, ...counts];
+  const entries = new Map<Entry, MessageEntry>();
+  const entryOf = (entry: Entry): MessageEntry => {
+    const { position, resource, senders, traits, receivers, isRedirected } = entry;
+    const own =
+      entries.get(entry) ?? new MessageEntry(record, position, position, { resource, senders, traits, receivers });
+    own.restore(entry.state, []);
+    entries.set(entry, Object.assign(own, { isRedirected }));
+    return own;
+  };
+  const sessionOf = (resource: Resource) => record.sessions.get(idOf(resource)) as SessionRecord;
+  const copyOf = ({ entry, route, mark }: Copy): MessageCopy => {
+    return { entry: entryOf(entry), route: sessionOf(route), mark, isDelayed: false, receipt: undefined };
+  };
+  for (const entry of account.inbox.entries()) if (entry !== coming) inbox.add(entryOf(entry));
+  for (const held of account.inbox.waiting.all()) {
+    if (held.type === 'queued' || held.type === 'repeated') inbox.hold({ ...held, entry: entryOf(held.entry) });
+    else if (held.type === 'stanza' && isCopy(held.parcel))
+      inbox.hold({ ...held, resource: sessionOf(held.resource), parcel: copyOf(held.parcel) });
+  }
+  for (const resource of account.resources.values()) {
+    const { delivery, receiver, cursor } = resource;
+    const parcels = unacknowledgedOf(resource);
+    const queue = parcels.flatMap((parcel, index): Unacknowledged[] =>
+      [...(isCopy(parcel) ? [{ copy: copyOf(parcel) }] : []), ...(awaited.get(parcel) ?? [])].map((each) => {
+        return { number: index + 1, ...each };
+      }),
+    );
+    Object.assign(sessionOf(resource), { delivery, receiver, queue, written: parcels.length }).cursor.state =
+      cursor.state;
+  }
+}
+
+/** What an account has that `stepAccount` has not, and that could change where its messages go. */
+export function extensionIn(kernel: Kernel, account: Account, awaited: Awaited, coming?: Entry): string | undefined {
+  const { inbox, privacy, canSetAside, isLeaving } = account;
+  const [sessions, entries, held] = [[...account.resources.values()], inbox.entries(), inbox.waiting.all()];
+  const copies = entries.flatMap((entry) => entry.copies);
+  const parcels = sessions.flatMap(unacknowledgedOf);
+  const reasons = {
+    settings: !canSetAside || kernel.config.offlineWait === undefined,
+    removal: isLeaving,
+    'privacy list': privacy !== undefined,
+    archive:
+      held.some(({ type }) => type === 'archiving')
+      || (coming !== undefined && coming !== entries.at(-1))
+      || entries.some(({ isArchived, traits }) => isArchived && !(traits.isStorable && traits.routingType === 'chat')),
+    socket:
+      inbox.isOfferDue
+      || copies.some(({ sequence }) => sequence !== undefined)
+      || sessions.some(({ isCongested, isStalled }) => isCongested || isStalled),
+    'error or private message': entries.some(
+      ({ traits, siblings }) => traits.routingType === 'error' || siblings.length > 0,
+    ),
+    'inactive client': sessions.some(({ deferred }) => [...(deferred?.values() ?? [])].some(isCopy)),
+    'other waiting work':
+      kernel.inboxes.due.has(account) || inbox.awaitsSlice || held.some(({ type }) => type === 'probe'),
+    'restart or short count': parcels.some((each) => each.isRead ?? (each.stored !== undefined && !awaited.has(each))),
+  };
+  return Object.entries(reasons).find(([, holds]) => holds)?.[0];
+}
