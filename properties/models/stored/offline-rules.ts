@@ -67,7 +67,15 @@ export class OfflineRules {
 
   pass(ms: number): void {
     this.#now += ms;
-    this.stored = this.stored.filter(({ aside }) => aside === undefined || aside.at >= this.#now - this.#asideMs);
+  }
+
+  get unexpired(): Stored[] {
+    return this.stored.filter((message) => !this.#isExpired(message));
+  }
+
+  /** Such a message is sent to nobody. It keeps the place of the names that have had it until the store drops it. */
+  #isExpired({ aside }: Stored): boolean {
+    return aside !== undefined && aside.at < this.#now - this.#asideMs;
   }
 
   connect(client: Client): void {
@@ -179,7 +187,7 @@ export class OfflineRules {
       if (isAvailable(client)) this.stored = this.stored.filter((message) => !had.includes(message));
       else for (const message of had) this.#setAside(message, [client], this.#expiresStored ? this.#now : Infinity);
     }
-    this.#trim();
+    if (receipts.some(([client, had]) => had.length > 0 && !isAvailable(client))) this.#trim();
   }
 
   /** @returns the messages that the client has had then */
@@ -194,7 +202,7 @@ export class OfflineRules {
       if (isNamed(message)) return true;
       if (message.aside !== undefined && message.number <= behind) message.passedBy.add(client);
       if ((known !== 0 && message.passedBy.has(client)) || message.withheldBy.has(client)) return false;
-      return client.has.has(message.id) || this.#write(client, message);
+      return client.has.has(message.id) || this.#isExpired(message) || this.#write(client, message);
     });
     const last = had.at(-1);
     if (known !== 0 && last !== undefined) this.#goesOnBehind.set(client, last.number);
@@ -217,6 +225,7 @@ export class OfflineRules {
 
   /** Only the newest of what is set aside stay. */
   #trim(): void {
+    this.stored = this.unexpired;
     const newestFirst = this.stored.filter(({ aside }) => aside !== undefined).reverse();
     const surplus = newestFirst.slice(this.#asideMs > 0 ? this.#limit : 0);
     this.stored = this.stored.filter((message) => !surplus.includes(message));

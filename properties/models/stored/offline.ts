@@ -63,7 +63,7 @@ export const offlineMessages: Model = {
       const of = (reader: unknown): string[] => reads.flatMap(([each, summary]) => (each === reader ? summary : []));
       for (const client of clients.values()) run.expect(`${client.name} reads`, scene.read(client.session), of(client));
       run.expect('the sender reads', [...scene.read(romeo.session), ...scene.read(nurse.session)], of('sender'));
-      const stored = rules.stored.map(({ id, aside }) => (aside === undefined ? id : `${id} aside`));
+      const stored = rules.unexpired.map(({ id, aside }) => (aside === undefined ? id : `${id} aside`));
       run.expect('stored are', await scene.stored(scene.now - asideDays * DAY_MS), stored);
       const followUps = [...world.reports.byId.values()].flat().flatMap((report) => {
         if (!('event' in report) || !report.event.code.endsWith('-store') || !('session' in report.event)) return [];
