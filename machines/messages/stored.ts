@@ -102,7 +102,7 @@ export function flush(host: Host, resource: Session): void {
 
 /** The store may have more for a session that has read it already: an available one reads now, another after a wait. */
 export function offerStored(host: Host, resource: Session): void {
-  if (isAvailableForStored(resource)) flush(host, resource);
+  if (isAvailableForStored(resource) && !resource.isDraining) flush(host, resource);
   else beginWait(host, resource);
 }
 
