@@ -13,7 +13,7 @@ export interface AccountSettings {
   readonly offlineWait: number;
   /** How many stored messages are loaded at a time: 100. */
   readonly pageSize: number;
-  /** How many messages may wait for one session before it is ended: 1,000. A step takes time for each. */
+  /** How many messages may wait for one session before it is ended: 1,000. */
   readonly queueLimit: number;
 }
 
@@ -22,6 +22,9 @@ export interface AccountOptions {
   /** Your store follows the `ranges` of `delete` and `setAside`. Only then does a client without presence get each
    *  message once under changing names. False unless given. */
   readonly storeRanges?: boolean | undefined;
+  /** While so many messages are written to a session and not acknowledged, further ones wait, up to `queueLimit`.
+   *  Without it all are written at once. */
+  readonly window?: number | undefined;
 }
 
 /** One login of the user. */
@@ -35,16 +38,15 @@ export interface AccountSession {
 }
 
 /** The state of one user: her sessions, and the messages that neither a client nor the store has yet. It survives JSON
- *  if the messages do, and no step changes it in place. */
+ *  if the messages do, and no step changes it in place. A large one has getters, which take time for each message. */
 export interface AccountState<Message = unknown> {
   /** The format: 1. */
   readonly version: number;
   readonly settings: AccountSettings & AccountOptions;
   readonly sessions: readonly AccountSession[];
-  /** The timers that run. Start them anew if you restore a state in another process. */
+  /** The timers that run. */
   readonly timers: readonly { readonly timer: string; readonly delayMs: number }[];
-  /** The requests that the store has not answered. Answer each with `store.failed` if you restore a state without
-   *  them. */
+  /** The requests that the store has not answered. */
   readonly requests: readonly { readonly request: number }[];
   readonly messages: readonly { readonly message: Message }[];
   /** Only `stepAccount` reads this, and whatever else the parts above have. */
@@ -85,6 +87,8 @@ export type AccountEvent<Message = unknown> =
       readonly resource?: string | undefined;
       /** False for one that is of no use later, such as a chat state. Only `chat` and `normal` are ever stored. */
       readonly isStorable?: boolean | undefined;
+      /** It is the error that you have made for a `return`. It is kept for a sender who has left. */
+      readonly isReturned?: boolean | undefined;
     }
   /** A client has sent an `iq` of the type `get` or `set`, other than a ping. It may still be logging in, so its wait
    *  for stored messages starts anew, up to ten times `offlineWait` in all. */
@@ -100,8 +104,12 @@ export type AccountEvent<Message = unknown> =
     }
   /** The answer to `store`, `delete` or `setAside`. */
   | { readonly type: 'store.done'; readonly request: number }
-  /** The answer to any request that has failed, or to `store` if the user has too many messages. */
-  | { readonly type: 'store.failed'; readonly request: number }
+  /** The answer to any request that has failed, or to `store` if the user has too many messages. With
+   *  `isTemporary` a `store` is repeated after 10 seconds, and its message is not returned. */
+  | { readonly type: 'store.failed'; readonly request: number; readonly isTemporary?: boolean | undefined }
+  /** The state was restored in another process, which has none of its streams, timers and requests. All sessions end,
+   *  but for those in `resumable`, whose queues and counts you have saved too. */
+  | { readonly type: 'server.restarted'; readonly resumable?: readonly string[] | undefined }
   | { readonly type: 'timer.expired'; readonly timer: string };
 
 /** What your server does for a user. The store must take a user's requests in their order. */
@@ -144,8 +152,8 @@ export type AccountEffect<Message = unknown> =
       readonly ranges?: readonly SequenceRange[];
       readonly resource: string;
     }
-  /** Answer the sender with the error `service-unavailable`. */
-  | { readonly type: 'return'; readonly message: Message }
+  /** Answer the sender with the error `service-unavailable`. Pass `isReturned` on to its `message.accepted`. */
+  | { readonly type: 'return'; readonly message: Message; readonly isReturned?: true }
   /** Nothing is to be done with the message, as the named rule says. */
   | { readonly type: 'drop'; readonly message: Message; readonly rule: string }
   /** Send `timer.expired` with this `timer` after so many milliseconds. */

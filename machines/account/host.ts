@@ -1,5 +1,5 @@
 /** `stepAccount` as the host of an account: what a step asks for becomes an effect. Not here: the step (advance.ts),
- *  the events (step.ts). @module */
+ *  the events (draft.ts). @module */
 import { StepQueue } from '../engine/queue.ts';
 import { settleCopy } from '../messages/copies.ts';
 import type { StoredMessage } from '../messages/cursor.ts';
@@ -7,18 +7,19 @@ import { advanceEntry, noteRefused } from '../messages/entries.ts';
 import { Schedule } from '../messages/host.ts';
 import type { Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
 import { settleStored, takeReceipt } from '../messages/removals.ts';
-import { delayOf } from '../messages/stored.ts';
+import { resumeWriting } from '../messages/sessions.ts';
+import { advanceDelivery, delayOf, offerStored } from '../messages/stored.ts';
 import type { ResourceEvent, ResourceObserver } from '../resource/api.ts';
 import type { LifecycleEvent, Table } from '../resource/rules.ts';
 import { saveResource } from '../resource/saved.ts';
 import { stepResource } from '../resource/step.ts';
 import { fixedTimers } from '../resource/timers.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
-import { advanceSession } from './advance.ts';
+import { advanceSession, changeAccount } from './advance.ts';
 import type { AccountEffect, AccountState } from './api.ts';
 import type { AccountHost, Performer, TimerKind } from './lifecycle.ts';
-import { timerOf } from './records.ts';
-import type { AccountRecord, MessageCopy, MessageEntry, Request, SessionRecord } from './records.ts';
+import { retryTimerOf, timerOf } from './records.ts';
+import type { AccountRecord, AsideRequest, MessageCopy, MessageEntry, Request, SessionRecord } from './records.ts';
 import { load } from './saved.ts';
 
 /** Gives the observer of a session's machines, by its id. */
@@ -31,6 +32,8 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
   readonly ports = this;
   readonly account: AccountRecord;
   readonly limits: Limits;
+  /** The sessions that end in a restart. None of them takes what another leaves. */
+  readonly ending = new Set<SessionRecord>();
   observerOf: ObserverOf | undefined;
   /** The sessions that are to be asked for an acknowledgement. */
   readonly unasked = new Set<SessionRecord>();
@@ -64,16 +67,30 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
     };
   }
 
-  reachOf({ traits: { routingType }, resource, message }: MessageEntry): ReturnType<Ports['reachOf']> {
-    const { resources } = this.account;
-    const reach =
-      resource === undefined
-        ? whetherToBare(routingType, resources.values())
-        : whetherToFull(routingType, resources.get(resource), resources.values());
-    if (reach.reach === 'bounce') this.effects.push({ type: 'return', message });
+  reachOf(entry: MessageEntry): ReturnType<Ports['reachOf']> {
+    const { traits, resource, message } = entry;
+    const routes = [...this.account.resources.values()].filter((each) => !this.ending.has(each));
+    const named = routes.find(({ resourcepart }) => resourcepart === resource);
+    const type = traits.routingType;
+    const reach = resource === undefined ? whetherToBare(type, routes) : whetherToFull(type, named, routes);
+    if (reach.reach === 'bounce') this.returnToSender(entry);
     else if (reach.reach === 'drop') this.effects.push({ type: 'drop', message, rule: reach.rule });
     else return reach;
     return undefined;
+  }
+
+  returnToSender({ message, traits }: MessageEntry): void {
+    if (traits.isReturned)
+      this.effects.push({ type: 'drop', message, rule: 'RFC 6120 §8.3.1: an error gets no error' });
+    else this.effects.push({ type: 'return', message, isReturned: true });
+  }
+
+  isStopping(): boolean {
+    return this.ending.size > 0;
+  }
+
+  isDisconnected(session: SessionRecord): boolean {
+    return this.ending.has(session);
   }
 
   wouldStore({ traits }: MessageEntry): boolean {
@@ -89,6 +106,25 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
     advanceEntry(this, entry, { type: 'store.asked' });
     this.account.inbox.noteStored('unreceived');
     this.effects.push({ type: 'store', request: this.#ask({ type: 'store', entry }), message });
+  }
+
+  /** Repeats a request, if it is one to store a message. */
+  storeAgain(request: number): void {
+    const { requests, inbox } = this.account;
+    const asked = requests.get(request);
+    if (asked === undefined || 'session' in asked) return;
+    const { message, had }: Omit<AsideRequest, 'type'> = asked.type === 'store' ? asked.entry : asked;
+    this.endTimer(retryTimerOf(request));
+    requests.delete(request);
+    if (message === undefined) return;
+    inbox.noteStored(had === undefined ? 'unreceived' : 'aside');
+    this.effects.push({ type: 'store', request: this.#ask(asked), message, ...(had && { had }) });
+  }
+
+  /** The sessions may have read the store before it got such a message. */
+  offerStored(): void {
+    const { account } = this;
+    changeAccount(this, account, 'messages.stored', () => account.resources.forEach((each) => offerStored(this, each)));
   }
 
   keep({ message }: MessageEntry): { readonly message: unknown } {
@@ -142,7 +178,22 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
     if (!session.acknowledges) session.received = number;
     else if (number - session.received > this.account.settings.queueLimit) this.dismiss(session);
     else this.requestAck(session);
+    if (this.#isFull(session)) advanceDelivery(this, session, { type: 'socket.congested' });
     return number;
+  }
+
+  /** To the delivery machine, a full window is a full socket. */
+  #isFull({ written, received }: SessionRecord): boolean {
+    return written - received >= (this.account.settings.window ?? Infinity);
+  }
+
+  acknowledge(session: SessionRecord, upTo: number): void {
+    const wasFull = this.#isFull(session);
+    session.received = upTo;
+    this.conclude(session, upTo, true);
+    if (!wasFull || this.#isFull(session)) return;
+    resumeWriting(this, session);
+    if (this.#isFull(session)) advanceDelivery(this, session, { type: 'socket.congested' });
   }
 
   sizeOf(): number {
@@ -163,7 +214,8 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
 
   readStored(session: SessionRecord, read: Read): void {
     const request = this.#ask({ type: 'load', session, read });
-    this.effects.push({ type: 'load', request, after: session.cursor.seen, limit: this.account.settings.pageSize });
+    const { pageSize, window = pageSize } = this.account.settings;
+    this.effects.push({ type: 'load', request, after: session.cursor.seen, limit: Math.min(pageSize, window) });
   }
 
   awaitReceipt(session: SessionRecord, removal: Removal): void {
@@ -175,8 +227,8 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
 
   /** Tells what has waited for the writes up to a number whether they were received. */
   conclude(session: SessionRecord, upTo: number, isReceived: boolean): void {
-    const concluded = session.queue.filter(({ number }) => number <= upTo);
-    session.queue = session.queue.slice(concluded.length);
+    const end = session.queue.findIndex(({ number }) => number > upTo);
+    const concluded = session.queue.splice(0, end === -1 ? Infinity : end);
     for (const each of concluded) {
       if ('copy' in each) settleCopy(this, each.copy, isReceived);
       else if ('stored' in each) settleStored(this, session, each.stored, isReceived);
@@ -194,7 +246,8 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
   asideOf({ message }: MessageEntry): ReturnType<Ports['asideOf']> {
     return {
       denied: [],
-      store: (had) => void this.effects.push({ type: 'store', request: this.#ask({ type: 'aside' }), message, had }),
+      store: (had) =>
+        void this.effects.push({ type: 'store', request: this.#ask({ type: 'aside', message, had }), message, had }),
     };
   }
 
@@ -205,18 +258,24 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
   }
 
   startTimer(session: SessionRecord, kind: TimerKind): void {
-    const { settings, timers } = this.account;
-    const timer = timerOf(session, kind);
+    const { settings } = this.account;
     const name = kind === 'formerTimeout' ? 'drainTimeout' : kind;
     const delayMs =
       fixedTimers.get(name)?.delayMs
       ?? (name === 'drainTimeout' || name === 'resumptionTimeout' ? settings[name] : delayOf(name, this.limits));
-    timers.set(timer, delayMs);
+    this.beginTimer(timerOf(session, kind), delayMs);
+  }
+
+  beginTimer(timer: string, delayMs: number): void {
+    this.account.timers.set(timer, delayMs);
     this.effects.push({ type: 'startTimer', timer, delayMs });
   }
 
   cancelTimer(session: SessionRecord, kind: TimerKind): void {
-    const timer = timerOf(session, kind);
+    this.endTimer(timerOf(session, kind));
+  }
+
+  endTimer(timer: string): void {
     if (this.account.timers.delete(timer)) this.effects.push({ type: 'cancelTimer', timer });
   }
 }

@@ -1,4 +1,4 @@
-/** An account's sessions and messages while one step changes them, in the form that the rules of delivery work on.
+/** An account's sessions and messages as steps change them, in the form that the rules of delivery work on.
  *  Not here: their JSON (saved.ts), the rules (machines/messages/). @module */
 import { stepDelivery } from '../messages/delivery.ts';
 import { StoreCursor } from '../messages/cursor.ts';
@@ -88,10 +88,17 @@ export class SessionRecord extends ResourceRecord implements Session {
   }
 }
 
+/** A state of 0.5.0 lacks what is to be set aside. */
+export interface AsideRequest {
+  readonly type: 'aside';
+  readonly message?: unknown;
+  readonly had?: readonly string[];
+}
+
 /** A request that the store has not answered. */
 export type Request =
   | { readonly type: 'store'; readonly entry: MessageEntry }
-  | { readonly type: 'aside' }
+  | AsideRequest
   | { readonly type: 'load'; readonly session: SessionRecord; readonly read: Read }
   | { readonly type: 'remove'; readonly session: SessionRecord; readonly removal: Removal };
 
@@ -121,3 +128,6 @@ export class AccountRecord implements Account {
 }
 
 export const timerOf = ({ id }: SessionRecord, kind: TimerKind): string => `${kind} ${id}`;
+
+/** The pause before a request to store a message is repeated. */
+export const retryTimerOf = (request: number): string => `writeRetry ${request}`;

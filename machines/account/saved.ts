@@ -12,8 +12,8 @@ import { loadResource, plain, resolve, saveResource } from '../resource/saved.ts
 import type { AnyPlainState } from '../resource/saved.ts';
 import { checked } from '../resource/step.ts';
 import type { AccountSession, AccountState } from './api.ts';
-import { AccountRecord, MessageEntry, SessionRecord, timerOf } from './records.ts';
-import type { MessageCopy, Request } from './records.ts';
+import { AccountRecord, MessageEntry, SessionRecord } from './records.ts';
+import type { AsideRequest, MessageCopy, Request } from './records.ts';
 
 const VERSION = 1;
 
@@ -53,7 +53,7 @@ interface SavedMessage {
 
 type SavedRequest = { readonly request: number } & (
   | { readonly type: 'store'; readonly position: number }
-  | { readonly type: 'aside' }
+  | AsideRequest
   | { readonly type: 'load'; readonly session: string; readonly read: Read }
   | { readonly type: 'remove'; readonly session: string; readonly removal: Removal }
 );
@@ -74,11 +74,6 @@ const saveCopy = ({ entry: { position }, mark, isDelayed }: MessageCopy): SavedC
 export function save(account: AccountRecord): AccountState {
   const { inbox, timers, settings, lastRequest, at } = account;
   const requests = [...account.requests].map(([request, each]) => saveRequest(request, each));
-  const isKept = (session: SessionRecord): boolean =>
-    session.isReachable
-    || timers.has(timerOf(session, 'formerTimeout'))
-    || requests.some((each) => 'session' in each && each.session === session.id);
-  const sessions = [...account.sessions.values()].filter(isKept);
   const waiting = inbox.waiting.all();
   const waits = new Map(waiting.flatMap((held) => ('entry' in held ? [[held.entry, held.type] as const] : [])));
   // A message that one client has received is still written to the others that were chosen for it.
@@ -86,7 +81,7 @@ export function save(account: AccountRecord): AccountState {
   return {
     version: VERSION,
     settings,
-    sessions: sessions.map(saveSession),
+    sessions: [...account.sessions.values()].map(saveSession),
     timers: [...timers].map(([timer, delayMs]) => ({ timer, delayMs })),
     requests,
     messages: [...new Set([...inbox.entries(), ...held])].map((entry) => saveMessage(entry, waits.get(entry))),

@@ -50,6 +50,9 @@ const fields: Readonly<Partial<Record<AccountEvent['type'], Readonly<Record<stri
   },
   'store.done': { request: count },
   'store.failed': { request: count },
+  'server.restarted': {
+    resumable: [(value) => value === undefined || Array.isArray(value), 'an array of session ids, or nothing,'],
+  },
   'timer.expired': { timer: text },
 };
 

@@ -61,6 +61,8 @@ export interface MessageTraits {
   /** It is dropped with its last copy, unless presence has chosen the sessions for it (XEP-0198 §5, DESIGN D20). */
   readonly isForTheMoment: boolean;
   readonly routingType: MessageType;
+  /** It is an error that goes the way of a chat message, and is answered by no other. */
+  readonly isReturned?: boolean;
 }
 
 /** What is known of a message when it enters. */

@@ -2,11 +2,11 @@
  *  Not here: that life (machines/resource/). @module */
 import { advanceEntry } from './entries.ts';
 import type { Parcel } from './entry.ts';
-import { takeHeld } from './held.ts';
+import { releaseBeforeStored, takeHeld } from './held.ts';
 import type { Account, Copy, Host, Session } from './host.ts';
 import { catchUp, noteTakers, offerUnreceived } from './offer.ts';
 import { advanceReceiver } from './joining.ts';
-import { advanceDelivery, beginWait, canFlush, endWait, offerStored } from './stored.ts';
+import { advanceDelivery, beginWait, canFlush, endWait, isBehindStore, offerStored } from './stored.ts';
 import { takeTurns } from './turns.ts';
 
 /** The sessions of an account have changed, and what nobody has received follows them. */
@@ -70,6 +70,14 @@ function giveBackHeld(host: Host, session: Session): void {
   const isForUser = ({ entry }: Parcel & Partial<Copy>): boolean =>
     entry !== undefined && entry.resource !== session.resourcepart;
   for (const { receipt } of takeHeld(host, session, isForUser)) receipt?.(false);
+}
+
+/** A session's full socket or window takes more. What was held goes out, in order with what was stored meanwhile. */
+export function resumeWriting(host: Host, session: Session): void {
+  const isDue = !session.hasOptedOut && !session.isDraining && isBehindStore(host, session);
+  if (isDue) releaseBeforeStored(host, session);
+  advanceDelivery(host, session, { type: 'socket.drained', isBehind: isDue });
+  beginWait(host, session);
 }
 
 /** A route takes no more messages. Those in its socket go to other sessions before any later one does. */

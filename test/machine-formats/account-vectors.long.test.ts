@@ -1,7 +1,7 @@
 /** The vectors of an account take all that `stepAccount` can take. docs/reference/export.md. @module */
 import type { AnyMachineSnapshot } from 'xstate';
 import { describe, expect, test } from 'vitest';
-import { AccountDraft } from '../../machines/account/step.ts';
+import { AccountDraft } from '../../machines/account/draft.ts';
 import { initialAccount, stepAccount } from '../../machines/index.ts';
 import type { AccountEffect, AccountEvent, AccountSettings } from '../../machines/index.ts';
 import type { Host } from '../../machines/messages/host.ts';
@@ -11,7 +11,7 @@ import { Coverage } from './coverage.ts';
 
 /** The transitions that only the core can take, by the reason. */
 const outOfReach: Readonly<Record<string, readonly string[]>> = {
-  'Only the core knows when a socket is full.': [
+  'Only the core knows when a socket is full, and the vectors have no window.': [
     'delivery live/socket.congested/0',
     'delivery waiting/socket.congested/0',
     'delivery reading/socket.congested/0',
@@ -48,6 +48,7 @@ const outOfReach: Readonly<Record<string, readonly string[]>> = {
 
 /** A new event or effect doesn't compile until it is here. */
 const events: Record<AccountEvent['type'], true> = {
+  'server.restarted': true,
   'resource.bound': true,
   'presence.available': true,
   'presence.unavailable': true,
@@ -118,11 +119,8 @@ describe('export: the vectors of an account', () => {
       };
     }
     for (const { steps } of played) {
-      let state = initialAccount(settings);
-      for (const { event } of steps) {
-        const draft = new Watched(state);
-        if (draft.take(event)) state = draft.finish();
-      }
+      const draft = new Watched(initialAccount(settings));
+      for (const { event } of steps) draft.step(event);
     }
     return coverage.missing(['inbox', 'delivery']);
   }
@@ -149,6 +147,7 @@ describe('export: the vectors of an account', () => {
       let state = initialAccount<string>(settings);
       for (const { event, ...recorded } of steps) {
         const { state: next, ...step } = stepAccount(state, event);
+        for (const effect of step.effects) Reflect.deleteProperty(effect, 'isReturned');
         expect(step).toEqual({ ignored: false, isIdle: false, ...recorded });
         state = next;
       }
@@ -157,7 +156,7 @@ describe('export: the vectors of an account', () => {
 
   test('the vectors without ranges have nothing that a port of 0.5.0 does not know', () => {
     expect(text).toContain('"ranges"');
-    expect(accountVectors()).not.toMatch(/ranges|request\.received|offlineWaitLimit/i);
+    expect(accountVectors()).not.toMatch(/ranges|request\.received|offlineWaitLimit|restarted|isReturned/i);
   });
 
   test('the same build writes the same vectors, and they are small', () => {

@@ -4,10 +4,10 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { initialAccount, stepAccount } from '../../machines/index.ts';
-import type { AccountEvent, AccountSettings } from '../../machines/index.ts';
+import type { AccountEvent } from '../../machines/index.ts';
 import { EmbeddedAccount } from '../../properties/models/decisions/embedded-account.ts';
 
-function juliet(settings: Partial<AccountSettings> = {}) {
+function juliet(settings: Parameters<typeof initialAccount>[0] = {}) {
   const account = new EmbeddedAccount({ initialAccount, stepAccount }, settings);
   const send = (...events: readonly AccountEvent<string>[]): void => {
     for (const event of events) account.take(event);
@@ -199,4 +199,83 @@ test('a state of a later format, and what is no state or setting, is refused', (
   expect(() => stepAccount(JSON.stringify(initialAccount()) as never, event)).toThrow('not the state of an account');
   expect(() => initialAccount({ drainTimeout: -1 })).toThrow('drainTimeout');
   expect(() => initialAccount({ pageSize: 0 })).toThrow('pageSize');
+});
+
+test('a restart stores what no client has received, in order, and writes nothing to a dead session', () => {
+  const { account, send, client, write } = juliet();
+  const tablet = client('tablet').show();
+  for (const name of ['phone', 'desk']) client(name).tell('resumption.enabled').show(5);
+  write('1', { resource: 'desk' });
+  write('2', { resource: 'phone' });
+  send({ type: 'server.restarted' });
+  expect([tablet.read(), account.isIdle, client('next').show().read()]).toEqual(['', true, '12']);
+});
+
+test('a restart repeats the write that it has interrupted', () => {
+  const { account, send, client } = juliet();
+  account.take({ type: 'message.accepted', message: '1', from: 'romeo' });
+  account.requests.length = 0;
+  send({ type: 'server.restarted' });
+  expect([account.returned, client('phone').show().read()]).toEqual([[], '1']);
+});
+
+test('a restart leaves the pages that may not have left the process in the store', () => {
+  const { account, send, client, write } = juliet();
+  write('1');
+  client('phone');
+  account.take({ type: 'presence.available', session: 'phone' });
+  account.answer();
+  expect(account.requests.splice(0)).toMatchObject([{ type: 'delete' }]);
+  send({ type: 'server.restarted' });
+  expect(client('desk').show().read()).toBe('1');
+});
+
+test('a session that its host has saved resumes after a restart, and takes what another has left', () => {
+  const { account, send, client, write } = juliet();
+  client('desk').tell('resumption.enabled').show(5);
+  const phone = client('phone').tell('resumption.enabled').show().tell('stream.lost');
+  write('1');
+  account.effects.length = 0;
+  send({ type: 'server.restarted', resumable: ['phone'] });
+  expect(account.effects).toContainEqual({ type: 'startTimer', timer: 'resumptionTimeout phone', delayMs: 600_000 });
+  expect([phone.tell('session.resumed').ack().read(), account.state.messages, account.store]).toEqual(['1', [], []]);
+});
+
+test('a write that fails for now is repeated, and reaches a client that has come meanwhile', () => {
+  const { account, send, client, wait } = juliet();
+  account.take({ type: 'message.accepted', message: '1', from: 'romeo' });
+  send({ type: 'store.failed', request: account.requests.shift()!.request, isTemporary: true });
+  const phone = client('phone').show();
+  wait('writeRetry');
+  expect([account.returned, phone.read()]).toEqual([[], '1']);
+});
+
+test('only an error that returns a message is kept for a sender who has left, and none is returned', () => {
+  const { account, client, write } = juliet();
+  const error = { messageType: 'error', resource: 'gone' };
+  write('1', error);
+  write('2', { ...error, isReturned: true });
+  account.isFailing = true;
+  write('3', { ...error, isReturned: true });
+  account.isFailing = false;
+  expect([account.returned, client('phone').show().read()]).toEqual([[], '2']);
+});
+
+test('a window limits what is unacknowledged, stored or not, and holds up no other session', () => {
+  const { client, write } = juliet({ window: 2 });
+  write('123');
+  const phone = client('phone').tell('acks.enabled').show();
+  write('456');
+  expect([phone.read(), phone.ack().read(), phone.ack().read()]).toEqual(['12', '1234', '123456']);
+  const desk = client('desk').show();
+  write('78');
+  expect([desk.read(), phone.read(), phone.ack().read()]).toEqual(['5678', '123456', '12345678']);
+});
+
+test('what was written goes to the store before what was held back (RFC 6120 §10.1)', () => {
+  const { client, write } = juliet({ window: 2 });
+  const phone = client('phone').tell('acks.enabled').show();
+  write('123');
+  phone.tell('stream.ended');
+  expect(client('desk').show().read()).toBe('123');
 });

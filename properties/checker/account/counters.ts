@@ -16,6 +16,9 @@ export function resetCounters(world: World, account: AccountState<number>): read
     if (cursor.retryAt === 0) return session;
     return { ...session, cursor: { ...cursor, retryAt: Math.max(0, cursor.retryAt - counts.at) } };
   });
+  // The pause before a request is repeated has that request's number in its name.
+  if (account.requests.length > world.requests.length)
+    return [world, { ...account, sessions, counts: { ...counts, at: 0 } }];
   const requests = renumbered(account.requests);
   return [
     { ...world, requests: renumbered(world.requests) },

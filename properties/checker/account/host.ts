@@ -52,6 +52,17 @@ export class Host {
     this.world.stage = 'over';
   }
 
+  /** The process dies with its sockets, timers and requests, and another restores the state. */
+  crash(): void {
+    const { world } = this;
+    for (const client of world.clients) client.phase = 'ended';
+    [world.requests, world.timers] = [[], []];
+    this.#take({ type: 'server.restarted' });
+    this.settle();
+    this.judge.restarted();
+    world.stage = 'over';
+  }
+
   accept(): void {
     const message = (this.world.accepted += 1);
     const { type, to, from = 'romeo', isChatState = false } = this.#scope.messages[message - 1] as Message;
@@ -129,10 +140,11 @@ export class Host {
   }
 
   /** The store fails its oldest request, and stays as it is. */
-  fail(): void {
+  fail(isTemporary = false): void {
     const { world } = this;
     const failed = this.#nextRequest();
     world.failures += 1;
+    if (isTemporary) return this.#take({ type: 'store.failed', request: failed.request, isTemporary });
     // A message that was to be set aside is delivered already, so nobody hears of this failure.
     if (failed.type === 'store' && failed.had !== undefined) world.refused = union(world.refused, [failed.message]);
     this.#take({ type: 'store.failed', request: failed.request }, failed.type === 'store' ? failed.message : undefined);

@@ -41,6 +41,9 @@ export const exactStatements = {
   'T1.f once without presence':
     'Logins follow each other, send no presence, receive what they are sent and log out, while nothing fails. If all '
     + 'have one name, or each has a new one, no message is written twice (DESIGN D19).',
+  'T3 a crash':
+    'After a crash at any point and `server.restarted`, each message that can be stored is in the store, unless it was '
+    + 'returned, or an available client or the named one has received it (DESIGN D7, D10).',
   'T3 a name goes on':
     'A client whose name has had a kept message in an earlier session goes on to the end of the store, also without '
     + 'presence, unless it opts out or the store fails (DESIGN D19).',
@@ -162,6 +165,13 @@ export class Judge {
       if (isReceived && isStorable(message) && open.some(isAvailable))
         this.#verdict('T3 kept for presence', this.#isUsedUp(number));
     }
+  }
+
+  /** The store has answered all that a restart has asked of it. */
+  restarted(): void {
+    const { accepted, refused, store } = this.#world;
+    for (const number of upTo(accepted).filter((each) => !refused.includes(each) && isStorable(this.#message(each))))
+      this.#verdict('T3 a crash', this.#isUsedUp(number) || store.rows.some((row) => row.message === number));
   }
 
   #goesOn({ resource, settled }: Client): void {

@@ -1,5 +1,5 @@
 /** The bounds within which one account is explored, and these in words. Not here: the list (scopes.ts). @module */
-import type { AccountSettings } from '../../../machines/index.ts';
+import type { AccountOptions, AccountSettings } from '../../../machines/index.ts';
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import type { CheckScope } from '../check.ts';
 
@@ -55,9 +55,11 @@ export interface AccountScope {
   readonly choices?: number;
   /** How many requests the store may fail. */
   readonly failures?: number;
+  /** The host may call a failure to store a message temporary. */
+  readonly retries?: boolean;
   /** The host forgets the state whenever it is idle. */
   readonly forgets?: boolean;
-  readonly settings?: Partial<AccountSettings>;
+  readonly settings?: Partial<AccountSettings> & AccountOptions;
 }
 
 export const wordsOfMessage = ({ type, to = 'the bare JID', from, isChatState = false }: Message): string =>

@@ -189,6 +189,27 @@ export const accountScopes: readonly AccountScope[] = [
     stored: 1,
     settings: { pageSize: 1, queueLimit: 1 },
   },
+  {
+    name: 'a window that is full',
+    run: 'test',
+    logins: [
+      { resource: 'phone', begins: resumable, may: ['loses its stream', 'opts out'] },
+      { resource: 'desk', begins: ['is available'] },
+    ],
+    messages: [chat, chat, chat],
+    stored: 1,
+    choices: 1,
+    settings: { window: 1 },
+  },
+  {
+    name: 'a write that is repeated',
+    run: 'test',
+    logins: [{ resource: 'phone', begins: acks, may: ['is available', 'logs out'] }],
+    messages: [chat, chat],
+    choices: 1,
+    failures: 1,
+    retries: true,
+  },
 
   {
     name: 'two clients that may do anything',

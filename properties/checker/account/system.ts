@@ -76,6 +76,9 @@ export class AccountSystem implements System {
     const numbers = new Uint32Array(state.slice().buffer);
     const [world, account] = [this.#worlds.decode(numbers), this.#accounts.decode(numbers.subarray(WORLD_FIELDS))];
     for (const option of optionsOf(this.#scope, world)) visit(this.#play(option, world, account, numbers));
+    // A restart asks for no ranges, so one kind of store is enough.
+    if (world.stage === 'running' && 'T3 a crash' in this.#kind.statements)
+      visit(this.#play(['the server crashes and restarts', (host) => host.crash()], world, account, numbers));
   }
 
   /** Each quiet state is judged by the move that leads to it. */
@@ -149,6 +152,8 @@ function* optionsOf(scope: AccountScope, world: World): Generator<Option> {
     yield [`the store answers: ${wordsOfRequest(request)}`, (host) => host.answer()];
     if (failures < (scope.failures ?? 0))
       yield [`the store fails to ${wordsOfRequest(request)}`, (host) => host.fail()];
+    if (failures < (scope.failures ?? 0) && request.type === 'store' && scope.retries === true)
+      yield [`the store fails for now to ${wordsOfRequest(request)}`, (host) => host.fail(true)];
   }
   for (const timer of timers) yield [`the timer "${timer}" expires`, (host) => host.expire(timer)];
   if (isQuiet(world)) yield ['all log out, and then tablet logs in and is available', (host) => host.end()];

@@ -51,6 +51,7 @@ class User {
       pageSize: run.random.pick([1, 2, 5]),
       queueLimit: run.random.pick([5, 1_000]),
       storeRanges: run.has('ranges'),
+      window: run.random.pick([0, 0, 1, 3]) || undefined,
     });
     this.#account.onStep = (event, effects) => {
       run.say(`${JSON.stringify(event)} → ${effects.map((effect) => Object.values(effect).join(' ')).join(', ')}`);

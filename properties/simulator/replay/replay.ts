@@ -155,7 +155,7 @@ function stateOf(record: AccountRecord, sessions: Iterable<Resource>, subject?: 
   for (const resource of sessions) {
     const own = record.sessions.get(idOf(resource)) as SessionRecord;
     if (resource !== subject) own.session = { ...own.session, context: { isAcknowledged: true } };
-    // This keeps a closed session in the state.
+    // This keeps a session in the state after it has closed.
     record.requests.set(-resource.generation, { type: 'load', session: own, read: { version: 0, mark: 0 } });
   }
   return JSON.parse(JSON.stringify(save(record))) as AccountState<number>;

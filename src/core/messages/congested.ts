@@ -6,9 +6,8 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { changeAccount } from '../../../machines/account/advance.ts';
 import { settleCopy } from '../../../machines/messages/copies.ts';
-import { releaseBeforeStored } from '../../../machines/messages/held.ts';
-import { followSessions } from '../../../machines/messages/sessions.ts';
-import { advanceDelivery, beginWait, isBehindStore } from '../../../machines/messages/stored.ts';
+import { followSessions, resumeWriting } from '../../../machines/messages/sessions.ts';
+import { advanceDelivery } from '../../../machines/messages/stored.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
@@ -38,10 +37,7 @@ export function relieve(kernel: InboxHost, resource: Resource | undefined): void
   if (resource === undefined || !resource.isCongested) return;
   changeAccount(kernel, resource.account, 'socket.drained', () => {
     noteDrained(kernel, resource);
-    const isDue = !resource.hasOptedOut && !resource.isDraining && isBehindStore(kernel, resource);
-    if (isDue) releaseBeforeStored(kernel, resource);
-    advanceDelivery(kernel, resource, { type: 'socket.drained', isBehind: isDue });
-    beginWait(kernel, resource);
+    resumeWriting(kernel, resource);
   });
 }
 

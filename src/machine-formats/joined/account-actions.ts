@@ -61,6 +61,7 @@ export type Action =
   | `${(typeof devices)[number]} ${OfDevice}`
   | keyof typeof messages
   | `${(typeof timers)[number]} ends`
+  | 'server restarts'
   | 'store answers'
   | 'store fails';
 
@@ -113,6 +114,7 @@ export const actions = new Map<string, EventOf>([
   ...timers.map((kind) => [`${kind} ends`, expiry(kind)] as const),
   ['store answers', answer],
   ['store fails', ({ requests: [oldest] }) => oldest && { type: 'store.failed', request: oldest.request }],
+  ['server restarts', () => ({ type: 'server.restarted' })],
 ]) as ReadonlyMap<Action, EventOf>;
 
 const isNamed = ({ upTo, ranges }: Extract<Request, { upTo: number }>, { sequence }: AccountStoredMessage): boolean =>
@@ -144,11 +146,12 @@ export function worldAfter(
   { state, effects }: { readonly state: AccountState<string>; readonly effects: readonly AccountEffect<string>[] },
 ): World {
   const writes = effects.flatMap((each) => (each.type === 'write' ? [[each.session, each.number] as const] : []));
+  const open = event.type === 'server.restarted' ? [] : world.requests.slice('request' in event ? 1 : 0);
   return {
     ...world,
     ...(event.type === 'store.done' && storeAfter(world)),
     account: state,
-    requests: [...world.requests.slice('request' in event ? 1 : 0), ...effects.filter((each) => 'request' in each)],
+    requests: [...open, ...effects.filter((each) => 'request' in each)],
     written: { ...world.written, ...Object.fromEntries(writes) },
     count: world.count + 1,
   };

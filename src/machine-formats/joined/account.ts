@@ -31,7 +31,11 @@ function take(world: World, action: Action): { readonly world: World; readonly v
   const event = actions.get(action)?.(world);
   if (event === undefined) return undefined;
   const step = stepAccount(world.account, event);
-  const { ignored, effects, isIdle } = step;
+  const { ignored, isIdle } = step;
+  // A port of 0.5.0 compares its effects with these, and knows no `isReturned`.
+  const effects = step.effects.map((each) =>
+    each.type === 'return' ? { type: each.type, message: each.message } : each,
+  );
   const vector = { event, ...(ignored && { ignored }), effects, ...(isIdle && { isIdle }) };
   return { world: ignored ? world : worldAfter(world, event, step), vector };
 }
@@ -69,8 +73,8 @@ const often: readonly Action[] = [
   ...Array.from({ length: 2 }, () => ['chat', 'phone acks', 'desk acks', 'phone enables acks'] as const).flat(),
 ];
 
-/** A port that knows neither ranges nor requests can play the vectors without ranges. */
-const basic = often.filter((action) => !action.endsWith(' asks') && action !== 'offlineWaitLimit ends');
+/** A port that knows no ranges, requests or restarts can play the vectors without ranges. */
+const basic = often.filter((action) => !/ asks$|^offlineWaitLimit|restarts$/.test(action));
 
 export const randomAccountTraces = (
   size: Parameters<typeof randomHistories>[2],

@@ -1,0 +1,38 @@
+/** An account whose state was restored in another process, which has none of its streams, timers and requests. In doubt
+ *  a message is repeated. Spec: XEP-0198 §5, DESIGN D7, D11. @module */
+import { takeHeld } from '../messages/held.ts';
+import { followSessions } from '../messages/sessions.ts';
+import { advanceSession, changeAccount } from './advance.ts';
+import type { EffectCollector } from './host.ts';
+
+/** @param resumable the sessions that are to wait for their clients, if they have enabled resumption */
+export function restart(host: EffectCollector, resumable: readonly string[]): void {
+  const { account, ending } = host;
+  const [sessions, requests] = [[...account.resources.values()], [...account.requests]];
+  for (const [timer, delayMs] of account.timers) host.effects.push({ type: 'startTimer', timer, delayMs });
+  for (const each of sessions)
+    if (!resumable.includes(each.id) || each.session.hasTag('connected') || each.hasEnded) ending.add(each);
+  // The store may have taken more than the state knows of.
+  account.inbox.noteStored('unreceived');
+  for (const [request] of requests) host.storeAgain(request);
+  // All copies are lost before any message is decided about, so that the store gets them in their order.
+  changeAccount(host, account, 'server.restarted', () => {
+    for (const session of ending) {
+      host.conclude(session, Infinity, false);
+      for (const { receipt } of takeHeld(host, session, () => true)) receipt?.(false);
+    }
+  });
+  for (const session of sessions) {
+    advanceSession(host, session, { type: 'stream.lost' });
+    if (ending.has(session)) advanceSession(host, session, { type: 'stream.ended' });
+  }
+  ending.clear();
+  // The page that a removal is for may not have left the process, so it stays in the store.
+  for (const [request, each] of requests) {
+    if ('session' in each) account.requests.delete(request);
+    if (each.type === 'load') advanceSession(host, each.session, { ...each, type: 'store.loaded', page: undefined });
+    if (each.type === 'remove') advanceSession(host, each.session, { ...each, type: 'store.removed', isDone: false });
+  }
+  host.offerStored();
+  changeAccount(host, account, 'server.restarted', () => followSessions(host, account));
+}
