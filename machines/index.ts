@@ -1,6 +1,10 @@
 /** `waystate/machines`: each lifecycle as a statechart of XState and as a step function, the two tables of delivery, and the
  *  catalogue of them all. Needs nothing but XState; runs in a browser. Not here: who carries out the effects
  *  (`waystate/core`). @module waystate/machines */
+export { createAccounts } from '../src/account-host/accounts.ts';
+export type {
+  Accounts, AccountsEffect, AccountsEvent, AccountsOptions, AccountsRecord, AccountsStore,
+} from '../src/account-host/api.ts';
 export { initialAccount, stepAccount } from './account/step.ts';
 export type {
   AccountEffect, AccountEvent, AccountOptions, AccountSession, AccountSettings, AccountState, AccountStep,

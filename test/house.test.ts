@@ -70,7 +70,7 @@ describe('imports', () => {
   });
 
   test('machines and the hub import no package but xstate; the core none of Node\'s', () => {
-    const own = ['machines', 'src/hub', 'src/store-wrappers.ts'];
+    const own = ['machines', 'src/hub', 'src/account-host', 'src/store-wrappers.ts'];
     const ofMachines = files.filter((file) => isIn(file, ...own)).flatMap((file) => importsOf(file).filter((target) => !isIn(target, ...own) && target !== 'xstate').map((target) => `${file} → ${target}`));
     const ofCore = files.filter((file) => isIn(file, 'src/core', 'properties') && !isIn(file, ...commands, ...simulation)).flatMap((file) => importsOf(file).filter((target) => target.startsWith('node:')).map((target) => `${file} → ${target}`));
     expect([...ofMachines, ...ofCore]).toEqual([]);

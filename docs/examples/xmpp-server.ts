@@ -1,11 +1,11 @@
 /** An XMPP server over WebSocket (RFC 7395) that takes nothing from Waystate but the machines, and has no rule of
  *  delivery of its own. It has logins, messages, presence, invisibility, stream management, and rooms that answer late,
- *  as those of another server do. It has no TLS, rosters or rate limits, and keeps everything in memory.
- *  Run `node xmpp-server.ts 5280`, and log in as juliet, romeo or nurse with "secret". @module */
+ *  as those of another server do. It keeps messages in SQLite, and has no TLS, rosters or rate limits.
+ *  Run `node xmpp-server.ts 5280 messages.sqlite`, and log in as juliet, romeo or nurse with "secret". @module */
+import type { DatabaseSync } from 'node:sqlite';
 import { Element, parse } from 'ltx';
-import { hearsPresence, initialAccount, inspectResource, stepAccount } from 'waystate/machines';
-import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from 'waystate/machines';
-import type { ResourceObserver } from 'waystate/machines';
+import { createAccounts, hearsPresence, inspectResource } from 'waystate/machines';
+import type { Accounts, AccountsEffect, AccountsRecord, AccountsStore, ResourceObserver } from 'waystate/machines';
 import { WebSocketServer, type WebSocket } from 'ws';
 
 const NS = 'urn:ietf:params:xml:ns:xmpp';
@@ -20,18 +20,11 @@ const limits = { stored: 1_000, asideMs: 30 * 86_400_000, queue: 2_000, rooms: 1
 
 type Inspect = Parameters<typeof inspectResource>[1];
 type Message = { readonly xml: string; readonly acceptedAt: number };
-type Effect = AccountEffect<Message>;
-interface User {
-  state: AccountState<Message>;
-  stored: (AccountStoredMessage<Message> & { expiresAt: number })[];
-  lastSequence: number;
-  readonly sessions: Map<string, Session>;
-  readonly timers: Map<string, ReturnType<typeof setTimeout>>;
-}
+type Effect = AccountsEffect<Message>;
 interface Session {
   readonly id: string;
   readonly jid: string;
-  readonly user: User;
+  readonly user: string;
   readonly observer: ResourceObserver | undefined;
   /** Its address in each room, and the users to whom it has sent presence. */
   readonly occupants: Map<string, string>;
@@ -42,27 +35,27 @@ interface Session {
   presence?: Element | undefined;
   /** Why the server ends the stream. */
   error?: StreamError;
+  /** What waits until the client's earlier messages are safe: the counting of its stanzas, and the answers to `<r/>`. */
+  readonly pending: { isSafe: boolean; readonly run: () => unknown }[];
   /** XEP-0198: how many stanzas each side has handled, and those that the client has not acknowledged. */
   acks?: { handled: number; acknowledged: number; readonly queue: { xml: string; number: number | undefined }[] };
 }
 type StreamError = readonly [condition: string, text: string];
 
-const users = new Map<string, User>();
-for (const name of ['juliet', 'romeo', 'nurse']) {
-  const state = initialAccount<Message>({ storeRanges: true });
-  users.set(`${name}@localhost`, { state, stored: [], lastSequence: 0, sessions: new Map(), timers: new Map() });
-}
+const users = new Map(['juliet', 'romeo', 'nurse'].map((name) => [`${name}@localhost`, new Map<string, Session>()]));
+/** An event's cause is the presence that has led to it. */
+let accounts: Accounts<Message, Element>;
 
 const bare = (jid: string): string => jid.replace(/\/.*/s, '');
 const resourceOf = (jid: string): string => jid.slice(bare(jid).length + 1);
 const isRoom = (jid = ''): boolean => bare(jid).endsWith('@rooms.localhost');
-const stateOf = ({ id, user }: Session) => user.state.sessions.find(({ session }) => session === id)?.state;
+const stateOf = ({ id, user }: Session) => accounts.sessionsOf(user).find(({ session }) => session === id)?.state;
 const copy = ({ name, attrs, children }: Element, changes: Record<string, string>): Element =>
   Object.assign(new Element(name, { ...attrs, xmlns: 'jabber:client', ...changes }), { children });
 
 /** The sessions that get presence for an address: those of a full JID, or those of a user that hear presence. */
 function sessionsAt(jid: string): Session[] {
-  return [...(users.get(bare(jid))?.sessions.values() ?? [])].filter((session) => {
+  return [...(users.get(bare(jid))?.values() ?? [])].filter((session) => {
     const state = stateOf(session);
     return jid === bare(jid) ? state !== undefined && hearsPresence(state) : session.jid === jid;
   });
@@ -70,26 +63,18 @@ function sessionsAt(jid: string): Session[] {
 
 // The machines decide, and the server carries out their effects.
 
-/** No effect calls this directly: an event that it causes waits, by `queueMicrotask` or a timer.
- *  @param stanza the presence that has caused the event
- *  @returns whether the event has meant anything */
-function advance(user: User, event: AccountEvent<Message>, stanza = new Element('presence')): boolean {
-  const { state, effects, ignored } = stepAccount(user.state, event, (id) => user.sessions.get(id)?.observer);
-  user.state = state;
-  for (const effect of effects) perform(user, effect, stanza);
-  for (const session of user.sessions.values()) if (stateOf(session) === undefined) user.sessions.delete(session.id);
-  return !ignored;
+function start(store: AccountsStore<Message>): Promise<void> {
+  const observerOf = (user: string, id: string) => users.get(user)?.get(id)?.observer;
+  accounts = createAccounts({ store, perform, observerOf });
+  return accounts.start();
 }
 
-function perform(user: User, effect: Effect, stanza: Element): unknown {
-  if ('session' in effect) return performFor(user.sessions.get(effect.session) as Session, effect, stanza);
-  if ('request' in effect) return queueMicrotask(() => advance(user, askStore(user, effect)));
-  if (effect.type === 'return') return queueMicrotask(() => bounce(parse(effect.message.xml)));
+function perform(user: string, effect: Effect, stanza = new Element('presence')): void {
+  if (effect.type === 'return') return bounce(parse(effect.message.xml));
   if (effect.type === 'drop') return;
-  const { timer } = effect;
-  if (effect.type === 'cancelTimer') return (clearTimeout(user.timers.get(timer)), user.timers.delete(timer));
-  const expire = () => (user.timers.delete(timer), advance(user, { type: 'timer.expired', timer }));
-  return user.timers.set(timer, setTimeout(expire, effect.delayMs));
+  // A session of the last process has nobody to tell here, since rooms and presence have ended with it.
+  const session = users.get(user)?.get(effect.session);
+  if (session !== undefined) performFor(session, effect, stanza);
 }
 
 function performFor(session: Session, effect: Extract<Effect, { session: string }>, stanza: Element): unknown {
@@ -134,6 +119,7 @@ function performFor(session: Session, effect: Extract<Effect, { session: string 
     case 'reportOverflow':
       return (session.error = ['resource-constraint', 'Too many messages wait for this client']);
     case 'closeRoute':
+      users.get(session.user)?.delete(session.id);
       return close(session.socket, session.error);
     case 'deliverRequests':
       return; // This server has no subscriptions.
@@ -142,71 +128,112 @@ function performFor(session: Session, effect: Extract<Effect, { session: string 
   }
 }
 
-/** Carries out a request as a database would, and returns the answer. */
-function askStore(user: User, effect: Extract<Effect, { request: number }>): AccountEvent<Message> {
-  const { type, request } = effect;
-  const stored = user.stored.filter(({ expiresAt }) => Date.now() < expiresAt);
-  if (type === 'load') {
-    const rest = stored.filter(({ sequence }) => sequence > effect.after);
-    return { type: 'store.loaded', request, messages: rest.slice(0, effect.limit), more: rest.length > effect.limit };
+// The store. Each call is one transaction.
+
+export function sqliteStore(database: DatabaseSync): AccountsStore<Message> {
+  database.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
+    CREATE TABLE IF NOT EXISTS stored (sequence INTEGER PRIMARY KEY AUTOINCREMENT, user, message, had, expires);
+    CREATE INDEX IF NOT EXISTS of_user ON stored (user);
+    CREATE TABLE IF NOT EXISTS saved (user, key, text, PRIMARY KEY (user, key))`);
+  const query = <Row>(sql: string, ...values: (string | number | null)[]) =>
+    database.prepare(sql).all(...values) as Row[];
+  function transaction<Item, Result>(items: readonly Item[], change: (item: Item) => Result): Result[] {
+    database.exec('BEGIN');
+    try {
+      const results = items.map(change);
+      return (database.exec('COMMIT'), results);
+    } catch (error) {
+      database.exec('ROLLBACK');
+      throw error;
+    }
   }
-  if (type === 'store') {
-    const { message, had } = effect;
-    if (!had && stored.filter((each) => !each.had).length >= limits.stored) return { type: 'store.failed', request };
-    const expiresAt = had ? Date.now() + limits.asideMs : Infinity;
-    user.stored = [...stored, { sequence: (user.lastSequence += 1), message, had, expiresAt }];
-  } else {
-    const { ranges = [{ after: 0, upTo: effect.upTo }] } = effect;
-    user.stored = stored.flatMap((each) => {
-      if (!ranges.some(({ after, upTo }) => after < each.sequence && each.sequence <= upTo)) return each;
-      return type === 'delete' ? [] : { ...each, had: [...new Set([...(each.had ?? []), effect.resource])] };
-    });
-  }
-  const surplus = new Set(user.stored.filter(({ had }) => had).slice(0, -limits.stored));
-  user.stored = user.stored.filter((each) => !surplus.has(each));
-  return { type: 'store.done', request };
+  /** Only the newest of what is set aside stay. */
+  const trim = `DELETE FROM stored WHERE sequence IN (SELECT sequence FROM stored WHERE user = ? AND had IS NOT NULL
+    ORDER BY sequence DESC LIMIT -1 OFFSET ${limits.stored})`;
+  const within = 'WHERE user = ? AND sequence > ? AND sequence <= ?';
+  return {
+    append(user, messages) {
+      query(trim, user);
+      const [row] = query<{ count: number }>('SELECT count(*) count FROM stored WHERE user = ? AND had IS NULL', user);
+      let count = row?.count ?? 0;
+      return transaction(messages, ({ message, had }) => {
+        if (!had && (count += 1) > limits.stored) return false;
+        const aside = had ? [JSON.stringify(had), Date.now() + limits.asideMs] : [null, null];
+        query('INSERT INTO stored VALUES (NULL, ?, ?, ?, ?)', user, JSON.stringify(message), ...aside);
+        return true;
+      });
+    },
+    load(user, after, limit) {
+      if (after === 0) query('DELETE FROM stored WHERE user = ? AND expires <= ?', user, Date.now());
+      const page = 'SELECT * FROM stored WHERE user = ? AND sequence > ? ORDER BY sequence LIMIT ?';
+      return query<{ sequence: number; message: string; had: string | null }>(page, user, after, limit).map(
+        ({ sequence, message, had }) => ({ sequence, message: JSON.parse(message), had: had && JSON.parse(had) }),
+      );
+    },
+    delete: (user, ranges) =>
+      transaction(ranges, ({ after, upTo }) => query(`DELETE FROM stored ${within}`, user, after, upTo)),
+    setAside(user, ranges, resource) {
+      const add = `UPDATE stored SET had = json_insert(coalesce(had, '[]'), '$[#]', ?) ${within}
+        AND ? NOT IN (SELECT value FROM json_each(had))`;
+      transaction(ranges, ({ after, upTo }) => query(add, resource, user, after, upTo, resource));
+    },
+    save: (user, records) =>
+      transaction(records, ({ key, text }) => {
+        if (text === undefined) query('DELETE FROM saved WHERE user = ? AND key = ?', user, key);
+        else query('REPLACE INTO saved VALUES (?, ?, ?)', user, key, text);
+      }),
+    restore: () => query<AccountsRecord>('SELECT * FROM saved'),
+  };
 }
 
 // Stanzas become events.
 
 function receive(session: Session, stanza: Element): unknown {
-  const { id, user, occupants } = session;
+  const { id, user, occupants, acks } = session;
   const { to, type } = stanza.attrs;
-  if (stanza.is('message')) return isRoom(to) ? setTimeout(hostRoom, ROOM_DELAY_MS, stanza) : routeMessage(stanza);
+  const onSafe = inOrder(session, () => acks && (acks.handled = (acks.handled + 1) >>> 0));
+  if (stanza.is('message') && !isRoom(to)) return routeMessage(stanza, onSafe);
+  onSafe();
+  if (stanza.is('message')) return setTimeout(hostRoom, ROOM_DELAY_MS, stanza);
   if (stanza.is('iq')) {
     const isRequest = (type === 'get' || type === 'set') && !stanza.getChild('ping', 'urn:xmpp:ping');
-    if (isRequest) advance(user, { type: 'request.received', session: id });
+    if (isRequest) accounts.send(user, { type: 'request.received', session: id });
     const command = stanza.getChild('invisible', INVISIBLE) ?? stanza.getChild('visible', INVISIBLE);
     if (command === undefined || type !== 'set') return bounce(stanza);
     const probe = ['true', '1'].includes(command.attrs.probe ?? '');
-    advance(user, { type: command.is('visible') ? 'presence.visible' : 'presence.invisible', session: id, probe });
+    accounts.send(user, {
+      type: command.is('visible') ? 'presence.visible' : 'presence.invisible',
+      session: id,
+      probe,
+    });
     return write(session, new Element('iq', { type: 'result', id: stanza.attrs.id }));
   }
   if (type !== undefined && type !== 'unavailable') return;
   const priority = Number(stanza.getChildText('priority'));
   const kind = type ?? 'available';
-  if (to === undefined) return advance(user, { type: `presence.${kind}`, session: id, priority }, stanza);
+  if (to === undefined)
+    return accounts.send(user, { type: `presence.${kind}`, session: id, priority }, { cause: stanza });
   if (!isRoom(to)) return tellUser(session, to, stanza);
   // An occupant keeps its nickname until the room has said goodbye.
   if (type === undefined && !occupants.has(bare(to))) {
     if (occupants.size >= limits.rooms) return write(session, errorFor(stanza, 'resource-constraint'));
     occupants.set(bare(to), to);
   }
-  return advance(user, { type: `directed.${kind}`, session: id, room: bare(to) }, stanza);
+  return accounts.send(user, { type: `directed.${kind}`, session: id, room: bare(to) }, { cause: stanza });
 }
 
-function routeMessage(stanza: Element): void {
+function routeMessage(stanza: Element, onSafe?: () => void): void {
   const { from = '', to = bare(from), type: messageType } = stanza.attrs;
-  const user = users.get(bare(to));
-  if (user === undefined) return bounce(stanza);
+  if (!users.has(bare(to))) return (bounce(stanza), onSafe?.());
   const message = { xml: stanza.toString(), acceptedAt: Date.now() };
   const isStorable = stanza.getChild('no-store', 'urn:xmpp:hints') === undefined;
-  advance(user, { type: 'message.accepted', message, from, messageType, resource: resourceOf(to), isStorable });
+  const event = { type: 'message.accepted', message, from, messageType, resource: resourceOf(to), isStorable } as const;
+  accounts.send(bare(to), event, { onSafe });
 }
 
 function receiveFromRoom(jid: string, type: 'room.entered' | 'room.refused' | 'room.left', presence: Element): void {
   const room = bare(presence.attrs.from ?? '');
-  advance(users.get(bare(jid)) as User, { type, resource: resourceOf(jid), room, isByRoom: true }, presence);
+  accounts.send(bare(jid), { type, resource: resourceOf(jid), room, isByRoom: true }, { cause: presence });
   for (const session of sessionsAt(jid))
     if (!stateOf(session)?.rooms.some((each) => each.room === room)) session.occupants.delete(room);
 }
@@ -238,20 +265,30 @@ function write(session: Session, stanza: Element, changes = {}, number?: number)
   const length = session.acks?.queue.push({ xml, number });
   // The machines ask for acknowledgements of messages, and limit those. Presence and iq fill the queue too.
   if (length === limits.queue / 2) session.socket.send(`<r xmlns="${SM}"/>`);
-  if (length === limits.queue) queueMicrotask(() => end(session, ['resource-constraint', 'Acknowledge your stanzas']));
+  if (length === limits.queue) end(session, ['resource-constraint', 'Acknowledge your stanzas']);
 }
 
 const writeTo = (to: string, stanza: Element): void => sessionsAt(to).forEach((each) => write(each, stanza, { to }));
 
+/** @returns what to call when `run` may be done. It is done once all before it are. */
+function inOrder({ pending }: Session, run: () => unknown): () => void {
+  const own = { isSafe: false, run };
+  pending.push(own);
+  return () => {
+    own.isSafe = true;
+    while (pending[0]?.isSafe) pending.shift()?.run();
+  };
+}
+
 function manage(session: Session, element: Element): unknown {
   const { id, user, socket, acks } = session;
-  if (element.is('r') && acks) return socket.send(`<a xmlns="${SM}" h="${acks.handled}"/>`);
+  if (element.is('r') && acks) return inOrder(session, () => socket.send(`<a xmlns="${SM}" h="${acks.handled}"/>`))();
   if (element.is('a') && acks) return acknowledge(session, element);
   if (!element.is('enable') || acks) return socket.send(failed('unexpected-request'));
   const isResumable = ['true', '1'].includes(element.attrs.resume ?? '');
   socket.send(`<enabled xmlns="${SM}"${isResumable ? ` id="${id}" resume="true"` : ''}/>`);
   session.acks = { handled: 0, acknowledged: 0, queue: [] };
-  return advance(user, { type: isResumable ? 'resumption.enabled' : 'acks.enabled', session: id });
+  return accounts.send(user, { type: isResumable ? 'resumption.enabled' : 'acks.enabled', session: id });
 }
 
 function acknowledge({ id, user, acks }: Session, { attrs: { h = '' } }: Element): void {
@@ -261,15 +298,17 @@ function acknowledge({ id, user, acks }: Session, { attrs: { h = '' } }: Element
     throw new Error(`h must be from ${acks.acknowledged} to ${acks.acknowledged + acks.queue.length}`);
   acks.acknowledged = Number(h);
   const upTo = acks.queue.splice(0, count).findLast(({ number }) => number !== undefined)?.number;
-  if (upTo !== undefined) advance(user, { type: 'messages.received', session: id, upTo });
+  if (upTo !== undefined) accounts.send(user, { type: 'messages.received', session: id, upTo });
 }
 
-function resume(socket: WebSocket, user: User, request: Element): Session | undefined {
-  const session = user.sessions.get(request.attrs.previd ?? '');
+function resume(socket: WebSocket, user: string, request: Element): Session | undefined {
+  const session = users.get(user)?.get(request.attrs.previd ?? '');
   if (session !== undefined) {
     acknowledge(session, request);
+    // The client sends again what `<resumed/>` doesn't count, so that must not be counted later.
+    session.pending.length = 0;
     session.nextSocket = socket;
-    if (advance(user, { type: 'session.resumed', session: session.id })) return session;
+    if (accounts.send(user, { type: 'session.resumed', session: session.id })) return session;
   }
   return void socket.send(failed('item-not-found'));
 }
@@ -312,24 +351,24 @@ function occupantPresence(from: string, type?: string, ...codes: string[]): Elem
 
 // Sockets and logins (RFC 6120).
 
-function bind(socket: WebSocket, account: string, request: Element, inspect?: Inspect): Session {
-  const [id, user] = [crypto.randomUUID(), users.get(account) as User];
+function bind(socket: WebSocket, user: string, request: Element, inspect?: Inspect): Session {
+  const id = crypto.randomUUID();
   const resource = request.getChild('bind')?.getChildText('resource') || crypto.randomUUID();
-  const jid = `${account}/${resource}`;
+  const jid = `${user}/${resource}`;
   for (const former of sessionsAt(jid)) former.error ??= ['conflict', 'Another login has taken this resource'];
   const observer = inspect && inspectResource(jid, inspect);
-  const session: Session = { id, jid, user, socket, observer, occupants: new Map(), told: new Set() };
-  user.sessions.set(id, session);
+  const session: Session = { id, jid, user, socket, observer, occupants: new Map(), told: new Set(), pending: [] };
+  users.get(user)?.set(id, session);
   const result = new Element('iq', { type: 'result', id: request.attrs.id });
   write(session, result.c('bind', `${NS}-bind`).c('jid').t(jid).root());
-  advance(user, { type: 'resource.bound', session: id, resource });
+  accounts.send(user, { type: 'resource.bound', session: id, resource });
   return session;
 }
 
 /** Ends a session in order. Its socket stays open until `closeRoute`. */
 function end(session: Session, error?: StreamError): void {
   if (error) session.error ??= error;
-  advance(session.user, { type: 'stream.ended', session: session.id });
+  accounts.send(session.user, { type: 'stream.ended', session: session.id });
 }
 
 function close(socket: WebSocket, error?: StreamError): void {
@@ -356,7 +395,7 @@ function accept(socket: WebSocket, inspect?: Inspect): void {
       const failure = `<failure xmlns="${NS}-sasl"><not-authorized/></failure>`;
       socket.send(account ? `<success xmlns="${NS}-sasl"/>` : failure);
     } else if (account && element.getChild('bind')) session = bind(socket, account, element, inspect);
-    else if (account && element.is('resume', SM)) session = resume(socket, users.get(account) as User, element);
+    else if (account && element.is('resume', SM)) session = resume(socket, account, element);
     else close(socket, element.is('close') ? undefined : ['not-authorized', 'Log in and bind a resource first']);
   };
   const take = (session: Session, element: Element): unknown => {
@@ -364,7 +403,6 @@ function accept(socket: WebSocket, inspect?: Inspect): void {
     if (element.attrs.xmlns === SM) return manage(session, element);
     if (!['message', 'presence', 'iq'].includes(element.name))
       return end(session, ['unsupported-stanza-type', `<${element.name}/> is not a stanza`]);
-    if (session.acks) session.acks.handled = (session.acks.handled + 1) >>> 0;
     return receive(session, copy(element, { from: session.jid }));
   };
   socket.on('message', (data) => {
@@ -382,21 +420,27 @@ function accept(socket: WebSocket, inspect?: Inspect): void {
     }
   });
   socket.on('close', () => {
-    if (session?.socket === socket) advance(session.user, { type: 'stream.lost', session: session.id });
+    if (session?.socket === socket) accounts.send(session.user, { type: 'stream.lost', session: session.id });
   });
   socket.on('error', () => socket.terminate());
 }
 
+// Bun has SQLite under another name.
+const sqlite = await import('Bun' in globalThis ? 'bun:sqlite' : 'node:sqlite');
+const open = (file = ':memory:'): DatabaseSync => new (sqlite.DatabaseSync ?? sqlite.Database)(file);
+
 /** Listens on loopback, and prints its address.
  *  @param port 0 takes a free one
  *  @param inspect XState's option of that name, which is shown the machines of each login
+ *  @param store in memory unless given; its `restore` must answer at once
  *  @throws RangeError if the port is not a whole number from 0 to 65535 */
-export function serve(port: number, inspect?: Inspect): WebSocketServer {
+export function serve(port: number, inspect?: Inspect, store = sqliteStore(open())): WebSocketServer {
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
     throw new RangeError('The port must be a whole number from 0 to 65535, as in: node xmpp-server.ts 5280');
+  void start(store);
   const server = new WebSocketServer({ host: '127.0.0.1', port, maxPayload: 65_536 });
   server.on('connection', (socket) => accept(socket, inspect));
   return server.on('listening', () => console.log(`ws://127.0.0.1:${(server.address() as { port: number }).port}`));
 }
 
-if (import.meta.main) serve(Number(process.argv[2] ?? 5280));
+if (import.meta.main) serve(Number(process.argv[2] ?? 5280), undefined, sqliteStore(open(process.argv[3])));

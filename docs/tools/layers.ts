@@ -27,8 +27,9 @@ export const pageModules: readonly string[] = ['src/inspector/page', 'src/consol
 /** Which folders a folder's files may import from, besides their own; packages apart. */
 export const mayImport: readonly (readonly [folder: string, ...others: string[]])[] = [
   ['machines'],
-  // The entry point `waystate/machines` also exports the hub.
-  ['machines/index.ts', 'machines', 'src/hub'],
+  // The entry point `waystate/machines` also exports the hub and the host of accounts.
+  ['machines/index.ts', 'machines', 'src/hub', 'src/account-host'],
+  ['src/account-host', 'machines', 'src/hub/platform.ts'],
   ['src/hub', 'machines', 'src/store-wrappers.ts'],
   ['src/core', 'machines', 'src/store-wrappers.ts'],
   ['src/stores', 'src/core', 'src/hub', 'machines'],

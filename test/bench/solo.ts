@@ -13,6 +13,7 @@ const solo: Readonly<Record<string, string>> = {
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
   bot: '[--before DIR] [--kept N] [--logins N] [--databases LIST]',
   crowd: '[--members N] [--rounds N] [--previous]',
+  embedding: '[--before DIR] [--sizes LIST]',
   files: '',
   growth:
     '[--curves LIST] [--most SIZE] [--seconds S] [--profile] '

@@ -32,15 +32,21 @@ test('the report names the parts that an adapter without offers leaves unchecked
 });
 
 test.each([
-  ['no initial self-presence', skipping("effect === effects[0] && effects[2]?.type === 'sendProbes'"), /own available/],
+  ['no initial self-presence', skipping("effect.type === 'echoAvailable' && !session.presence"), /own available/],
   ['the goodbye twice', repeating('echoUnavailable'), /its own goodbye twice/],
   ['no goodbye', skipping("effect.type === 'echoUnavailable'"), /not hear its own goodbye/],
   ['a route that does not wait', variant("type: 'stream.ended'", "type: 'stream.lost'"), /is closed before garden/],
-  ['a drain without time', variant('storeRanges: true', 'storeRanges: true, drainTimeout: 0'), /speaks for garden/],
+  [
+    'a drain without time',
+    variant('{ store, perform,', '{ store, settings: { drainTimeout: 0 }, perform,'),
+    /speaks for garden/,
+  ],
   ["the room's goodbye twice", repeating('deliverAnswer'), /goodbye of garden\S+ twice/],
   [
     'no route after unavailable presence',
-    skipping("event.type === 'room.left' && stateOf({ id: effect.session, user })?.presence.value === 'connected'"),
+    skipping(
+      "effect.type === 'deliverAnswer' && stanza.attrs.type && stateOf(session)?.presence.value === 'connected'",
+    ),
     /does not hear the goodbye of garden/,
   ],
 ])('the optional steps refute, with as few runs as the guide has: %s', async (_, wrong, fault) => {
@@ -52,7 +58,7 @@ test.each([
 });
 
 test('a server that delivers only to available resources is refuted', async () => {
-  const wrong = skipping("effect.type === 'write' && !sessionsAt(bare(user.sessions.get(effect.session).jid)).length");
+  const wrong = skipping("effect.type === 'write' && !sessionsAt(user).length");
   const { failure } = await checkServer(theorems[0]!, serverOf(wrong), { runs: 100, seed: 1 });
   expect(failure?.fault).toContain('without the presence of');
 });

@@ -37,7 +37,9 @@ function start() {
 const resumable = `<enable ${SM} resume="true"/>`;
 
 test('the example imports nothing of ours but the machines', () => {
-  expect(new Set(source.match(/(?<=^import .* from ')[^']+/gm))).toEqual(new Set(['ltx', 'waystate/machines', 'ws']));
+  expect(new Set(source.match(/(?<=^import .* from ')[^']+/gm))).toEqual(
+    new Set(['node:sqlite', 'ltx', 'waystate/machines', 'ws']),
+  );
 });
 
 test('a stored message comes before a live one, and only it says since when it has waited', () => {

@@ -140,8 +140,8 @@ test.for([
   expect([...obligations.counts].filter(([kind, count]) => count === 0 && kind !== 'carbons')).toEqual([]);
 });
 
-const toAbsent = "effect.type === 'write' && !hearsPresence(stateOf({ id: effect.session, user }))";
-const lastGoodbye = "effect.type === 'deliverAnswer' && effects.at(-1).type === 'closeRoute'";
+const toAbsent = "effect.type === 'write' && !hearsPresence(stateOf(session))";
+const lastGoodbye = "effect.type === 'deliverAnswer' && (stateOf(session)?.route.value ?? 'closed') === 'closed'";
 
 test.for<[string, typeof first, string, RegExp]>([
   ['writes only to who has sent presence', first, skipping(toAbsent), /^arrivals/],
@@ -159,7 +159,7 @@ test('an example that stores nothing is refuted where the right one passes', asy
     [{ by: 'romeo@verona.test/phone', does: 'close' }],
     [{ by, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' }],
   ];
-  const wrong = variant('user.stored = [...stored, ', 'void [');
+  const wrong = variant("query('INSERT", "void ('INSERT");
   expect(await faultOf(first({ start: asServers(source) }), away)).toBeUndefined();
   expect(await faultOf(first({ start: asServers(wrong) }), away)).toMatch(/^arrivals/);
 });

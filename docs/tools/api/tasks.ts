@@ -37,7 +37,7 @@ other chat.`,
   },
   {
     title: 'Embed the machines',
-    text: `- {@link stepAccount}, for your own XMPP server
+    text: `- {@link createAccounts} and {@link stepAccount}, for your own XMPP server
 - {@link createHub}, for a chat without XMPP
 - {@link createServer}, for a Node program that needs an XMPP server
 
@@ -50,10 +50,10 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
   'Recommended ways to embed': [
     {
       title: 'Build your own XMPP server',
-      about: "`stepAccount` is one user's sessions and messages as a pure step.",
+      about: "`createAccounts` runs your users' sessions and messages; `stepAccount` is the pure step below it.",
       guide: 'guides/embed-machine.md',
-      first: ['stepAccount', 'initialAccount'],
-      paths: ['machines/account/api.ts', 'machines/account/step.ts'],
+      first: ['createAccounts', 'stepAccount', 'initialAccount'],
+      paths: ['src/account-host/', 'machines/account/api.ts', 'machines/account/step.ts'],
     },
     {
       title: 'Chat without XMPP',

@@ -1,6 +1,7 @@
 /** The models of the functions of `waystate/machines`. test/properties/models/decisions.test.ts fails for a function
  *  that has none, or whose model refutes no wrong variant of it. @module */
 import { accountKeepsMessages } from './account.ts';
+import { accountsSurviveCrashes } from './accounts.ts';
 import { actorsLikeSteps, watchedActors } from './actors.ts';
 import { connectionLosesNothing, hubKeepsItsTheorems } from './chat.ts';
 import type { Decision } from './decision.ts';
@@ -13,6 +14,7 @@ export const decisions: readonly Decision[] = [
   recipientsOfResources,
   resourceSaysGoodbye,
   accountKeepsMessages,
+  accountsSurviveCrashes,
   actorsLikeSteps,
   watchedActors,
   stepsOfMachines,

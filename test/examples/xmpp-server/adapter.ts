@@ -9,15 +9,9 @@ export function simulated(text: string) {
   const start = compile(text);
   return () => {
     const clock = new SimulatedClock();
-    const microtasks: (() => void)[] = [];
-    const finish = (run: () => unknown): void => {
-      run();
-      while (microtasks.length > 0) microtasks.shift()?.();
-    };
     const accept = start({
-      setTimeout: (run, delayMs) => clock.setTimeout(() => finish(run), delayMs),
+      setTimeout: (run, delayMs) => clock.setTimeout(run, delayMs),
       clearTimeout: (id) => clock.clearTimeout(id),
-      queueMicrotask: (run) => microtasks.push(run),
       now: () => clock.now(),
     });
     return {
@@ -30,8 +24,8 @@ export function simulated(text: string) {
         });
         accept(socket);
         return {
-          send: (xml: string) => finish(() => socket.emit('message', xml)),
-          cut: () => finish(() => (socket.close(), socket.emit('close'))),
+          send: (xml: string) => void socket.emit('message', xml),
+          cut: () => void (socket.close(), socket.emit('close')),
         };
       },
     };

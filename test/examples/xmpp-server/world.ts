@@ -49,12 +49,10 @@ class ExampleWorld extends World {
   constructor(start: ReturnType<typeof compile>) {
     // A world of histories has one or two of Waystate's servers. This one needs only their clients.
     super({ ...plainSettings, seed: 1, servers: 0 as never, profiles: [] }, {});
-    const tasks: (() => void)[] = [];
     this.#accept = start({
       setTimeout: (run, delayMs) => this.#clock.setTimeout(run, delayMs),
       clearTimeout: (timeout) => this.#clock.clearTimeout(timeout),
-      // These run at any time, but in their order.
-      queueMicrotask: (run) => (tasks.push(run), this.loop.io(1, () => tasks.shift()?.())),
+      later: (run) => this.loop.io(1, run),
       now: () => EPOCH + this.loop.now,
     });
   }

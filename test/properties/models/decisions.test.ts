@@ -48,6 +48,14 @@ const wrong: { readonly [Name in keyof Machines]?: readonly Machines[Name][] } =
     (settings) => ({ ...real.initialAccount(settings), timers: [{ timer: 'resumptionTimeout', delayMs: 0 }] }) as never,
   ],
   stepAccount: wrongAccounts,
+  createAccounts: [
+    (options) => ({ ...real.createAccounts(options), send: () => true }),
+    (options) => real.createAccounts({ ...options, store: Object.assign(options.store, { save: nothing }) }),
+    (options) => {
+      const accounts = real.createAccounts(options);
+      return { ...accounts, send: (user, event, more) => (more?.onSafe?.(), accounts.send(user, event)) };
+    },
+  ],
   initialResource: [() => real.initialResource()],
   stepResource: [(state) => ({ state, effects: [], ignored: true }), ...lostEffects.map(stepWithout)],
   fromResource: [(_, delays) => real.fromResource(nothing, delays), (perform) => real.fromResource(perform)],

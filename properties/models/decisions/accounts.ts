@@ -1,0 +1,165 @@
+/** A program on `createAccounts` that crashes at any moment, with a store that is slow, full or failing. Romeo writes to
+ *  Juliet, and is away until the end. Spec: XEP-0198 §4, DESIGN D7, D11. @module */
+import { SimulatedClock } from 'xstate';
+import type { Accounts, AccountsEffect, AccountsEvent } from '../../../machines/index.ts';
+import type { Random } from '../../world/random.ts';
+import type { ModelRun } from '../run.ts';
+import { SlowStore } from './accounts-store.ts';
+import { decision } from './decision.ts';
+import type { Machines } from './decision.ts';
+
+const WINDOW = 2;
+
+interface Client {
+  readonly user: string;
+  readonly session: string;
+  readonly acknowledges: boolean;
+  readonly written: string[];
+  received: number;
+}
+
+class Program {
+  readonly #run: ModelRun;
+  readonly #machines: Machines;
+  readonly #store = new SlowStore();
+  readonly #clients = new Map<string, Client>();
+  readonly #safe = new Set<string>();
+  /** Those of this process that are not safe yet. */
+  readonly #unsafe = new Set<string>();
+  readonly #received = new Set<string>();
+  readonly #errors: string[] = [];
+  #clock = new SimulatedClock();
+  #accounts!: Accounts<string>;
+  #count = 0;
+
+  constructor(run: ModelRun, machines: Machines) {
+    this.#run = run;
+    this.#machines = machines;
+  }
+
+  /** Starts a process. The last one gets no answer of the store and no timer any more. */
+  start(): Promise<void> {
+    this.#run.say('a new process starts');
+    this.#store.calls.length = 0;
+    this.#clients.clear();
+    this.#unsafe.clear();
+    this.#accounts = this.#machines.createAccounts<string>({
+      store: this.#store,
+      clock: (this.#clock = new SimulatedClock()),
+      settings: { window: WINDOW },
+      perform: (_user, effect) => this.#perform(effect),
+      onError: (error) => void (String(error).endsWith('the store has failed') || this.#errors.push(String(error))),
+    });
+    return this.#accounts.start();
+  }
+
+  act(random: Random): unknown {
+    const [store, clients] = [this.#store, [...this.#clients.values()]];
+    const answer = (): Promise<void> => {
+      const outcome = random.chance(0.85) ? 'done' : random.pick(['failed', 'in doubt'] as const);
+      store.fullFor = random.chance(0.2) ? 'juliet' : undefined;
+      this.#run.say(`the store answers: ${outcome}${store.fullFor ? ', full' : ''}`);
+      return store.answer(outcome, random.below(store.calls.length));
+    };
+    const types = ['presence.available', 'presence.unavailable', 'stream.ended', 'stream.lost'] as const;
+    return random.weighted<() => unknown>([
+      [5, () => this.#write()],
+      [2, () => this.#bind('juliet', random.pick(['phone', 'desk']), random.chance(0.7))],
+      [
+        clients.length && 2,
+        () => this.#send('juliet', { type: random.pick(types), session: random.pick(clients).session }),
+      ],
+      [clients.length && 2, () => this.#acknowledge(random.pick(clients))],
+      [store.calls.length && 10, answer],
+      [1.5, () => this.#clock.increment(5_000)],
+      [1, () => this.start()],
+    ])();
+  }
+
+  #send(user: string, event: AccountsEvent<string>, onSafe?: () => void): void {
+    this.#run.say(`${user}: ${Object.values(event).join(' ')}`);
+    this.#accounts.send(user, event, { onSafe });
+  }
+
+  #write(): void {
+    const message = `m${(this.#count += 1)}`;
+    this.#unsafe.add(message);
+    const onSafe = () => this.#unsafe.delete(message) && this.#safe.add(message);
+    this.#send('juliet', { type: 'message.accepted', message, from: 'romeo', messageType: 'chat' }, onSafe);
+  }
+
+  #bind(user: string, resource: string, acknowledges: boolean): string {
+    const session = `${resource}${(this.#count += 1)}`;
+    this.#clients.set(session, { user, session, acknowledges, written: [], received: 0 });
+    this.#send(user, { type: 'resource.bound', session, resource });
+    if (acknowledges) this.#send(user, { type: 'acks.enabled', session });
+    return session;
+  }
+
+  #acknowledge(client: Client): void {
+    const { user, session, written, received, acknowledges } = client;
+    for (const message of written.slice(received)) this.#received.add(message);
+    client.received = written.length;
+    if (acknowledges) this.#send(user, { type: 'messages.received', session, upTo: written.length });
+  }
+
+  /** The error for a message has that message's name. */
+  #perform(effect: AccountsEffect<string>): void {
+    if (effect.type === 'return') {
+      const error = { message: effect.message, from: 'juliet', messageType: 'error', resource: 'orchard' };
+      this.#send('romeo', { type: 'message.accepted', ...error });
+    } else if (effect.type === 'closeRoute') this.#clients.delete(effect.session);
+    else if (effect.type === 'write') {
+      const client = this.#clients.get(effect.session) as Client;
+      client.written.push(effect.message);
+      if (!client.acknowledges) this.#acknowledge(client);
+    }
+  }
+
+  async #rest(): Promise<void> {
+    for (let round = 0; round < 3; round += 1) {
+      this.#clock.increment(10_000);
+      await this.#store.settle();
+    }
+  }
+
+  async #logOut(): Promise<void> {
+    for (const { user, session } of [...this.#clients.values()]) this.#send(user, { type: 'stream.ended', session });
+    await this.#rest();
+  }
+
+  async finish(): Promise<void> {
+    const run = this.#run;
+    await this.#rest();
+    run.expect('not called safe are', [...this.#unsafe], []);
+    await this.#logOut();
+    for (const user of ['juliet', 'romeo'])
+      this.#send(user, { type: 'presence.available', session: this.#bind(user, 'tablet', false) });
+    await this.#rest();
+    await this.#logOut();
+    run.expect(
+      'lost are',
+      [...this.#safe].filter((message) => !this.#received.has(message)),
+      [],
+    );
+    run.expect('still saved are', [...this.#store.records.keys()], []);
+    run.expect('the errors are', this.#errors, []);
+  }
+}
+
+export const accountsSurviveCrashes = decision({
+  number: 'T15',
+  name: 'embedded accounts lose nothing that they have called safe',
+  statement:
+    'Each message that `createAccounts` accepts is called safe once the store works. After any crashes it then reaches '
+    + 'a client, or its error reaches its sender. Nothing stays saved when all have left.',
+  spec: ['XEP-0198 §4', 'DESIGN D7', 'DESIGN D11'],
+  histories: 100,
+  exports: ['createAccounts'],
+  async judge(run, machines) {
+    const program = new Program(run, machines);
+    await program.start();
+    for (const random of run.steps(60)) await program.act(random);
+    await program.finish();
+  },
+});

@@ -1,0 +1,86 @@
+/** What a restart needs of one user: each message that neither a client nor the stored ones have, and each session that
+ *  others know of. A message is saved once. A later release reads these records too. @module */
+import type { AccountEvent } from '../../machines/account/api.ts';
+import type { SessionRecord } from '../../machines/account/records.ts';
+import { directedAt } from '../../machines/resource/record.ts';
+import type { AccountsRecord, AccountsStore } from './api.ts';
+import type { StoreQueue } from './store-queue.ts';
+
+const VERSION = 1;
+
+export type Acceptance = Extract<AccountEvent, { type: 'message.accepted' }>;
+
+/** A session that a room sees; without a room, one that contacts see. */
+export interface Seen {
+  readonly session: string;
+  readonly resource: string;
+  readonly room?: string;
+}
+
+export type Saved = { readonly number: number; readonly event: Acceptance } | Seen;
+
+export const textOf = (saved: Saved): string => JSON.stringify({ version: VERSION, ...saved });
+
+export const keyOf = (saved: { readonly number: number } | Seen): string =>
+  'number' in saved ? `message ${saved.number}` : `session ${JSON.stringify([saved.session, saved.room])}`;
+
+/** @throws Error for a text that this release has not written */
+export function savedIn({ text }: AccountsRecord): Saved {
+  const { version, ...saved } = JSON.parse(text) as Saved & { readonly version: number };
+  if (version !== VERSION) throw new Error(`It has format ${version}, and this release reads ${VERSION}.`);
+  return saved;
+}
+
+interface Change {
+  /** Asked when the store's turn has come, so that many changes take one text. */
+  readonly text: () => string | undefined;
+  readonly onSaved?: () => void;
+}
+
+export class Journal {
+  /** The keys that the store has, or is about to have. */
+  readonly keys = new Set<string>();
+  readonly #queue: StoreQueue;
+  readonly #save: (records: Parameters<AccountsStore<unknown>['save']>[1]) => unknown;
+  /** Those for the call that has not begun. */
+  #changes: Map<string, Change> | undefined;
+
+  constructor(user: string, store: AccountsStore<unknown>, queue: StoreQueue) {
+    this.#queue = queue;
+    this.#save = (records) => store.save(user, records);
+  }
+
+  /** Has the store follow whether contacts see a session, or else whether one room does. */
+  noteSession(record: SessionRecord, room?: string): void {
+    const saved = { session: record.id, resource: record.resourcepart, ...(room !== undefined && { room }) };
+    const isSeen = (): boolean =>
+      room === undefined
+        ? record.isAvailable && !record.presence.hasTag('invisible')
+        : directedAt(record, room).hasTag('told');
+    const key = keyOf(saved);
+    if (this.keys.has(key) !== isSeen()) this.set(key, { text: () => (isSeen() ? textOf(saved) : undefined) });
+  }
+
+  delete(key: string): void {
+    if (this.keys.has(key)) this.set(key, { text: () => undefined });
+    else this.#changes?.delete(key);
+  }
+
+  set(key: string, change: Change): void {
+    (this.#changes ??= this.#enqueue()).set(key, change);
+  }
+
+  #enqueue(): Map<string, Change> {
+    const changes = new Map<string, Change>();
+    let records: { key: string; text: string | undefined }[] | undefined;
+    const begin = (): unknown => {
+      if (this.#changes === changes) this.#changes = undefined;
+      records ??= [...changes]
+        .map(([key, { text }]) => ({ key, text: text() }))
+        .filter(({ key, text }) => (text === undefined ? this.keys.delete(key) : this.keys.add(key)));
+      return records.length === 0 ? undefined : this.#save(records);
+    };
+    this.#queue.add({ begin, done: () => changes.forEach(({ onSaved }) => onSaved?.()) });
+    return changes;
+  }
+}
