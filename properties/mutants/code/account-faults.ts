@@ -22,6 +22,15 @@ export const articleBug: AccountFault = {
 export const accountFaults: readonly AccountFault[] = [
   articleBug,
   {
+    name: 'account-forgets-a-write-in-a-crash',
+    theorem: 'T3 a crash',
+    scope: 'a bot under one name',
+    harm: 'A message that was on its way to the store is gone after a restart.',
+    file: 'restart.ts',
+    old: 'host.storeAgain(request)',
+    new: 'account.requests.delete(request)',
+  },
+  {
     name: 'account-drops-a-lost-headline',
     theorem: 'T1.a reach',
     scope: 'each type to the bare JID',
