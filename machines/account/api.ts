@@ -105,7 +105,7 @@ export type AccountEvent<Message = unknown> =
   /** The answer to `store`, `delete` or `setAside`. */
   | { readonly type: 'store.done'; readonly request: number }
   /** The answer to any request that has failed, or to `store` if the user has too many messages. With
-   *  `isTemporary` a `store` is repeated after 10 seconds, and its message is not returned. */
+   *  `isTemporary` the message of a `store` is tried again after 10 seconds, and not returned. */
   | { readonly type: 'store.failed'; readonly request: number; readonly isTemporary?: boolean | undefined }
   /** The state was restored in another process, which has none of its streams, timers and requests. All sessions end,
    *  but for those in `resumable`, whose queues and counts you have saved too. */

@@ -138,14 +138,25 @@ export class AccountDraft extends EffectCollector {
     const kind = timer.slice(0, timer.indexOf(' ')) as TimerKind;
     const session = account.sessions.get(timer.slice(kind.length + 1));
     const request = Number(timer.slice(kind.length + 1));
-    if (timer === retryTimerOf(request) && account.timers.delete(timer)) {
-      this.storeAgain(request);
-      this.offerStored();
-      return true;
-    }
+    if (timer === retryTimerOf(request) && account.timers.delete(timer)) return this.#retry(request);
     if (session === undefined || !account.timers.delete(timer)) return false;
     if (kind === 'storeRetry') account.at += STORE_RETRY_MS;
     return this.#advance(session, { type: 'timer.expired', timer: kind });
+  }
+
+  /** A client may have come since the write has failed, and need not wait for the store. */
+  #retry(request: number): true {
+    const asked = this.account.requests.get(request);
+    if (asked?.type === 'store') {
+      this.account.requests.delete(request);
+      asked.entry.isDelayed = true;
+      noteMessage(this, asked.entry, 'store.refused');
+      acceptMessage(this, asked.entry, asked.entry.message);
+    } else {
+      this.storeAgain(request);
+      this.offerStored();
+    }
+    return true;
   }
 
   #advance(session: SessionRecord | undefined, event: SessionStepEvent): boolean {
