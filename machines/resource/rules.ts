@@ -106,6 +106,7 @@ const serverEntries = {
   'session.abandoned': always({ to: 'session' }),
   'answer.owed': always({ to: 'route' }),
   'answer.settled': always({ to: 'route' }),
+  'route.abandoned': always({ to: 'route' }),
   'route.displaced': always({ to: 'route' }),
   // The server takes directed presence back. With the next three, the address has learnt of it in another way.
   'directed.ended': always(toAddress(roomEvents.gone)),

@@ -159,7 +159,7 @@ test('an example that stores nothing is refuted where the right one passes', asy
     [{ by: 'romeo@verona.test/phone', does: 'close' }],
     [{ by, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' }],
   ];
-  const wrong = variant("query('INSERT", "void ('INSERT");
+  const wrong = variant("query('INSERT", "Array('INSERT");
   expect(await faultOf(first({ start: asServers(source) }), away)).toBeUndefined();
   expect(await faultOf(first({ start: asServers(wrong) }), away)).toMatch(/^arrivals/);
 });

@@ -4,6 +4,7 @@ import type { Element } from 'ltx';
 import type { EventObject } from 'xstate';
 import type { Ordered } from '../../../machines/engine/interpreter.ts';
 import { wireOf } from '../../../machines/resource/composition.ts';
+import type { LifecycleEvent } from '../../../machines/resource/rules.ts';
 import { isOwing, isWithheld } from '../../../machines/resource/visit.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wire } from '../../../machines/wires.ts';
@@ -21,8 +22,7 @@ import type { Answer } from './answers.ts';
 /** Takes an effect of a resource's stream. Of a replacement it is the account that has told the stream. */
 export function hearStream(kernel: Kernel, resource: Resource, cause: EventObject, effect: Ordered): void {
   const wire = wireOf(kernel.table.wiring ?? wires, 'stream', effect) as Wire | undefined;
-  if (wire === undefined || cause.type === 'resource.replaced') return;
-  kernel.advance(resource, { type: wire.event.type === 'stream.ended' ? 'stream.ended' : 'stream.lost' });
+  if (wire !== undefined && cause.type !== 'resource.replaced') kernel.advance(resource, wire.event as LifecycleEvent);
 }
 
 /** Takes presence that is not a broadcast of this server's users: a room's, or that of somebody who may have parted.
