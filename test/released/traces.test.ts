@@ -21,11 +21,19 @@ test('a simulation of 0.2.0 is replayed from its steps, with the same output', (
   const trace = decodeTrace(gunzipSync(readFileSync(new URL('simulation-0.2.0.jsonl.gz', import.meta.url))).toString());
   const replayed = [...replayers.simulation!(trace)];
   expect(replayed).toHaveLength(152);
-  expect(replayed.map(({ shown }) => shown)).toEqual(trace.steps.map(expectedOf));
+  // At a logout from a local room, a timer is now cancelled before the room's goodbye (DESIGN D21).
+  const timersApart = (shown: TraceStep['shown']) => Object.groupBy(shown, ({ to }) => String(to === 'timers'));
+  expect(replayed.map(({ shown }) => timersApart(shown))).toEqual(trace.steps.map(expectedOf).map(timersApart));
 });
 
 test('a record of 0.5.0 with a request during the wait for a stored message replays without a difference', async () => {
   const file = join(temporaryFolder(), 'session.jsonl');
   writeFileSync(file, gunzipSync(readFileSync(new URL('session-0.5.0.jsonl.gz', import.meta.url))));
+  expect(await replay(file, { print() {}, colours: false, json: true })).toMatchObject({ exitCode: 0 });
+});
+
+test('so does one in which sessions end in local rooms, whose steps nested then', async () => {
+  const file = join(temporaryFolder(), 'session.jsonl');
+  writeFileSync(file, gunzipSync(readFileSync(new URL('rooms-0.5.0.jsonl.gz', import.meta.url))));
   expect(await replay(file, { print() {}, colours: false, json: true })).toMatchObject({ exitCode: 0 });
 });

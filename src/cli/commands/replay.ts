@@ -2,6 +2,7 @@
  *  recorded. Not here: what a trace is (src/core/traces/trace.ts), how each kind is played again (properties/replay.ts), how a
  *  step looks (trace-text.ts). @module */
 import { isDeepStrictEqual } from 'node:util';
+import { inOwnOrder, withoutDrain } from '../../core/traces/order.ts';
 import { replayers } from '../../../properties/replay.ts';
 import { TraceError, decodeTrace, encodeLine } from '../../core/traces/trace.ts';
 import type { Trace, TraceHeader, TraceStep } from '../../core/traces/trace.ts';
@@ -72,7 +73,9 @@ async function play(trace: Trace, context: ReplayContext): Promise<Outcome> {
     context.print(isText ? stepText(step, context) : line.trimEnd());
     if (!known.has('copy.written') && step.transitions.some(({ to }) => to === 'written')) lacking.add('inbox');
     const recorded = steps[played];
-    difference ??= differenceOf(recorded && comparable(recorded), comparable(step));
+    const differenceIn = (view: typeof comparable) => differenceOf(recorded && view(recorded), view(step));
+    const exact = difference ?? differenceIn(comparable);
+    difference ??= exact && differenceIn((each) => inOwnOrder(withoutDrain(comparable(each)))) && exact;
     isBroken ||= step.broken !== undefined && step.broken.length > 0;
     played += 1;
     if (played % Math.ceil(steps.length / 10) === 0) progress?.(`replayed ${played} of ${steps.length} steps`);

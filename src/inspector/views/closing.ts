@@ -19,9 +19,7 @@ export function closingOf(subject: Subject): readonly Reason[] {
   const steps = log.items.filter((entry): entry is Step => 'machine' in entry && !entry.ignored);
   const first = steps.findIndex(({ machine, from, to }) => machine === 'stream' && goesOn(from) && !goesOn(to));
   const cause = steps[first];
-  // A stream hears of its replacement when the account's step has ended.
-  const replaced = steps.slice(0, first).findIndex(({ event }) => event.type === 'route.replaced');
-  const after = steps.slice(Math.max(0, first > 0 && replaced >= 0 ? replaced : first));
+  const after = steps.slice(Math.max(0, first));
   const began = cause === undefined ? unknownCause(log.dropped) : reason('cause', causeOf(cause), cause);
   if (cause?.event.type === 'session.taken') return [began];
   if (isAway(states.get('session'))) return [began, { step: 'session', text: 'The session continues. Its client can resume it and then gets everything that has arrived in the meantime. Other users do not see that the client was disconnected.', spec: 'XEP-0198 §5, DESIGN D6' }];
