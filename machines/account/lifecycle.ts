@@ -1,7 +1,7 @@
 /** Joins the machines of a resource to the messages of its account, and to the host. Spec: XEP-0198 §5, DESIGN D1, D5,
  *  D11. Not here: the table (../resource/rules.ts), what each call does to the messages (../messages/sessions.ts).
  *  @module */
-import type { AnyStateMachine } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
 import type { Snapshot } from '../engine/interpreter.ts';
 import type { Host, Session, SessionTimer } from '../messages/host.ts';
 import { followRank, followSessions, noteClosed, noteDraining, takeOver } from '../messages/sessions.ts';
@@ -37,8 +37,11 @@ export interface Performer {
   performInner?(effect: string, cause: Cause<string>): void;
   /** A machine has its new state, and its effects follow. */
   moved?(sent: Sent, before: Snapshot): void;
-  /** All that follows from an event for the stream or for presence is done. */
-  followed?(sent: Sent): void;
+  /** A wire leads to the stream. What that causes in the resource follows from `streamRules`.
+   *  @returns what is left to do, behind all that this causes */
+  tellStream?(event: EventObject): () => void;
+  /** All that follows from an event for presence is done. */
+  presenceChanged?(): void;
   /** Whether an address knows without directed presence that the resource is unavailable. */
   knows?(address: string): boolean;
 }
@@ -108,13 +111,19 @@ class SessionRun extends ResourceRun<BoundSession> {
   override send(sent: Sent, effect?: string): void {
     const { resource } = this;
     const { to, event, room = '' } = sent;
+    const { steps } = this.#host;
+    // Only a wrong wiring has this wire. As in the server that it shows, a local room answers before the route closes.
+    if (to === 'route' && effect === 'endDirected' && steps.hasWaiting)
+      return void steps.run(resource.account, event, () => super.send(sent));
+    const rest = to === 'stream' ? this.#performer.tellStream?.(event) : undefined;
     // The end of a session sees to its messages itself.
     if (to === 'presence' && event.type !== 'session.ended') {
       const { isAvailable, hasOptedOut, priority } = resource;
       super.send(sent);
       followRank(this.#host, resource, { isAvailable, hasOptedOut, priority });
     } else super.send(effect === 'endDirected' && this.#performer.knows?.(room) ? { to, event: known, room } : sent);
-    if (to === 'presence' || to === 'stream') this.#performer.followed?.(sent);
+    if (to === 'presence') this.#performer.presenceChanged?.();
+    if (rest !== undefined) steps.defer(rest);
   }
 
   protected transit(sent: Sent, state: Snapshot): Step<AnyStateMachine> {

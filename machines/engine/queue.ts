@@ -17,6 +17,11 @@ export class StepQueue {
     return this.#account;
   }
 
+  /** Whether anything waits for the end of that step. */
+  get hasWaiting(): boolean {
+    return this.#arisen !== undefined;
+  }
+
   /** Does something once the running step has ended, in order with all else that it has caused; at once without one. */
   defer(job: () => void): undefined {
     if (this.#account === undefined) job();

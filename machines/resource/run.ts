@@ -98,7 +98,7 @@ export abstract class ResourceRun<R extends ResourceRecord = ResourceRecord> imp
       else if (isMuted === true) this.#step({ to, event, room: this.#event?.room as string });
       else this.send({ to, event, room: this.#event?.room as string });
     }
-    this.#touched?.forEach((before, room) => retain(this.resource, room, before, this.#table.occupants !== undefined));
+    this.#touched?.forEach((before, room) => retain(this, room, before, this.#table.occupants !== undefined));
   }
 
   send(sent: Sent): void {

@@ -15,6 +15,8 @@ interface Run {
   send(wire: RoomWire<string>): void;
 }
 
+const hasEnded = (state: Visit['state']): boolean => state.hasTag('left') || state.hasTag('answered');
+
 /** Makes a visit the newest, also where its room was visited before. */
 export function renew(resource: ResourceRecord, room: string): Visit {
   const visits = (resource.visits ??= new Map<string, Visit>());
@@ -26,11 +28,15 @@ export function renew(resource: ResourceRecord, room: string): Visit {
 
 /** Forgets a room after a step in which its visit has ended. Without a clock that happens at once.
  *  @param before the state of the visit before that step */
-export function retain(resource: ResourceRecord, room: string, before: Visit['state'], hasClock: boolean): void {
+export function retain(run: Run, room: string, before: Visit['state'], hasClock: boolean): void {
+  const { resource } = run;
   const { visits, directed } = resource;
-  const state = visits?.get(room)?.state;
-  if (visits === undefined || state === undefined) return;
-  if (hasClock) return void ((isGone(resource) ? !isOwing(state) : state.hasTag('none')) && visits.delete(room));
+  const visit = visits?.get(room);
+  if (visits === undefined || visit === undefined) return;
+  // No route is left whose end would forget the room.
+  if (hasClock && isGone(resource) && hasEnded(visit.state)) run.send({ to: 'visit', event: roomEvents.closed, room });
+  const { state } = visit;
+  if (hasClock) return void (state.hasTag('none') && visits.delete(room));
   const forget = (each: string): unknown => visits.delete(each) && directed?.delete(each);
   const [was, is] = [retentionOf(before), retentionOf(state)];
   if (is === 'forgotten') forget(room);
@@ -66,7 +72,7 @@ function expireIfLeft(run: Run, { keepMs }: Occupants, room: string): void {
   const { state, leftAt = 0 } = run.resource.visits?.get(room) ?? {};
   if (state?.hasTag('left') !== true || run.at - leftAt < keepMs) return;
   run.send({ to: 'visit', event: roomEvents.expired, room });
-  retain(run.resource, room, state, true);
+  retain(run, room, state, true);
 }
 
 /** Rooms that the resource is in are among those that it may tell, so only such as never answer a leave can be more.
@@ -79,7 +85,6 @@ function makeRoom(run: Run, { limit }: Occupants, room: string): void {
     const event = isVisiting(resource, silent) ? ({ type: 'room.unreachable' } as const) : roomEvents.expired;
     run.send({ to: 'visit', event, room: silent });
   }
-  const hasEnded = (state: Visit['state']): boolean => state.hasTag('left') || state.hasTag('answered');
   const ended = roomsWhere(resource, hasEnded).filter((each) => each !== room);
   if (ended[0] !== undefined && ended.length >= limit) resource.visits?.delete(ended[0]);
 }

@@ -150,7 +150,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
   const all = withCommands(config, fixed);
   const kernel = new Kernel(config, all, secretsOf(config), (of) => ({
     observe: observing(of),
-    stream: (stream, event) => advanceStream(of, stream, event),
+    stream: (stream, event, schedule) => advanceStream(of, stream, event, schedule),
     whenIdle: (stream) => whenIdle(of, stream),
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),
     expel: (account) => expel(of, account),

@@ -29,20 +29,20 @@ export class Effects implements Performer {
   readonly #kernel: Kernel;
   readonly #resource: Resource;
   readonly #occasion: Occasion;
-  readonly #isReplaced: boolean;
   readonly #wasShown: boolean;
   #stanza: Element | undefined;
-  /** The state of the last visit that has taken an event, before that. */
+  /** Whether the last visit that has taken an event was unrequested before. */
   #wasUnrequested = false;
+  /** A goodbye waits for the end of the step. */
+  #hasSpoken = false;
   /** Those who were told directly, and need no goodbye of their own. */
   #knowing: ReadonlySet<string> | undefined;
 
-  constructor(kernel: Kernel, resource: Resource, event: string | undefined, occasion: Occasion = {}) {
+  constructor(kernel: Kernel, resource: Resource, occasion: Occasion = {}) {
     this.#kernel = kernel;
     this.#resource = resource;
     this.#occasion = occasion;
     this.#stanza = occasion.stanza;
-    this.#isReplaced = event === 'resource.replaced';
     this.#wasShown = resource.isShown;
   }
 
@@ -86,7 +86,7 @@ export class Effects implements Performer {
       case 'redistributeQueue':
         return to === 'route' ? conclude(kernel, resource) : undefined;
       case 'closeRoute':
-        return end.closeRoute(kernel, resource);
+        return end.closeRoute(kernel, resource, this.#hasSpoken);
       default:
         return effect satisfies never;
     }
@@ -137,17 +137,20 @@ export class Effects implements Performer {
     }
   }
 
-  followed({ to, event }: Sent): void {
+  presenceChanged(): void {
+    presence.followPresence(this.#kernel, this.#resource, this.#wasShown, this.#occasion.stanza);
+  }
+
+  tellStream(event: StreamEvent): () => void {
     const [kernel, resource] = [this.#kernel, this.#resource];
-    if (to === 'presence') return presence.followPresence(kernel, resource, this.#wasShown, this.#occasion.stanza);
-    // The stream has reported its loss itself.
-    if (event.type === 'stream.lost') return;
     const { stream } = resource;
-    kernel.steps.defer(() => {
-      // A stream hears of its replacement, and not of the closing that this causes.
-      if (!this.#isReplaced || event.type !== 'route.closed') kernel.wiring.stream(stream, event as StreamEvent);
-      refuseClaim(kernel, resource);
-    });
+    // This one ends the session, behind the event that `awaitAck` has queued.
+    if (event.type === 'stream.suspended') return () => kernel.wiring.stream(stream, event);
+    let perform = (): void => {};
+    // A stream that loses its session is owed nothing, and one that is lost has said so itself.
+    if (event.type === 'session.taken') kernel.wiring.stream(stream, event);
+    else if (event.type !== 'stream.lost') kernel.wiring.stream(stream, event, (effects) => (perform = effects));
+    return () => (perform(), event.type === 'route.closed' && refuseClaim(kernel, resource));
   }
 
   knows(address: string): boolean {
@@ -198,10 +201,12 @@ export class Effects implements Performer {
       return write(kernel, resource, parcelOf(stanza));
     }
     if (cause !== 'wait.ended' && !isUnrequested) return put(kernel, resource, parcelOf(stanza));
+    if (stream.state.hasTag('closed')) return;
+    this.#hasSpoken = true;
     kernel.steps.defer(() => {
       // A room of this server has said its own goodbye by now (events.ts).
       const isDue = isUnrequested ? admits(kernel, resource, stanza) : visits?.has(room) === true;
-      if (isDue && !stream.state.hasTag('closed')) kernel.send(stream, serialize(stanza));
+      if (isDue) kernel.send(stream, serialize(stanza));
     });
   }
 }

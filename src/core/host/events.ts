@@ -39,7 +39,7 @@ export function hearPresence(kernel: Kernel, to: Jid, presence: Element, deliver
   } else if (!kernel.former.has(resource.jid)) hearAnswer(kernel, resource, from, answer, deliver);
   else if (visit !== undefined) {
     // A replaced session waits for nobody, but a room of this server answers before the stream has ended.
-    if (resource.stream.isBound && answer.type === 'room.left' && admits(kernel, resource, presence))
+    if (resource.stream.state.hasTag('closing') && answer.type === 'room.left' && admits(kernel, resource, presence))
       kernel.send(resource.stream, serialize(readdressed(presence, { to: resource.jid })));
     kernel.advance(resource, { ...answer, room: from.bare, nick: from.resource ?? '' });
   }

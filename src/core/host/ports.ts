@@ -72,7 +72,7 @@ export const portsOf = (host: Kernel): Kernel['ports'] => ({
 
   startTimer: (resource: Resource, timer: TimerKind) => startTimer(host, resource, timer),
   cancelTimer: (resource: Resource, timer: TimerKind) => cancelTimer(host, resource, timer),
-  performerOf: (resource: Resource, event, occasion) => new Effects(host, resource, event?.type, occasion),
+  performerOf: (resource: Resource, _event, occasion) => new Effects(host, resource, occasion),
 
   decided: ({ to }: Entry, message: Element, reach: Reach<Resource>) =>
     host.onDecision?.(decisionOf(host, message, to, reach)),

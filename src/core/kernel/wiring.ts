@@ -25,8 +25,9 @@ export interface Concerned {
 export interface Wiring {
   /** Adds an observer, and returns the function that removes it. */
   observe(observer: Observer): () => void;
-  /** False when the event means nothing in the stream's state. */
-  stream(stream: Stream, event: StreamEvent | TimerEvent): boolean;
+  /** False when the event means nothing in the stream's state.
+   *  @param schedule is given what carries out the effects, if they are not due at once */
+  stream(stream: Stream, event: StreamEvent | TimerEvent, schedule?: (perform: () => void) => void): boolean;
   /** The stanza at hand is done with: the next one of the stream may be processed. */
   whenIdle(stream: Stream): void;
   /** Changes what the filter depends on, and tells those for whom that makes a difference

@@ -92,20 +92,23 @@ export function releaseOutbox(kernel: Kernel, resource: Resource): void {
   advanceOutbox(kernel, resource, { type: 'queue.released' });
 }
 
-export function closeRoute(kernel: Kernel, resource: Resource): void {
+/** @param owesGoodbyes they follow the step, and the client's last count follows them */
+export function closeRoute(kernel: Kernel, resource: Resource, owesGoodbyes: boolean): void {
   const { account, outbox, stream } = resource;
   if (account.resources.size === 0) kernel.reconciler?.unwatch(account.jid);
   kernel.draining.delete(resource);
   kernel.missed.losing(resource);
   kernel.missed.ended(resource);
-  if (outbox !== undefined && stream.state.hasTag('suspended')) remember(kernel, resource);
+  if (outbox !== undefined && !stream.state.hasTag('closed')) {
+    // Or the client sends again what was handled (XEP-0198 §4).
+    const acknowledge = (): void => kernel.send(stream, ackXml(outbox.state.context.handled));
+    if (owesGoodbyes) kernel.steps.defer(acknowledge);
+    else acknowledge();
+    if (stream.state.hasTag('suspended')) remember(kernel, resource);
+  }
   askIfAwaited(kernel, resource);
   dropDeferred(resource);
   arriveOrNot(kernel, resource);
   // The account stays for the rooms' answers, and for what the rest of the step gives back.
-  const last = retaining(kernel, account, () => {
-    // Or the client sends again what was handled (XEP-0198 §4).
-    if (outbox && !stream.state.hasTag('closed')) kernel.send(stream, ackXml(outbox.state.context.handled));
-  });
-  kernel.steps.defer(last);
+  kernel.steps.defer(retaining(kernel, account, () => {}));
 }

@@ -37,7 +37,9 @@ type StreamEffect = EffectOf<typeof stepStream.machine>;
 
 /** Advances a stream by one event and carries out what follows; false when the event means nothing
  *  in the stream's state. */
-export function advanceStream(kernel: Kernel, stream: Stream, event: StreamEvent | TimerEvent): boolean {
+export function advanceStream(
+  kernel: Kernel, stream: Stream, event: StreamEvent | TimerEvent, schedule = (perform: () => void): void => perform(),
+): boolean {
   const { state, effects, ignored } = kernel.transit('stream', stream.id, stepStream, stream.state, event);
   stream.state = state;
   if (stream.isBound && !state.hasTag('bound')) forgetRequest(kernel, stream);
@@ -46,10 +48,12 @@ export function advanceStream(kernel: Kernel, stream: Stream, event: StreamEvent
   if (state.hasTag('closed')) kernel.streams.delete(stream.id);
   // It has ended before it had the session that it asked for.
   if (stream.claims !== undefined && !state.hasTag('negotiating') && !stream.isBound) dropClaim(kernel, stream.claims);
-  for (const effect of effects) {
-    perform(kernel, stream, effect);
-    if (stream.resource !== undefined) hearStream(kernel, stream.resource, event, effect);
-  }
+  schedule(() => {
+    for (const effect of effects) {
+      perform(kernel, stream, effect);
+      if (stream.resource !== undefined) hearStream(kernel, stream.resource, event, effect);
+    }
+  });
   return !ignored;
 }
 
