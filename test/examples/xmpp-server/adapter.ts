@@ -1,5 +1,6 @@
 /** The example as a server for `checkServer`, with a simulated clock and sockets. @module */
 import { EventEmitter } from 'node:events';
+import { DatabaseSync } from 'node:sqlite';
 import { SimulatedClock } from 'xstate';
 import type { TestedServer } from '../../../properties/index.ts';
 import { compile } from './source.ts';
@@ -7,13 +8,16 @@ import { compile } from './source.ts';
 /** A server whose sockets take and give the frames of RFC 7395. It has done all that is due when a call returns. */
 export function simulated(text: string) {
   const start = compile(text);
-  return () => {
+  return (database?: DatabaseSync) => {
     const clock = new SimulatedClock();
-    const accept = start({
-      setTimeout: (run, delayMs) => clock.setTimeout(run, delayMs),
-      clearTimeout: (id) => clock.clearTimeout(id),
-      now: () => clock.now(),
-    });
+    const accept = start(
+      {
+        setTimeout: (run, delayMs) => clock.setTimeout(run, delayMs),
+        clearTimeout: (id) => clock.clearTimeout(id),
+        now: () => clock.now(),
+      },
+      database,
+    );
     return {
       advance: (ms: number) => clock.increment(ms),
       open(hear: (xml: string) => void) {
@@ -47,16 +51,18 @@ const offers = {
 export function serverOf(text: string): () => TestedServer {
   const start = simulated(text);
   return () => {
-    const { advance, open } = start();
+    const database = new DatabaseSync(':memory:');
+    let server = start(database);
     const connect: TestedServer['connect'] = (jid, hear) => {
       const [name = '', resource] = jid.split(/@localhost\/?/);
-      const line = open((xml) => {
+      const line = server.open((xml) => {
         if (!xml.startsWith('<success')) hear(xml.startsWith('<close') ? '</stream:stream>' : xml);
       });
       line.send(authOf(name));
       if (resource) line.send(bindOf(resource));
       return { ...line, send: (xml) => line.send(xml.startsWith('</') ? '<close/>' : xml) };
     };
-    return { advance, connect, connectUnbound: connect, offers };
+    const restart = () => void (server = start(database));
+    return { advance: (ms) => server.advance(ms), restart, connect, connectUnbound: connect, offers };
   };
 }

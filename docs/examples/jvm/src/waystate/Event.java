@@ -61,6 +61,10 @@ public record Event(Map<String, Object> fields) {
     return of("stream.lost").with("session", session);
   }
 
+  public static Event serverRestarted() {
+    return of("server.restarted");
+  }
+
   public static Event acksEnabled(String session) {
     return of("acks.enabled").with("session", session);
   }
