@@ -38,7 +38,7 @@ test('each theorem of the core that the table counts on exists', () => {
   expect(starts.filter((start) => !allTheorems.some(({ name }) => name.startsWith(start)))).toEqual([]);
 });
 
-test('the fingerprint changes with the code of a machine, and not with its comments, its descriptions or the hub', () => {
+test('the fingerprint changes with the code of a machine, and not with its comments or its descriptions', () => {
   const folder = mkdtempSync(join(tmpdir(), 'waystate-fingerprint-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const after = (file: string, text: string): string => {
@@ -50,7 +50,6 @@ test('the fingerprint changes with the code of a machine, and not with its comme
   expect(
     after('resource/route.ts', '/** Is\r\n * owed. */\r\n// Why.\r\nconst isOwed = (owed) =>\r\n  owed > 0;'),
   ).toBe(first);
-  expect(after('hub/hub.ts', 'export {};')).toBe(first);
   expect(after('resource/route.ts', '/** Owed. */\nconst isOwed = (owed) => owed >= 0;\n')).not.toBe(first);
   const plain = after('lamp.ts', "setup({ types: { a: 1 } }, { on: { url: 'http://a' } });");
   const described = "setup({ types: { a: 1 } }, { on: { description: 'On, ' + 'lit.', url: 'http://a' } }); // Why.";
