@@ -14,7 +14,10 @@ const rows: readonly (readonly (readonly [folder: string, about: string])[])[] =
     ['src/config', 'keys and their checks'], ['src/runtime', 'sockets, TLS, SASL'], ['src/inspector', 'the page'],
     ['src/stores', 'memory, SQL'], ['src/machine-formats', 'diagrams, SCXML'],
   ],
-  [['src/core', 'a whole server without I/O: step(input, at) → effects'], ['src/hub', 'chat without XMPP']],
+  [
+    ['src/core', 'a whole server without I/O'], ['src/hub', 'chat without XMPP'],
+    ['src/account-host', 'accounts for other servers'],
+  ],
   [['machines', 'the lifecycles as statecharts, and the tables of delivery']],
 ];
 

@@ -72,7 +72,8 @@ export function compile(files: readonly string[], out: string): void {
 
 /** Programs serve the folder of `waystate/machines` to browsers, so it must have all that the entry point imports. */
 function moveHub(out: string): void {
-  const moved = (file: string): string => file.replace(/^src\/(?=hub\/|store-wrappers\.)/, 'machines/');
+  const moved = (file: string): string =>
+    file.replace(/^src\/(?=hub\/|account-host\/|store-wrappers\.)/, 'machines/');
   for (const file of globSync('**/*.{js,ts}', { cwd: out }).map((name) => name.replaceAll(sep, '/'))) {
     const redirected = (target: string): string =>
       posix.relative(dirname(moved(file)), moved(posix.join(file, '..', target))).replace(/^(?!\.)/, './');
@@ -80,7 +81,7 @@ function moveHub(out: string): void {
     mkdirSync(join(out, dirname(moved(file))), { recursive: true });
     renameSync(join(out, file), join(out, moved(file)));
   }
-  rmSync(join(out, 'src/hub'), { recursive: true });
+  for (const folder of ['src/hub', 'src/account-host']) rmSync(join(out, folder), { recursive: true });
 }
 
 /** The declaration files that the entry points lead to. `exports` lets no program import the others. */
