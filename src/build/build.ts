@@ -85,8 +85,8 @@ function moveHub(out: string): void {
 }
 
 /** The declaration files that the entry points lead to. `exports` lets no program import the others. */
-function publicDeclarations(out: string): ReadonlySet<string> {
-  const entries = Object.values(packageFile.exports).flatMap((entry) => (typeof entry === 'string' ? [] : entry.types));
+export function publicDeclarations(out: string, exported = Object.values(packageFile.exports)): ReadonlySet<string> {
+  const entries = exported.flatMap((entry) => (typeof entry === 'string' ? [] : entry.types));
   const reached = new Set(entries.map((file) => join(out, file.replace('./dist/', ''))));
   for (const file of reached) {
     const { importedFiles, referencedFiles } = ts.preProcessFile(readFileSync(file, 'utf8'));

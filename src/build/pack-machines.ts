@@ -1,12 +1,12 @@
 /** `npm run pack:machines`: the package `waystate-machines`, with the machines, the hub and its client, as an archive
  *  in the current folder. It is made of the same sources as `waystate`, and depends on XState alone. @module */
 import { execSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkMachines } from '../machine-formats/source/derived.ts';
 import whole from '../../package.json' with { type: 'json' };
-import { change, compile, nameModules, widenTags } from './build.ts';
+import { change, compile, nameModules, publicDeclarations, widenTags } from './build.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -39,9 +39,13 @@ function assemble(folder: string): void {
   checkMachines();
   const sources = entries.map(([, entry]) => join(root, entry['waystate-source']));
   compile(sources, join(folder, 'dist'));
-  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
-    if (name.endsWith('.d.ts')) change(join(folder, name), (text) => renamed(widenTags(nameModules(text))));
-  }
+  const declarations = globSync('**/*.d.ts', { cwd: folder }).map((name) => join(folder, name));
+  for (const file of declarations) change(file, (text) => renamed(widenTags(nameModules(text))));
+  const needed = publicDeclarations(
+    join(folder, 'dist'),
+    entries.map(([, entry]) => entry),
+  );
+  for (const file of declarations) if (!needed.has(file)) rmSync(file);
   const copies = {
     LICENSE: 'LICENSE',
     'README.md': 'machines/README.md',
