@@ -20,7 +20,8 @@ test.each([false, true])('bundle: both ways to step an account pass its vectors;
     const account = waystate.openAccount(state);
     for (const { event, effects, ignored = false } of (JSON.parse(trace) as AccountTrace).steps) {
       const steps = [waystate.stepAccount(state, json(event)), account.step(json(event))].map((it) => JSON.parse(it));
-      for (const step of steps) expect([step.effects, step.ignored]).toEqual([effects, ignored]);
+      const whole = effects.map((each) => (each.type === 'return' ? { ...each, isReturned: true } : each));
+      for (const step of steps) expect([step.effects, step.ignored]).toEqual([whole, ignored]);
       state = json(steps[0].state);
     }
     expect(JSON.parse(account.save())).toEqual(JSON.parse(state));

@@ -85,8 +85,8 @@ export const acts: Readonly<Record<string, Act>> = {
   'visit room.refused': explored('a room refuses the client, or presence to it comes back as an error'),
 };
 
-/** One object for each event, since a table remembers steps by it. */
-const known = new Map<string, object>(Object.values(events).map((event) => [event.type, event]));
+/** One object for each event, since a table remembers steps by it. Of two with one type, the later counts. */
+const known = new Map<string, object>([...Object.values(events), events.gone].map((event) => [event.type, event]));
 function eventOf({ machine, event }: Seen): object {
   // Of other machines' events only the type is read.
   const isWhole = machine === 'presence' || machine === 'visit';
