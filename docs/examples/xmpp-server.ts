@@ -35,7 +35,7 @@ interface Session {
   presence?: Element | undefined;
   /** Why the server ends the stream. */
   error?: StreamError;
-  /** What waits until the client's earlier messages are safe: the counting of its stanzas, and the answers to `<r/>`. */
+  /** What waits until the client's earlier messages are safe: counting its stanzas, and answering `<r/>`. */
   readonly pending: { isSafe: boolean; readonly run: () => unknown }[];
   /** XEP-0198: how many stanzas each side has handled, and those that the client has not acknowledged. */
   acks?: { handled: number; acknowledged: number; readonly queue: { xml: string; number: number | undefined }[] };

@@ -40,7 +40,7 @@ export class StepQueue {
       const arisen = this.#arisen;
       this.#account = this.#arisen = undefined;
       ended?.();
-      if (arisen !== undefined) for (const job of arisen) job();
+      if (arisen !== undefined) runAll(arisen);
     }
   }
 
@@ -48,4 +48,17 @@ export class StepQueue {
   assertRunning(account: object): void {
     invariant(this.#account === account, 'an account changes only in a step of its own');
   }
+}
+
+/** A job that throws, such as an extension's, must not keep a later one from closing a stream. */
+function runAll(jobs: readonly (() => void)[]): void {
+  const errors: unknown[] = [];
+  for (const job of jobs) {
+    try {
+      job();
+    } catch (error) {
+      errors.push(error);
+    }
+  }
+  if (errors.length > 0) throw errors[0];
 }

@@ -80,13 +80,19 @@ export abstract class ResourceRun<R extends ResourceRecord = ResourceRecord> imp
 
   #holds({ session, route, directed, timer }: Condition = {}): boolean {
     const { resource } = this;
-    const isSo = (address: string): boolean => directedAt(resource, address).tags.has(directed as string);
     return (
       (session === undefined || resource.session.tags.has(session))
       && (route === undefined || resource.route.tags.has(route))
-      && (directed === undefined || this.addressesIn(this.#event?.room as string).some(isSo))
+      && (directed === undefined || this.#hasTold(directed))
       && (timer === undefined || timer === this.#event?.timer)
     );
+  }
+
+  /** Whether an address in the event's room has a tag. Mostly it is that of the event, which spares a search. */
+  #hasTold(tag: string): boolean {
+    const { room = '', nick } = this.#event ?? {};
+    const hasTag = (address: string): boolean => directedAt(this.resource, address).tags.has(tag);
+    return (this.#table.occupants !== undefined && hasTag(`${room}/${nick}`)) || this.addressesIn(room).some(hasTag);
   }
 
   #follow(sends: readonly Send[], given: EventObject): void {

@@ -59,8 +59,8 @@ export type AccountsEffect<Message> =
  *  @typeParam Cause what an event passes on to its effects, such as the client's presence */
 export interface AccountsOptions<Message, Cause = undefined> {
   readonly store: AccountsStore<Message>;
-  /** Carries out an effect. It may call `send`. A message in `return` stays saved until the error that you `send` for it
-   *  is safe, and until a promise that you return is fulfilled. */
+  /** Carries out an effect. It may call `send`. A message in `return` stays saved until the error that you `send` for
+   *  it is safe, and until a promise that you return is fulfilled. */
   perform(user: string, effect: AccountsEffect<Message>, cause: Cause | undefined): unknown;
   /** As for `initialAccount`, but `window` is 100, `queueLimit` is 10,000 and `storeRanges` is true unless given. */
   readonly settings?: Partial<AccountSettings> & AccountOptions;

@@ -1,5 +1,6 @@
-/** What ten times the messages or rooms cost a program that embeds an account: `npm run bench -- --only embedding`. Each
- *  figure is the least processor time of five turns. `--before DIR` adds the `stepAccount` of another checkout. @module */
+/** What ten times the messages or rooms cost a program that embeds an account: `npm run bench -- --only embedding`.
+ *  Each figure is the least processor time of five turns. `--before DIR` adds the `stepAccount` of another checkout.
+ *  @module */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';

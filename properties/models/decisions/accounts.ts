@@ -1,5 +1,5 @@
-/** A program on `createAccounts` that crashes at any moment, with a store that is slow, full or failing. Romeo writes to
- *  Juliet, and is away until the end. Spec: XEP-0198 §4, DESIGN D7, D11. @module */
+/** A program on `createAccounts` that crashes at any moment, with a store that is slow, full or failing. Romeo writes
+ *  to Juliet, and is away until the end. Spec: XEP-0198 §4, DESIGN D7, D11. @module */
 import { SimulatedClock } from 'xstate';
 import type { Accounts, AccountsEffect, AccountsEvent } from '../../../machines/index.ts';
 import type { Random } from '../../world/random.ts';

@@ -47,3 +47,17 @@ test.for(['stream.ended', 'resource.replaced'])('after %s, a local room answers 
   expect(goodbyes).toEqual([expect.stringContaining('<occupant-id ')]);
   expect(steps.join(' ')).toContain(`${type} end room.left end`);
 });
+
+test('an extension that throws at a logout keeps no stream open, and no account in memory', async () => {
+  const passed = (_: unknown, { stanza }: { stanza: { attrs: { type?: string } } }) => {
+    if (stanza.attrs.type === 'unavailable') throw new Error('a fault of the extension');
+  };
+  const world = new InProcess({ features: [{ name: 'faulty', passed }] });
+  world.tolerant = true;
+  await world.account('juliet');
+  const juliet = await world.connect('juliet', 'phone');
+  juliet.send('<presence/></stream:stream>');
+  expect(await readToEnd(juliet)).toContain('type="unavailable"');
+  await world.settle();
+  expect(world.core.census()).toMatchObject({ accounts: 0, streams: 0 });
+});
