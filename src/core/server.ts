@@ -23,6 +23,7 @@ import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
 import { observing } from './watching/observers.ts';
 import type { Observer, Place } from './kernel/observer.ts';
+import { forgetParted } from './presence/directed.ts';
 import { editGroups, regroupLater } from './presence/groups.ts';
 import { changePrivacy } from './presence/privacy-change.ts';
 import { enqueue, whenIdle } from './streams/queue.ts';
@@ -155,6 +156,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),
     expel: (account) => expel(of, account),
     arrive: (stanza, to) => arrive(of, stanza, to),
+    forgetParted: (resource) => forgetParted(of, resource),
     hearPresence: (to, presence, pass) => hearPresence(of, to, presence, pass),
     deliver: (stanza, to) => deliver(of, stanza, to),
     admitRequest: (iq, from, to) => admitRequest(of, iq, from, to),

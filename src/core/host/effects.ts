@@ -14,7 +14,7 @@ import type { Kernel, Occasion } from '../kernel/kernel.ts';
 import { write } from '../kernel/write.ts';
 import { releasePresence } from '../messages/held.ts';
 import * as presence from '../presence/broadcast.ts';
-import { forgetParted, hasLongParted, routeDirected } from '../presence/directed.ts';
+import { routeDirected } from '../presence/directed.ts';
 import { followDirected, noteVisited, partFromRoom } from '../presence/told.ts';
 import { admits } from '../privacy/filter.ts';
 import * as end from '../sessions/end.ts';
@@ -35,7 +35,7 @@ export class Effects implements Performer {
   #wasUnrequested = false;
   /** A goodbye waits for the end of the step. */
   #hasSpoken = false;
-  /** Those who were told directly, and need no goodbye of their own. */
+  /** Those who were told directly, and hear the broadcast too. */
   #knowing: ReadonlySet<string> | undefined;
 
   constructor(kernel: Kernel, resource: Resource, occasion: Occasion = {}) {
@@ -62,7 +62,6 @@ export class Effects implements Performer {
       case 'echoAvailable':
         return presence.echo(kernel, resource, this.#available());
       case 'broadcastAvailable':
-        if (resource.parted !== undefined) kernel.steps.defer(() => forgetParted(kernel, resource));
         return presence.broadcast(kernel, resource, this.#available());
       case 'echoUnavailable':
         return presence.echo(kernel, resource, this.#unavailable());
@@ -160,10 +159,9 @@ export class Effects implements Performer {
   /** Who hears the broadcast is settled before anybody is told, since a bare JID that was withdrawn from does not. */
   #findKnowing(): void {
     const [kernel, resource] = [this.#kernel, this.#resource];
-    const knows = (address: string): boolean =>
-      hasLongParted(kernel, resource, address)
-      || (this.#wasShown && presence.hearsBroadcast(kernel, resource, address));
-    this.#knowing = resource.directed && new Set([...resource.directed.keys()].filter(knows));
+    if (resource.directed === undefined || !this.#wasShown) return;
+    const addresses = [...resource.directed.keys()];
+    this.#knowing = new Set(addresses.filter((each) => presence.hearsBroadcast(kernel, resource, each)));
   }
 
   #sendDirected(address: string, isOwn: boolean, cause: string): void {

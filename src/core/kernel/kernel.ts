@@ -234,6 +234,9 @@ export class Kernel extends TaskRunner implements Host {
 
   /** Advances an account by an event of one of its sessions; behind the step that runs, if one does. */
   advance(resource: Resource, event: SessionStepEvent, occasion?: Occasion): void {
+    // Any such event may change the resource's presence, of which those who have long parted are not to hear.
+    if (resource.parted !== undefined && !('room' in event) && event.type in this.table.entries)
+      this.steps.defer(() => this.wiring.forgetParted(resource));
     advanceSession<Occasion>(this, resource, event, occasion);
   }
 
@@ -248,7 +251,8 @@ export class Kernel extends TaskRunner implements Host {
       return this.steps.defer(() => resource.hasEnded || this.dismiss(resource, error));
     // The app may be frozen, with its connection open.
     if (!resource.isDetached) resource.push?.advance({ type: 'session.terminated' });
-    if (resource.isDetached) this.advance(resource, { type: 'session.abandoned', reason: error.text ?? error.condition });
+    if (resource.isDetached)
+      this.advance(resource, { type: 'session.abandoned', reason: error.text ?? error.condition });
     else this.wiring.stream(resource.stream, { type: 'stream.failed', ...error });
   }
 

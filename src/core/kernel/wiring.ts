@@ -39,6 +39,8 @@ export interface Wiring {
   arrive(stanza: Element, to: Jid): Task | undefined;
   /** Takes presence that may be the answer of a room (host/events.ts). */
   hearPresence(to: Jid, presence: Element, deliver: () => void): void;
+  /** Forgets the recipients of directed presence that have parted, as far as that is due (presence/directed.ts). */
+  forgetParted(resource: Resource): void;
   /** Routes a stanza to any address (destination.ts). */
   deliver(stanza: Element, to: Jid): void;
   /** Asks the limit on strangers about a request to an account; undefined where the limit doesn't apply. */

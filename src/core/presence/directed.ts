@@ -1,5 +1,6 @@
 /** Directed presence: a resource tells somebody of itself by name, and they are told when it goes. Spec: RFC 6121 §4.6.
- *  Not here: when (machines/resource/directed-presence.ts), who has been told (told.ts), what rooms answer (host/). @module */
+ *  Not here: when (machines/resource/directed-presence.ts), who has been told (told.ts), what rooms answer (host/).
+ *  @module */
 import type { Element } from 'ltx';
 import { isJoin } from '../stanzas/presence-event.ts';
 import type { DirectedPresenceEvent } from '../../../machines/resource/directed-presence.ts';
@@ -96,18 +97,13 @@ export function hasGone(kernel: Kernel, address: string): boolean {
 /** Forgets those who have parted (RFC 6121 §4.6.1). A room that has put the resource out is forgotten once all that may have crossed its word
  *  has been answered (THEOREMS A4). Somebody else may still believe in the resource, so it is told, when there are too many of them. */
 export function forgetParted(kernel: Kernel, resource: Resource): void {
+  const { config: { delays, directedLimit }, at } = kernel;
   const { parted } = resource;
-  for (const [address, { isKnown }] of parted ?? []) {
-    const isTooMany = (parted?.size ?? 0) > kernel.config.directedLimit;
-    if ((isKnown && isTooMany) || hasLongParted(kernel, resource, address)) forget(kernel, resource, address);
+  for (const [address, { at: since, isKnown }] of parted ?? []) {
+    const isTooMany = (parted?.size ?? 0) > directedLimit;
+    if (isKnown && (isTooMany || at - since >= delays.drainTimeout)) forget(kernel, resource, address);
     else if (isTooMany) endDirected(kernel, resource, address);
   }
-}
-
-/** Whether a room has put the resource out, and all that may have crossed its word has been answered. */
-export function hasLongParted({ at, config }: Kernel, { parted }: Resource, address: string): boolean {
-  const parting = parted?.get(address);
-  return parting?.isKnown === true && at - parting.at >= config.delays.drainTimeout;
 }
 
 /** An entity that was told directly is told that the resource is not available to it any more. */
