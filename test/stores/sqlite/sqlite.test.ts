@@ -212,9 +212,9 @@ describe('sqlite, the thread', () => {
     const namesIn = (folder: string): string[] =>
       readdirSync(new URL(folder, sources), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`);
     const isForStore = (name: string): boolean =>
-      /^\w+\/(stores\/.*|core\/retention|core\/store\/[^/]*)\.ts$/.test(name);
+      /^\w+\/(stores\/.*|store-wrappers|core\/retention|core\/store\/[^/]*)\.ts$/.test(name);
     writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
-    for (const name of ['src', 'machines'].flatMap(namesIn).filter(isForStore)) {
+    for (const name of namesIn('src').filter(isForStore)) {
       const source = readFileSync(new URL(name, sources), 'utf8');
       const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2024, rewriteRelativeImportExtensions: true };
       mkdirSync(dirname(join(directory, name)), { recursive: true });
