@@ -55,7 +55,7 @@ test('a step that does nothing breaks each statement, or leaves it without a wit
   const step: typeof stepAccount = (state) => ({ state, effects: [], ignored: false, isIdle: true });
   const systems = accountScopes.map((scope) => new AccountSystem(scope, exactHost, { step }));
   const broken = new Set(systems.flatMap((system) => [...explore(system).broken.keys()]));
-  expect(broken).toEqual(new Set(['T1.e no wait for presence', 'T3 nothing lost']));
+  expect(broken).toEqual(new Set(['T1.e no wait for presence', 'T3 nothing lost', 'T3 a crash']));
   expect(systems.flatMap(({ witnesses }) => [...witnesses.keys()]).filter((name) => !broken.has(name))).toEqual([]);
 });
 

@@ -71,7 +71,7 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
     juliet.send('</stream:stream>');
     await arrow('route.closed').last().waitFor();
     await arrow('drain.begun').first().click();
-    await page.locator('aside.arrow', { hasText: /draining.*DESIGN D5/s }).waitFor();
+    await page.locator('aside.arrow', { hasText: 'routes drain before closing' }).waitFor();
     await pictured(`${name}-end`);
     await check(page, `sequence-${name}`, name === 'light');
     expect(await page.textContent('main')).not.toContain('Wherefore');
