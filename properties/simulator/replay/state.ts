@@ -80,6 +80,8 @@ export function extensionIn(kernel: Kernel, account: Account, awaited: Awaited, 
   const reasons = {
     settings: !canSetAside || kernel.config.offlineWait === undefined,
     removal: isLeaving,
+    // Only a session that the server has suspended is still heard after its end.
+    stop: sessions.some(({ session }) => session.context.isSuspended),
     'privacy list': privacy !== undefined,
     archive:
       held.some(({ type }) => type === 'archiving')
