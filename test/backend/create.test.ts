@@ -5,7 +5,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import { writeRoom } from '../../properties/world/contents.ts';
 import type { StoreRequest } from '../../src/core/store/store.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
-import { drain, joining, until } from '../embedded/embedded.ts';
+import { drain, joining, temporaryFolder, until } from '../embedded/embedded.ts';
 import type { MissedEvent } from '../../src/core/chat-event.ts';
 import { Receiver } from '../webhooks/receiver.ts';
 import { conversationName } from '../../src/core/rooms/creation.ts';
@@ -62,6 +62,43 @@ test('a repetition only adds members, and another id is another room', async () 
   }
 });
 
+const registration = (nick: string): string =>
+  `<iq type="set" id="r" to="${room}"><query xmlns="jabber:iq:register"><x xmlns="jabber:x:data" type="submit">`
+  + '<field var="FORM_TYPE" type="hidden"><value>http://jabber.org/protocol/muc#register</value></field>'
+  + `<field var="muc#register_roomnick"><value>${nick}</value></field></x></query></iq>`;
+
+test('nobody else registers or enters with a reserved nick, also after a restart', async () => {
+  const data = temporaryFolder();
+  const first = await withBackend({ data });
+  await first.call('conversations.create', { ...order, nicks: { juliet: 'Seller' } });
+  await first.call('conversations.create', order);
+  await first.server.stop();
+  const { online } = await withBackend({ data }, 'second');
+  const [juliet, romeo] = [await online('juliet'), await online('romeo')];
+  for (const attempt of [registration('seller'), joining(name, 'SELLER')]) {
+    romeo.send(attempt);
+    expect(String(await until(romeo, '<error'))).toContain('<conflict');
+  }
+  juliet.send(joining(name, 'Seller'));
+  expect((await until(juliet, 'code="110"')).attrs.from).toBe(`${room}/Seller`);
+});
+
+test('a repetition takes a nick from a member only if it gives him another, and he is not using it', async () => {
+  const { call, online } = await withBackend();
+  const reserve = (nicks: object) => call('conversations.create', { ...order, nicks });
+  const romeo = await online('romeo');
+  await reserve({});
+  romeo.send(registration('Seller'));
+  await until(romeo, 'id="r"');
+  await expect(reserve({ juliet: 'Seller' })).rejects.toThrow(/^409 .* romeo@localhost has the nick 'Seller'/);
+  await reserve({ juliet: 'Seller', romeo: 'Buyer' });
+  romeo.send(joining(name, 'Seller'));
+  expect(await drain(romeo)).toContain('<conflict');
+  romeo.send(joining(name, 'Buyer'));
+  await until(romeo, 'code="110"');
+  await expect(reserve({ juliet: 'Buyer', romeo: 'Seller' })).rejects.toThrow(/^409 .* romeo/);
+});
+
 test('a refusal names its field and creates nothing, and the room of a user is not taken over', async () => {
   const store = memoryStore();
   await store.perform(writeRoom('old+cba06b57@rooms.localhost', 'romeo@localhost' as BareJid));
@@ -71,6 +108,11 @@ test('a refusal names its field and creates nothing, and the room of a user is n
     [{ id: 'É'.repeat(200) }, '400 "id" is too long'],
     [{ id: '\ud800' }, '400 "id" contains a control character.'],
     [{ name: 'x'.repeat(9_999) }, '400 "name" has more than'],
+    [{ nicks: ['J'] }, '400 "nicks" must be a JSON object.'],
+    [{ nicks: { shop: 'S' } }, '400 "nicks": shop@localhost is not in "members".'],
+    [{ nicks: { juliet: 'J', Juliet: 'K' } }, 'is named twice'],
+    [{ nicks: { juliet: 'Seller', romeo: 'seller ' } }, 'romeo@localhost has the nick of another member'],
+    ...[7, ' ', '\u0000', 'x'.repeat(999)].map((juliet) => [{ nicks: { juliet } }, 'needs a text of 1 to'] as const),
     [{ members: 'juliet' }, '"members"'],
     [{ members: [] }, '400 "members" must have from 1 to 2 users.'],
     [{ members: ['juliet', 'romeo', 'shop'] }, '400 "members" must have from 1 to 2 users.'],

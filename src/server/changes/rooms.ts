@@ -96,10 +96,17 @@ export class Rooms {
   }
 
   /** Creates a persistent room unless the server has, and adds the members that it lacks. It makes no audit record.
+   *  @param nicks to reserve for members; no two are the same
    *  @returns whether the room is new
-   *  @throws (rejects) BackendError `conflict` if a user has created the room */
-  async ensure(room: string, settings: RoomSettings, members: readonly BareJid[]): Promise<boolean> {
-    const children = [formOf({ ...settings, persistent: true }), ...members.map((jid) => new Element('item', { jid }))];
+   *  @throws (rejects) BackendError `conflict` if a user has created the room, or another has one of the nicks */
+  async ensure(
+    room: string,
+    settings: RoomSettings,
+    members: readonly BareJid[],
+    nicks: ReadonlyMap<BareJid, string>,
+  ): Promise<boolean> {
+    const items = members.map((jid) => new Element('item', { jid, nick: nicks.get(jid) }));
+    const children = [formOf({ ...settings, persistent: true }), ...items];
     return (await this.#ask(room, elementOf('ensure', NS.roomsBackend, children))) !== null;
   }
 

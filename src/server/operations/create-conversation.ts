@@ -2,6 +2,8 @@
  *  room does for it (src/core/rooms/use-cases/backend.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { conversationName } from '../../core/rooms/creation.ts';
+import { nickOf } from '../../core/rooms/state/nick.ts';
+import { StanzaError } from '../../core/stanzas/error.ts';
 import { escapeLocalpart } from '../../core/stanzas/escape.ts';
 import { prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { BackendError } from '../calls/backend-error.ts';
@@ -9,14 +11,14 @@ import { ensureAccount } from '../changes/change-host.ts';
 import { accountIn } from './addresses.ts';
 import { operation, type Context } from './operation.ts';
 import { roomIn, roomsOf, roomSettings } from './rooms.ts';
-import { boolean, listOf, object, text } from '../calls/schema.ts';
+import { anyObject, boolean, listOf, object, text } from '../calls/schema.ts';
 
 export const createConversation = operation({
   title: 'Create a conversation',
   description:
     'Creates a hidden, archived room for its members only, and invites them. No user owns it. A request with the same '
-    + 'id gives the same room: it adds the members that the room lacks, and changes nothing else. With the key jwt, it '
-    + 'creates the accounts of members who have never logged in.',
+    + 'id gives the same room: it adds the members that the room lacks, reserves the nicks, and changes nothing else. '
+    + 'With the key jwt, it creates the accounts of members who have never logged in.',
   scope: 'conversations',
   writes: true,
   input: object(
@@ -27,13 +29,17 @@ export const createConversation = operation({
         text('A name.', { minLength: 1 }),
       ),
     },
-    { name: roomSettings.name, whois: roomSettings.whois },
+    {
+      name: roomSettings.name,
+      whois: roomSettings.whois,
+      nicks: anyObject('For any of the members, a nick that nobody else can take, as in {"juliet": "Seller"}.'),
+    },
   ),
   output: object({
     room: text('The address of the room.'),
     isNew: boolean('False if an earlier request had created it.'),
   }),
-  async run(context, { id, members: names, name, whois = 'moderators' }) {
+  async run(context, { id, members: names, name, whois = 'moderators', nicks: wanted = {} }) {
     const room = roomOf(context, id);
     const { fieldCharacters, affiliations } = context.config().rooms.limits;
     if (name !== undefined && name.length > fieldCharacters)
@@ -41,9 +47,10 @@ export const createConversation = operation({
     const members = [...new Set(names.map((each) => memberIn(context, each)))];
     if (members.length === 0 || members.length > affiliations)
       throw new BackendError('bad-request', `"members" must have from 1 to ${affiliations} users.`);
+    const nicks = nicksIn(context, wanted, new Set(members));
     await provideAccounts(context, members);
     const settings = { ...(name !== undefined && { name }), whois, membersOnly: true, public: false };
-    const isNew = await roomsOf(context).ensure(room, settings, members);
+    const isNew = await roomsOf(context).ensure(room, settings, members, nicks);
     const [removed] = await roomsOf(context).dropMissing(room, members);
     if (removed !== undefined) throw new BackendError('conflict', `The account ${removed} has just been removed.`);
     return { room, isNew };
@@ -64,6 +71,23 @@ function memberIn(context: Context, name: string): BareJid {
     throw new BackendError('bad-request', `"members": '${name}' is not an address of ${domain}. ${hint}`);
   }
   return accountIn(context, name, 'members');
+}
+
+function nicksIn(context: Context, wanted: Readonly<Record<string, unknown>>, members: ReadonlySet<BareJid>) {
+  const { limits } = context.config().rooms;
+  const [nicks, keys] = [new Map<BareJid, string>(), new Set<string>()];
+  for (const [name, value] of Object.entries(wanted)) {
+    const member = accountIn(context, name, 'nicks');
+    const refusal = (fault: string) => new BackendError('bad-request', `"nicks": ${member} ${fault}.`);
+    if (!members.has(member)) throw refusal('is not in "members"');
+    if (nicks.has(member)) throw refusal('is named twice');
+    const nick = nickOf(typeof value === 'string' ? value : undefined, limits);
+    if (nick instanceof StanzaError) throw refusal(`needs a text of 1 to ${limits.nickCharacters} visible characters`);
+    if (keys.has(nick.key)) throw refusal('has the nick of another member');
+    nicks.set(member, nick.nick);
+    keys.add(nick.key);
+  }
+  return nicks;
 }
 
 /** A member needs an account, or she would miss the invitation, and whoever got her name would get her place. */

@@ -16,7 +16,9 @@ export function record(room: Room, user: BareJid, affiliated: Affiliated): void 
   const { affiliation, nick, reason, isSelfAppointed, exit = room.affiliations.get(user)?.exit } = affiliated;
   const { wantsOffline = room.affiliations.get(user)?.wantsOffline } = affiliated;
   const former = room.affiliations.get(user)?.nick;
-  if (former !== undefined) room.registered.delete(comparableNickname(former) ?? former);
+  const formerKey = former === undefined ? undefined : comparableNickname(former) ?? former;
+  // One request can give the former nick to another member first.
+  if (formerKey !== undefined && room.registered.get(formerKey) === user) room.registered.delete(formerKey);
   const isSomething = affiliation === 'member' || affiliation === 'admin' || affiliation === 'owner';
   const offline = wantsOffline === true && { wantsOffline };
   const kept = isSomething && nick !== undefined ? { affiliation, nick, ...offline } : { affiliation };

@@ -12,8 +12,8 @@ import { answer, refuse } from '../state/answer.ts';
 import { fieldsOf } from '../state/configuration-form.ts';
 import { messageIdOf, occupantIdElement, occupantIdOf } from '../state/identifiers.ts';
 import { noteChange } from '../state/lifecycle.ts';
-import { needsOwner } from '../state/members.ts';
-import { nickOf } from '../state/nick.ts';
+import { needsOwner, record } from '../state/members.ts';
+import { nickOf, type Nick } from '../state/nick.ts';
 import { affiliationOf, occupantJid, roleOf, sessionsOf } from '../state/room.ts';
 import type { Received, Room, Sent, Surroundings } from '../state/room.ts';
 import { affiliate } from './invitations.ts';
@@ -51,8 +51,9 @@ export function receiveBackend(room: Room, received: Received, payload: Element)
   }
 }
 
-/** Configures a new room, and makes members of the listed users who have no affiliation. One write stores both, so a
- *  crash leaves all or nothing. A repetition writes again, since the first write may be pending or have failed. */
+/** Configures a new room, makes members of the listed users who have no affiliation, and reserves their nicks. One
+ *  write stores it all, so a crash leaves all or nothing. A repetition writes again, since the first write may be
+ *  pending or have failed. */
 function ensure(room: Room, received: Received, payload: Element): readonly Sent[] {
   const { serverDomain, limits } = room.surroundings;
   if (room.creator !== serverDomain) return refuse(received, new StanzaError('conflict', 'A user has created it.'));
@@ -62,13 +63,41 @@ function ensure(room: Room, received: Received, payload: Element): readonly Sent
   const newcomers = users.filter((user) => affiliationOf(room, user) === 'none');
   if (newcomers.length > 0 && room.affiliations.size + newcomers.length > limits.affiliations)
     return refuse(received, beyond(limits.affiliations, 'affiliations of one room'));
+  const nicks = nicksIn(room, payload);
+  if (nicks instanceof StanzaError) return refuse(received, nicks);
   const isNew = isJustMade(room);
   const configured = isNew ? receiveOwner(room, received, payload) : [];
   if (room.isLocked) return configured;
   const invitations = newcomers.flatMap((user) => affiliate(room, user, { affiliation: 'member' }, received.from));
+  reserve(room, nicks);
   noteChange(room);
   const result = resultOf(received.stanza, isNew ? new Element('created', { xmlns: NS.roomsBackend }) : null);
   return [{ stanza: result, to: [received.from], isResult: true }, ...invitations];
+}
+
+/** The nicks to reserve (XEP-0045 §7.10). A registered nick is free if the same request gives its holder another. */
+function nicksIn(room: Room, payload: Element): ReadonlyMap<BareJid, Nick> | StanzaError {
+  const nicks = new Map<BareJid, Nick>();
+  for (const { attrs } of ownChildren(payload, 'item')) {
+    const user = attrs.nick === undefined ? undefined : parseBare(attrs.jid ?? '');
+    if (user === undefined || affiliationOf(room, user) === 'outcast') continue;
+    const nick = nickOf(attrs.nick, room.surroundings.limits);
+    if (nick instanceof StanzaError) return nick;
+    nicks.set(user, nick);
+  }
+  for (const [user, { nick, key }] of nicks) {
+    const [holder, occupant] = [room.registered.get(key) ?? user, room.occupants.get(key)?.user ?? user];
+    const other = nicks.has(holder) ? occupant : holder;
+    if (other !== user) return new StanzaError('conflict', `${other} has the nick '${nick}'.`);
+  }
+  return nicks;
+}
+
+function reserve(room: Room, nicks: ReadonlyMap<BareJid, Nick>): void {
+  for (const [user, { nick }] of nicks) {
+    const member = room.affiliations.get(user);
+    if (member !== undefined && member.nick !== nick) record(room, user, { ...member, nick, isSelfAppointed: false });
+  }
 }
 
 /** The answer goes out behind the message, and so only once the archive has answered. If the post names an author, it
