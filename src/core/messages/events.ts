@@ -42,7 +42,7 @@ export function messageEvent(
 function readingOf(message: Element): Partial<MessageEventData> {
   const [content, { kind, target }] = [contentOf(message), meaningOf(message)];
   const all = content.attachments === undefined ? content : { ...content, hasAttachments: true as const };
-  if (kind === 'correction') return { ...all, claimsToReplace: target };
+  if (kind === 'correction' || (kind === 'custom' && target !== undefined)) return { ...all, claimsToReplace: target };
   return kind === 'retraction' ? { ...all, claimsToRetract: target } : all;
 }
 

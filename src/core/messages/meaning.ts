@@ -6,13 +6,14 @@ import { Element } from 'ltx';
 import type { Attachment, ChatContent } from '../chat-event.ts';
 import { childElements, childIn, ownChildren, ownText } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
-import { isText, passesBy } from './content.ts';
+import { isReceipt, isText, passesBy } from './content.ts';
 
 /** `target` is the id by which a message names an earlier one. A `tombstone` is what an archive keeps of an erased
- *  message, and names one if that was a correction. Receipts, reactions, errors and the like are `other`. */
+ *  message, and names one if that was a correction. A `custom` message has only elements of an application's own, and
+ *  may be a correction too. Receipts, reactions, errors and the like are `other`. */
 export type Meaning =
   | { readonly kind: 'message' | 'other'; readonly target?: undefined }
-  | { readonly kind: 'tombstone'; readonly target?: string | undefined }
+  | { readonly kind: 'tombstone' | 'custom'; readonly target?: string | undefined }
   | { readonly kind: 'marker' | 'correction' | 'retraction'; readonly target: string };
 
 /** How deep the application's data may be nested. `JSON.stringify` overflows the stack on what `JSON.parse` accepts. */
@@ -28,10 +29,17 @@ export function meaningOf(message: Element): Meaning {
   if (retraction !== undefined) return { kind: 'retraction', target: retraction.attrs.id ?? '' };
   const target = childIn(message, 'replace', NS.correction)?.attrs.id;
   if (hasContent(message)) return target === undefined ? { kind: 'message' } : { kind: 'correction', target };
-  if (childIn(message, 'retracted', NS.retraction)) return { kind: 'tombstone', target };
   const marker = childIn(message, 'displayed', NS.markers) ?? childIn(message, 'acknowledged', NS.markers);
-  return marker === undefined ? { kind: 'other' } : { kind: 'marker', target: marker.attrs.id ?? '' };
+  if (marker !== undefined) return { kind: 'marker', target: marker.attrs.id ?? '' };
+  if (childIn(message, 'retracted', NS.retraction)) return { kind: 'tombstone', target };
+  const children = childElements(message);
+  return children.some(isCustom) && !children.some(isReceipt) ? { kind: 'custom', target } : { kind: 'other' };
 }
+
+/** The namespaces of the RFCs and XEPs (XEP-0053 §4). */
+const standardNamespace = /^(urn:xmpp:|urn:ietf:params:xml:ns:xmpp-|jabber:|http:\/\/jabber\.org\/)/;
+
+const isCustom = (child: Element): boolean => !isText(child) && !standardNamespace.test(child.getNS() ?? NS.client);
 
 /** Whether a message has a text, a file or an application's data. */
 export const hasContent = (message: Element): boolean => message.children.some(isContent);
@@ -175,20 +183,25 @@ function dataElement(data: object, datatype: string | undefined): Element {
   return datatype === undefined ? json : new Element('payload', { xmlns: NS.jsonMessage, datatype }).cnode(json).root();
 }
 
-/** What an archive keeps of an erased message: who has written it, and the ids that link it to its other versions.
+/** What an archive keeps of an erased message: who has written it, and the ids that link it to its other versions. A
+ *  retraction or a marker stays one, or the message that it names would be shown or unread again.
  *  @param marks `<retracted/>`, and its former form */
 export function tombstoneOf(message: Element, marks: readonly Element[]): Element {
-  const links = [
-    ['occupant-id', NS.occupantIds],
-    ['origin-id', NS.stanzaIds],
-    ['replace', NS.correction],
-    ['x', NS.mucUser],
-  ] as const;
+  const { kind, target } = meaningOf(message);
   const tombstone = new Element('message', message.attrs);
-  for (const [name, xmlns] of links) {
+  const keep = (name: string, xmlns: string): void => {
     const link = childIn(message, name, xmlns);
     if (link !== undefined) tombstone.c(name, { xmlns, id: link.attrs.id });
-  }
+  };
+  keep('occupant-id', NS.occupantIds);
+  keep('origin-id', NS.stanzaIds);
+  if (kind === 'retraction') {
+    const retraction = tombstone.c('retract', { xmlns: NS.retraction, id: target });
+    const moderation = childIn(message, 'retract', NS.retraction)?.getChild('moderated', NS.moderation);
+    if (moderation !== undefined) retraction.c('moderated', { xmlns: NS.moderation, by: moderation.attrs.by });
+  } else if (kind === 'marker') tombstone.c('displayed', { xmlns: NS.markers, id: target });
+  else if (target !== undefined) keep('replace', NS.correction);
+  keep('x', NS.mucUser);
   tombstone.children.push(...marks);
   return tombstone;
 }

@@ -1,16 +1,17 @@
 /** Reads the entries of an archive, each with what it claims to be. Not here: whether a correction or a retraction is
  *  its author's to make (originals.ts), and the entries as readers get them (entries.ts). @module */
-import { parse, type Element } from 'ltx';
+import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
 import { importedNumber } from '../../core/archive/lookup.ts';
-import { meaningOf, namesOf, type Meaning } from '../../core/messages/meaning.ts';
+import { meaningOf, namesOf, tombstoneOf, type Meaning } from '../../core/messages/meaning.ts';
 import { defaultSizes } from '../../core/sizes.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { childIn } from '../../core/stanzas/stanza.ts';
 import type { ArchivedMessage, ArchiveQuery, ArchivingStore } from '../../core/store/archive-operations.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { NS } from '../../core/xml/namespaces.ts';
+import { serialize } from '../../core/xml/writer.ts';
 import { readRemovals, type RemovalTimes } from '../../core/accounts/predecessors.ts';
 
 /** A room's archive, or the part of an account's archive with one peer. */
@@ -43,6 +44,18 @@ export function entryOf(archived: ArchivedMessage, owner: BareJid): Unchecked {
 
 /** Whether an entry is of a room's archive. An account's archive has no `groupchat`. */
 export const isOfRoom = ({ stanza }: Unchecked): boolean => stanza.attrs.type === 'groupchat';
+
+/** The `<retracted/>` of an erased entry, whose `id` is that of the retraction (XEP-0424 §4). */
+export const markOf = ({ stanza }: Unchecked): Element | undefined => childIn(stanza, 'retracted', NS.retraction);
+
+/** Whether nothing is left to erase. A room refuses a sender's own mark, but in a chat one can stand beside content. */
+export function isErased(entry: Unchecked): boolean {
+  const mark = markOf(entry);
+  if (mark === undefined || isOfRoom(entry)) return mark !== undefined;
+  const { xmlns, id, stamp } = mark.attrs;
+  const tombstone = tombstoneOf(entry.stanza, [new Element('retracted', { xmlns, id, stamp })]);
+  return serialize(tombstone) === serialize(entry.stanza);
+}
 
 /** What is equal in the entries of one person. Behind the address of a room are many people, and a nick can change
  *  hands (XEP-0308 §4, XEP-0421 §4). Accounts of one name differ only by {@link removalsIn}. */

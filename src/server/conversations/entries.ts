@@ -5,7 +5,7 @@ import type { ArchiveIds } from '../../core/archive/ids.ts';
 import type { ChatEdit } from '../../core/chat-event.ts';
 import type { ArchiveQuery } from '../../core/store/archive-operations.ts';
 import { isOfRoom, scan, type Archives, type Conversation, type Unchecked } from './archived.ts';
-import { Originals, type Edited } from './originals.ts';
+import { isEdit, Originals, type Edited } from './originals.ts';
 
 /** Corrections and retractions have `edited`, and no others. */
 export type Entry = Unchecked & { readonly edited?: Edited };
@@ -20,12 +20,12 @@ export async function* entriesOf(
 ): AsyncGenerator<Entry> {
   let originals: Originals | undefined;
   for await (const entry of scan(archives.store, range)) {
-    if (entry.kind !== 'correction' && entry.kind !== 'retraction') {
+    if (!isEdit(entry) || entry.kind === 'tombstone') {
       yield entry;
       continue;
     }
     const edited = await (originals ??= new Originals(archives, range.owner)).of(entry);
-    const kind = entry.kind === 'correction' ? 'message' : 'other';
+    const kind = entry.kind === 'correction' ? 'message' : entry.kind === 'custom' ? 'custom' : 'other';
     yield edited === undefined ? { ...entry, kind, target: undefined } : { ...entry, edited };
   }
 }

@@ -33,7 +33,7 @@ interface Version extends Place {
 
 /** Whether an entry is a message or a later version of one. */
 export const isVersion = ({ kind }: Unchecked): boolean =>
-  kind === 'message' || kind === 'correction' || kind === 'tombstone';
+  kind === 'message' || kind === 'custom' || kind === 'correction' || kind === 'tombstone';
 
 /** Whether an entry claims to correct or to retract another. */
 export const isEdit = ({ kind, target }: Unchecked): boolean => target !== undefined && kind !== 'marker';

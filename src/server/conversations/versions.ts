@@ -1,12 +1,14 @@
 /** Finds a message that a backend names, with its corrections, in each archive that has it. Not here: what makes an
  *  entry a correction (originals.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { contentOf } from '../../core/messages/meaning.ts';
-import { entryAt, numberOf, scan } from './archived.ts';
+import { contentOf, hasContent } from '../../core/messages/meaning.ts';
+import { childElements } from '../../core/stanzas/stanza.ts';
+import { NS } from '../../core/xml/namespaces.ts';
+import { entryAt, isErased, markOf, numberOf, scan } from './archived.ts';
 import type { Archives, Conversation, Unchecked } from './archived.ts';
 import { isEdit, isVersion, Originals, searchDepth } from './originals.ts';
 
-/** A message in one archive. */
+/** A message in one archive; or another entry, such as a reaction, which has no corrections. */
 export interface Copy {
   readonly conversation: Conversation;
   readonly original: Unchecked;
@@ -25,15 +27,19 @@ async function firstOf(entries: AsyncIterable<Unchecked>, isWanted: (entry: Unch
   return undefined;
 }
 
-/** The latest message of an author with this `id`, or the one with this stanza id; of a correction, its original. */
+/** The latest message of an author with this `id`, or the one with this stanza id; of a correction, its original.
+ *  Receipts repeat the ids of messages, so an `id` names another kind of entry only if no message has it. */
 export async function originalNamed(archives: Archives, conversation: Conversation, author: BareJid, id: string) {
   const { store } = archives;
   const number = await numberOf(archives, conversation.owner, id);
-  const isOfAuthor = (entry: Unchecked): boolean => entry.author === author && isVersion(entry);
-  let found = await (number === undefined
-    ? firstOf(scan(store, conversation), (entry) => isOfAuthor(entry) && entry.names.includes(id))
-    : entryAt(store, conversation, number));
-  if (found === undefined || !isOfAuthor(found)) return undefined;
+  const isNamed = (entry: Unchecked): boolean => entry.author === author && entry.names.includes(id);
+  let found =
+    number === undefined
+      ? ((await firstOf(scan(store, conversation), (entry) => isNamed(entry) && isVersion(entry)))
+        ?? (await firstOf(scan(store, conversation), isNamed)))
+      : await entryAt(store, conversation, number);
+  if (found?.author !== author) return undefined;
+  if (!isVersion(found)) return found;
   for (const originals = new Originals(archives, conversation.owner); ;) {
     const edited = await originals.of(found);
     const earlier: Unchecked | undefined = edited && (await entryAt(store, conversation, edited.original.id));
@@ -67,6 +73,11 @@ async function claimsOn(archives: Archives, conversation: Conversation, original
 async function copyOf(archives: Archives, conversation: Conversation, original: Unchecked): Promise<Copy> {
   const originals = new Originals(archives, conversation.owner);
   const claims = await claimsOn(archives, conversation, original, originals);
+  if (!isVersion(original)) {
+    const mark = isErased(original) ? markOf(original) : undefined;
+    const retraction = mark && claims.find(({ stanza }) => stanza.attrs.id === mark.attrs.id);
+    return { conversation, original, corrections: [], retraction };
+  }
   const named = new Map<Unchecked, number | undefined>();
   for (const claim of claims.toReversed()) named.set(claim, (await originals.of(claim))?.named.id);
   const numbers = new Set<number | undefined>([original.archived.id]);
@@ -75,10 +86,16 @@ async function copyOf(archives: Archives, conversation: Conversation, original: 
   return { conversation, original, corrections: edits.filter(isVersion), retraction };
 }
 
+/** What is equal in the two copies of a message. Each archive may have its own stamps. */
+function keyOf(entry: Unchecked): string {
+  const { stanza, kind } = entry;
+  const elements = hasContent(stanza) || isErased(entry) ? [] : childElements(stanza);
+  const payload = elements.filter(({ attrs: { xmlns } }) => xmlns !== NS.stanzaIds && xmlns !== NS.delay);
+  return JSON.stringify([stanza.attrs.from, stanza.attrs.id, kind, contentOf(stanza), payload.join('')]);
+}
+
 /** The same message in the archive of the other side. Nothing links the two, and with nodes their times differ. */
 async function counterpartOf({ store }: Archives, conversation: Conversation, original: Unchecked) {
-  const keyOf = ({ stanza, kind }: Unchecked): string =>
-    JSON.stringify([stanza.attrs.from, stanza.attrs.id, kind, contentOf(stanza)]);
   const [key, { at }] = [keyOf(original), original.archived];
   const isSame = (entry: Unchecked): boolean =>
     entry.stanza.attrs.id === original.stanza.attrs.id && keyOf(entry) === key;

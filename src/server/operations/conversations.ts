@@ -39,6 +39,7 @@ const message = object(
     replaces: text('For a correction, the id of the earlier message of the same author that it corrects.'),
     retracts: text('For a retraction, the id of the message that it takes back; in a room, its archiveId.'),
     original: text('For a correction or a retraction, the archiveId of the first version of that message.'),
+    isAuxiliary: boolean('True for an entry that a history has only with "all", such as a reaction.'),
   },
 );
 
@@ -89,13 +90,14 @@ export const history = operation({
   title: 'Read messages',
   description:
     'Lists the archived messages of an account or a room, newest first, with corrections and retractions, and '
-    + 'without receipts, markers and reactions. Reading marks nothing as read or delivered.',
+    + 'without receipts, markers and reactions unless "all" is set. Reading marks nothing as read or delivered.',
   scope: 'messages:read',
   input: object(
     {},
     {
       account: text('Whose messages. With a room, the request is refused unless this account may read it.'),
       with: text('Only the conversation with this user or @domain; or the whole address of a room.'),
+      all: boolean('Lists every entry of the archive, and gives retractions their text too.'),
       ...paging,
     },
   ),
@@ -103,7 +105,7 @@ export const history = operation({
     { items: listOf('The messages of this page. It may have fewer than "limit", and still a next one.', message) },
     { next: text('The value of "after" for the next, older page. The last page has none.') },
   ),
-  async run(context, { account, with: other, after, limit = defaultPageLength }) {
+  async run(context, { account, with: other, all = false, after, limit = defaultPageLength }) {
     const archives = archivesOf(context);
     const conversation = await conversationIn(context, account, other);
     const ids = new ArchiveIds(archives.secret, conversation.owner);
@@ -113,13 +115,15 @@ export const history = operation({
     const items: Message[] = [];
     let [scanned, length, previous] = [0, 0, 0];
     for await (const entry of entriesOf(archives, { ...conversation, ...(before !== undefined && { before }) })) {
-      const isListed = entry.kind === 'message' || entry.edited !== undefined;
+      const isAuxiliary = entry.kind !== 'message' && entry.kind !== 'custom' && entry.edited === undefined;
+      const isListed = all || !isAuxiliary;
       const isFull = isListed && (items.length >= limit || length >= mostCharacters);
       if (isFull || (scanned += 1) > mostScanned) return { items, next: ids.idOf(previous) };
       previous = entry.archived.id;
       if (!isListed) continue;
       const edit = entry.edited && editOf(entry, entry.edited, ids);
-      items.push({ ...messageOf(entry, entry, conversation.owner, ids), ...edit });
+      const more = all && { ...contentOf(entry.stanza), ...(isAuxiliary && { isAuxiliary }) };
+      items.push({ ...messageOf(entry, entry, conversation.owner, ids), ...edit, ...more });
       length += entry.archived.xml.length;
     }
     return { items };

@@ -11,9 +11,10 @@ import { serialize } from '../../core/xml/writer.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { succeeds } from '../calls/calls.ts';
 import { inTime } from '../calls/deadline.ts';
-import { isOfRoom, type Archives, type Conversation, type Unchecked, removalsIn } from '../conversations/archived.ts';
+import { isErased, isOfRoom, markOf, removalsIn } from '../conversations/archived.ts';
+import type { Archives, Unchecked } from '../conversations/archived.ts';
 import { isRoom } from '../conversations/list.ts';
-import { searchDepth } from '../conversations/originals.ts';
+import { isVersion, searchDepth } from '../conversations/originals.ts';
 import { copiesOf, originalNamed, type Copy } from '../conversations/versions.ts';
 import { archivesOf, peerIn } from './archives.ts';
 import { contentIn, givenContent } from './content.ts';
@@ -38,28 +39,36 @@ interface Found extends Parties {
 
 const isAccount = (context: Context, address: BareJid): boolean => address.endsWith(`@${context.config().domain}`);
 
-/** @throws (rejects) BackendError */
+const noMessage = ({ from, to }: Parties): BackendError =>
+  new BackendError('item-not-found', `"id" names no archived message from ${from} to ${to}.`);
+
+/** Finds any entry. A private message through a room is in its author's archive, and not in the room's.
+ *  @throws (rejects) BackendError */
 async function find(context: Context, { from, to }: Parties, name: string): Promise<Found> {
   const archives = archivesOf(context);
   const sides = [
     { owner: to, with: from },
     { owner: from, with: to },
   ].filter(({ owner }) => isAccount(context, owner));
-  const conversations: readonly Conversation[] = isRoom(context.config(), to) ? [{ owner: to }] : sides;
-  const copies = await copiesOf(archives, conversations, from, name);
+  const inRoom = isRoom(context.config(), to) ? await copiesOf(archives, [{ owner: to }], from, name) : [];
+  const copies = inRoom.length > 0 ? inRoom : await copiesOf(archives, sides, from, name);
   const [copy] = copies;
-  if (copy === undefined)
-    throw new BackendError('item-not-found', `"id" names no archived message from ${from} to ${to}.`);
+  if (copy === undefined) throw noMessage({ from, to });
   return { from, to, archives, copy, copies };
 }
 
 const isOfRemoved = async ({ archives, from, copy }: Found): Promise<boolean> =>
   !isSameAccount(await removalsIn(archives, from), copy.original.archived.at);
 
+/** An edit of a private message would go to the whole room. */
+const isPrivate = (context: Context, { to, copy }: Found): boolean =>
+  isRoom(context.config(), to) && copy.conversation.owner !== to;
+
 /** Finds a message of the account that has the name `from` now.
  *  @throws (rejects) BackendError */
 async function findOwn(context: Context, between: Parties, name: string): Promise<Found> {
   const found = await find(context, between, name);
+  if (!isVersion(found.copy.original) || isPrivate(context, found)) throw noMessage(between);
   if (!(await isOfRemoved(found))) return found;
   throw new BackendError('item-not-found', '"id" names a message of a removed account. It can only be erased.');
 }
@@ -85,7 +94,7 @@ const unnamed = (): BackendError =>
 
 /** All attempts to retract a message send the same stanza. */
 function retractionIdOf({ copy: { original }, from, to }: Found): string {
-  const earlier = original.kind === 'tombstone' ? original.stanza.getChild('retracted')?.attrs.id : undefined;
+  const earlier = isErased(original) ? markOf(original)?.attrs.id : undefined;
   return earlier?.match(/^[\w-]+$/)?.[0] ?? digestOf(from, to, original.archived.id).slice(0, 32);
 }
 
@@ -146,7 +155,7 @@ const retract = operation({
 
 /** The versions that still have their content, the newest first. */
 const unerasedOf = ({ original, corrections }: Copy): readonly Unchecked[] =>
-  [original, ...corrections].filter(({ kind }) => kind !== 'tombstone').toReversed();
+  [original, ...corrections].filter((entry) => !isErased(entry)).toReversed();
 
 /** The room does it, since it has its latest messages in memory too. */
 async function eraseInRoom({ calls }: Context, { archives, copy, to }: Found): Promise<void> {
@@ -171,7 +180,8 @@ async function eraseInChat(context: Context, found: Found, name: string): Promis
       await store.perform({ op: 'archive.replace', owner: copy.conversation.owner, id: archived.id, xml });
     }
   if (found.copies.every(({ retraction }) => retraction !== undefined)) return;
-  const target = isAccount(context, from) && !(await isOfRemoved(found)) ? await nameOf(found) : undefined;
+  const canSend = isAccount(context, from) && !isPrivate(context, found) && !(await isOfRemoved(found));
+  const target = canSend ? await nameOf(found) : undefined;
   const refusals = ['item-not-found', 'forbidden', 'not-allowed', 'resource-constraint'] as const;
   if (target !== undefined) await succeeds(submitRetraction(context, found, target), ...refusals);
   // Where the author's retraction has not come, the archive gets one, for lists and for clients that catch up.
@@ -180,8 +190,7 @@ async function eraseInChat(context: Context, found: Found, name: string): Promis
     const { archived, stanza } = copy.original;
     const retraction = tombstoneOf(stanza, []);
     retraction.attrs.id = own;
-    retraction.remove('origin-id', NS.stanzaIds);
-    retraction.remove('replace', NS.correction);
+    retraction.children = retraction.getChildElements().filter(({ name }) => name === 'occupant-id' || name === 'x');
     const named = (await nameOf({ ...found, copy })) ?? archiveIdOf(archives, copy, copy.original);
     retraction.c('retract', { xmlns: NS.retraction, id: named });
     const entry = { owner: copy.conversation.owner, peer: archived.peer, at, xml: serialize(retraction) };
