@@ -59,8 +59,9 @@ def account_of(role):
 
 
 def room_of(order):
-    members = [account_of("buyer"), account_of("seller")]
-    return call("conversations/create", {"id": f"order-{order}", "name": f"Order {order}", "members": members})["room"]
+    nicks = {account_of(role): role for role in ("buyer", "seller")}
+    wanted = {"id": f"order-{order}", "name": f"Order {order}", "members": list(nicks), "nicks": nicks}
+    return call("conversations/create", wanted)["room"]
 
 
 def login_of(role, order):

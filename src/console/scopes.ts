@@ -8,6 +8,7 @@ export const allScopes = [
   'messages:edit',
   'messages:erase',
   'conversations',
+  'files:delete',
 ] as const;
 
 export type Scope = (typeof allScopes)[number];

@@ -54,6 +54,8 @@ export interface MessageEventData extends ChatContent, ChatEdit {
   readonly hasText: boolean;
   /** Set if it has `attachments`, also where webhooks leave them out. */
   readonly hasAttachments?: true | undefined;
+  /** Set if the event has lost its content, because the message was erased while the event waited for a webhook. */
+  readonly isErased?: true | undefined;
   /** In place of `replaces`, where no archive has confirmed the author: the id may be that of another's message. */
   readonly claimsToReplace?: string | undefined;
   /** The same in place of `retracts`. */

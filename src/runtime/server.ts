@@ -95,6 +95,16 @@ export interface RunningServer {
    *    if (account !== undefined) console.log(await server.removeAccount(account));
    *  } */
   removeAccount(account: BareJid): Promise<boolean>;
+  /** Deletes an uploaded file, and gives its bytes back to its account.
+   *  @param id the part of its address before the file's name
+   *  @param owner if given, only a file that this account has uploaded is deleted
+   *  @returns false when there is no such file
+   *  @throws (rejects) when the store or the storage fails; TypeError when the storage lacks `ownerOf` or `remove`
+   *  @example
+   *  function takeDown(server: RunningServer, url: string): Promise<boolean> {
+   *    return server.deleteFile(url.split('/').at(-2) ?? '');
+   *  } */
+  deleteFile(id: string, owner?: BareJid): Promise<boolean>;
   /** Ends every session of an account that you have given another password: whoever got in with the old one is out. They hear the
    *  stream error `reset` (RFC 6120 §4.9.3.16). The account's devices get no push notifications until they enable them again.
    *  @param reason with `disabled` they hear instead that the account has been disabled
@@ -199,6 +209,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
       driver.feed({ type: 'stanza.submitted', element: stanzaOf(stanza) });
     },
     removeAccount: (account) => (stopping === undefined ? removals.remove(account) : Promise.reject(new Error('the server has been stopped'))),
+    deleteFile: async (id, owner) => fileDoor?.delete(id, owner) ?? false,
     endSessions: (account, reason) =>
       driver.feed({ type: 'password.changed', account, ...(reason === 'disabled' && { isDisabled: true }) }),
     setGroups: (groups) => driver.feed({ type: 'groups.changed', ...(groups && { groups }) }),

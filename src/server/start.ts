@@ -46,6 +46,7 @@ import { withStoreDefaults } from '../config/store-defaults.ts';
 import { capabilitiesOf } from '../core/store/capabilities.ts';
 import { readOrigin } from '../core/store/origin.ts';
 import { proxyUsesOf } from './network/http-proxy.ts';
+import { withEventEraser } from './webhooks/erasure.ts';
 
 /** What a server is started with, beside its configuration. */
 export interface Surroundings {
@@ -129,7 +130,9 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const begun: { server?: OperatedServer } = {};
   const watched = watchingStore(await startEngine(config, cluster, parts), store);
   for (const { isIgnored, text } of proxyUsesOf(config)) log[isIgnored ? 'warn' : 'info']({}, text);
-  const engine = withLimitMetrics(await withWebhooks(config, watched, store, parts), () => begun.server);
+  // A program's own store is asked for events only with webhooks, whose sender takes the eraser's place.
+  const erasing = program?.store === undefined ? withEventEraser(watched, store, parts) : watched;
+  const engine = withLimitMetrics(await withWebhooks(config, erasing, store, parts), () => begun.server);
   const health = servesOperators ? await startHealth(config, engine, log) : undefined;
   atStop(() => health?.close());
   if (observer !== undefined) engine.driven.core.observe?.(observer);

@@ -1,7 +1,8 @@
 /** A server with a backend that uses it over HTTP, and the stanzas of its users. @module */
+import { expect } from 'vitest';
 import type { EmbeddedServerOptions, MessageEventData, ServerAdmin } from '../../src/index.ts';
 import { withConsole, type Client } from '../console/client.ts';
-import { drain } from '../embedded/embedded.ts';
+import { drain, until } from '../embedded/embedded.ts';
 import { checked } from '../operations/live-server.ts';
 import { Receiver } from '../webhooks/receiver.ts';
 import type { Connection } from '../world/connection.ts';
@@ -13,6 +14,7 @@ export const scopes = [
   'messages:edit',
   'messages:erase',
   'conversations',
+  'files:delete',
 ] as const;
 
 export const limits = { stanzasPerSecond: 10_000, closeTimeoutMs: 20 };
@@ -85,4 +87,19 @@ export function display(client: Connection, chat: string, stanzaId = ''): Promis
   const node = 'urn:xmpp:mds:displayed:0';
   const position = `<stanza-id xmlns="urn:xmpp:sid:0" id="${stanzaId}"/>`;
   return publish(client, node, chat, `<displayed xmlns="${node}">${position}</displayed>`);
+}
+
+/** Uploads a file of five bytes. `put` repeats that with the same slot; it and `get` give the status. */
+export async function upload(client: Connection) {
+  const wanted = '<request xmlns="urn:xmpp:http:upload:0" filename="a.txt" size="5"/>';
+  client.send(`<iq id="slot" type="get" to="upload.localhost">${wanted}</iq>`);
+  const answer = await until(client, 'id="slot"');
+  const slot = answer.getChild('slot')?.getChild('put');
+  if (slot === undefined) throw new Error(String(answer));
+  const { url = '' } = slot.attrs;
+  const ask = async (request: RequestInit) => (await fetch(url.replace('localhost', '127.0.0.1'), request)).status;
+  const put = () =>
+    ask({ method: 'PUT', headers: { authorization: slot.getChildText('header') ?? '' }, body: 'Hello' });
+  expect(await put()).toBe(201);
+  return { url, link: `<x xmlns="jabber:x:oob"><url>${url}</url></x>`, put, get: () => ask({ method: 'HEAD' }) };
 }

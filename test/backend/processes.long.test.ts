@@ -11,8 +11,9 @@ import { Served } from '../cluster/workers/serving.ts';
 import { Client } from '../console/client.ts';
 import { chat, drain, until } from '../embedded/embedded.ts';
 import { freePorts } from '../network/free-port.ts';
+import { Receiver } from '../webhooks/receiver.ts';
 import { backendOf, scopes, withBackend } from './backend.ts';
-import { createAndMark, juliet, room, sendAndRead, shop, team } from './scenarios.ts';
+import { createAndMark, eraseEverywhere, juliet, room, sendAndRead, shop, team } from './scenarios.ts';
 
 const writes = ['idempotency.claim', 'archive.append', 'idempotency.complete'];
 
@@ -43,7 +44,8 @@ test.each(writes)('the next server sends nothing twice, if the last write of one
 
 test('with workers each key has one message, also when a worker is killed among the requests', async () => {
   const [port] = await freePorts(1);
-  const served = new Served({ data: 'data', console: { port } });
+  const receiver = await Receiver.open();
+  const served = new Served({ data: 'data', console: { port }, webhooks: { ...receiver.settings, text: true } });
   onTestFinished(() => served.remove());
   await served.register(shop, juliet);
   const control = ownerOf(join(served.folder, 'data'))?.control ?? '';
@@ -53,6 +55,7 @@ test('with workers each key has one message, also when a worker is killed among 
   const client = await served.online(juliet);
   await sendAndRead([backend, backend], client);
   await createAndMark([backend, backend]);
+  await eraseEverywhere([backend], client, receiver);
   client.drop();
 
   for (const shard of [1, 0]) {
@@ -122,9 +125,13 @@ withNodes('a backend', ({ database, nats }) => {
   });
 
   test('sends once, whichever node it asks, and also after one has left', async () => {
-    const [a, b] = await startNodes();
-    await sendAndRead([a, b], await a.online(juliet));
+    const receiver = await Receiver.open();
+    const ports = { c2s: 0, c2sTls: false, http: 0, https: false } as const;
+    const [a, b] = await startNodes({ ports, webhooks: { ...receiver.settings, text: true } });
+    const client = await a.online(juliet);
+    await sendAndRead([a, b], client);
     await createAndMark([a, b]);
+    await eraseEverywhere([a, b], client, receiver);
     await a.server.stop();
     for (const to of [juliet, room])
       expect(await b.send({ from: shop, to, body: 'paid', idempotencyKey: 'paid' })).toMatchObject({

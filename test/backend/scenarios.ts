@@ -3,8 +3,9 @@
 import { expect } from 'vitest';
 import { nameAt } from '../cluster/workers/serving.ts';
 import { drain, joining, until } from '../embedded/embedded.ts';
+import { eventually, type Receiver } from '../webhooks/receiver.ts';
 import type { Connection } from '../world/connection.ts';
-import { display, marker, say, type backendOf } from './backend.ts';
+import { display, marker, say, upload, type backendOf } from './backend.ts';
 
 export const [shop, juliet, team] = [nameAt(0, 'shop'), nameAt(1, 'juliet'), nameAt(1, 'team', 'rooms.localhost')];
 export const room = `${team}@rooms.localhost`;
@@ -105,4 +106,21 @@ export async function createAndMark(backends: readonly [Backend, Backend]): Prom
   expect(await other.lines(juliet)).toContain('order+3eeb7e96 1 two');
   await other.call('conversations.markRead', { account: juliet, with: to });
   expect(await other.lines(juliet)).toContain('order+3eeb7e96 0 two');
+}
+
+/** Each backend erases a message with its file and its event, whichever process has the file or sends webhooks.
+ *  @param client Juliet's */
+export async function eraseEverywhere(backends: readonly Backend[], client: Connection, receiver: Receiver) {
+  receiver.misbehave = (response) => response.destroy();
+  for (const [index, { call }] of backends.entries()) {
+    const [file, id] = [await upload(client), `photo${index}`];
+    await say(client, `${shop}@localhost`, `<body>unwanted</body>${file.link}`, id);
+    await eventually(() => JSON.stringify(receiver.requests)).toContain(id);
+    await eventually(() => call('messages.erase', { from: juliet, to: shop, id, deleteFiles: true })).toBeDefined();
+    expect([await file.put(), await file.get()]).toEqual([403, 404]);
+  }
+  const erased = () => receiver.requests.flatMap(({ events }) => events).filter(({ data }) => 'isErased' in data);
+  await eventually(() => new Set(erased().map(({ id }) => id)).size).toBe(backends.length);
+  expect(JSON.stringify(erased())).not.toContain('unwanted');
+  receiver.misbehave = undefined;
 }

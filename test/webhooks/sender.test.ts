@@ -36,6 +36,8 @@ class Scene {
   readonly log = new KeptLog();
   readonly requests: { id: string; at: number; events: number[] }[] = [];
   readonly accepted: number[] = [];
+  /** The events whose text was in a request. */
+  readonly shown = new Set<number>();
   readonly poller: Poller;
   answer: (events: number[]) => Failure | undefined | Promise<Failure | undefined> = () => undefined;
   isLeader = true;
@@ -55,13 +57,23 @@ class Scene {
 
   add(count: number, body = ''): void {
     for (const id of range(this.#count, (this.#count += count))) {
-      const json = JSON.stringify({ id, timestamp: new Date(), data: { body } });
+      const json = JSON.stringify({
+        id,
+        type: 'message.sent',
+        timestamp: new Date(),
+        data: { body, archiveId: `${id}` },
+      });
       void this.store.perform({ op: 'event.append', owner: juliet, at: Date.now(), json });
     }
   }
 
+  erase(event: number, at = Date.now()): Promise<boolean> {
+    return this.poller.erase([{ archiveId: `${event}`, at }]);
+  }
+
   async #post(id: string, body: string): Promise<Failure | undefined> {
     const events = eventsIn(JSON.parse(body)).map((event) => Number(event.id));
+    for (const each of eventsIn(JSON.parse(body))) if ('body' in each.data) this.shown.add(Number(each.id));
     this.requests.push({ id, at: Date.now(), events });
     const failure = await this.answer(events);
     if (failure === undefined) this.accepted.push(...events);
@@ -241,4 +253,38 @@ test('what the limits take from a disabled endpoint is counted and logged', asyn
   await pass(61);
   expect(scene.poller.status).toMatchObject({ backlog: 2, dropped: 4 });
   expect(JSON.stringify(scene.log.lines)).toMatch(/backlog of webhooks is full.*archive.days/);
+});
+
+test.each([1, 2, 3, 4])('no request after an erasure has the text, if request %i was under way', async (held) => {
+  const scene = new Scene({ batchSize: 2, concurrency: 1 });
+  const answer = Promise.withResolvers<Failure>();
+  scene.answer = () => (scene.requests.length < held ? refused : answer.promise);
+  scene.add(2, 'text');
+  await pass(10);
+  // One batch is under way, another waits in memory, and the last event is in no batch.
+  scene.add(5, 'text');
+  await pass(1);
+  for (const event of [0, 4, 6]) expect(await scene.erase(event)).toBe(true);
+  scene.shown.clear();
+  scene.answer = () => undefined;
+  answer.resolve(refused);
+  await pass(20);
+  expect([scene.accepted, [...scene.shown].sort()]).toEqual([range(0, 7), [1, 2, 3, 5]]);
+});
+
+test('only the first erasure reads the whole backlog, and only the sending process erases', async () => {
+  const scene = new Scene({ batchSize: 1 });
+  scene.answer = () => gone;
+  const at = Date.now();
+  for (const n of range(0, 20)) {
+    vi.setSystemTime(at + n * 600_000);
+    scene.add(1, 'text');
+  }
+  await pass(1);
+  await scene.erase(19);
+  const perform = vi.spyOn(scene.store, 'perform');
+  await scene.erase(0, at);
+  expect(perform.mock.calls.map(([{ op }]) => op)).toEqual(['event.read', 'batch.list', 'batch.read', 'batch.replace']);
+  scene.isLeader = false;
+  expect(await scene.erase(1)).toBe(false);
 });

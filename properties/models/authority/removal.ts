@@ -6,13 +6,13 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { roomCommands } from '../../simulator/client/stanzas.ts';
-import { Line, attach } from '../../simulator/environment/line.ts';
 import type { Random } from '../../world/random.ts';
-import { DOMAIN, JULIET, NURSE, ROMEO, ROOM } from '../cast.ts';
+import { JULIET, NURSE, ROMEO, ROOM } from '../cast.ts';
 import { someHomes, type SingleNode } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
 import { conditionOf, formXml } from '../stanzas.ts';
+import { slotFor, statusOf } from '../uploads.ts';
 
 const accounts = [JULIET, ROMEO, NURSE];
 
@@ -153,26 +153,13 @@ async function remove(scene: Scene, account: BareJid, random: Random): Promise<v
 }
 
 async function askForSlot(scene: Scene, account: BareJid): Promise<void> {
-  const session = await scene.online(scene.deviceOf(account));
-  const wanted = `<request xmlns="${NS.upload}" filename="a" size="1"/>`;
-  session.request(['get', wanted, `upload.${DOMAIN}`], (answer) => {
-    const put = answer.getChild('slot')?.getChild('put');
-    const { pathname } = new URL(put?.attrs['url'] ?? 'https://refused.test');
-    const fields = `Host: a\r\nConnection: close\r\nContent-Length: 1\r\nAuthorization: ${put?.getChildText('header')}`;
-    scene.slots.push({ account, request: `PUT ${pathname} HTTP/1.1\r\n${fields}\r\n\r\nx`, isValid: true });
-  });
-  await scene.act(`${account} asks for a slot`, () => {});
+  const { put } = await slotFor(scene, await scene.online(scene.deviceOf(account)));
+  scene.slots.push({ account, request: put, isValid: true });
 }
 
 async function upload(scene: Scene, { account, request, isValid }: Slot, random: Random): Promise<void> {
-  const line = new Line(scene.world.loop, random, { latencyMs: 0, bufferBytes: 65_536 }, true);
-  let answer = '';
-  attach(line.initiator, { data: (bytes) => void (answer += String(bytes)), end: () => {}, reset: () => {} });
-  scene.site.server.acceptHttp(line.acceptor);
-  await scene.act(`somebody uploads with a slot of ${account}`, () =>
-    line.initiator.output.write(Buffer.from(request)),
-  );
-  scene.run.expect('the status', answer.split(' ')[1], isValid ? '201' : '403');
+  const status = await statusOf(scene, `somebody uploads with a slot of ${account}`, request, random);
+  scene.run.expect('the status', status, isValid ? '201' : '403');
 }
 
 async function step(scene: Scene, random: Random): Promise<void> {

@@ -7,11 +7,13 @@ import type { Random } from '../../world/random.ts';
 import { DOMAIN, JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { createConversation, markRead } from './conversations.ts';
+import { deleteFile } from './files.ts';
 import { sendAndEdit } from './messages.ts';
 import { OTHER_DOMAIN, State } from './state.ts';
 
-/** Operations read the real clock, so the simulated one runs ahead of it: no login token looks expired. */
-const CENTURY_MS = 3_155_760_000_000;
+/** Operations read the real clock, so the simulated one runs ahead of it: no login token looks expired. The ids of
+ *  files have room for the days up to 2097. */
+const LEAD_MS = 60 * 365 * 86_400_000;
 const NAMES = ['paris', 'tybalt'];
 const account = JULIET;
 
@@ -179,6 +181,7 @@ export const steps: Readonly<Record<string, Step>> = {
   'messages.correct': sendAndEdit,
   'messages.retract': sendAndEdit,
   'messages.erase': sendAndEdit,
+  'files.delete': deleteFile,
   'links.block': setBlocked,
   'links.unblock': setBlocked,
   async 'server.announce'(state, name, random) {
@@ -213,10 +216,15 @@ export const operationsTakeEffect: Model = {
   histories: 50,
   async play(run) {
     const profile = { ...plainProfile, login: 'token' } as const;
-    const config = { 'invitations.enabled': true, 'auth.maxDelayMs': 0, 'ports.https': 5443 };
+    const config = {
+      'invitations.enabled': true,
+      'auth.maxDelayMs': 0,
+      'ports.https': 5443,
+      'files.url': `https://${DOMAIN}/files`,
+    };
     const state = await new State(run).start({ servers: 2, config, guardsLogins: true, profiles: [profile, profile] });
     const chosen = [run.random.pick(subjects), run.random.pick(subjects)].flat();
-    state.site.clockSkewMs = CENTURY_MS;
+    state.site.clockSkewMs = LEAD_MS;
     const creations = chosen.filter(([name]) => name.endsWith('.create'));
     for (const random of run.steps(Math.min(12, 2 * chosen.length))) {
       const creation = random.chance(0.8) ? creations[run.stepCount - 1] : undefined;

@@ -6,6 +6,7 @@ import type { ScramFamily } from '../../../src/core/store/keys.ts';
 import type { ScramKeys } from '../../../src/core/store/store.ts';
 import type { StartableDriver } from '../../../src/runtime/driver/driver.ts';
 import { Removals } from '../../../src/runtime/driver/removals.ts';
+import type { FileHandler } from '../../../src/runtime/files/handler.ts';
 import type { LoginThrottle } from '../../../src/runtime/logins/throttle.ts';
 import { scramKeys } from '../../../src/runtime/sasl/credentials.ts';
 import type { RunningServer } from '../../../src/runtime/server.ts';
@@ -29,6 +30,7 @@ interface Process extends Pick<OperatedServer, 'store' | 'log'> {
   readonly core: Core;
   readonly driver: StartableDriver;
   readonly throttle: LoginThrottle;
+  readonly files: FileHandler | undefined;
 }
 
 /** Runtime, engine and certificates lack what only `server.health` and `messages.explain` read. */
@@ -43,6 +45,7 @@ export function operatedOf(process: Process): OperatedServer {
   const runtime: Partial<RunningServer> = {
     connectionOf: (stream) => driver.connectionOf(stream),
     removeAccount: (account) => new Removals(core, driver).remove(account),
+    deleteFile: async (id, owner) => process.files?.delete(id, owner) ?? false,
     endSessions: (account, reason) => feed({ type: 'password.changed', account, isDisabled: reason === 'disabled' }),
     setGroups: () => feed({ type: 'groups.changed' }),
   };

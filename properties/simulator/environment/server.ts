@@ -180,7 +180,7 @@ export class Server {
       { ...options, ...guard, savesSessions, confirmsWrites: true, core: running },
       this.#clock,
     );
-    const operated = { config, secret, throttle, store, log, loop, entropy };
+    const operated = { config, secret, throttle, store, log, loop, entropy, files: this.#files };
     this.operated = operatedOf({ ...operated, core: this.core, driver: this.driver });
     const liveness = new Liveness(config.limits, this.#clock);
     const listening = { driver: this.driver, authenticator, log, limits: config.limits, domain: config.domain };

@@ -11,6 +11,8 @@ export interface FileCalls {
   writeFile(file: NewFile, upload: number): Promise<void>;
   sizeOfFile(id: string, day: number): Promise<number | undefined>;
   readFile(id: string, day: number, first: number, last: number): Promise<Uint8Array>;
+  ownerOfFile(id: string, day: number): Promise<BareJid | undefined>;
+  removeFile(id: string, day: number): Promise<void>;
   forgetFiles(account: BareJid): Promise<void>;
   tidyFiles(day: number): Promise<void>;
   roomForFiles(): Promise<number>;
@@ -50,6 +52,8 @@ export class SharedFiles {
         for await (const piece of file.read(first, last)) pieces.push(Buffer.from(piece));
         return Buffer.concat(pieces);
       },
+      ownerOfFile: async (id, day) => storage.ownerOf?.(id, day),
+      removeFile: async (id, day) => storage.remove?.(id, day),
       forgetFiles: (account) => storage.forget(account),
       // All workers ask at the same time, and each would miss what another has just removed.
       tidyFiles: (day) => (this.#tidied = this.#tidied.catch(() => {}).then(() => storage.tidy(day))),
@@ -98,6 +102,8 @@ export function remoteFiles(call: Call<FileCalls>): FileStorage & UploadCalls {
       const size = await call('sizeOfFile', id, day);
       return size === undefined ? undefined : { size, read: (first, last) => partOf(id, day, first, last) };
     },
+    ownerOf: (id, day) => call('ownerOfFile', id, day),
+    remove: (id, day) => call('removeFile', id, day),
     forget: (account) => call('forgetFiles', account),
     tidy: (day) => call('tidyFiles', day),
     room: () => call('roomForFiles'),

@@ -33,7 +33,7 @@ export type PendingEvent = ChatEvent<'message.sent'> | string;
 export const endNoteName = ({ session }: SessionEventData): string => `end\n${session}`;
 
 /** What webhooks leave out without `webhooks.text`. Whoever has the address of a file can read it. */
-const withoutText = { body: undefined, attachments: undefined, data: undefined, dataType: undefined };
+export const withoutText = { body: undefined, attachments: undefined, data: undefined, dataType: undefined };
 
 /** The data of a session's end, with the conversations in which its user has missed something with it. */
 export const withMissed = (data: SessionEventData, missed: ReadonlySet<string>): SessionEventData =>

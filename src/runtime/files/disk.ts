@@ -84,11 +84,23 @@ class DiskFiles implements FileStorage {
     }
   }
 
+  async ownerOf(id: string, day: number): Promise<BareJid | undefined> {
+    const owners = await this.#ownersOf(day);
+    // Only an id is followed by a space.
+    const at = owners.lastIndexOf(`${id} `);
+    return at < 0 ? undefined : (owners.slice(at + id.length + 1, owners.indexOf('\n', at)) as BareJid);
+  }
+
+  async remove(id: string, day: number): Promise<void> {
+    await rm(join(this.#folderOf(day), id), { force: true });
+    await unlessMissing(syncDirectory(this.#folderOf(day)), undefined);
+  }
+
   async forget(account: BareJid, stop?: AbortSignal): Promise<void> {
     const paths: string[] = [];
     const ending = ` ${account}\n`;
     for (const day of await this.#days()) {
-      const owners = await unlessMissing(readFile(join(this.#folderOf(day), ownersFile), 'utf8'), '');
+      const owners = await this.#ownersOf(day);
       for (let at = owners.indexOf(ending); at >= 0; at = owners.indexOf(ending, at + 1))
         paths.push(`${day}/${owners.slice(owners.lastIndexOf('\n', at) + 1, at)}`);
     }
@@ -141,6 +153,10 @@ class DiskFiles implements FileStorage {
       .filter((name) => /^\d+$/.test(name))
       .map(Number)
       .sort((one, other) => one - other);
+  }
+
+  #ownersOf(day: number): Promise<string> {
+    return unlessMissing(readFile(join(this.#folderOf(day), ownersFile), 'utf8'), '');
   }
 
   #folderOf(day: number): string {

@@ -96,6 +96,12 @@ export class FileHandler {
     return day === undefined || name === undefined || more.length > 0 ? undefined : { id, day };
   }
 
+  /** See `deleteFile` of a server. */
+  async delete(id: string, owner?: BareJid): Promise<boolean> {
+    const day = dayOf(id);
+    return day !== undefined && this.#uploads.delete({ id, day }, owner);
+  }
+
   /** Removes the files of an account, and its uploads in progress. A stop waits until nobody can find them. */
   forget(account: BareJid): Promise<void> {
     const work = this.#forget(account).finally(() => this.#forgetting.delete(work));

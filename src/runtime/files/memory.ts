@@ -41,6 +41,8 @@ export function memoryFiles(maxBytes = 67_108_864): FileStorage {
       const content = files.get(id)?.content;
       return content && { size: content.length, read: (first, last) => only(content.subarray(first, last + 1)) };
     },
+    ownerOf: async (id) => files.get(id)?.account,
+    remove: async (id) => void files.delete(id),
     async forget(account: BareJid) {
       removeWhere((file) => file.account === account);
     },

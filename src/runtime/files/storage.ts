@@ -40,6 +40,10 @@ export interface FileStorage {
   write(file: NewFile, content: AsyncIterable<Uint8Array>): Promise<void>;
   /** @returns undefined when there is no such file */
   find(id: string, day: number): Promise<KeptFile | undefined>;
+  /** The account that has uploaded a file which `find` has found; undefined if it is gone. */
+  ownerOf?(id: string, day: number): Promise<BareJid | undefined>;
+  /** Removes one file, if it is there. `deleteFile` of a server needs this and `ownerOf`. */
+  remove?(id: string, day: number): Promise<void>;
   /** Removes all files of an account.
    *  @param stop once it is aborted, the storage may leave files that nobody can find to its next `tidy` */
   forget(account: BareJid, stop?: AbortSignal): Promise<void>;

@@ -77,6 +77,19 @@ export class Uploads {
     await Promise.all(running.map(({ ended }) => ended));
   }
 
+  /** Deletes a file, and gives its bytes back to its account. The file goes last, so a repetition finishes the work. */
+  async delete({ id, day }: FileKey, owner?: BareJid): Promise<boolean> {
+    const { storage } = this.#dependencies;
+    if (!storage.ownerOf || !storage.remove) throw new TypeError('the storage of files lacks ownerOf or remove');
+    const file = await storage.find(id, day);
+    if (file === undefined) return false;
+    const account = await storage.ownerOf(id, day);
+    if (owner !== undefined && account !== owner) return false;
+    if (account !== undefined) await this.#usage.remove({ id, account, size: file.size, day }, 'deleted');
+    await storage.remove(id, day);
+    return true;
+  }
+
   /** Takes a file, and answers.
    *  @param proceed tells a client that waits for it to send the body */
   async take(
@@ -149,9 +162,10 @@ export class Uploads {
       this.#dependencies.log.warn({ bytes: size }, 'a file was refused because there is too little room for it');
       return noRoom;
     }
-    const refusal = await this.#usage.add({ account, size, day }, generation);
+    const refusal = await this.#usage.add({ id, account, size, day }, generation);
     if (refusal === 'no account') return { status: 403, sentence: 'There is no such account.' };
     if (refusal === 'disabled') return { status: 403, sentence: 'The account is disabled.' };
+    if (refusal === 'deleted') return { status: 403, sentence: 'The file has been deleted.' };
     return (
       refusal && {
         status: 507,
@@ -182,7 +196,7 @@ export class Uploads {
       return undefined;
     } catch (error) {
       await this.#usage
-        .remove({ account, size, day })
+        .remove({ id, account, size, day }, 'failed')
         .catch((failure: unknown) => log.error({ err: failure }, 'the bytes of a broken upload still count'));
       return this.#faultOf(error, request);
     } finally {

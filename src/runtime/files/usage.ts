@@ -4,7 +4,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import { generationOf } from '../../core/accounts/grant.ts';
-import { fitsFrom, usageDocument, withFile } from '../../core/features/upload/upload-usage.ts';
+import { fitsFrom, isDeleted, usageDocument, withFile } from '../../core/features/upload/upload-usage.ts';
 import type { Allowance } from '../../core/features/upload/upload-usage.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
@@ -12,6 +12,7 @@ import { AccountQueue } from '../account-queue.ts';
 
 /** A file, as it counts towards its account's quota. */
 interface Counted {
+  readonly id: string;
   readonly account: BareJid;
   readonly size: number;
   readonly day: number;
@@ -37,7 +38,7 @@ export class Usage {
   /** Adds a file to its account's usage.
    *  @param generation of the account that has asked for the slot
    *  @returns the reason, if the file can't be added */
-  add(file: Counted, generation?: string): Promise<'no account' | 'disabled' | 'full' | undefined> {
+  add(file: Counted, generation?: string): Promise<'no account' | 'disabled' | 'deleted' | 'full' | undefined> {
     if (isComponent(file)) return Promise.resolve(undefined);
     return this.#changes.run(file.account, async () => {
       const { account, size } = file;
@@ -47,23 +48,25 @@ export class Usage {
       if (isDisabledMark(await this.#store.perform(readDisabled(account)))) return 'disabled';
       const document = await this.#store.perform({ op: 'document.read', account, ...usageDocument });
       const at = this.#clock();
+      if (isDeleted(document, file.id, at)) return 'deleted';
       if (fitsFrom(document, size, at, this.#allowance) > at) return 'full';
       return this.#write(file, document, size);
     });
   }
 
-  /** Subtracts a file whose upload has failed. */
-  remove(file: Counted): Promise<void> {
+  /** Subtracts a file whose upload has failed, or that is being deleted. Deletions that overlap subtract it once. */
+  remove(file: Counted, cause: 'failed' | 'deleted'): Promise<void> {
     if (isComponent(file)) return Promise.resolve();
     return this.#changes.run(file.account, async () => {
       const document = await this.#store.perform({ op: 'document.read', account: file.account, ...usageDocument });
       // An account that was removed meanwhile has no usage.
-      if (document !== null) await this.#write(file, document, -file.size);
+      if (document === null || isDeleted(document, file.id, this.#clock())) return;
+      await this.#write(file, document, -file.size, cause === 'deleted' ? file.id : undefined);
     });
   }
 
-  async #write({ account, day }: Counted, document: string | null, size: number): Promise<undefined> {
-    const xml = withFile(document, size, day, this.#clock(), this.#allowance);
+  async #write({ account, day }: Counted, document: string | null, size: number, deleted?: string): Promise<undefined> {
+    const xml = withFile(document, size, day, this.#clock(), this.#allowance, deleted);
     await this.#store.perform({ op: 'document.write', account, ...usageDocument, xml });
   }
 }

@@ -38,6 +38,12 @@ export interface EngineParts {
   readonly atStop: (end: () => unknown) => void;
 }
 
+/** An archive's entry as its event names it. `at` is in milliseconds since the epoch. */
+export interface ErasedMessage {
+  readonly archiveId: string;
+  readonly at: number;
+}
+
 export interface Engine {
   /** The options that the engine gives to the runtime. */
   readonly driven: Pick<ServerOptions, 'core' | 'onDriver' | 'metrics'>;
@@ -58,6 +64,9 @@ export interface Engine {
   /** With webhooks, has them sent again to an endpoint that has answered 410.
    *  @returns whether it was disabled; null if no process that sends them has confirmed it */
   enableWebhooks?(): Promise<boolean | null>;
+  /** Removes the content of messages from the events that wait for webhooks.
+   *  @returns false if the process that sends them has not confirmed it */
+  eraseEvents?(messages: readonly ErasedMessage[]): Promise<boolean>;
   /** The homes of all processes, where there are several. */
   readonly homes?: {
     /** Has them fill their groups again. */

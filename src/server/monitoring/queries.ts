@@ -55,6 +55,8 @@ export interface NodeQueries {
   'links.readBlocked'(given: null): Promise<null>;
   /** Answered once the node uses the stored groups and display names. A subject says all that has changed. */
   'groups.read'(subject: Subject | null): Promise<null>;
+  /** The ids of the files that the node has deleted; with `owner`, it deletes only that account's. */
+  'files.delete'(wanted: { readonly ids: readonly string[]; readonly owner?: BareJid | undefined }): Promise<string[]>;
   'server.health'(given: null): Promise<NodeHealth>;
   'server.usage'(given: null): ProcessUsage;
   'server.warnings'(given: null): Promise<readonly Warning[]>;
@@ -100,6 +102,11 @@ function answerersOf({ engine, runtime, certificates, blocked, groups, ldap, mac
     'links.list': () => [...(engine.listings.links?.() ?? [])],
     'links.readBlocked': () => blocked.read().then(() => null),
     'groups.read': (subject) => groups.read(subject ?? undefined).then(() => null),
+    async 'files.delete'({ ids, owner }) {
+      const deleted = [];
+      for (const id of ids) if (await runtime.deleteFile(id, owner)) deleted.push(id);
+      return deleted;
+    },
     'server.health': async () => ({
       syncProblem: ldap?.sync?.problem,
       certificateExpires: certificates.expires,

@@ -6,6 +6,7 @@ import { conversationOperations, history } from './conversations.ts';
 import { createConversation } from './create-conversation.ts';
 import { deviceOperations } from './devices.ts';
 import { editOperations } from './edits.ts';
+import { fileOperations } from './files.ts';
 import { find } from './find-account.ts';
 import { groupOperations } from './groups.ts';
 import { invitationOperations } from './invitations.ts';
@@ -32,6 +33,7 @@ export const operations = {
   links: linkOperations,
   messages: { ...messageOperations, send, ...editOperations, history },
   conversations: { ...conversationOperations, create: createConversation, markRead },
+  files: fileOperations,
   contacts: contactOperations,
   server: { ...serverOperations, ...noticeOperations },
   tokens: tokenOperations,

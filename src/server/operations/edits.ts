@@ -2,6 +2,7 @@
  *  §4, XEP-0425 §3. Not here: how the message is found (../conversations/versions.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { scopesOf } from '../../console/scopes.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
 import { tombstoneOf } from '../../core/messages/meaning.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
@@ -18,8 +19,9 @@ import { isVersion, searchDepth } from '../conversations/originals.ts';
 import { copiesOf, originalNamed, type Copy } from '../conversations/versions.ts';
 import { archivesOf, peerIn } from './archives.ts';
 import { contentIn, givenContent } from './content.ts';
+import { deleteFiles, filesIn } from './files.ts';
 import { operation, type Context } from './operation.ts';
-import { integer, object, text } from '../calls/schema.ts';
+import { boolean, integer, object, text } from '../calls/schema.ts';
 import { digestOf, idempotencyKey, parties, partiesIn, submit, submitContent, submitted } from './send.ts';
 import { isSameAccount } from '../../core/accounts/predecessors.ts';
 
@@ -198,26 +200,56 @@ async function eraseInChat(context: Context, found: Found, name: string): Promis
   }
 }
 
+/** Tombstones count too: an author's retraction in a room, or a request that has failed, leaves their events.
+ *  @returns false if an event may have kept its content */
+async function eraseEvents({ engine, config }: Context, { archives, copies }: Found): Promise<boolean> {
+  const messages = copies.flatMap((copy) =>
+    [copy.original, ...copy.corrections].map((each) => ({
+      archiveId: archiveIdOf(archives, copy, each),
+      at: each.archived.at,
+    })),
+  );
+  return (await engine.eraseEvents?.(messages)) !== false || config().webhooks?.text !== true;
+}
+
+function deleteFilesOf(context: Context, { copies, from }: Found): Promise<number> {
+  const ids = copies.flatMap(unerasedOf).flatMap(({ stanza }) => filesIn(stanza));
+  return deleteFiles(context, new Set(ids), from);
+}
+
 const erase = operation({
   title: 'Erase a message',
   description:
-    'Removes the content of a message and of its corrections from all archives of this server, whoever has written '
-    + 'it, and tells clients that it is retracted. It can be repeated.',
+    'Removes the content of a message and of its corrections from all archives of this server and from the webhook '
+    + 'events that wait, whoever has written it, and tells clients that it is retracted. It can be repeated.',
   scope: 'messages:erase',
   writes: true,
   isDestructive: true,
-  input: object({
-    from: text('Its author, who may be a user of another server.', { minLength: 1 }),
-    to: parties.to,
-    id,
-  }),
-  output: object({ erased: integer('How many versions of the message still had their content.') }),
+  input: object(
+    {
+      from: text('Its author, who may be a user of another server.', { minLength: 1 }),
+      to: parties.to,
+      id,
+    },
+    { deleteFiles: boolean("Also deletes its author's uploads that it links to. Needs the scope files:delete too.") },
+  ),
+  output: object(
+    { erased: integer('How many versions of the message still had their content.') },
+    { deletedFiles: integer('With "deleteFiles", how many files this request has deleted.') },
+  ),
   async run(context, input) {
+    if (input.deleteFiles === true && !scopesOf(context).includes('files:delete'))
+      throw new BackendError('forbidden', '"deleteFiles" needs a token with the scope files:delete.');
     const { domain } = context.config();
     const [from, to] = [peerIn(input.from, domain, 'from'), peerIn(input.to, domain, 'to')];
     const found = await find(context, { from, to }, input.id);
+    // The archives go last, since only they tell a repeated request which files there were.
+    const files = input.deleteFiles === true && { deletedFiles: await deleteFilesOf(context, found) };
+    const areEventsErased = await eraseEvents(context, found);
     await (isOfRoom(found.copy.original) ? eraseInRoom(context, found) : eraseInChat(context, found, input.id));
-    return { erased: unerasedOf(found.copy).length };
+    if (areEventsErased) return { erased: unerasedOf(found.copy).length, ...files };
+    const sentence = 'The archives are erased, but the sender of webhooks has not answered. Repeat the request.';
+    throw new BackendError('service-unavailable', sentence);
   },
 });
 

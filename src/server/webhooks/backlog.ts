@@ -121,6 +121,11 @@ export class Backlog {
     batch.queue.waiting.add(batch);
   }
 
+  /** Has each next attempt read its body from the store. */
+  forgetBodies(): void {
+    for (const batch of this.#first.waiting) batch.body = undefined;
+  }
+
   /** Makes every batch due at once. */
   clearDelays(): void {
     for (const queue of this.#queues) queue.failures = queue.pausedUntil = 0;

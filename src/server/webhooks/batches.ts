@@ -8,6 +8,8 @@ import { Recent } from '../../core/recent.ts';
 import { stampOf } from '../../core/stanzas/time.ts';
 import type { EventBatch, StoredEvent } from '../../core/store/event-operations.ts';
 
+/** The characters of events that are read at once, which takes the store a few milliseconds. */
+export const pageLength = 1_000_000;
 /** The most bytes of events in a batch of several. Express refuses bodies above 100 kB by default. */
 const batchBytes = 90_000;
 /** The most that `archiveId` and a comma add to an event. */

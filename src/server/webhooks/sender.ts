@@ -8,9 +8,11 @@ import type { Log } from '../../runtime/log.ts';
 import type { Archives } from '../conversations/archived.ts';
 import { checkedEvents } from '../conversations/events.ts';
 import { Backlog, type Waiting } from './backlog.ts';
-import { batchMaker, firstRowToLeave, groupsOf, halvesOf } from './batches.ts';
+import { batchMaker, firstRowToLeave, groupsOf, halvesOf, pageLength } from './batches.ts';
 import type { DisabledMark } from './disabled.ts';
 import type { Endpoint, Failure } from './endpoint.ts';
+import { EventEraser } from './erasure.ts';
+import type { ErasedMessage } from '../engine/engine.ts';
 import type { WebhookStatus } from '../engine/webhook-status.ts';
 import { howToEnable } from './status.ts';
 
@@ -37,8 +39,6 @@ interface Time {
 
 const realTime: Time = { elapsed: () => performance.now(), now: () => Date.now(), random: () => Math.random() };
 
-/** The characters that one step reads, which takes the store a few milliseconds. */
-const pageLength = 1_000_000;
 /** After so many failures one of a batch's events may be the cause, and the batch is halved. */
 const splitAfter: Readonly<Record<Failure['kind'], number>> = {
   refused: 3,
@@ -60,6 +60,8 @@ export class Sender {
   readonly #time: Time;
   readonly #backlog: Backlog;
   readonly #makeBatch: (group: readonly StoredEvent[]) => EventBatch;
+  readonly #batchSize: number;
+  readonly #eraser: EventEraser;
   readonly #attempts = new Set<Promise<void>>();
   /** Batches that have left the backlog, and that the next step removes from the store. */
   readonly #finished = new Set<string>();
@@ -73,12 +75,15 @@ export class Sender {
   #isMarkUnsaved = false;
   #listedAt = -Infinity;
   #isClosed = false;
+  #lastChange: Promise<unknown> = Promise.resolve();
 
   constructor(parts: SenderParts) {
     this.#parts = parts;
     this.#time = parts.time ?? realTime;
     this.#backlog = new Backlog(parts.settings, this.#time.random);
     this.#makeBatch = batchMaker(parts.secret);
+    this.#batchSize = Math.min(parts.settings.batchSize, parts.settings.backlogLimit);
+    this.#eraser = new EventEraser(parts, this.#batchSize);
   }
 
   get status(): WebhookStatus {
@@ -97,7 +102,7 @@ export class Sender {
   /** Batches new events, and begins the attempts that are due. Never rejects; steps must not overlap.
    *  @returns whether the store has more events */
   async step(): Promise<boolean> {
-    const hasMore = await this.#collect().catch((error: unknown) => void this.#warnOfStore(error));
+    const hasMore = await this.#inTurn(() => this.#collect()).catch((error: unknown) => void this.#warnOfStore(error));
     const bytes = this.#unbatched.reduce((sum, { json }) => sum + Buffer.byteLength(json), 0);
     for (const batch of this.#backlog.excess({ events: this.#unbatched.length, bytes }))
       this.#drop(batch, 'the backlog of webhooks is full; its oldest events are dropped');
@@ -117,6 +122,19 @@ export class Sender {
     return true;
   }
 
+  /** Removes the content of messages from the events that wait. A request that is under way keeps it.
+   *  @returns false if another process may have sent meanwhile
+   *  @throws (rejects) when the store fails */
+  erase(messages: readonly ErasedMessage[]): Promise<boolean> {
+    return this.#inTurn(async () => {
+      this.#backlog.forgetBodies();
+      // The eraser makes batches too.
+      this.#listedAt = -Infinity;
+      if (this.#isActive) await this.#eraser.erase(messages);
+      return this.#isActive;
+    });
+  }
+
   /** Settles when no attempt is under way. */
   async idle(): Promise<void> {
     while (this.#attempts.size > 0) await Promise.all(this.#attempts);
@@ -131,6 +149,11 @@ export class Sender {
 
   get #isActive(): boolean {
     return !this.#isClosed && this.#parts.isLeader();
+  }
+
+  /** Whatever reads events and stores them again takes turns, or it could bring erased content back. */
+  #inTurn<T>(change: () => Promise<T>): Promise<T> {
+    return (this.#lastChange = this.#lastChange.then(change, change));
   }
 
   /** Reads the mark before the first attempt, and repeats a write of it that has failed. */
@@ -170,8 +193,7 @@ export class Sender {
 
   /** While the endpoint is busy the last group goes on filling, so a slower endpoint gets larger batches. */
   async #cut(read: EventPage): Promise<{ numbers: number[]; batches: EventBatch[]; rest: StoredEvent[] }> {
-    const { batchSize, backlogLimit } = this.#parts.settings;
-    const size = Math.min(batchSize, backlogLimit);
+    const size = this.#batchSize;
     const events = eventsOf(read.rows);
     const isBusy = !read.more && (this.#disabledAt !== null || !this.#backlog.isReady(this.#time.elapsed()));
     const firstLeft = isBusy ? firstRowToLeave(events, size) : Infinity;
@@ -216,27 +238,37 @@ export class Sender {
     if (this.#isClosed) return;
     if (this.#disabledAt !== null) return this.#backlog.noteFailed(batch, {}, this.#time.elapsed());
     const failure = await endpoint.post(batch.id, body);
-    if (failure !== undefined) return this.#isClosed ? undefined : this.#fail(batch, body, failure);
+    if (failure !== undefined) return this.#isClosed ? undefined : this.#fail(batch, failure);
     this.#counts.delivered += batch.events;
     this.#backlog.noteAccepted(batch);
     this.#finished.add(batch.id);
   }
 
-  async #fail(batch: Waiting, body: string, failure: Failure): Promise<void> {
-    const { store, settings } = this.#parts;
+  async #fail(batch: Waiting, failure: Failure): Promise<void> {
+    const { settings } = this.#parts;
     const { id, at, events, failures } = batch;
     this.#counts.failedRequests += 1;
     this.#lastFailure = failure.reason;
     if (failure.kind === 'gone') return this.#disable(batch);
     this.#warn({ reason: failure.reason, webhookId: id, events }, 'the endpoint has not accepted a webhook');
-    const halves = events > 1 && failures + 1 >= splitAfter[failure.kind] ? halvesOf(body) : undefined;
-    if (halves !== undefined) await store.perform({ op: 'batch.replace', events: [], batches: [id], by: halves });
+    const isSplit = events > 1 && failures + 1 >= splitAfter[failure.kind];
+    const halves = isSplit ? await this.#inTurn(() => this.#split(id)) : undefined;
     this.#backlog.noteFailed(batch, failure, this.#time.elapsed());
     if (halves !== undefined) {
       this.#backlog.remove(batch);
       for (const half of halves) this.#backlog.add(half, failures);
     } else if (batch.failures >= leastAttempts && this.#time.now() - at > settings.retryDays * dayMs)
       this.#drop(batch, 'a webhook was not accepted within webhooks.retryDays; its events are dropped');
+  }
+
+  /** Reads the batch again, since a message may have been erased during its request. */
+  async #split(id: string): Promise<readonly EventBatch[] | undefined> {
+    const { store } = this.#parts;
+    const body = await store.perform({ op: 'batch.read', id });
+    if (body === null || !this.#isActive) return undefined;
+    const halves = halvesOf(body);
+    await store.perform({ op: 'batch.replace', events: [], batches: [id], by: halves });
+    return halves;
   }
 
   async #disable(batch: Waiting): Promise<void> {

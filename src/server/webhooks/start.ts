@@ -7,7 +7,7 @@ import { keepsArchives } from '../../core/store/archive-operations.ts';
 import { keepsEvents } from '../../core/store/event-operations.ts';
 import type { Store } from '../../core/store/store.ts';
 import { within } from '../calls/deadline.ts';
-import type { Engine, EngineParts } from '../engine/engine.ts';
+import type { Engine, EngineParts, ErasedMessage } from '../engine/engine.ts';
 import { disabledMarkOf } from './disabled.ts';
 import { httpEndpoint } from './endpoint.ts';
 import { Sender, type SenderParts } from './sender.ts';
@@ -24,6 +24,7 @@ const queryMs = 3_000;
 interface Queries {
   'webhooks.status'(given: null): WebhookStatus | null;
   'webhooks.enable'(given: null): Promise<boolean | null>;
+  'webhooks.erase'(messages: readonly ErasedMessage[]): Promise<boolean>;
 }
 
 /** @returns the engine, with the status and the metrics of webhooks
@@ -44,7 +45,11 @@ export async function startWebhooks(
   const poller = new Poller({ settings, store, endpoint, disabledMark, secret, log, isLeader });
   atStop(() => poller.stop());
   const ask = engine.openQueries?.<Queries>(
-    { 'webhooks.status': () => poller.status, 'webhooks.enable': () => poller.enable() },
+    {
+      'webhooks.status': () => poller.status,
+      'webhooks.enable': () => poller.enable(),
+      'webhooks.erase': (messages) => poller.erase(messages),
+    },
     queryMs,
   );
   const webhooks = async (): Promise<WebhookStatus | null> =>
@@ -56,6 +61,10 @@ export async function startWebhooks(
       const own = await poller.enable();
       if (own !== null || ask === undefined) return own;
       return [...(await ask('webhooks.enable', null)).answers.values()].find((answer) => answer !== null) ?? null;
+    },
+    async eraseEvents(messages) {
+      if (await poller.erase(messages)) return true;
+      return [...((await ask?.('webhooks.erase', messages))?.answers.values() ?? [])].includes(true);
     },
     async metrics() {
       const [others, status] = await Promise.all([engine.metrics(), webhooks()]);
@@ -86,6 +95,12 @@ export class Poller {
    *  @throws (rejects) when the store fails */
   async enable(): Promise<boolean | null> {
     return (await this.#currentSender()?.enable()) ?? null;
+  }
+
+  /** @returns false while another process sends
+   *  @throws (rejects) when the store fails */
+  async erase(messages: readonly ErasedMessage[]): Promise<boolean> {
+    return (await this.#currentSender()?.erase(messages)) ?? false;
   }
 
   /** Sends the last events, such as the logouts of the stop, if the endpoint is quick. The rest stays in the store. */

@@ -103,6 +103,7 @@ const inputs: Readonly<Record<string, Input>> = {
   'messages.correct': async (given) => ({ ...(await sent(given)), body: 'Hello' }),
   'messages.retract': sent,
   'messages.erase': sent,
+  'files.delete, of none': () => ({ url: `https://localhost/files/${'0'.repeat(36)}/a` }),
   'messages.history': ({ account, contact }) => ({ account, with: contact }),
   'conversations.list': ofAccount,
   'conversations.create': ({ account, contact, fresh }) => ({ id: fresh, members: [account, contact] }),

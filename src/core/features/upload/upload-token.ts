@@ -63,6 +63,8 @@ const shownTypes: readonly string[] = [
 ];
 
 export const dayMs = 86_400_000;
+/** How long an upload may take to begin (XEP-0363 §8). */
+export const slotMs = 300_000;
 
 /** A media type without its parameters. */
 export const essenceOf = (type: string): string => (type.split(';', 1)[0] ?? '').trim().toLowerCase();

@@ -5,7 +5,7 @@ import { Element, parse } from 'ltx';
 import { ownChildren } from '../../stanzas/stanza.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
-import { dayMs } from './upload-token.ts';
+import { dayMs, slotMs } from './upload-token.ts';
 
 /** The name of the document among those of an account. */
 export const usageDocument = { space: NS.upload, key: '' } as const;
@@ -49,12 +49,30 @@ export function fitsFrom(document: string | null, size: number, at: number, { ac
 
 /** The document with one file more, or less.
  *  @param size negative for one less
- *  @param day of the file's name */
-export function withFile(document: string | null, size: number, day: number, at: number, { time }: Allowance): string {
+ *  @param day of the file's name
+ *  @param deleted the id of the file, if it is deleted */
+export function withFile(
+  document: string | null,
+  size: number,
+  day: number,
+  at: number,
+  { time }: Allowance,
+  deleted?: string,
+): string {
   const days = new Map(daysOf(document, at, time));
   days.set(day, Math.max(0, (days.get(day) ?? 0) + size));
   const used = new Element('used', { xmlns: NS.upload });
   for (const [each, bytes] of [...days].sort(([one], [other]) => one - other))
     used.c('day', { n: String(each), bytes: String(bytes) });
+  for (const each of deletionsOf(document, at)) used.c('deleted', each.attrs);
+  if (deleted !== undefined) used.c('deleted', { id: deleted, until: String(at + slotMs) });
   return serialize(used);
 }
+
+/** A deleted file is listed until its slot has expired, which would otherwise bring it back at the same address. */
+const deletionsOf = (document: string | null, at: number): readonly Element[] =>
+  document === null ? [] : ownChildren(parse(document), 'deleted').filter(({ attrs }) => Number(attrs.until) >= at);
+
+/** Whether a file has been deleted lately. */
+export const isDeleted = (document: string | null, id: string, at: number): boolean =>
+  deletionsOf(document, at).some(({ attrs }) => attrs.id === id);

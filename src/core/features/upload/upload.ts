@@ -22,11 +22,9 @@ import { stampOf } from '../../stanzas/time.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
-import { SlotTokens } from './upload-token.ts';
+import { slotMs, SlotTokens } from './upload-token.ts';
 import { fitsFrom, usageDocument } from './upload-usage.ts';
 
-/** How long an upload may take to begin (XEP-0363 §8). */
-const slotMs = 300_000;
 /** The longest file name that file systems take, in bytes; a longer one is cut before its extension. */
 const longestName = 255;
 
