@@ -225,6 +225,10 @@ export interface CoreConfig extends AccountLimits {
   /** Whether the store has an index of rooms (`indexesRooms` of the package's own stores). Then no list of the rooms
    *  stays in memory, and an empty room leaves it. False unless given. */
   readonly indexesRooms?: boolean;
+  /** Whether the store has a row for each conversation (`indexesConversations` of the package's own stores). Then an
+   *  account can be behind in any number of them, and the server's invitations wait beside `offlineLimit`. False
+   *  unless given. */
+  readonly indexesConversations?: boolean;
   /** Whether the store counts accounts and lists a part of them (`pagesAccounts` of the package's own stores). Then
    *  administrators' commands don't read all accounts. False unless given. */
   readonly pagesAccounts?: boolean;

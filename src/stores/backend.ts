@@ -1,4 +1,5 @@
 /** What the stores have in common for the operations in core/store/backend-operations.ts. @module */
+import { recordWith } from './rooms.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { ArchivedRoom } from '../core/store/backend-operations.ts';
 import type { RoomRecord } from '../core/store/store.ts';
@@ -15,14 +16,17 @@ export const recordFor = (account: BareJid, { room, options, affiliations }: Roo
   affiliations: affiliations.filter(({ jid }) => jid === account || account.endsWith(`@${jid}`)),
 });
 
-/** A room as a database gives it. The numbers are null if its archive is empty.
+/** A room as a database gives it. `own` has the account's rows of `room_affiliation`. The numbers are null if its
+ *  archive is empty.
  *  @internal */
-export type RoomRow = Readonly<{ record: string; first: number | null; last: number | null }>;
+export type RoomRow = Readonly<{ record: string; own: string | null; first: number | null; last: number | null }>;
 
 /** @internal */
 export const archivedRoomsOf = (account: BareJid, rows: readonly RoomRow[]): readonly ArchivedRoom[] =>
-  rows.flatMap(({ record, first, last }) =>
-    first === null || last === null
-      ? []
-      : { record: recordFor(account, JSON.parse(record) as RoomRecord), first, last },
+  rows.flatMap(({ record, own, first, last }) =>
+    first === null || last === null ? [] : { record: recordFor(account, recordWith(record, own)), first, last },
   );
+
+/** The operations that find conversations without their rows.
+ *  @internal */
+export type ConversationRead = 'conversation.peers' | 'conversation.rooms';

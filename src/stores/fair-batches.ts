@@ -15,13 +15,12 @@ const roomList = 'list of rooms';
  *  where that may be anybody's: such a request overtakes nothing, and nothing overtakes it.
  *  @internal */
 export function ownersOf(request: AnyRequest): readonly string[] | undefined {
+  if ('listing' in request) return [request.record.room, roomList];
   switch (request.op) {
     case 'archive.append':
       return ownersOfEntries(request.entries);
     case 'item.last':
       return request.reader === undefined ? request.owners : [request.reader, ...request.owners];
-    case 'room.write':
-      return [request.record.room, roomList];
     case 'room.remove':
       return [request.room, roomList];
     case 'archive.expire':

@@ -1,5 +1,6 @@
 /** The shape of an implementation of the store: one function for each operation. Shared by every
  *  store; what the operations mean is said in core/store/store.ts, core/store/archive-operations.ts and core/store/node-operations.ts. @module */
+import type { ConversationOperations } from '../core/store/conversation-operations.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { PagingOperations } from '../core/store/account-pages.ts';
 import type { BackendOperations } from '../core/store/backend-operations.ts';
@@ -16,7 +17,7 @@ import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
  *  @internal */
 export interface KnownOperations
   extends AllOperations, PagingOperations, SurveyOperations, NoteOperations, OriginOperations, EventOperations,
-    BackendOperations, RoomOperations {}
+    BackendOperations, ConversationOperations, RoomOperations {}
 
 /** The name of an operation, those for archives and nodes included.
  *  @internal */
@@ -74,6 +75,7 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'room.tombstones': false,
   'room.knowing': false,
   'room.write': true,
+  'room.update': true,
   'room.remove': true,
   'archive.append': true,
   'archive.read': false,
@@ -83,6 +85,12 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'idempotency.complete': true,
   'conversation.peers': false,
   'conversation.rooms': false,
+  'conversation.page': false,
+  'conversation.find': false,
+  'conversation.position': false,
+  'conversation.save': true,
+  'missed.read': false,
+  'missed.write': true,
   'node.list': false,
   'node.write': true,
   'node.remove': true,

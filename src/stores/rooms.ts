@@ -1,5 +1,6 @@
 /** What both databases have in common for the operations in core/store/room-operations.ts. Not here: the tables
  *  (sqlite/schema-rooms.ts). @module */
+import type { RoomRecord } from '../core/store/store.ts';
 import { mostCountedBefore } from '../core/store/room-operations.ts';
 
 /** The conditions of the two indexes of `room_listing` from which pages are read, and the kinds that each has.
@@ -20,3 +21,15 @@ export const listingSql = '(SELECT listing FROM room WHERE room.jid = room_listi
 /** Whether a row of `room_member` is an affiliation.
  *  @internal */
 export const isAffiliationSql = "relation NOT IN ('creator', 'subject')";
+
+/** A room's record, with affiliations from `room_affiliation`.
+ *  @param rows their JSON, with commas between them
+ *  @internal */
+export function recordWith(json: string, rows: string | null): RoomRecord {
+  const record = JSON.parse(json) as RoomRecord;
+  return rows === null ? record : { ...record, affiliations: JSON.parse(`[${rows}]`) as RoomRecord['affiliations'] };
+}
+
+/** The JSON of a room whose affiliations are in `room_affiliation`.
+ *  @internal */
+export const withoutAffiliations = (record: RoomRecord): string => JSON.stringify({ ...record, affiliations: [] });

@@ -45,7 +45,7 @@ function addMessages(count: number): string {
     SELECT ${base + count} + row_number() OVER (), owner, peer, '<message from="' || ${nameOf('owner')}
       || '"><displayed xmlns="urn:xmpp:chat-markers:0" id="' || max(id) || '"/></message>'
     FROM archive WHERE owner <> 2 AND owner <= 100 GROUP BY peer, owner;
-    DELETE FROM document`;
+    DELETE FROM conversation; DELETE FROM conversation_list`;
 }
 
 const ports = { c2s: false, c2sTls: false, http: false, https: false } as const;

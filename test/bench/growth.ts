@@ -1,12 +1,14 @@
 /** How cost grows with size: `npm run bench -- --only growth`. The same work at sizes that are ten times apart, each in
  *  a server of its own whose accounts are there already (population.ts). What a unit costs is to stay the same: the
  *  exponent says whether it does. The curve `store` compares every operation and request on a small store and a large
- *  one (growth/compare.ts). Waystate alone. @module */
+ *  one (growth/compare.ts), and `conversations` a busy account and a large room with small ones (growth/axes.ts).
+ *  Waystate alone. @module */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Contestant } from './contestant.ts';
+import { compareAxes } from './growth/axes.ts';
 import { compareStores } from './growth/compare.ts';
 import { databases } from './growth/filled.ts';
 import { BACKLOG_MORE, localparts } from './load/job.ts';
@@ -141,6 +143,7 @@ const { values: options } = parseArgs({
     rows: { type: 'string', default: '' },
     rounds: { type: 'string', default: '5' },
     keep: { type: 'string' },
+    before: { type: 'string' },
   },
 });
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -223,18 +226,18 @@ async function profile(curve: Curve): Promise<void> {
   process.stdout.write(`\n## ${curve.name}, ${show(size)}\n\n${summarize(profiles)}\n\n`);
 }
 
-async function compare(): Promise<void> {
+async function compare(both: typeof compareStores): Promise<void> {
   const accounts = Math.max(1_000, Math.min(100_000, Number(options.most)));
   const terms = { accounts, only: new RegExp(options.rows), ms: Number(options.seconds) * 1000, folder, say };
   const rounds = Math.max(1, Number(options.rounds));
   for (const database of databases.filter((name) => options.databases.split(',').includes(name))) {
-    const tables = await compareStores({ ...terms, rounds, database, keep: options.keep ?? join(folder, 'kept') });
+    const tables = await both({ ...terms, rounds, database, keep: options.keep ?? join(folder, 'kept') });
     process.stdout.write(`\n${tables}\n`);
   }
 }
 
 const wanted = options.curves?.split(',');
-const names = [...curves.map(({ name }) => name), 'store'];
+const names = [...curves.map(({ name }) => name), 'store', 'conversations'];
 const unknown = wanted?.find((name) => !names.includes(name));
 const unknownDatabase = options.databases.split(',').find((name) => !databases.some((each) => each === name));
 if (unknown !== undefined) {
@@ -258,5 +261,7 @@ if (unknown !== undefined) {
         rows,
       )}\n`,
     );
-  if (!options.profile && (wanted?.includes('store') ?? true)) await compare();
+  if (!options.profile && (wanted?.includes('store') ?? true)) await compare(compareStores);
+  if (!options.profile && (wanted?.includes('conversations') ?? true))
+    await compare((terms) => compareAxes(terms, options.before && resolve(options.before)));
 }

@@ -72,8 +72,8 @@ async function open(types = asked, config: Partial<CoreConfig> = {}) {
       await venue.send(by, message(to, content, `m${(said += 1)}`));
       return scene.told();
     },
-    async restart() {
-      venue.restart();
+    async restart(changes?: Partial<CoreConfig>) {
+      venue.restart(changes);
       await venue.send('juliet', enter('juliet'));
     },
   };
@@ -251,18 +251,40 @@ test.each([
   }
 });
 
-test('a conversation is forgotten after a week, and beyond a hundred', async () => {
+test('a conversation is forgotten after a week', async () => {
   const { venue, say } = await open();
   await say(ROMEO);
   venue.world.now += 8 * 86_400_000;
   expect(await say(ROMEO)).toMatchObject(missedIn(JULIET, '1'));
-  for (let sender = 0; sender < 100; sender += 1) {
-    const element = new Element('message', { from: `${sender}@push.localhost`, to: ROMEO, type: 'chat' });
+});
+
+test.each([
+  ['a store without rows keeps 100 conversations', 'localhost', false, 110, '100'],
+  ['1,000 conversations with other domains are kept, and displace no other', 'push.localhost', true, 1_010, '1002'],
+  ['all conversations within the server are kept', 'localhost', true, 1_010, '1012'],
+])('%s, across a restart', async (_, domain, indexesConversations, senders, count) => {
+  const { venue, say, told, restart } = await open(asked, { indexesConversations, offlineLimit: 2_000 });
+  await say(ROMEO);
+  for (let sender = 0; sender < senders; sender += 1) {
+    const element = new Element('message', { from: `${sender}@${domain}`, to: ROMEO, type: 'chat' });
     venue.world.now += 5_000;
     venue.world.feed({ type: 'stanza.submitted', element: element.c('body').t('Dinner').root() });
-    await venue.world.settle();
   }
-  expect((await say(ROMEO)).counts.at(-1)).toBe('100');
+  await told();
+  await restart();
+  const { counts, events } = await say(ROMEO);
+  expect([counts.at(-1), events.length]).toEqual([count, indexesConversations ? 0 : 1]);
+});
+
+test('the document of an earlier release becomes rows, and its notifications stand', async () => {
+  const { venue, say, restart } = await open(asked, { indexesConversations: false });
+  await say(room);
+  await restart({ indexesConversations: true });
+  expect(await say(ROMEO)).toMatchObject(missedIn(JULIET, '2'));
+  const stored = await venue.world.store.perform({ op: 'missed.read', account: ROMEO, limit: 9 });
+  expect([stored.rows.length, stored.document]).toEqual([2, null]);
+  await restart({ indexesConversations: true });
+  expect(await say(room)).toEqual(nothing);
 });
 
 test('chat between connected clients steps no machine, and touches no document', async () => {
@@ -274,5 +296,5 @@ test('chat between connected clients steps no machine, and touches no document',
   await venue.send('juliet', message(ROMEO, '<body>Dinner</body>'), message(room, '<body>Dinner</body>'));
   await venue.send(PHONE, marker(JULIET, 'x'));
   expect([machines.has('inbox'), machines.has('missed')]).toEqual([true, false]);
-  expect(JSON.stringify(venue.world.effects)).not.toContain('urn:waystate:missed');
+  expect(JSON.stringify(venue.world.effects)).not.toMatch(/urn:waystate:missed|missed\.(read|write)/);
 });

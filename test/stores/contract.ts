@@ -5,6 +5,7 @@ import type { FullStore } from '../../src/core/store/operations.ts';
 import { accountContract, documentContract, textContract } from './contract-accounts.ts';
 import { archiveContract, retentionContract, waitingContract } from './contract-archive.ts';
 import { backendContract } from './contract-backend.ts';
+import { conversationContract } from './contract-conversations.ts';
 import { clockContract } from './contract-clock.ts';
 import { formerIdContract } from './contract-former-ids.ts';
 import { keyContract } from './contract-keys.ts';
@@ -47,6 +48,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     waitingContract(perform);
     retentionContract(perform);
     backendContract(perform as never);
+    conversationContract(perform as never);
     clockContract(perform);
     formerIdContract(perform);
     nodeContract(perform);

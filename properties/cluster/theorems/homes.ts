@@ -6,7 +6,7 @@ import type { ClusterTheorem } from './theorem.ts';
 
 function ownersOf(request: Request): readonly string[] {
   if (request.op === 'archive.append') return request.entries.map(({ owner }) => owner);
-  if (request.op === 'room.write') return [request.record.room];
+  if ('listing' in request) return [request.record.room];
   return 'account' in request
     ? [request.account]
     : 'owner' in request

@@ -155,9 +155,9 @@ function* sendUnarchived(kernel: Kernel, { message, from, to }: Attempt): Task<O
 
 /** Why an account has not taken a message. Its home may be another, whose bounce names no reason. */
 function* refusalOfAccount({ config }: Kernel, account: BareJid, sender: BareJid): Task<StanzaError> {
-  const { exists, offline, guarded } = yield* ask({ op: 'account.read', account });
+  const { exists, offline, exempt = 0, guarded } = yield* ask({ op: 'account.read', account });
   if (!exists) return noAccount(account);
-  if (offline >= config.offlineLimit)
+  if (offline - exempt >= config.offlineLimit)
     return new StanzaError('resource-constraint', `${offline} messages wait for ${account} already (offline.limit).`);
   if (guarded === true && (yield* hasBlocked(account, sender)))
     return new StanzaError('forbidden', `${account} has blocked the sender.`);

@@ -29,7 +29,7 @@ import { attachEvent, reportOutcome, reportUnarchived, reportUnlessRefused } fro
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive, untilErrorKept } from './returned.ts';
-import { noteKept } from './offline.ts';
+import { exemptionOf, noteKept } from './offline.ts';
 import { noteLeft, updateLater, watchOver } from './unreceived.ts';
 
 /** Takes a message for an address of an account, or from an account.
@@ -137,7 +137,8 @@ function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string, positi
   const screened = account?.exists !== undefined;
   // Without `offline`, the store would not tell of privacy lists that nobody has asked.
   if (isArchiveOnly(kernel, to)) return { ...entry, offline: { limit: 0, screened } };
-  return { ...entry, offline: { limit: kernel.config.offlineLimit, screened, required: true } };
+  const offline = { limit: kernel.config.offlineLimit, screened, required: true, ...exemptionOf(kernel, message) };
+  return { ...entry, offline };
 }
 
 const isArchiveOnly = ({ config }: Kernel, { bare }: Jid): boolean => config.archiveOnly?.includes(bare) === true;

@@ -3,6 +3,8 @@
  *  for the first with it (DESIGN D10, decision 0022). Spec: XEP-0160, XEP-0203, RFC 6120 §10.1. Not here: whether a message is stored
  *  (machines/whether.ts, content.ts), how stored ones go out (machines/messages/stored.ts). @module */
 import { Element, parse } from 'ltx';
+import { childIn } from '../stanzas/stanza.ts';
+import { parseJid } from '../stanzas/jid.ts';
 import { changeAccount } from '../../../machines/account/advance.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { numberIn } from '../archive/marked.ts';
@@ -28,6 +30,17 @@ const COPYING_LENGTH = 8_388_608;
  *  and to wait it needs only a reference to its text. */
 export const NO_LIMIT = 2 ** 31 - 1;
 
+/** What lets a message wait beside the limit, if it is the server's own invitation to a room. An application may create
+ *  any number of conversations, and no user can make a room name the server as the inviter. */
+export function exemptionOf({ config }: InboxHost, message: Element) {
+  const { domain, rooms, indexesConversations, offlineLimit } = config;
+  if (indexesConversations !== true || offlineLimit === 0) return undefined;
+  const inviter = childIn(message, 'x', NS.mucUser)?.getChild('invite')?.attrs.from;
+  const room = inviter === domain ? parseJid(message.attrs.from ?? '') : undefined;
+  const isOwn = room !== undefined && room.domain === rooms?.domain && room.resource === undefined;
+  return isOwn ? ({ limit: NO_LIMIT, isExempt: true } as const) : undefined;
+}
+
 /** Keeps a message, stamped with the time (XEP-0160 §2, XEP-0203).
  *  @returns `guarded` when the account has privacy lists that nobody has asked; `failed` when the store does: the
  *   message has a fate then too (DESIGN D7) */
@@ -37,8 +50,9 @@ export function* keep(host: InboxHost, account: BareJid, message: Element): Task
   const screened = host.accounts.get(account)?.exists !== undefined;
   const limit = archived === undefined ? host.config.offlineLimit : NO_LIMIT;
   const at = sinceOf(host, message);
+  const exemption = exemptionOf(host, message);
   // A replay compares requests as text, so recorded traces depend on the order of these fields.
-  const entryOf = (xml: string) => ({ account, at, xml, limit, ...(screened && { screened }) });
+  const entryOf = (xml: string) => ({ account, at, xml, limit, ...(screened && { screened }), ...exemption });
   if (archived === undefined) return yield* append(host, entryOf(stamped(host, message)));
   const outcome = yield* append(host, { ...entryOf(''), archived });
   // A session can hold a message for longer than the archive does, and the store refuses a reference to that.

@@ -62,7 +62,7 @@ export class Chats {
   /** @returns whether the conversation had not counted the message */
   #add(all: Conversations, unread: Unread, type: 'message.missed' | 'copy.lost'): boolean {
     const conversation = all.of(unread);
-    const isNew = conversation.add(unread, this.#kernel.at);
+    const isNew = all.add(conversation, unread);
     all.isChanged ||= isNew;
     all.advance(conversation, { type }, unread);
     return isNew;
@@ -114,7 +114,7 @@ export class Chats {
   /** @returns whether the device is to be woken */
   #lacks(all: Conversations, device: string, unread: Unread): boolean {
     const conversation = all.of(unread);
-    conversation.add(unread, this.#kernel.at);
+    all.add(conversation, unread);
     const isDue = all.advance(conversation, { type: 'message.sent' });
     if (isDue) all.noteWoken(conversation, device);
     return isDue;

@@ -36,6 +36,9 @@ export interface StoredConversation extends Pick<
   readonly woken: readonly (readonly [string, number])[];
 }
 
+/** What tells a conversation from the others of its account. */
+export const keyOf = (type: Unread['type'], address: string): string => `${type} ${address}`;
+
 export class Conversation {
   readonly type: Unread['type'];
   readonly address: string;
@@ -61,6 +64,10 @@ export class Conversation {
     const conversation = Object.assign(new Conversation(type, address), rest, { woken: new Map(woken) });
     for (const event of ways[phase]) conversation.state = stepMissed(conversation.state, { type: event }).state;
     return conversation;
+  }
+
+  get key(): string {
+    return keyOf(this.type, this.address);
   }
 
   get phase(): keyof typeof ways | 'caughtUp' {

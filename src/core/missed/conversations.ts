@@ -7,44 +7,71 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isReported } from '../kernel/missed.ts';
 import type { Unread } from '../state/parcel.ts';
-import { Conversation } from './conversation.ts';
+import { Conversation, keyOf } from './conversation.ts';
 import type { Position } from './conversation.ts';
 
-/** Anybody can begin a conversation, so an account keeps so many, each for so long after its last message. Forgetting
- *  one lowers the unread count, and repeats a notification. */
-const MOST_CONVERSATIONS = 100;
+/** A conversation is kept for so long after its last message. Forgetting one lowers the unread count, and repeats a
+ *  notification. */
 const KEPT_MS = 7 * 86_400_000;
+/** Another server can make up any number of addresses, and an occupant any number of nicks. */
+const MOST_FOREIGN = 1_000;
+/** A document is written whole, so where the store has no rows, the limit is lower and counts all. */
+export const MOST_IN_DOCUMENT = 100;
 
 export class Conversations {
   readonly account: BareJid;
-  /** The store lacks a change. */
+  /** The store lacks a change that is worth a write. A group's further messages are not. */
   isChanged = false;
+  /** The keys of the conversations that differ from the store's. */
+  readonly unsaved = new Set<string>();
   readonly #kernel: Kernel;
-  #all: readonly Conversation[];
+  readonly #all = new Map<string, Conversation>();
+  /** Those that count against the limit. */
+  #limited: Set<Conversation> | undefined;
+  #count = 0;
+  /** No conversation has had its last message before this time. */
+  #oldestAt = Infinity;
 
   constructor(kernel: Kernel, account: BareJid, all: readonly Conversation[] = []) {
     this.#kernel = kernel;
     this.account = account;
-    this.#all = all;
+    for (const each of all) this.#insert(each);
   }
 
   /** None of them is caught up. */
   get all(): readonly Conversation[] {
-    return this.#all;
+    return [...this.#all.values()];
+  }
+
+  get isEmpty(): boolean {
+    return this.#all.size === 0;
   }
 
   /** How many messages are unread in all of them. */
   get count(): number {
-    return this.#all.reduce((sum, { count }) => sum + count, 0);
+    return this.#count;
   }
 
   find(type: Unread['type'], address: string): Conversation | undefined {
-    return this.#all.find((each) => each.address === address && each.type === type);
+    return this.#all.get(keyOf(type, address));
+  }
+
+  withKey(key: string): Conversation | undefined {
+    return this.#all.get(key);
   }
 
   /** The conversation of a message. A new one is kept once an event has put it behind. */
   of({ type, conversation }: Unread): Conversation {
     return this.find(type, conversation) ?? new Conversation(type, conversation);
+  }
+
+  /** Counts a message, as {@link Conversation.add} does. */
+  add(conversation: Conversation, unread: Unread, count?: number): boolean {
+    const before = conversation.count;
+    const isNew = conversation.add(unread, this.#kernel.at, count);
+    if (conversation.phase !== 'caughtUp') this.#count += conversation.count - before;
+    this.#oldestAt = Math.min(this.#oldestAt, conversation.at);
+    return isNew;
   }
 
   /** @param unread the message that the event is about
@@ -56,10 +83,11 @@ export class Conversations {
     const { state, effects } = this.#kernel.transit('missed', name, stepMissed, conversation.state, event);
     conversation.state = state;
     this.isChanged ||= conversation.phase !== before;
+    this.#noteUnsaved(conversation);
     if (before === 'caughtUp' && conversation.phase !== before) this.#keep(conversation);
     for (const { type } of effects) {
       if (type === 'withdraw') conversation.withdraw();
-      if (type === 'forget') this.#all = this.#all.filter((each) => each !== conversation);
+      if (type === 'forget') this.#remove(conversation);
       if (type === 'report' && unread !== undefined) this.#report(conversation, unread);
     }
     return effects.some(({ type }) => type === 'wake');
@@ -69,6 +97,7 @@ export class Conversations {
   noteWoken(conversation: Conversation, device: string): void {
     conversation.woken.set(device, this.#kernel.at);
     this.isChanged = true;
+    this.#noteUnsaved(conversation);
     if (conversation.phase === 'missed') this.advance(conversation, { type: 'notification.sent' });
   }
 
@@ -77,6 +106,7 @@ export class Conversations {
     const count = conversation.countUpTo(position);
     if (count === undefined) return;
     conversation.drop(count);
+    this.#count -= count;
     this.isChanged = true;
     this.advance(conversation, { type: 'position.read', isLast: conversation.count === 0 });
   }
@@ -94,16 +124,45 @@ export class Conversations {
   }
 
   expire(): void {
-    for (const each of this.#all)
+    if (this.#kernel.at - this.#oldestAt <= KEPT_MS) return;
+    this.#oldestAt = Infinity;
+    for (const each of this.#all.values()) {
       if (this.#kernel.at - each.at > KEPT_MS) this.advance(each, { type: 'conversation.expired' });
+      else this.#oldestAt = Math.min(this.#oldestAt, each.at);
+    }
+  }
+
+  #noteUnsaved({ key }: Conversation): void {
+    const { keepsMissed, indexesConversations } = this.#kernel.config;
+    if (keepsMissed === true && indexesConversations === true) this.unsaved.add(key);
   }
 
   #keep(conversation: Conversation): void {
-    if (this.#all.length >= MOST_CONVERSATIONS) {
-      const oldest = this.#all.reduce((one, other) => (other.at < one.at ? other : one));
+    const most = this.#kernel.config.indexesConversations === true ? MOST_FOREIGN : MOST_IN_DOCUMENT;
+    if (this.#limited !== undefined && this.#limited.size >= most && this.#isLimited(conversation)) {
+      const oldest = [...this.#limited].reduce((one, other) => (other.at < one.at ? other : one));
       this.advance(oldest, { type: 'conversation.expired' });
     }
-    this.#all = [...this.#all, conversation];
+    this.#insert(conversation);
+  }
+
+  #isLimited({ address }: Conversation): boolean {
+    const { domain, rooms, indexesConversations } = this.#kernel.config;
+    const place = address.slice(address.indexOf('@') + 1);
+    return indexesConversations !== true || address.includes('/') || (place !== domain && place !== rooms?.domain);
+  }
+
+  #insert(conversation: Conversation): void {
+    this.#all.set(conversation.key, conversation);
+    if (this.#isLimited(conversation)) (this.#limited ??= new Set()).add(conversation);
+    this.#count += conversation.count;
+    this.#oldestAt = Math.min(this.#oldestAt, conversation.at);
+  }
+
+  #remove(conversation: Conversation): void {
+    this.#all.delete(conversation.key);
+    this.#limited?.delete(conversation);
+    this.#count -= conversation.count;
   }
 
   #report(conversation: Conversation, unread: Unread): void {

@@ -1,21 +1,16 @@
-/** Keeps the conversations in which an account is behind in a document of the account, so that they outlive a restart
- *  and a move to another node. Only accounts that somebody is told about have one: those with a push service, or all
- *  if the application asks. Not here: what happens to them (conversations.ts). @module */
-import { Element, parse } from 'ltx';
+/** Keeps the conversations in which an account is behind in the store, so that they outlive a restart and a move to
+ *  another node. That is only for accounts that somebody is told about: those with a push service, or all if the
+ *  application asks. Not here: what happens to them (conversations.ts), their form in the store (storage.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isReported } from '../kernel/missed.ts';
 import { Recent } from '../recent.ts';
 import type { Task } from '../store/task.ts';
-import { serialize } from '../xml/writer.ts';
-import { Conversation } from './conversation.ts';
-import type { StoredConversation } from './conversation.ts';
 import { Conversations } from './conversations.ts';
+import { load, save } from './storage.ts';
 
 /** Accounts whose documents are remembered. */
 const MOST_ACCOUNTS = 50_000;
-
-const place = { space: 'urn:waystate:missed:0', key: '' } as const;
 
 /** A function that is given an account's conversations; undefined where nobody is told about the account. */
 type Use = (conversations: Conversations | undefined) => void;
@@ -46,7 +41,7 @@ export class Documents {
   mayBeBehind(account: BareJid): boolean {
     if (!this.mayMatter(account)) return false;
     const known = this.#known.get(account);
-    return known === undefined ? this.#kernel.config.keepsMissed === true : known.all.length > 0;
+    return known === undefined ? this.#kernel.config.keepsMissed === true : !known.isEmpty;
   }
 
   /** Calls a function with an account's conversations, behind those that wait for them, and stores what it changes. */
@@ -66,11 +61,11 @@ export class Documents {
       if (isKnown) this.#known.set(account, conversations);
       this.#apply(conversations, all);
     };
-    const found = (xml: string | null): void => finish(new Conversations(kernel, account, restore(account, xml)), true);
+    const found = (conversations: Conversations): void => finish(conversations, true);
     // While the store fails, each message is taken for the first.
     const failed = (): void => finish(new Conversations(kernel, account), false);
-    const read = (): void => kernel.ask({ op: 'document.read', account, ...place }, found, failed);
-    if (kernel.config.keepsMissed !== true) found(null);
+    const read = (): void => kernel.run(load(kernel, account), found, failed);
+    if (kernel.config.keepsMissed !== true) found(new Conversations(kernel, account));
     else if (isReported(kernel)) read();
     else kernel.push?.devicesOf(account, (devices) => (devices?.length ? read() : finish(undefined, false)));
   }
@@ -104,23 +99,14 @@ export class Documents {
   /** One write is under way at a time, so a burst of messages costs few. */
   #save(conversations: Conversations): void {
     const kernel = this.#kernel;
-    const { account, all, isChanged } = conversations;
+    const { account, isChanged } = conversations;
     if (!isChanged || this.#writing.has(conversations) || kernel.config.keepsMissed !== true) return;
     if (this.#known.get(account) !== conversations || kernel.accounts.get(account)?.isLeaving === true) return;
-    conversations.isChanged = false;
     this.#writing.add(conversations);
-    const xml = serialize(new Element('missed', { xmlns: place.space, account }).t(JSON.stringify(all)));
     const done = (): void => {
       this.#writing.delete(conversations);
       this.#save(conversations);
     };
-    kernel.ask({ op: 'document.write', account, ...place, xml }, done, done);
+    kernel.run(save(kernel, conversations), done, done);
   }
-}
-
-/** After a change of the domain a document names another account, and its addresses are void. */
-function restore(account: BareJid, xml: string | null): readonly Conversation[] {
-  const document = xml === null ? undefined : parse(xml);
-  if (document?.attrs['account'] !== account) return [];
-  return (JSON.parse(document.getText()) as StoredConversation[]).map((each) => Conversation.restore(each));
 }

@@ -159,7 +159,7 @@ export class Groups {
 
   #advance(all: Conversations, conversation: Conversation, said: Said): boolean {
     conversation.isGroup = true;
-    conversation.add(said.unread, this.#kernel.at, said.member.count);
+    all.add(conversation, said.unread, said.member.count);
     return all.advance(conversation, { type: this.#isMissed(said) ? 'message.missed' : 'message.sent' }, said.unread);
   }
 

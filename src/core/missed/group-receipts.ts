@@ -81,7 +81,7 @@ export class GroupReceipts {
       const conversation = all?.of(unread);
       if (all === undefined || conversation === undefined) return;
       conversation.isGroup = true;
-      conversation.add(unread, this.#kernel.at, 0);
+      all.add(conversation, unread, 0);
       all.advance(conversation, { type: 'copy.lost' }, unread);
     });
   }

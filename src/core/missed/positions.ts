@@ -121,9 +121,8 @@ export class Positions {
   /** @param id that of the stanza, or of its entry in the archive */
   #read(account: BareJid, { bare, full }: Jid, id: string): void {
     this.#documents.use(account, (all) => {
-      for (const each of all?.all ?? [])
-        if (each.address === bare || each.address === full)
-          all?.read(each, { id, number: this.#numberOf(account, each, id) });
+      for (const each of [all?.find('groupchat', bare), all?.find('chat', bare), full && all?.find('chat', full)])
+        if (each) all?.read(each, { id, number: this.#numberOf(account, each, id) });
     });
   }
 

@@ -150,6 +150,7 @@ export class RoomDirectory {
     const room = kept === null ? undefined : restoreRoom(kept, this.#surroundings);
     if (room === undefined) return void this.#list?.delete(bare);
     this.saving.inStore.add(room);
+    this.saving.trackChanges(room);
     yield* fillHistory(room);
     return room;
   }

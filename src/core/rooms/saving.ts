@@ -1,5 +1,6 @@
 /** Writes the changes of rooms to the store, and knows which it has not confirmed. Spec: XEP-0045 §4.2. Not here: what
  *  is stored of a room (state/record.ts), loading (directory.ts). @module */
+import { askRoomStore, mostInRecord } from '../store/room-operations.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { RoomListing } from '../store/store.ts';
@@ -29,6 +30,13 @@ export class Saving {
     this.#kernel = kernel;
     this.#tombstones = tombstones;
     this.#list = list;
+  }
+
+  /** The store has a room as it is now, or is about to. */
+  trackChanges(room: Room): void {
+    const { indexesRooms, indexesConversations } = this.#kernel.config;
+    const hasRows = indexesRooms === true && indexesConversations === true && room.affiliations.size > mostInRecord;
+    room.changedUsers = hasRows ? new Set() : undefined;
   }
 
   isWriting(room: Room): boolean {
@@ -87,6 +95,7 @@ export class Saving {
       destruction,
     } = room;
     this.inStore.delete(room);
+    room.changedUsers = undefined;
     this.#list?.delete(bare);
     let unanswered = destruction === undefined ? 1 : 2;
     let areDurable = true;
@@ -110,23 +119,35 @@ export class Saving {
     const later = this.#writing.get(room);
     if (later !== undefined) return void later.push(done);
     this.#writing.set(room, []);
-    const listing = listingOf(room);
-    this.#list?.set(room.jid.bare, listing);
+    this.#list?.set(room.jid.bare, listingOf(room));
     this.#tombstones.replace(room.jid.bare);
     const finish = (isDurable: boolean): void => {
       const waiting = this.#writing.get(room) ?? [];
       this.#writing.delete(room);
       if (isDurable) this.#noteStored(room);
+      else room.changedUsers = undefined;
       const doneLater = (isLaterDurable: boolean): void => waiting.forEach((each) => each(isLaterDurable));
       // A room that is no longer persistent has been removed from the store meanwhile.
       if (waiting.length > 0 && room.state.hasTag('persistent')) this.#write(room, doneLater);
       else doneLater(true);
       done(isDurable);
     };
-    this.#kernel.ask(
-      { op: 'room.write', record: recordOf(room), listing },
+    this.#kernel.run(
+      this.#store(room),
       () => finish(true),
       () => finish(false),
     );
+  }
+
+  /** Of a large room, only the affiliations that have changed are written. */
+  *#store(room: Room): Task {
+    const { changedUsers, affiliations } = room;
+    this.trackChanges(room);
+    if (changedUsers !== undefined) {
+      const removed = [...changedUsers].filter((user) => !affiliations.has(user));
+      const update = { record: recordOf(room, changedUsers), listing: listingOf(room), removed };
+      if ((yield* askRoomStore({ op: 'room.update', ...update })) || !room.state.hasTag('persistent')) return;
+    }
+    yield* ask({ op: 'room.write', record: recordOf(room), listing: listingOf(room) });
   }
 }

@@ -27,6 +27,7 @@ export interface ArchiveEntry {
     readonly screened?: boolean;
     readonly aside?: Aside;
     readonly required?: boolean;
+    readonly isExempt?: true;
   };
 }
 

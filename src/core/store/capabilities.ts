@@ -20,6 +20,7 @@ const inherited = {
 export const optInCapabilities = {
   pagesAccounts: true,
   indexesRooms: true,
+  indexesConversations: true,
   offlineRanges: true,
 } as const satisfies Flags;
 

@@ -7,12 +7,22 @@ import type { Task } from './task.ts';
 /** A page says how many rooms come before it, unless they are more than so many. */
 export const mostCountedBefore = 1_000;
 
+/** A database keeps up to so many affiliations within a room's record, and more in rows of their own. */
+export const mostInRecord = 32;
+
 /** What a store answers if it has `indexesRooms: true`. */
 export interface RoomOperations {
   /** A room or tombstone, as it was written. */
   'room.find': {
     request: { readonly room: BareJid };
     reply: { readonly record: RoomRecord; readonly listing: RoomListing } | null;
+  };
+  /** As `room.write`, but the record has only the affiliations that have changed, and the users in `removed` lose
+   *  theirs. If the room's affiliations are not in rows, it does nothing and answers false. Only a store that also has
+   *  `indexesConversations` is asked this. */
+  'room.update': {
+    request: { readonly record: RoomRecord; readonly listing: RoomListing; readonly removed: readonly BareJid[] };
+    reply: boolean;
   };
   /** Counts the rooms of a domain, or with `isDestroyed` its tombstones. `created` has a number for each of `creators`.
    *  One of these is an address, or `@example.org` for that domain and all its users. */

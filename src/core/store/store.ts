@@ -160,7 +160,14 @@ export interface StoreOperations {
   'account.remove': { request: { readonly account: BareJid }; reply: boolean };
   /** Whether the account exists, how many messages wait for it, how many are set aside, and whether it is guarded by privacy lists. A store that doesn't
    *  say how many are set aside is never given `aside` or `after`: what a resource without presence has had is forgotten there. */
-  'account.read': { request: { readonly account: BareJid }; reply: { readonly exists: boolean; readonly offline: number; readonly aside?: number; readonly guarded?: true } };
+  'account.read': {
+    request: { readonly account: BareJid };
+    reply: {
+      readonly exists: boolean; readonly offline: number; readonly aside?: number; readonly guarded?: true;
+      /** How many of those that wait were appended with `isExempt`, if any were. */
+      readonly exempt?: number;
+    };
+  };
   'credentials.read': { request: { readonly account: BareJid }; reply: Credentials | null };
   /** Replaces the credentials; answers false when there is no such account. With `previous`, which is a reply of
    *  `credentials.read`, a store should write nothing and answer false if the account has other credentials by now. */
@@ -178,7 +185,16 @@ export interface StoreOperations {
    *  privacy lists the asker must say that it has asked them (`screened`); it is answered `guarded` otherwise. With `aside` the message is set aside
    *  from the beginning, and never refused for the limit. With `archived` the account's archive has it under this number, and `xml` is empty:
    *  its text is there. A number that this archive does not have is refused: the promise rejects. */
-  'offline.append': { request: { readonly account: BareJid; readonly at: number; readonly xml: string; readonly limit: number; readonly screened?: boolean; readonly aside?: Aside; readonly archived?: number }; reply: 'stored' | 'full' | 'no-account' | 'guarded' };
+  'offline.append': {
+    request: {
+      readonly account: BareJid; readonly at: number; readonly xml: string; readonly limit: number;
+      readonly screened?: boolean; readonly aside?: Aside; readonly archived?: number;
+      /** The message doesn't count against the `limit` of later ones. Only a store with `indexesConversations` is
+       *  given this, and never with `aside`. */
+      readonly isExempt?: true;
+    };
+    reply: 'stored' | 'full' | 'no-account' | 'guarded';
+  };
   /** The messages that wait, oldest first: as many as have `maxBytes` together (UTF-16 code units will
    *  do for bytes), and at least one if there is one. With `after` those behind this number, and what is set aside
    *  among them. Only a store with `offlineRanges` is given `resource`, and may ignore it; see {@link OfflinePage}. */

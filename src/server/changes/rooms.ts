@@ -136,9 +136,10 @@ export class Rooms {
     );
   }
 
-  /** @throws (rejects) BackendError when there is no such room */
-  async members(room: string): Promise<RoomDescription['members']> {
-    const description = await this.describe(room);
+  /** @param among if it has any, the others may be left out
+   *  @throws (rejects) BackendError when there is no such room */
+  async members(room: string, among: readonly BareJid[] = []): Promise<RoomDescription['members']> {
+    const description = await this.describe(room, among);
     if (description === undefined) throw noRoom(this.jidOf(room));
     return description.members;
   }
@@ -179,13 +180,14 @@ export class Rooms {
     return creator === this.#config.domain ? undefined : creator;
   }
 
-  async #description(room: string): Promise<Element | undefined> {
-    const asked = this.#ask(room, elementOf('describe', NS.roomsBackend, []));
+  async #description(room: string, among: readonly BareJid[] = []): Promise<Element | undefined> {
+    const items = among.map((jid) => new Element('item', { jid }));
+    const asked = this.#ask(room, elementOf('describe', NS.roomsBackend, items));
     return (await succeeds(asked, 'item-not-found')) ? parse((await asked) ?? '') : undefined;
   }
 
-  async describe(room: string): Promise<RoomDescription | undefined> {
-    const description = await this.#description(room);
+  async describe(room: string, among: readonly BareJid[] = []): Promise<RoomDescription | undefined> {
+    const description = await this.#description(room, among);
     if (description === undefined) return undefined;
     const members = description.getChildren('item').map(({ attrs }) => [attrs['jid'], attrs['affiliation']]);
     return {

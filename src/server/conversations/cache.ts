@@ -21,10 +21,12 @@ export interface Cache {
   readonly rooms: Summaries;
 }
 
+export const emptyCache = (account: BareJid): Cache => ({ account, upTo: 0, chats: [], rooms: [] });
+
 export async function readCache(store: Store, account: BareJid): Promise<Cache> {
   const xml = await store.perform({ op: 'document.read', account, space, key: '' });
   const cache = xml === null ? undefined : (JSON.parse(parse(xml).getText()) as Cache);
-  return cache?.account === account ? cache : { account, upTo: 0, chats: [], rooms: [] };
+  return cache?.account === account ? cache : emptyCache(account);
 }
 
 /** Writes a cache, unless it equals the one that was read. */

@@ -1,6 +1,6 @@
-/** Finds the conversations of an account, and brings the summaries of those that have changed up to date. It all
+/** Finds all conversations of an account, and brings the summaries of those that have changed up to date. It all
  *  follows from the archives, so chat does nothing for it. Spec: XEP-0490 §4.1, XEP-0402 §3. Not here: what a summary
- *  says (summary.ts). @module */
+ *  says (summary.ts), one page from a store that has a row for each (rows.ts). @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Config } from '../../config/config.ts';
@@ -22,10 +22,10 @@ import { readCache, writeCache, type Cache, type Summaries } from './cache.ts';
 import { entriesOf } from './entries.ts';
 import { summarize, type Summary } from './summary.ts';
 
-/** Of an account's chats, only so many are listed: those with the newest entries. */
-export const mostChats = 5_000;
+/** The cache is written whole, so only so many chats are listed: those with the newest entries. */
+const mostChats = 5_000;
 /** So many conversations are read at a time, which bounds the memory for their pages. */
-const concurrency = 16;
+export const concurrency = 16;
 /** No archive has longer ids. */
 const longestId = 256;
 
@@ -66,8 +66,8 @@ export async function conversationsOf(
   const fresh = {
     account,
     upTo,
-    chats: await refreshed(server, account, chats, new Map(cache.chats), positions),
-    rooms: await refreshed(server, account, rooms, new Map(cache.rooms), positions),
+    chats: await allRefreshed(server, account, chats, new Map(cache.chats), positions),
+    rooms: await allRefreshed(server, account, rooms, new Map(cache.rooms), positions),
   };
   // The list is right without the cache, so it waits for no commit.
   writeCache(store, fresh, cache).catch((err: unknown) => log.warn({ err, account }, 'conversations are not cached'));
@@ -78,19 +78,36 @@ export async function conversationsOf(
   ];
 }
 
-async function refreshed(
+/** Brings a summary up to date.
+ *  @param position the payload of her read position */
+export async function refreshed(
   { store, secret }: ArchiveServer,
+  reader: BareJid,
+  { conversation, first, last }: Pick<Candidate, 'conversation' | 'first' | 'last'>,
+  kept: Summary | undefined,
+  position: string | undefined,
+): Promise<Summary> {
+  const displayed = stanzaIdIn(position) ?? kept?.displayed;
+  const known = kept !== undefined && kept.oldest >= first ? kept : undefined;
+  if (known !== undefined && known.upTo >= last && known.displayed === displayed) return known;
+  const ids = new ArchiveIds(secret, conversation.owner);
+  return summarize(entriesOf({ store, secret }, conversation), { reader, ids, displayed, known });
+}
+
+/** Sorts the newest first. The numbers of imported messages don't follow their times. */
+export const rankOf = ({ at, id }: NonNullable<Summary['last']>): string =>
+  [at, id].map((number) => (Number.MAX_SAFE_INTEGER - number).toString(36).padStart(11, '0')).join('-');
+
+async function allRefreshed(
+  server: ArchiveServer,
   reader: BareJid,
   candidates: readonly Candidate[],
   cached: ReadonlyMap<BareJid, Summary>,
   positions: ReadonlyMap<string, string>,
 ): Promise<Summaries> {
-  async function refresh({ address, conversation, first, last }: Candidate): Promise<Summaries[number]> {
-    const [kept, displayed] = [cached.get(address), stanzaIdIn(positions.get(address))];
-    const known = kept !== undefined && kept.oldest >= first ? kept : undefined;
-    if (known !== undefined && known.upTo >= last && known.displayed === displayed) return [address, known];
-    const ids = new ArchiveIds(secret, conversation.owner);
-    return [address, await summarize(entriesOf({ store, secret }, conversation), { reader, ids, displayed, known })];
+  async function refresh(candidate: Candidate): Promise<Summaries[number]> {
+    const { address } = candidate;
+    return [address, await refreshed(server, reader, candidate, cached.get(address), positions.get(address))];
   }
   const summaries = [];
   for (let from = 0; from < candidates.length; from += concurrency)
@@ -102,8 +119,8 @@ const stanzaIdIn = (item: string | undefined): string | undefined =>
   item ? parse(item).getChild('stanza-id')?.attrs.id?.slice(0, longestId) : undefined;
 
 /** The payloads in a node of the account whose items are named by bare addresses. */
-async function itemsOf(store: FullStore, owner: BareJid, node: string): Promise<ReadonlyMap<string, string>> {
-  const all = { isLast: false, limit: unbounded, maxLength: Number.MAX_SAFE_INTEGER };
+export async function itemsOf(store: FullStore, owner: BareJid, node: string): Promise<ReadonlyMap<string, string>> {
+  const all = { isLast: false, limit: unbounded, maxLength: Number.MAX_SAFE_INTEGER, skipsCount: true } as const;
   const page = await store.perform({ op: 'item.read', owner, node, ...all });
   return new Map(page?.items.map(({ id, xml }) => [parseBare(id) ?? id, xml]));
 }

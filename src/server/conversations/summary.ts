@@ -1,6 +1,6 @@
 /** The last message of a conversation, and how many messages its reader has not read. Her read position only moves
  *  forward, a marker for an unknown message is ignored, and her own messages mark nothing. Spec: XEP-0333 §5,
- *  XEP-0490 §5.1. Not here: where summaries are kept (cache.ts). @module */
+ *  XEP-0490 §5.1. Not here: where summaries are kept (rows.ts, cache.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchiveIds } from '../../core/archive/ids.ts';
 import { mostScanned, type Entry } from './entries.ts';
@@ -13,6 +13,8 @@ export interface Summary {
   readonly upTo: number;
   /** The oldest entry that is counted or shown. The summary is void once that has expired. */
   readonly oldest: number;
+  /** The time of that entry. Summaries of 0.5.0 and earlier lack it. */
+  readonly since?: number | undefined;
   /** The entry up to which she has read; 0 if none is known. */
   readonly readUpTo: number;
   /** The read position of XEP-0490 that is taken into account. */
@@ -86,11 +88,12 @@ export async function summarize(entries: AsyncIterable<Entry>, reading: Reading)
   if (displayed !== undefined && displayed !== known?.displayed) references.addMarker(displayed);
   let [upTo, oldest, unread, scanned, readUpTo] = [0, 0, 0, 0, known?.readUpTo ?? 0];
   let [isCapped, last]: [boolean, Summary['last']] = [false, undefined];
+  let since: number | undefined;
   for await (const entry of entries) {
     const { id, at } = entry.archived;
-    if (upTo === 0) upTo = oldest = id;
+    if (upTo === 0) [upTo, oldest, since] = [id, id, at];
     if (id === known?.upTo && id > readUpTo && !references.hasMarkers && !references.hasEdits) {
-      [unread, last, oldest] = [unread + known.unread, last ?? known.last, known.oldest];
+      [unread, last, oldest, since] = [unread + known.unread, last ?? known.last, known.oldest, known.since];
       isCapped = known.isCapped || unread > mostUnread;
       break;
     }
@@ -99,12 +102,12 @@ export async function summarize(entries: AsyncIterable<Entry>, reading: Reading)
     if (entry.kind === 'message' && edit !== 'retracted') {
       const isUnread = id > readUpTo && entry.author !== reader;
       if (isUnread) unread += 1;
-      if (isUnread || last === undefined) oldest = id;
+      if (isUnread || last === undefined) [oldest, since] = [id, at];
       last ??= { id, at, correction: edit };
     }
     if (id <= readUpTo && last !== undefined) break;
     isCapped = unread > mostUnread || (scanned += 1) > mostScanned;
     if (isCapped) break;
   }
-  return { upTo, oldest, readUpTo, displayed, unread: Math.min(unread, mostUnread), isCapped, last };
+  return { upTo, oldest, since, readUpTo, displayed, unread: Math.min(unread, mostUnread), isCapped, last };
 }

@@ -11,7 +11,8 @@ import { inTime } from '../calls/deadline.ts';
 import { noRoom } from '../changes/rooms.ts';
 import { entryOf, type Conversation, type Unchecked } from '../conversations/archived.ts';
 import { editOf, entriesOf, mostScanned } from '../conversations/entries.ts';
-import { conversationsOf, isRoom, mostChats, roomFor } from '../conversations/list.ts';
+import { conversationsOf, isRoom, rankOf, roomFor } from '../conversations/list.ts';
+import { hasRows, pageFromRows, recordFor } from '../conversations/rows.ts';
 import { mostUnread, type Summary } from '../conversations/summary.ts';
 import { accountIn, accountName, existingAccountIn, noAccount } from './addresses.ts';
 import { archivesOf, peerIn } from './archives.ts';
@@ -79,7 +80,7 @@ export async function conversationIn(context: Context, name?: string, other?: st
     if (account !== undefined) return { owner: account, ...(peer !== undefined && { with: peer }) };
     throw new BackendError('bad-request', 'Give an "account", or the address of a room in "with".');
   }
-  const record = await context.store.perform({ op: 'room.read', room: peer });
+  const record = await recordFor(archivesOf(context).store, account ?? peer, peer);
   if (record === null) throw noRoom(peer);
   if (account && !roomFor(archivesOf(context), account, record, await joinedRoomsOf(context, account)).isReadable)
     throw new BackendError('forbidden', `${account} may not read the archive of ${peer}.`);
@@ -140,15 +141,20 @@ async function lastMessageOf(store: FullStore, owner: BareJid, ids: ArchiveIds, 
   return original && messageOf(original, corrected ?? original, owner, ids);
 }
 
-/** Sorts the newest first. The numbers of imported messages don't follow their times. */
-const keyOf = ({ at, id }: Last): string =>
-  [at, id].map((number) => (Number.MAX_SAFE_INTEGER - number).toString(36).padStart(11, '0')).join('-');
+async function conversationsAt(context: Context, account: BareJid, bounds: { after: string; limit: number }) {
+  const [server, joined] = [archivesOf(context), await joinedRoomsOf(context, account)];
+  const page = hasRows(server.store) ? await pageFromRows(server, account, joined, bounds) : undefined;
+  if (page !== undefined) return page;
+  const all = await conversationsOf(server, account, joined);
+  const listed = all.flatMap((each) => (each.summary.last ? { ...each, rank: rankOf(each.summary.last) } : []));
+  return cutPage(listed, ({ rank }) => rank, bounds);
+}
 
 export const conversationOperations = {
   list: operation({
     title: 'List conversations',
     description:
-      `Lists the last ${mostChats} chats of an account, and the rooms that it belongs to, has bookmarked or is in, `
+      'Lists the chats of an account, and the rooms that it belongs to, has bookmarked or is in, '
       + 'by their last message, newest first. Unread are the messages of others behind its last read marker.',
     scope: 'messages:read',
     input: object({ account: accountName }, paging),
@@ -164,17 +170,15 @@ export const conversationOperations = {
         { name: text('The name of the room, if it has one.') },
       ),
     ),
-    async run(context, input) {
+    async run(context, { after = '', limit = defaultPageLength, ...input }) {
       const [server, account] = [archivesOf(context), accountIn(context, input.account)];
       if (server.store.servesBackends !== true)
         throw new BackendError('feature-not-implemented', "The program's own store can't list conversations.");
-      const all = await conversationsOf(server, account, await joinedRoomsOf(context, account));
-      const withMessage = all.flatMap((each) => (each.summary.last ? { ...each, newest: each.summary.last } : []));
-      const page = cutPage(withMessage, ({ newest }) => keyOf(newest), input);
+      const page = await conversationsAt(context, account, { after, limit });
       const ownIds = new ArchiveIds(server.secret, account);
-      const items = page.items.map(async ({ address, type, name, newest, summary: { unread, isCapped } }) => {
+      const items = page.items.map(async ({ address, type, name, summary: { last: newest, unread, isCapped } }) => {
         const [owner, ids] = type === 'room' ? [address, new ArchiveIds(server.secret, address)] : [account, ownIds];
-        const last = await lastMessageOf(server.store, owner, ids, newest);
+        const last = newest && (await lastMessageOf(server.store, owner, ids, newest));
         return last === undefined ? [] : { with: address, type, ...(name && { name }), unread, isCapped, last };
       });
       return { ...page, items: (await Promise.all(items)).flat() };

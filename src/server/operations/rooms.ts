@@ -151,7 +151,11 @@ export const roomOperations = {
       const room = roomIn(context, name);
       const change = addressIn(() => memberChangeOf(account, affiliation, context.config().domain));
       const rooms = roomsOf(context);
-      const [made] = await rooms.setMembers(room, [change], await rooms.members(room));
+      const [made] = await rooms.setMembers(
+        room,
+        [change],
+        await rooms.members(room, [change.jid, change.alternative ?? change.jid]),
+      );
       return { room, account: made?.jid ?? change.jid, ...(made?.warning && { warning: made.warning }) };
     },
   }),

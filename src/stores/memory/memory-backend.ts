@@ -3,8 +3,8 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Claim } from '../../core/store/backend-operations.ts';
 import { partsOf } from '../archive.ts';
-import { recordFor } from '../backend.ts';
-import type { OperationsOf } from '../operations.ts';
+import { recordFor, type ConversationRead } from '../backend.ts';
+import type { Operations, OperationsOf } from '../operations.ts';
 import type { Archives } from './memory-archive.ts';
 import type { Rooms } from './memory-rooms.ts';
 
@@ -19,7 +19,7 @@ interface Memory {
 }
 
 /** @internal */
-export function backendOperations({ accounts, rooms, archives }: Memory): OperationsOf<'idempotency' | 'conversation'> {
+export function idempotencyOperations({ accounts }: Memory): OperationsOf<'idempotency'> {
   return {
     'idempotency.claim': ({ account: jid, key, digest, id, at, since }) => {
       const account = accounts.get(jid);
@@ -41,6 +41,12 @@ export function backendOperations({ accounts, rooms, archives }: Memory): Operat
       if (kept !== undefined) kept.claim = { ...kept.claim, archived };
       return null;
     },
+  };
+}
+
+/** @internal */
+export function conversationReads({ rooms, archives }: Omit<Memory, 'accounts'>): Pick<Operations, ConversationRead> {
+  return {
     'conversation.peers': ({ owner, after }) => {
       const all = archives.of(owner);
       const added = all.slice(all.findLastIndex(({ id }) => id <= after) + 1);
@@ -48,11 +54,10 @@ export function backendOperations({ accounts, rooms, archives }: Memory): Operat
       return { first: all[0]?.id ?? null, peers: [...newest].map(([peer, last]) => ({ peer, last })) };
     },
     'conversation.rooms': ({ account, also }) =>
-      [...new Set([...rooms.knowing(account), ...(also as BareJid[])])].flatMap((room) => {
+      [...new Set([...rooms.affiliatedWith(account), ...(also as BareJid[])])].flatMap((room) => {
         const record = rooms.recordOf(room);
         const [first, last] = [archives.of(room)[0], archives.of(room).at(-1)];
-        const isWanted = record && (also.includes(room) || record.affiliations.some(({ jid }) => jid === account));
-        return isWanted && first && last ? { record: recordFor(account, record), first: first.id, last: last.id } : [];
+        return record && first && last ? { record: recordFor(account, record), first: first.id, last: last.id } : [];
       }),
   };
 }

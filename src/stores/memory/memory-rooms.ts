@@ -1,7 +1,7 @@
 /** Rooms in memory, with the indexes that the databases have. Not here: what the operations mean (core/store/store.ts,
  *  core/store/room-operations.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { compareAddresses } from '../../core/store/room-operations.ts';
+import { compareAddresses, mostInRecord } from '../../core/store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../core/store/store.ts';
 import type { OperationsOf } from '../operations.ts';
 import { Listings } from './memory-listings.ts';
@@ -33,6 +33,10 @@ export class Rooms {
     return [...(this.#knowing.get(user) ?? [])];
   }
 
+  affiliatedWith(user: BareJid): readonly BareJid[] {
+    return this.knowing(user).filter((room) => this.recordOf(room)?.affiliations.some(({ jid }) => jid === user));
+  }
+
   /** @param removed is told of each room that has been removed */
   operations(removed: (room: BareJid) => void): OperationsOf<'room'> {
     return {
@@ -48,13 +52,14 @@ export class Rooms {
           .filter((room) => isOf(domain, room) && compareAddresses(room, after) > 0)
           .sort(compareAddresses)
           .slice(0, limit),
-      'room.write': ({ record, listing }) => {
-        this.#forgetUsers(record.room);
-        this.#kept.set(record.room, { record, listing });
-        this.#listings.set(listing);
-        for (const user of usersOf(record))
-          this.#knowing.set(user, (this.#knowing.get(user) ?? new Set<BareJid>()).add(record.room));
-        return null;
+      'room.write': ({ record, listing }) => this.#write(record, listing),
+      'room.update': ({ record, listing, removed }) => {
+        const { affiliations = [] } = this.recordOf(record.room) ?? {};
+        if (affiliations.length <= mostInRecord) return false;
+        const all = new Map([...affiliations, ...record.affiliations].map((each) => [each.jid, each]));
+        for (const user of removed) all.delete(user);
+        this.#write({ ...record, affiliations: [...all.values()] }, listing);
+        return true;
       },
       'room.remove': ({ room }) => {
         this.#forgetUsers(room);
@@ -63,6 +68,15 @@ export class Rooms {
         return null;
       },
     };
+  }
+
+  #write(record: RoomRecord, listing: RoomListing): null {
+    this.#forgetUsers(record.room);
+    this.#kept.set(record.room, { record, listing });
+    this.#listings.set(listing);
+    for (const user of usersOf(record))
+      this.#knowing.set(user, (this.#knowing.get(user) ?? new Set<BareJid>()).add(record.room));
+    return null;
   }
 
   #forgetUsers(room: BareJid): void {

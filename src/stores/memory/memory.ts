@@ -9,7 +9,8 @@ import type { FullStore } from '../../core/store/operations.ts';
 import type { Aside, Credentials, OfflineMessage, RosterRecord } from '../../core/store/store.ts';
 import { Archives } from './memory-archive.ts';
 import type { Kept } from './memory-archive.ts';
-import { backendOperations, type Claims } from './memory-backend.ts';
+import { idempotencyOperations, type Claims } from './memory-backend.ts';
+import { conversationOperations, documentName, notePosition, type ConversationRows } from './memory-conversations.ts';
 import { memoryOutbox } from './memory-events.ts';
 import type { EventOutbox } from '../events.ts';
 import { Nodes } from './memory-nodes.ts';
@@ -23,9 +24,10 @@ import { newOrigin } from '../../core/store/origin.ts';
 /** A message that waits; where an archive has it too, its text is there. */
 interface Waiting extends Omit<OfflineMessage, 'archived'> {
   readonly kept?: Kept;
+  readonly isExempt?: true;
 }
 
-interface Account {
+interface Account extends ConversationRows {
   credentials: Credentials;
   rosterVersion: number;
   readonly roster: Map<BareJid, RosterRecord>;
@@ -33,7 +35,8 @@ interface Account {
   offline: Waiting[];
   /** How many of them are set aside. */
   aside: number;
-  readonly documents: Map<string, string>;
+  /** How many of the others don't count against the limit. */
+  exempt: number;
   privacy: string | null;
   claims?: Claims;
 }
@@ -83,7 +86,8 @@ export function memoryOperations(): Operations {
     ...offlineOperations(memory),
     ...documentOperations(memory),
     ...privacyOperations(memory),
-    ...backendOperations(memory),
+    ...idempotencyOperations(memory),
+    ...conversationOperations(memory),
     ...memory.rooms.operations((room) => memory.accounts.has(room) || memory.archives.remove(room)),
     ...archiveOperations(memory, outbox),
     ...outbox.operations,
@@ -117,6 +121,7 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
         offlineSequence: memory.retiredSequence,
         offline: [],
         aside: 0,
+        exempt: 0,
         documents: new Map(),
         privacy: null,
       });
@@ -134,8 +139,9 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
     },
     'account.read': ({ account }) => {
       const found = accounts.get(account);
-      const { offline, aside } = found ?? { offline: [], aside: 0 };
-      return { exists: found !== undefined, offline: offline.length - aside, aside, ...((found?.privacy ?? null) !== null && { guarded: true }) };
+      const { offline, aside, exempt, privacy } = found ?? { offline: [], aside: 0, exempt: 0, privacy: null };
+      const rare = { ...(privacy !== null && { guarded: true as const }), ...(exempt > 0 && { exempt }) };
+      return { exists: found !== undefined, offline: offline.length - aside, aside, ...rare };
     },
     'credentials.read': ({ account }) => accounts.get(account)?.credentials ?? null,
     'credentials.survey': ({ domain }) =>
@@ -204,20 +210,22 @@ function skippedIn(messages: readonly Waiting[], resource: string): { start?: nu
 
 type Appended = Omit<Parameters<Operations['offline.append']>[0], 'account' | 'archived'>;
 
-function append(account: Account | undefined, { at, xml, limit, screened, aside }: Appended, kept?: Kept): ReturnType<Operations['offline.append']> {
+function append(account: Account | undefined, given: Appended, kept?: Kept): ReturnType<Operations['offline.append']> {
+  const { at, xml, limit, screened, aside, isExempt } = given;
   if (account === undefined) return 'no-account';
   if (account.privacy !== null && screened !== true) return 'guarded';
   if (isFull(account, { limit, ...(aside && { aside }) })) return 'full';
-  const message = { sequence: ++account.offlineSequence, at, xml, ...(kept && { kept }) };
+  const message = { sequence: ++account.offlineSequence, at, xml, ...(kept && { kept }), ...(isExempt && { isExempt }) };
+  if (isExempt) account.exempt += 1;
   account.offline.push(aside === undefined ? message : setAside(message, aside));
   if (aside !== undefined) tidy(account, aside);
   return 'stored';
 }
 
 const isFull = (account: Account, { limit, aside }: Pick<Appended, 'limit' | 'aside'>): boolean =>
-  aside === undefined && account.offline.length - account.aside >= limit;
+  aside === undefined && account.offline.length - account.aside - account.exempt >= limit;
 
-const read = ({ kept, ...message }: Waiting): OfflineMessage => {
+const read = ({ kept, isExempt: _, ...message }: Waiting): OfflineMessage => {
   if (kept === undefined) return message;
   const { id: archived, xml, formerId, isExpired } = kept;
   return { ...message, xml, ...(!isExpired && { archived, ...(formerId !== undefined && { formerId }) }) };
@@ -232,15 +240,15 @@ function tidy(account: Account, { since, limit }: Pick<Aside, 'since' | 'limit'>
   const kept = new Set(young.slice(Math.max(0, young.length - limit)));
   account.offline = account.offline.filter((message) => message.aside === undefined || kept.has(message));
   account.aside = kept.size;
+  account.exempt &&= account.offline.filter(({ isExempt, aside }) => isExempt && aside === undefined).length;
 }
 
 function documentOperations(memory: Memory): OperationsOf<'document'> {
-  const name = (space: string, key: string): string => JSON.stringify([space, key]);
   return {
     'document.read': ({ account, space, key }) =>
-      memory.accounts.get(account)?.documents.get(name(space, key)) ?? null,
+      memory.accounts.get(account)?.documents.get(documentName(space, key)) ?? null,
     'document.write': ({ account, space, key, xml }) => {
-      existing(memory, account).documents.set(name(space, key), xml);
+      existing(memory, account).documents.set(documentName(space, key), xml);
       return null;
     },
   };
@@ -282,7 +290,8 @@ function archiveOperations({ accounts, rooms, archives }: Memory, outbox: EventO
   };
 }
 
-function nodeOperations({ accounts, nodes }: Memory): OperationsOf<'node' | 'item'> {
+function nodeOperations(memory: Memory): OperationsOf<'node' | 'item'> {
+  const { accounts, nodes } = memory;
   return {
     'node.list': ({ owner }) => nodes.list(owner),
     'node.write': ({ owner, node, record, most }) => {
@@ -293,6 +302,7 @@ function nodeOperations({ accounts, nodes }: Memory): OperationsOf<'node' | 'ite
     'node.remove': ({ owner, node }) => nodes.remove(owner, node),
     'item.write': ({ owner, node, item, most }) => {
       nodes.publish(owner, node, item, most);
+      notePosition(memory, { owner, node, item, most });
       return null;
     },
     'item.read': (request) => nodes.read(request),

@@ -31,10 +31,18 @@ const literal = (text: string): string => text.replace(/[\\%_]/g, '\\$&');
 export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster' | 'document' | 'privacy'> = {
   'account.read': {
     sql: one(`
-      SELECT ARRAY[offline_waiting, (SELECT count(*) FROM aside WHERE aside.account = account.id), guarded] FROM account WHERE jid = r->>'account'`),
+      SELECT ARRAY[offline_waiting, (SELECT count(*) FROM aside WHERE aside.account = account.id), guarded,
+        CASE WHEN offline_waiting > 0 THEN exempt_of(id) ELSE 0 END]
+      FROM account WHERE jid = r->>'account'`),
     reply: (row: readonly number[] | null) => {
-      const [offline = 0, aside = 0, guarded] = row ?? [];
-      return { exists: row !== null, offline, aside, ...(guarded === 1 && { guarded: true }) };
+      const [offline = 0, aside = 0, guarded, exempt = 0] = row ?? [];
+      return {
+        exists: row !== null,
+        offline,
+        aside,
+        ...(guarded === 1 && { guarded: true }),
+        ...(exempt > 0 && { exempt }),
+      };
     },
   },
   'account.list': {

@@ -82,11 +82,12 @@ export const appendFunction = (use: Use): string =>
     `
     DECLARE
       _owner_jids text[]; _peer_jids text[]; _texts text[]; _leasts bigint[]; _owners bigint[]; _peers bigint[];
-      _ids bigint[]; _count bigint; _id bigint; _last bigint; _has_events boolean;
+      _ids bigint[]; _count bigint; _id bigint; _last bigint; _has_events boolean; _rooms text[];
     BEGIN
       SELECT array_agg(value->>0), array_agg(value->>1), array_agg(value->>4), array_agg((value->7)::bigint),
-        bool_or(jsonb_array_length(value) > 8)
-      INTO _owner_jids, _peer_jids, _texts, _leasts, _has_events FROM jsonb_array_elements(_rows);
+        bool_or(jsonb_array_length(value) > 8),
+        array_agg(value->>0) FILTER (WHERE value->0 = value->1)
+      INTO _owner_jids, _peer_jids, _texts, _leasts, _has_events, _rooms FROM jsonb_array_elements(_rows);
       _owners := ${numbersOf('owner', use)};
       IF array_position(_owners, NULL) IS NOT NULL THEN
         INSERT INTO owner (jid) SELECT DISTINCT wanted FROM unnest(_owner_jids, _owners) AS entry (wanted, known)
@@ -122,6 +123,7 @@ export const appendFunction = (use: Use): string =>
       FROM ROWS FROM (jsonb_array_elements(_rows), unnest(_ids), unnest(_owners), unnest(_peers), unnest(_texts))
         AS entry (value, id, owner, peer, xml)
       WHERE id IS NOT NULL;
+      IF _rooms IS NOT NULL THEN PERFORM mark_stale(room) FROM unnest(_rooms) AS room GROUP BY room; END IF;
       IF _has_events THEN
         INSERT INTO event (at, lines)
         SELECT min((value->6)::bigint), string_agg(${eventLineSql('value->>0', 'id', 'value->>8')}, '')

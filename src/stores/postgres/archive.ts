@@ -131,6 +131,7 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       INSERT INTO archive (id, owner, peer, resource, sender, xml, former_id, accepted)
       VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml', r->>'formerId',
         CASE WHEN ${timeOfSql('_id')} - (r->'at')::bigint > ${toleranceMs} THEN (r->'at')::bigint END);
+      IF r->'peer'->>0 = _jid THEN PERFORM mark_stale(_jid); END IF;
       IF r ? 'eventJson' THEN
         INSERT INTO event (at, lines) VALUES ((r->'at')::bigint, ${eventLineSql('_jid', '_id', "r->>'eventJson'")});
       END IF;

@@ -1,13 +1,27 @@
 /** Idempotency keys, and the peers and rooms of an account, in PL/pgSQL. Not here: the two ways to find peers
  *  (../sqlite/sqlite-backend.ts), why conditions have `= ANY` (archive.ts). @module */
-import { archivedRoomsOf, expiredPerClaim, type RoomRow } from '../backend.ts';
+import { archivedRoomsOf, expiredPerClaim, type ConversationRead, type RoomRow } from '../backend.ts';
 import { isAffiliationSql } from '../rooms.ts';
 import { accountId, define, planning, texts, type ProceduresOf } from './procedure.ts';
-import { ofUser } from './rooms.ts';
+import { affiliationsOf, ofUser } from './rooms.ts';
 
-const endOf = (owner: string, direction: 'ASC' | 'DESC'): string => `(
+/** The number of an archive's oldest or newest entry.
+ *  @internal */
+export const endOf = (owner: string, direction: 'ASC' | 'DESC'): string => `(
   SELECT archive.id FROM archive WHERE archive.owner = ANY (ARRAY[${owner}])
   ORDER BY archive.owner ${direction}, archive.id ${direction} LIMIT 1)`;
+
+/** The rows of `room_affiliation` for an account and its domain, in a query of `room`.
+ *  @internal */
+export const ownAffiliationsSql = (account: string): string => `(
+  SELECT string_agg((SELECT record FROM room_affiliation WHERE room = room.jid AND hashed(jid) = hashed(wanted)), ',')
+  FROM unnest(ARRAY[${account}, split_part(${account}, '@', 2)]) AS wanted)`;
+
+/** An array of the rooms in which an account has an affiliation.
+ *  @internal */
+export const roomsOfAccountSql = (account: string): string => `
+  ARRAY(SELECT room ${ofUser(account)} AND ${isAffiliationSql} ORDER BY key, room)
+  || ARRAY(SELECT room ${affiliationsOf(account)} ORDER BY hashed(jid), room)`;
 
 const newMessages = 'FROM archive WHERE owner = ANY (ARRAY[_owner]) AND id > _after ORDER BY owner, id';
 
@@ -34,12 +48,12 @@ export const backendFunctions: readonly string[] = [
   define(
     `archived_rooms(_account text, _also text[]) RETURNS jsonb ${planning}`,
     `
-    DECLARE _rooms text[] := _also || ARRAY(
-      SELECT room ${ofUser('_account')} AND ${isAffiliationSql} ORDER BY key, room);
+    DECLARE _rooms text[] := _also || ${roomsOfAccountSql('_account')};
     BEGIN
       RETURN to_jsonb(ARRAY(
         SELECT jsonb_build_object(
-          'record', record, 'first', ${endOf('kept.id', 'ASC')}, 'last', ${endOf('kept.id', 'DESC')})
+          'record', record, 'own', ${ownAffiliationsSql('_account')},
+          'first', ${endOf('kept.id', 'ASC')}, 'last', ${endOf('kept.id', 'DESC')})
         FROM room, LATERAL (SELECT id FROM owner WHERE owner.jid = room.jid LIMIT 1) AS kept
         WHERE room.jid = ANY (_rooms)));
     END`,
@@ -47,7 +61,7 @@ export const backendFunctions: readonly string[] = [
 ];
 
 /** @internal */
-export const backendProcedures: ProceduresOf<'idempotency' | 'conversation'> = {
+export const idempotencyProcedures: ProceduresOf<'idempotency'> = {
   'idempotency.claim': {
     sql: `
       DECLARE _account bigint; _since bigint := (r->'since')::bigint; _kept idempotency; _is_new boolean;
@@ -74,6 +88,10 @@ export const backendProcedures: ProceduresOf<'idempotency' | 'conversation'> = {
         RETURN NULL;
       END`,
   },
+};
+
+/** @internal */
+export const conversationReads: Pick<ProceduresOf<'conversation'>, ConversationRead> = {
   'conversation.peers': {
     sql: "BEGIN RETURN peers_of((SELECT id FROM owner WHERE jid = r->>'owner'), (r->'after')::bigint); END",
   },

@@ -15,6 +15,12 @@ const look = `
   SELECT current_setting('server_encoding') AS encoding,
     EXISTS (SELECT FROM pg_class WHERE relnamespace = to_regnamespace('waystate')) AS "hasTables", to_regclass('waystate.waystate_version') IS NOT NULL AS "isOurs"`;
 
+/** Has the database notice within a statement that this process was killed. Otherwise the migration would run to its
+ *  end, and keep the lock from the next start. PostgreSQL can't do that before version 14, or on Windows. */
+const watchClient = `
+  DO $$ BEGIN SET LOCAL client_connection_check_interval = 500;
+  EXCEPTION WHEN undefined_object OR invalid_parameter_value THEN NULL; END $$`;
+
 /** How many migrations a database has had; 0 where it has no store.
  *  @throws (rejects) DatabaseFailure when the database is not in UTF-8, of a newer schema or of another program
  *  @internal */
@@ -47,6 +53,7 @@ export async function migrate(connection: Connection, url: string, mustExist: bo
   // IF NOT EXISTS would ask for the right to make a schema of a user who was given one.
   const schemas = await connection.rows("SELECT FROM pg_namespace WHERE nspname = 'waystate'");
   if (schemas.length === 0) await connection.run('CREATE SCHEMA waystate');
+  await connection.run(watchClient);
   for (const script of migrations.slice(version)) await connection.run(script);
   await connection.rows("UPDATE waystate_version SET migrations = $1, functions = ''", migrations.length);
 }

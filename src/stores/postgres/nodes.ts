@@ -1,4 +1,5 @@
 /** Nodes and their items, in PL/pgSQL. Not here: how that is written (procedure.ts). @module */
+import { positionAddressOf } from '../conversations.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ItemRecord, LastItem, NodeRecord } from '../../core/store/node-operations.ts';
 import { unbounded } from '../../core/store/server-list.ts';
@@ -94,12 +95,14 @@ export const nodeProcedures: ProceduresOf<'node' | 'item'> = {
   },
   'node.remove': { sql: found(`DELETE FROM node WHERE id = ${nodeId}`) },
   'item.write': {
+    send: (request) => ({ position: positionAddressOf(request) }),
     sql: `
       DECLARE _node bigint := ${nodeId}; _item jsonb := r->'item';
       BEGIN
         IF _node IS NULL THEN RETURN 'false'; END IF;
         INSERT INTO item (node, id, publisher, at, xml) VALUES (_node, _item->>'id', _item->>'publisher', (_item->'at')::bigint, _item->>'xml')
         ON CONFLICT (hashed(id), node) DO UPDATE SET number = excluded.number, publisher = excluded.publisher, at = excluded.at, xml = excluded.xml;
+        IF r ? 'position' THEN PERFORM set_position(r->>'owner', r->>'position', _item->>'xml'); END IF;
         ${trim};
         RETURN 'true';
       END`,

@@ -1,9 +1,10 @@
 /** The messages that wait for an account, and those that are set aside, in PL/pgSQL. Not here: how that is written
  *  (procedure.ts). @module */
+import { exemptSql } from '../conversations.ts';
 import type { OfflinePage } from '../../core/store/store.ts';
 import { notArchived, pageOf } from '../operations.ts';
 import type { Reply } from '../operations.ts';
-import { accountId, define, paging, refuse } from './procedure.ts';
+import { accountId, define, paging, planning, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
 
 /** @internal */
@@ -40,6 +41,20 @@ export const offlineFunctions = [
         UNION ALL (SELECT sequence FROM aside WHERE account = _account AND at >= (r->'since')::bigint ORDER BY sequence DESC OFFSET (r->'limit')::bigint)));
     END`,
   ),
+  define(`exempt_of(_account bigint) RETURNS bigint ${planning}`, `BEGIN RETURN ${exemptSql('_account')}; END`),
+  // Takes the messages that wait no longer out of the count of those that are exempt.
+  define(
+    'release_exempt(_account bigint, _from bigint, _to bigint) RETURNS void SET enable_sort = off',
+    `
+    DECLARE _total bigint := exempt_of(_account); _count bigint;
+    BEGIN
+      IF _total = 0 THEN RETURN; END IF;
+      DELETE FROM offline_exempt WHERE account = _account AND sequence BETWEEN _from AND _to;
+      GET DIAGNOSTICS _count = ROW_COUNT;
+      UPDATE offline_exempt SET total = _total - _count WHERE account = _account AND sequence = (
+        SELECT sequence FROM offline_exempt WHERE account = _account ORDER BY sequence DESC LIMIT 1);
+    END`,
+  ),
   // Answers as `offline.append` does; `r` has its `limit`, `screened` and `aside`.
   define(
     'enqueue(_jid text, _at bigint, _xml text, _archived bigint, r jsonb) RETURNS text',
@@ -47,11 +62,14 @@ export const offlineFunctions = [
     DECLARE _account bigint; _sequence bigint; _screened integer := coalesce((r->'screened')::boolean, false)::integer; _aside boolean := r ? 'aside';
     BEGIN
       UPDATE account SET offline_sequence = offline_sequence + 1, offline_waiting = offline_waiting + (NOT _aside)::integer
-      WHERE jid = _jid AND (_aside OR offline_waiting < (r->'limit')::bigint) AND guarded <= _screened RETURNING id, offline_sequence INTO _account, _sequence;
+      WHERE jid = _jid AND guarded <= _screened AND (_aside OR offline_waiting < (r->'limit')::bigint
+        OR offline_waiting - exempt_of(id) < (r->'limit')::bigint)
+      RETURNING id, offline_sequence INTO _account, _sequence;
       IF NOT FOUND THEN
         RETURN coalesce((SELECT CASE WHEN guarded > _screened THEN 'guarded' ELSE 'full' END FROM account WHERE jid = _jid), 'no-account');
       END IF;
       INSERT INTO offline (account, sequence, at, xml, archived) VALUES (_account, _sequence, _at, _xml, _archived);
+      IF r ? 'isExempt' THEN INSERT INTO offline_exempt VALUES (_account, _sequence, exempt_of(_account) + 1); END IF;
       IF _aside THEN
         PERFORM set_aside(_account, _sequence, _sequence, r->'aside');
         PERFORM expire_aside(_account, r->'aside');
@@ -113,6 +131,7 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
         FOR _from, _to IN
           SELECT (value->'after')::bigint + 1, (value->'upTo')::bigint FROM jsonb_array_elements(r->'ranges')
         LOOP
+          PERFORM release_exempt(_account, _from, _to);
           IF r ? 'aside' THEN _waited := _waited + set_aside(_account, _from, _to, r->'aside');
           ELSE
             WITH gone AS (DELETE FROM offline WHERE account = _account AND sequence BETWEEN _from AND _to RETURNING 1)

@@ -6,7 +6,8 @@ import { accountProcedures } from './accounts.ts';
 import { appendFunction, rowsOf } from './appends.ts';
 import type { Sendable } from './appends.ts';
 import { archiveFunctions, archiveProcedures } from './archive.ts';
-import { backendFunctions, backendProcedures } from './backend.ts';
+import { backendFunctions, idempotencyProcedures } from './backend.ts';
+import { conversationFunctions, conversationProcedures } from './conversations.ts';
 import { eventFunctions, eventProcedures } from './events.ts';
 import { nodeFunctions, nodeProcedures } from './nodes.ts';
 import { noteProcedures } from './notes.ts';
@@ -14,6 +15,7 @@ import { offlineFunctions, offlineProcedures } from './offline.ts';
 import { all, define, one } from './procedure.ts';
 import type { Procedure, Use } from './procedure.ts';
 import { roomFunctions, roomProcedures } from './rooms.ts';
+import { staleFunctions } from './stale.ts';
 
 /** All procedures, the most frequent first, because the database tries them in this order. */
 const procedures: { readonly [O in Operation]: Procedure<O> } = {
@@ -24,7 +26,8 @@ const procedures: { readonly [O in Operation]: Procedure<O> } = {
   ...nodeProcedures,
   ...roomProcedures,
   ...eventProcedures,
-  ...backendProcedures,
+  ...idempotencyProcedures,
+  ...conversationProcedures,
   'origin.read': { sql: one(`SELECT recorded FROM (${originQuery()}) AS recorded`) },
 };
 
@@ -57,6 +60,8 @@ export function functionsOf(use: Use, more: Readonly<Record<string, { readonly s
     ...nodeFunctions,
     ...eventFunctions,
     ...backendFunctions,
+    ...conversationFunctions,
+    ...staleFunctions,
     ...roomFunctions,
     ...blocks.map(([op, { sql }]) => define(`"${op}"(r jsonb) RETURNS jsonb`, sql)),
     define(

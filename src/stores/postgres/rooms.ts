@@ -1,16 +1,24 @@
 /** Rooms, in PL/pgSQL. Not here: how that is written (procedure.ts), why conditions have `= ANY` (archive.ts), the
  *  trigger that indexes rooms (schema-rooms.ts). @module */
-import { mostCountedBefore } from '../../core/store/room-operations.ts';
+import { mostCountedBefore, mostInRecord } from '../../core/store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../core/store/store.ts';
-import { beforeOf, listingSql, pagedRooms } from '../rooms.ts';
+import { beforeOf, listingSql, pagedRooms, recordWith, withoutAffiliations } from '../rooms.ts';
 import { all, define, ifBeyondAscii, one, parsed, planning, texts } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
+import { hasEarlierNode } from './schema-conversations.ts';
 
 /** The rows of `room_member` that name a user, as their index wants them asked for.
  *  @internal */
 export const ofUser = (user: string): string =>
   `FROM room_member WHERE key = ANY (ARRAY[hashed(${user})]) AND jid LIKE '%@%'`;
 
+/** The same of `room_affiliation`.
+ *  @internal */
+export const affiliationsOf = (user: string): string =>
+  `FROM room_affiliation WHERE hashed(jid) = ANY (ARRAY[hashed(${user})]) AND jid LIKE '%@%'`;
+
+const affiliations = "(SELECT string_agg(record, ',' ORDER BY +number) FROM room_affiliation WHERE room = room.jid)";
+const behind = "room > r->>'after' AND substr(room, strpos(room, '@') + 1) = r->>'domain'";
 const ofDomain = "domain = ANY (ARRAY[r->>'domain'])";
 const limit = "LIMIT (r->'limit')::bigint";
 
@@ -53,10 +61,39 @@ export const roomFunctions: readonly string[] = [
   define(
     `rooms_knowing(r jsonb) RETURNS jsonb ${planning}`,
     all(`
-      SELECT DISTINCT ON (key, room) room ${ofUser("r->>'user'")}
-      AND room > r->>'after' AND substr(room, strpos(room, '@') + 1) = r->>'domain' ORDER BY key, room ${limit}`),
+      SELECT DISTINCT unnest(
+        ARRAY(SELECT DISTINCT ON (key, room) room ${ofUser("r->>'user'")} AND ${behind} ORDER BY key, room ${limit})
+        || ARRAY(SELECT room ${affiliationsOf("r->>'user'")} AND ${behind} ORDER BY hashed(jid), room ${limit}))
+      ORDER BY 1 ${limit}`),
+  ),
+  // With `rows` in the request, the affiliations go there.
+  define(
+    'write_room(r jsonb) RETURNS void',
+    `
+    BEGIN
+      INSERT INTO room (jid, record, listing)
+      VALUES (r->>'room', CASE WHEN r ? 'rows' THEN r->>'rest' ELSE r->>'record' END, r->>'listing')
+      ON CONFLICT (jid) DO UPDATE SET record = excluded.record, listing = excluded.listing;
+      INSERT INTO room_affiliation (room, jid, record)
+      SELECT r->>'room', value->>0, value->>1 FROM jsonb_array_elements(r->'rows')
+      ON CONFLICT (room, hashed(jid)) DO UPDATE SET record = excluded.record
+      WHERE room_affiliation.record <> excluded.record;
+      PERFORM add_conversations(r->>'room', ${texts('members')});
+    END`,
   ),
 ];
+
+/** The request of `write_room`. */
+function writing(record: RoomRecord, listing: RoomListing, isInRows: boolean): object {
+  const rows = new Map(record.affiliations.map((each) => [each.jid, JSON.stringify(each)]));
+  return {
+    room: record.room,
+    record: JSON.stringify(record),
+    listing: JSON.stringify(listing),
+    members: [...rows.keys()],
+    ...(isInRows && { rows: [...rows], rest: withoutAffiliations(record) }),
+  };
+}
 
 const listingsIn = (listings: readonly string[]): readonly RoomListing[] => listings.map(parsed<RoomListing>);
 
@@ -71,11 +108,14 @@ export const roomProcedures: ProceduresOf<'room'> = {
       END`,
     reply: listingsIn,
   },
-  'room.read': { sql: one("SELECT record FROM room WHERE jid = r->>'room'"), reply: parsed },
+  'room.read': {
+    sql: one(`SELECT ARRAY[record, ${affiliations}] FROM room WHERE jid = r->>'room'`),
+    reply: (row: [string, string | null] | null) => row && recordWith(...row),
+  },
   'room.find': {
-    sql: one("SELECT ARRAY[record, listing] FROM room WHERE jid = r->>'room'"),
-    reply: (row: [string, string] | null) =>
-      row && { record: parsed<RoomRecord>(row[0]), listing: parsed<RoomListing>(row[1]) },
+    sql: one(`SELECT ARRAY[record, listing, ${affiliations}] FROM room WHERE jid = r->>'room'`),
+    reply: (row: [string, string, string | null] | null) =>
+      row && { record: recordWith(row[0], row[2]), listing: parsed<RoomListing>(row[1]) },
   },
   'room.count': {
     sql: `
@@ -97,23 +137,42 @@ export const roomProcedures: ProceduresOf<'room'> = {
   'room.tombstones': { sql: 'BEGIN RETURN oldest_tombstones(r); END', reply: listingsIn },
   'room.knowing': { sql: 'BEGIN RETURN rooms_knowing(r); END' },
   'room.write': {
-    send: ({ record, listing }) => ({
-      room: record.room,
-      record: JSON.stringify(record),
-      listing: JSON.stringify(listing),
-    }),
+    send: ({ record, listing }) => writing(record, listing, record.affiliations.length > mostInRecord),
     sql: `
+      DECLARE _rows jsonb; _kept integer := 0; _number bigint; _jid text;
       BEGIN
-        INSERT INTO room (jid, record, listing) VALUES (r->>'room', r->>'record', r->>'listing')
-        ON CONFLICT (jid) DO UPDATE SET record = excluded.record, listing = excluded.listing;
+        IF r ? 'rows' AND ${hasEarlierNode} THEN r := r - 'rows'; END IF;
+        _rows := r->'rows';
+        -- The rows that begin the new list stay, so that only those which differ are written.
+        FOR _number, _jid IN SELECT number, jid FROM room_affiliation WHERE room = r->>'room' ORDER BY +number LOOP
+          IF _jid = _rows->_kept->>0 THEN _kept := _kept + 1;
+          ELSE DELETE FROM room_affiliation WHERE number = _number;
+          END IF;
+        END LOOP;
+        PERFORM write_room(r);
         RETURN NULL;
+      END`,
+  },
+  'room.update': {
+    send: ({ record, listing }) => writing(record, listing, true),
+    sql: `
+      DECLARE _user text;
+      BEGIN
+        IF NOT EXISTS (SELECT FROM room_affiliation WHERE room = r->>'room') THEN RETURN 'false'; END IF;
+        FOREACH _user IN ARRAY ${texts('removed')} LOOP
+          DELETE FROM room_affiliation WHERE room = r->>'room' AND hashed(jid) = hashed(_user);
+        END LOOP;
+        PERFORM write_room(r);
+        RETURN 'true';
       END`,
   },
   'room.remove': {
     sql: `
       BEGIN
         DELETE FROM room WHERE jid = r->>'room';
-        IF FOUND THEN PERFORM leave_archive(r->>'room'); END IF;
+        IF NOT FOUND THEN RETURN NULL; END IF;
+        DELETE FROM room_affiliation WHERE room = r->>'room';
+        PERFORM remove_conversations(r->>'room'), leave_archive(r->>'room');
         RETURN NULL;
       END`,
   },

@@ -1,6 +1,7 @@
 /** The tables of the PostgreSQL store. They are those of SQLite, column by column, and ../sqlite/schema.ts says what
  *  they mean. A migration, once released, is never edited: a change is one more at the end of the list. Not here: who
  *  applies them (migrate.ts). @module */
+import { conversationRows } from './schema-conversations.ts';
 import { accountCounts } from './schema-accounts.ts';
 import { nodePeople } from './schema-nodes.ts';
 import { roomIndexes } from './schema-rooms.ts';
@@ -202,6 +203,7 @@ export const migrations: readonly string[] = [
   CREATE INDEX room_beyond_ascii ON room (substr(jid, strpos(jid, '@') + 1))
   WHERE length(jid) <> octet_length(jid);
   `,
+  conversationRows,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

@@ -9,7 +9,15 @@ import type { PostgresStoreOptions } from './options.ts';
 
 /** SQL that sets each sequence above the ids of copied rows. A restart, unlike `setval` alone, is undone with its
  *  transaction. */
-const countOn = Object.entries({ account: 'id', owner: 'id', peer: 'id', node: 'id', item: 'number', event: 'number' })
+const countOn = Object.entries({
+  account: 'id',
+  owner: 'id',
+  peer: 'id',
+  node: 'id',
+  item: 'number',
+  event: 'number',
+  room_affiliation: 'number',
+})
   .map(
     ([table, column]) =>
       `ALTER TABLE ${table} ALTER ${column} RESTART; `

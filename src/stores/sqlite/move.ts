@@ -100,6 +100,10 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
     database.prepare('SELECT count(*) AS rooms FROM room WHERE jid <> new_jid(jid)').get()?.['rooms'],
   );
   change('UPDATE room SET jid = new_jid(jid), record = new_room(record), listing = new_listing(listing)');
+  change(`
+    UPDATE OR REPLACE room_affiliation
+    SET room = new_jid(room), jid = new_jid(jid), record = json_set(record, '$.jid', new_jid(jid))`);
+  moveConversations(change);
   return { accounts, rooms, contacts, messages, strangers };
 }
 
@@ -133,6 +137,14 @@ function moveArchives(change: (sql: string) => number): void {
   change('DELETE FROM peer WHERE jid <> new_jid(jid) AND new_jid(jid) IN (SELECT jid FROM peer)');
   change('UPDATE peer SET jid = new_jid(jid) WHERE jid <> new_jid(jid)');
   change('UPDATE archive SET xml = new_xml(xml), sender = iif(sender IS NULL, NULL, new_jid(sender))');
+}
+
+/** Has the next list of each account renew all its rows. What she has missed is forgotten, since the states have
+ *  addresses in them: that only repeats a notification. */
+function moveConversations(change: (sql: string) => number): void {
+  change('UPDATE OR REPLACE conversation SET address = new_jid(address), rank = NULL, is_current = 0');
+  change('DELETE FROM conversation_list');
+  change('DELETE FROM missed WHERE account IN (SELECT id FROM account WHERE is_new(jid))');
 }
 
 /** Keeps the notes about messages. The others are about sessions, which can't go on under another address. */

@@ -2,6 +2,7 @@
  *  never edited: a change is one more at the end of the list, here and in postgres/schema.ts. Not here: the statements that read and
  *  write the tables (sqlite-operations.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
+import { conversationRows } from './schema-conversations.ts';
 import { accountCounts } from './schema-accounts.ts';
 import { nodePeople } from './schema-nodes.ts';
 import { roomIndexes } from './schema-rooms.ts';
@@ -233,6 +234,7 @@ export const migrations: readonly string[] = [
   CREATE INDEX room_beyond_ascii ON room (substr(jid, instr(jid, '@') + 1))
   WHERE length(jid) <> length(CAST(jid AS BLOB));
   `,
+  conversationRows,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

@@ -1,6 +1,7 @@
 /** The archives of accounts and rooms, as SQL statements. Not here: what numbers mean (archive.ts), the tables
  *  (schema.ts), what waits for an account (sqlite-offline.ts). @module */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
+import type { StaleRows } from './sqlite-stale.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry, ArchiveOutcome } from '../../core/store/archive-operations.ts';
 import { firstAt, messageTimeSql, numberAt, numbersIn, ownTime, partsOf, periodOf, rangeOf } from '../archive.ts';
@@ -19,12 +20,13 @@ export function archiveOperations(
   queue: OfflineQueue,
   known: IdCache,
   outbox: EventOutbox,
+  stale: StaleRows,
 ): OperationsOf<'archive'> {
   const replace = database.prepare(
     'UPDATE archive SET xml = ? WHERE id = ? AND owner = (SELECT id FROM owner WHERE jid = ?)',
   );
   return {
-    'archive.append': appending(database, queue, known, outbox),
+    'archive.append': appending(database, queue, known, outbox, stale),
     'archive.read': reading(database, known),
     'archive.replace': ({ owner, id, xml }) => replace.run(xml, id, owner).changes === 1,
     'archive.expire': expiring(database, known, outbox),
@@ -36,6 +38,7 @@ function appending(
   queue: OfflineQueue,
   known: IdCache,
   outbox: EventOutbox,
+  stale: StaleRows,
 ): OperationsOf<'archive'>['archive.append'] {
   const insert = database.prepare(
     'INSERT INTO archive (id, owner, peer, resource, sender, xml, accepted, former_id) VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
@@ -51,6 +54,8 @@ function appending(
     const id = (known.last = numberAt(at, known.last));
     insert.run(id, owner, known.ensurePeer(bare), resource, sender ?? null, xml, ownTime(id, at), formerId ?? null);
     if (eventJson !== undefined) outbox.append(jid, at, eventJson, id);
+    // The peer of a room's message is an occupant of that room.
+    if (bare === jid) stale.messageArchived(jid);
     if (place === undefined) return { id };
     if (typeof place === 'string') return { id, waits: false };
     queue.fill(place, { at, xml: '', archived: id, ...offline });

@@ -3,8 +3,8 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Claim } from '../../core/store/backend-operations.ts';
-import { archivedRoomsOf, expiredPerClaim, type RoomRow } from '../backend.ts';
-import type { OperationsOf } from '../operations.ts';
+import { archivedRoomsOf, expiredPerClaim, type ConversationRead, type RoomRow } from '../backend.ts';
+import type { Operations, OperationsOf } from '../operations.ts';
 import { isAffiliationSql } from '../rooms.ts';
 import type { IdCache } from './sqlite-known.ts';
 
@@ -34,10 +34,22 @@ export function idempotencyOperations(database: DatabaseSync): OperationsOf<'ide
   };
 }
 
+/** The rows of `room_affiliation` for `:account` and its domain, in a query of `room`.
+ *  @internal */
+export const ownAffiliationsSql = `(
+  SELECT group_concat(record) FROM room_affiliation
+  WHERE room = room.jid AND jid IN (:account, substr(:account, instr(:account, '@') + 1)))`;
+
+/** The rooms in which `:account` has an affiliation.
+ *  @internal */
+export const roomsOfAccountSql = `
+  SELECT room FROM room_member INDEXED BY room_member_user WHERE jid = :account AND ${isAffiliationSql}
+  UNION ALL SELECT room FROM room_affiliation WHERE jid = :account`;
+
 /** No index leads from an owner to its peers, since every message would pay for one. So either the owner's new messages
  *  are read, or each peer of the store is looked up, whichever are fewer.
  *  @internal */
-export function conversationOperations(database: DatabaseSync, known: IdCache): OperationsOf<'conversation'> {
+export function conversationReads(database: DatabaseSync, known: IdCache): Pick<Operations, ConversationRead> {
   const ofOwner = 'FROM archive INDEXED BY archive_owner WHERE owner';
   const first = database.prepare(`SELECT min(id) AS id ${ofOwner} = ?`);
   const hasMany = database.prepare(
@@ -50,10 +62,10 @@ export function conversationOperations(database: DatabaseSync, known: IdCache): 
     SELECT jid, (SELECT max(id) FROM archive INDEXED BY archive_peer WHERE peer = peer.id AND owner = ?) AS last
     FROM peer WHERE last > ?`);
   const rooms = database.prepare(`
-    SELECT record, (SELECT min(id) ${ofOwner} = owner.id) AS first, (SELECT max(id) ${ofOwner} = owner.id) AS last
+    SELECT record, ${ownAffiliationsSql} AS own,
+      (SELECT min(id) ${ofOwner} = owner.id) AS first, (SELECT max(id) ${ofOwner} = owner.id) AS last
     FROM room CROSS JOIN owner USING (jid) WHERE room.jid IN (
-      SELECT room FROM room_member INDEXED BY room_member_user WHERE jid = ? AND ${isAffiliationSql}
-      UNION ALL SELECT value FROM json_each(?))`);
+      ${roomsOfAccountSql} UNION ALL SELECT value FROM json_each(:also))`);
   return {
     'conversation.peers': ({ owner: address, after }) => {
       const owner = known.owner(address) ?? 0;
@@ -62,6 +74,6 @@ export function conversationOperations(database: DatabaseSync, known: IdCache): 
       return { first: first.get(owner)?.['id'] as number | null, peers };
     },
     'conversation.rooms': ({ account, also }) =>
-      archivedRoomsOf(account, rooms.all(account, JSON.stringify(also)) as RoomRow[]),
+      archivedRoomsOf(account, rooms.all({ account, also: JSON.stringify(also) }) as RoomRow[]),
   };
 }

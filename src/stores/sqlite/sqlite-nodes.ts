@@ -1,5 +1,6 @@
 /** Nodes and their items, as SQL statements. Not here: the tables (schema.ts). @module */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
+import type { StaleRows } from './sqlite-stale.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ItemRecord, NodeOperations, NodeRecord, ReaderStanding } from '../../core/store/node-operations.ts';
 import { unbounded } from '../../core/store/server-list.ts';
@@ -9,8 +10,13 @@ import type { OperationsOf } from '../operations.ts';
 
 /** Prepares the statements.
  *  @internal */
-export function nodeOperations(database: DatabaseSync): OperationsOf<'node' | 'item'> {
-  return { ...ofNodes(database), ...ofItems(database), 'item.read': reading(database), 'item.last': latest(database) };
+export function nodeOperations(database: DatabaseSync, stale: StaleRows): OperationsOf<'node' | 'item'> {
+  return {
+    ...ofNodes(database),
+    ...ofItems(database, stale),
+    'item.read': reading(database),
+    'item.last': latest(database),
+  };
 }
 
 function ofNodes(database: DatabaseSync): OperationsOf<'node'> {
@@ -41,7 +47,7 @@ function ofNodes(database: DatabaseSync): OperationsOf<'node'> {
   };
 }
 
-function ofItems(database: DatabaseSync): Pick<OperationsOf<'item'>, 'item.write' | 'item.remove'> {
+function ofItems(database: DatabaseSync, stale: StaleRows): Pick<OperationsOf<'item'>, 'item.write' | 'item.remove'> {
   const of = '(SELECT id FROM node WHERE owner = ? AND name = ?)';
   const write = database.prepare(`
     INSERT OR REPLACE INTO item (node, id, publisher, at, xml) SELECT id, ?, ?, ?, ? FROM node WHERE owner = ? AND name = ? RETURNING node`);
@@ -49,10 +55,12 @@ function ofItems(database: DatabaseSync): Pick<OperationsOf<'item'>, 'item.write
   const removeAll = database.prepare(`DELETE FROM item WHERE node = ${of}`);
   const trim = trimming(database);
   return {
-    'item.write': ({ owner, node, item: { id, publisher, at, xml }, most }) => {
-      const written = write.get(id, publisher, at, xml, owner, node);
+    'item.write': (request) => {
+      const { owner, node, item, most } = request;
+      const written = write.get(item.id, item.publisher, item.at, item.xml, owner, node);
       if (written === undefined) throw noNode(owner, node);
       trim(written['node'] as number, most);
+      stale.itemWritten(request);
       return null;
     },
     'item.remove': ({ owner, node, ids }) =>

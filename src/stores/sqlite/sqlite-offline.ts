@@ -1,6 +1,7 @@
 /** The messages that wait for an account, and those that are set aside, as SQL statements. Not here: what else there is
  *  (sqlite-operations.ts), the tables (schema.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
+import { exemptSql } from '../conversations.ts';
 import type { Ranges } from '../../../machines/messages/ranges.ts';
 import type { Aside, OfflineMessage, OfflinePage } from '../../core/store/store.ts';
 import { namesOf, notArchived, pageOf } from '../operations.ts';
@@ -13,7 +14,7 @@ type Message = Parameters<Operations['offline.append']>[0];
  *  @internal */
 export interface OfflineQueue {
   reserve(message: Omit<Message, 'at' | 'xml'>): Place | Exclude<ReturnType<Operations['offline.append']>, 'stored'>;
-  fill(place: Place, message: Pick<Message, 'at' | 'xml' | 'aside' | 'archived'>): void;
+  fill(place: Place, message: Pick<Message, 'at' | 'xml' | 'aside' | 'archived' | 'isExempt'>): void;
 }
 
 interface Place {
@@ -31,17 +32,21 @@ export function offlineQueue(database: DatabaseSync): OfflineQueue {
   const count = database.prepare('UPDATE account SET offline_sequence = ?, offline_waiting = ? WHERE id = ?');
   const append = database.prepare('INSERT INTO offline (account, sequence, at, xml, archived) VALUES (?, ?, ?, ?, ?)');
   const setAside = asideOperation(database);
+  const countExempt = exemptCounter(database);
+  const exempt = database.prepare('INSERT INTO offline_exempt (account, sequence, total) VALUES (?, ?, ?)');
   return {
     reserve: ({ account, limit, screened = false, aside }) => {
       const place = find.get(account) as (Place & { guarded: number; waiting: number }) | undefined;
       if (place === undefined) return 'no-account';
       if (place.guarded > Number(screened)) return 'guarded';
-      if (aside === undefined && place.waiting >= limit) return 'full';
+      if (aside === undefined && place.waiting >= limit && place.waiting - countExempt(place.id) >= limit)
+        return 'full';
       count.run(place.sequence, place.waiting + (aside === undefined ? 1 : 0), place.id);
       return place;
     },
-    fill: ({ id, sequence }, { at, xml, aside, archived }) => {
+    fill: ({ id, sequence }, { at, xml, aside, archived, isExempt }) => {
       append.run(id, sequence, at, xml, archived ?? null);
+      if (isExempt) exempt.run(id, sequence, countExempt(id) + 1);
       if (aside !== undefined) setAside(id, [{ after: sequence - 1, upTo: sequence }], aside);
     },
   };
@@ -70,6 +75,7 @@ export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): 
   const remove = database.prepare('DELETE FROM offline WHERE account = ? AND sequence > ? AND sequence <= ?');
   const release = database.prepare('UPDATE account SET offline_waiting = offline_waiting - ? WHERE id = ?');
   const setAside = asideOperation(database);
+  const releaseExempt = exemptRelease(database);
   const skippedFor = skipOperation(database);
   /** @returns how many of the messages had waited */
   const forget = (id: number, ranges: Ranges): number =>
@@ -98,8 +104,29 @@ export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): 
       if (id === undefined) return null;
       const waiting = aside === undefined ? forget(id, ranges) : setAside(id, ranges, aside);
       if (waiting !== 0) release.run(waiting, id);
+      releaseExempt(id, ranges);
       return null;
     },
+  };
+}
+
+function exemptCounter(database: DatabaseSync): (account: number) => number {
+  const count = database.prepare(`SELECT ${exemptSql('?')} AS total`);
+  return (account) => count.get(account)?.['total'] as number;
+}
+
+/** Takes the messages that wait no longer out of the count of those that are exempt. */
+function exemptRelease(database: DatabaseSync): (account: number, ranges: Ranges) => void {
+  const count = exemptCounter(database);
+  const remove = database.prepare('DELETE FROM offline_exempt WHERE account = ? AND sequence > ? AND sequence <= ?');
+  const setTotal = database.prepare(`
+    UPDATE offline_exempt SET total = :total
+    WHERE account = :account AND sequence = (SELECT max(sequence) FROM offline_exempt WHERE account = :account)`);
+  return (account, ranges) => {
+    let total = count(account);
+    if (total === 0) return;
+    for (const { after, upTo } of ranges) total -= Number(remove.run(account, after, upTo).changes);
+    setTotal.run({ account, total });
   };
 }
 

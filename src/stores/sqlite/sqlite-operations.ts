@@ -2,13 +2,16 @@
  *  transaction that sqlite-batch.ts opens; the tables are in schema.ts. Not here: messages that wait
  *  (sqlite-offline.ts), those that are archived (sqlite-archive.ts), nodes (sqlite-nodes.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
+import { exemptSql } from '../conversations.ts';
+import { staleRows } from './sqlite-stale.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { KeyGroup } from '../../core/store/keys.ts';
 import type { Credentials, RosterRecord } from '../../core/store/store.ts';
 import { noAccount } from '../operations.ts';
 import type { Operations, OperationsOf as Of } from '../operations.ts';
 import { archiveOperations, archiveRemoval, removalBatchSize } from './sqlite-archive.ts';
-import { conversationOperations, idempotencyOperations } from './sqlite-backend.ts';
+import { idempotencyOperations } from './sqlite-backend.ts';
+import { conversationOperations, missedOperations } from './sqlite-conversations.ts';
 import { sqliteOutbox } from './sqlite-events.ts';
 import { IdCache } from './sqlite-known.ts';
 import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
@@ -31,6 +34,7 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
   const queue = offlineQueue(database);
   const known = new IdCache(database);
   const outbox = sqliteOutbox(database);
+  const stale = staleRows(database);
   const removeArchive = archiveRemoval(database, known);
   return {
     ...accountOperations(database, removeArchive),
@@ -41,10 +45,11 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...privacyOperations(database),
     ...idempotencyOperations(database),
     ...conversationOperations(database, known),
-    ...roomOperations(database, removeArchive),
-    ...archiveOperations(database, queue, known, outbox),
+    ...missedOperations(database),
+    ...roomOperations(database, removeArchive, stale),
+    ...archiveOperations(database, queue, known, outbox, stale),
     ...outbox.operations,
-    ...nodeOperations(database),
+    ...nodeOperations(database, stale),
     ...noteOperations(database),
     'origin.read': () => originIn(database),
     flush: () => outbox.flush(),
@@ -85,7 +90,8 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
   const remove = database.prepare('DELETE FROM account WHERE jid = ?');
   const removeNodes = nodeRemoval(database, removalBatchSize);
   const read = database.prepare(`
-    SELECT offline_waiting AS waiting, (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded
+    SELECT offline_waiting AS waiting, (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded,
+      ${exemptSql('account.id')} AS exempt
     FROM account WHERE jid = ?`);
   return {
     'account.list': ({ domain, contact, beyondAscii, among }) => {
@@ -115,8 +121,10 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
       return isRemoved;
     },
     'account.read': ({ account }) => {
-      const row = read.get(account) as { waiting: number; aside: number; guarded: number } | undefined;
-      return { exists: row !== undefined, offline: row?.waiting ?? 0, aside: row?.aside ?? 0, ...(row?.guarded === 1 && { guarded: true }) };
+      const row = read.get(account) as Record<'waiting' | 'aside' | 'guarded' | 'exempt', number> | undefined;
+      const { waiting: offline = 0, aside = 0, guarded, exempt = 0 } = row ?? {};
+      const rare = { ...(guarded === 1 && { guarded: true as const }), ...(exempt > 0 && { exempt }) };
+      return { exists: row !== undefined, offline, aside, ...rare };
     },
   };
 }

@@ -1,16 +1,19 @@
 /** Rooms, as SQL statements. Not here: the triggers that index them (schema-rooms.ts), what the operations mean
  *  (core/store/store.ts, core/store/room-operations.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
+import type { StaleRows } from './sqlite-stale.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { mostCountedBefore } from '../../core/store/room-operations.ts';
+import { mostCountedBefore, mostInRecord } from '../../core/store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../core/store/store.ts';
 import type { OperationsOf } from '../operations.ts';
-import { beforeOf, listingSql, pagedRooms } from '../rooms.ts';
+import { beforeOf, listingSql, pagedRooms, recordWith, withoutAffiliations } from '../rooms.ts';
 
 type Row = Readonly<Record<string, unknown>>;
+type Removal = (room: BareJid) => void;
 
 const listingIn = ({ listing }: Row): RoomListing => JSON.parse(listing as string) as RoomListing;
-const recordIn = ({ record }: Row): RoomRecord => JSON.parse(record as string) as RoomRecord;
+const recordIn = ({ record, affiliations }: Row): RoomRecord =>
+  recordWith(record as string, affiliations as string | null);
 /** `LIMIT` takes only an integer, and so no `Infinity`. */
 const whole = (limit: number): number => Math.min(limit, Number.MAX_SAFE_INTEGER);
 
@@ -21,19 +24,20 @@ export const beyondAsciiIn = (table: 'account' | 'room'): string => `
   WHERE length(jid) <> length(CAST(jid AS BLOB)) AND substr(jid, instr(jid, '@') + 1) = ?`;
 
 /** @internal */
-export function roomOperations(database: DatabaseSync, removeArchive: (room: BareJid) => void): OperationsOf<'room'> {
+export function roomOperations(database: DatabaseSync, removeArchive: Removal, stale: StaleRows): OperationsOf<'room'> {
   const list = database.prepare("SELECT listing FROM room WHERE substr(jid, instr(jid, '@') + 1) = ? ORDER BY jid");
   const listBeyondAscii = database.prepare(`SELECT listing ${beyondAsciiIn('room')}`);
-  const read = database.prepare('SELECT record, listing FROM room WHERE jid = ?');
-  const write = database.prepare(`
-    INSERT INTO room (jid, record, listing) VALUES (?, ?, ?)
-    ON CONFLICT (jid) DO UPDATE SET record = excluded.record, listing = excluded.listing`);
-  const remove = database.prepare('DELETE FROM room WHERE jid = ?');
+  const read = database.prepare(`
+    SELECT record, listing,
+      (SELECT group_concat(record ORDER BY number) FROM room_affiliation WHERE room = room.jid) AS affiliations
+    FROM room WHERE jid = ?`);
+  const ofUser = "WHERE jid = :user AND room > :after AND substr(room, instr(room, '@') + 1) = :domain";
   const knowing = database.prepare(`
-    SELECT DISTINCT room FROM room_member INDEXED BY room_member_user
-    WHERE jid = ? AND room > ? AND substr(room, instr(room, '@') + 1) = ? ORDER BY room LIMIT ?`);
+    SELECT room FROM room_member INDEXED BY room_member_user ${ofUser}
+    UNION SELECT room FROM room_affiliation INDEXED BY room_affiliation_user ${ofUser} ORDER BY room LIMIT :limit`);
   return {
     ...listingOperations(database),
+    ...writingOperations(database, removeArchive, stale),
     'room.list': ({ domain, beyondAscii }) => (beyondAscii ? listBeyondAscii : list).all(domain).map(listingIn),
     'room.read': ({ room }) => read.all(room).map(recordIn)[0] ?? null,
     'room.find': ({ room }) => {
@@ -41,13 +45,56 @@ export function roomOperations(database: DatabaseSync, removeArchive: (room: Bar
       return row === undefined ? null : { record: recordIn(row), listing: listingIn(row) };
     },
     'room.knowing': ({ domain, user, after, limit }) =>
-      knowing.all(user, after, domain, whole(limit)).map(({ room }) => room as BareJid),
+      knowing.all({ user, after, domain, limit: whole(limit) }).map(({ room }) => room as BareJid),
+  };
+}
+
+type WritingOperations = Pick<OperationsOf<'room'>, 'room.write' | 'room.update' | 'room.remove'>;
+
+function writingOperations(database: DatabaseSync, removeArchive: Removal, stale: StaleRows): WritingOperations {
+  const writeRoom = database.prepare(`
+    INSERT INTO room (jid, record, listing) VALUES (?, ?, ?)
+    ON CONFLICT (jid) DO UPDATE SET record = excluded.record, listing = excluded.listing`);
+  const removeRoom = database.prepare('DELETE FROM room WHERE jid = ?');
+  const hasRows = database.prepare('SELECT 1 FROM room_affiliation WHERE room = ? LIMIT 1');
+  const writeRow = database.prepare(`
+    INSERT INTO room_affiliation (room, jid, record) VALUES (?, ?, ?)
+    ON CONFLICT (room, jid) DO UPDATE SET record = excluded.record WHERE record <> excluded.record`);
+  const removeRow = database.prepare('DELETE FROM room_affiliation WHERE room = ? AND jid = ?');
+  const removeRows = database.prepare('DELETE FROM room_affiliation WHERE room = ?');
+  const readUsers = database.prepare('SELECT jid FROM room_affiliation WHERE room = ? ORDER BY number');
+  /** Keeps the rows that begin a list of affiliations, so that only those which differ are written. */
+  function removeOthers(room: BareJid, wanted: RoomRecord['affiliations']): void {
+    let kept = 0;
+    for (const { jid } of readUsers.all(room)) {
+      if (jid === wanted[kept]?.jid) kept += 1;
+      else removeRow.run(room, jid as string);
+    }
+  }
+  function write(record: RoomRecord, listing: RoomListing, isInRows: boolean): void {
+    const { room, affiliations } = record;
+    writeRoom.run(room, isInRows ? withoutAffiliations(record) : JSON.stringify(record), JSON.stringify(listing));
+    for (const each of isInRows ? affiliations : []) writeRow.run(room, each.jid, JSON.stringify(each));
+    stale.roomWritten(record);
+  }
+  return {
     'room.write': ({ record, listing }) => {
-      write.run(record.room, JSON.stringify(record), JSON.stringify(listing));
+      const isInRows = record.affiliations.length > mostInRecord;
+      removeOthers(record.room, isInRows ? record.affiliations : []);
+      write(record, listing, isInRows);
       return null;
     },
+    'room.update': ({ record, listing, removed }) => {
+      if (hasRows.get(record.room) === undefined) return false;
+      for (const user of removed) removeRow.run(record.room, user);
+      write(record, listing, true);
+      return true;
+    },
     'room.remove': ({ room }) => {
-      if (remove.run(room).changes === 1) removeArchive(room);
+      if (removeRoom.run(room).changes === 0) return null;
+      removeRows.run(room);
+      stale.roomRemoved(room);
+      removeArchive(room);
       return null;
     },
   };

@@ -35,14 +35,15 @@ const longestRoundMs = 500;
 const quantile = (values: readonly number[], share: number): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length * share)] ?? NaN;
 
-function rowOf(name: string, goal: number, [base = [], grown = []]: readonly (readonly number[])[]): string[] {
+export function rowOf(name: string, goal: number, [base = [], grown = []]: readonly (readonly number[])[]): string[] {
   const [before, after] = [quantile(base, 0.5), quantile(grown, 0.5)];
   const ratio = after / before;
   return [name, show(before), show(after), ratio.toFixed(2), `≤ ${goal}`, ratio <= goal ? 'yes' : 'NO'];
 }
 
-/** @returns the processor time of one call in milliseconds, that of the database included */
-async function roundOf(subject: Subject, prepare: Case, round: number): Promise<number> {
+/** @param awaitsRest for calls whose work in the background takes long
+ *  @returns the processor time of one call in milliseconds, that of the database included */
+export async function roundOf(subject: Subject, prepare: Case, round: number, awaitsRest = false): Promise<number> {
   const numbers = Array.from({ length: callsOfRound }, (_, n) => n * mostRounds + round);
   const calls = await Promise.all(numbers.map(async (n) => prepare(subject, n)));
   const processes = subject.processes();
@@ -51,6 +52,7 @@ async function roundOf(subject: Subject, prepare: Case, round: number): Promise<
   const [before, end] = [await settled(), performance.now() + longestRoundMs];
   let count = 0;
   for (const call of calls) if (count === 0 || performance.now() < end) await call().then(() => (count += 1));
+  if (awaitsRest) await subject.rest();
   const micros = (await settled()) - before;
   await subject.logOut();
   return micros / 1000 / count;
@@ -58,7 +60,7 @@ async function roundOf(subject: Subject, prepare: Case, round: number): Promise<
 
 /** Measures in turns, and begins each round with the other server.
  *  @returns the values of each server */
-async function inTurns<T>(
+export async function inTurns<T>(
   both: readonly Subject[],
   rounds: number,
   measure: (subject: Subject, round: number) => Promise<T>,

@@ -26,12 +26,15 @@ export class Subject {
   /** The control socket and the port for metrics of the running server. */
   control = '';
   healthPort = 0;
+  readonly #root: string | undefined;
   #running: Running | undefined;
   #clients: Client[] = [];
   #names = 0;
   #spent = 0;
 
-  constructor(store: FilledStore) {
+  /** @param root another checkout */
+  constructor(store: FilledStore, root?: string) {
+    this.#root = root;
     this.store = store;
   }
 
@@ -51,7 +54,11 @@ export class Subject {
       ...more,
     };
     const withPorts = (c2sTls: number): Recipe =>
-      waystate({ memory: false, settings: { ports: { c2s: false, c2sTls, http: 0, https: false }, ...settings } });
+      waystate({
+        memory: false,
+        root: this.#root,
+        settings: { ports: { c2s: false, c2sTls, http: 0, https: false }, ...settings },
+      });
     const recipe: Recipe = { ...withPorts(0), prepare: (...given) => withPorts(given[1]).prepare(...given) };
     const certificate = await selfSignedCertificate({ directory: join(data, '../certificate'), domain: 'localhost' });
     const { pid, startMs } = (this.#running = await start(recipe, dirname(data), () => [], {
@@ -66,6 +73,11 @@ export class Subject {
     const readyMs = startMs + performance.now() - listening;
     await atRest(pid);
     return { readyMs, cpuMs: cpuMicros(pid) / 1000, memoryMiB: residentKiB(pid) / 1024 };
+  }
+
+  /** Waits until the server has done what it had left to the background. */
+  async rest(): Promise<void> {
+    await atRest(this.#running?.pid ?? 0);
   }
 
   async stop(): Promise<void> {

@@ -65,7 +65,7 @@ export class Venue {
 
   constructor(config: Partial<CoreConfig> = {}, extensions: typeof features = []) {
     this.#features = [...features, ...extensions];
-    this.#config = { archive: {}, indexesRooms: true, ...config };
+    this.#config = { archive: {}, indexesRooms: true, indexesConversations: true, ...config };
     this.world = new InProcess({ config: this.#config, features: this.#features });
   }
 
@@ -107,7 +107,8 @@ export class Venue {
   }
 
   /** Starts a new server on the same store. */
-  restart(): void {
+  restart(changes: Partial<CoreConfig> = {}): void {
+    Object.assign(this.#config, changes);
     const { store, now } = this.world;
     this.world = new InProcess({ config: this.#config, features: this.#features, store });
     this.world.now = now;

@@ -110,6 +110,9 @@ withPostgres('plans', (cluster, open) => {
       unlisted: unlisted('postgres', scans),
       outdated: outdated('postgres', scans),
     }).toEqual({ unexplained: [], unlisted: [], outdated: [] });
+    // The primary key would pass as no scan, and read all conversations of an account.
+    const indexes = new Set(plans.flatMap(({ Plan }) => nodesOf(Plan)).map((node) => node['Index Name']));
+    expect(['rank', 'since', 'stale', 'address'].filter((name) => !indexes.has(`conversation_${name}`))).toEqual([]);
   });
 
   test('an item is found by its id in a large node, also where the statistics expect one item in each', async () => {

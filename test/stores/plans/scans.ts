@@ -31,6 +31,7 @@ const batch = 'A batch of the oldest rows, which are the first entries of the in
 
 const allowed: readonly Allowed[] = [
   { table: 'archive', ...both('(SELECT max(id) FROM archive)'), reason: highest },
+  { table: 'archive', ...both('SELECT min(at) AS at'), reason: 'The lowest values are the first of their indexes.' },
   { table: 'event', sqlite: '(SELECT max(number) FROM event)', reason: highest },
   { table: 'peer', sqlite: 'ifnull(max(id), 0) FROM peer', postgres: '(SELECT max(id) FROM peer)', reason: highest },
   {

@@ -62,7 +62,7 @@ withPostgres('postgres, the indexes of rooms', (cluster, open) => {
   test('one more member of a large room writes one row', async () => {
     const store = await open();
     await store.perform({ op: 'room.write', ...largeRoom(500) });
-    const versions = async () => (await cluster.sql('SELECT ctid FROM room_member')).map(({ ctid }) => ctid);
+    const versions = async () => (await cluster.sql('SELECT ctid FROM room_affiliation')).map(({ ctid }) => ctid);
     const before = await versions();
     await store.perform({ op: 'room.write', ...largeRoom(501) });
     expect((await versions()).filter((each) => !before.includes(each))).toHaveLength(1);

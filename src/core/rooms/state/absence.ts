@@ -63,5 +63,6 @@ export function noteExit(room: Room, user: BareJid, exit: Affiliated['exit']): v
   // Some clients answer a kick with a leave.
   if (before === exit || (before === 'kicked' && exit === 'left')) return;
   room.affiliations.set(user, exit === undefined ? rest : { ...rest, exit });
+  room.changedUsers?.add(user);
   noteChange(room);
 }

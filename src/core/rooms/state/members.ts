@@ -24,6 +24,7 @@ export function record(room: Room, user: BareJid, affiliated: Affiliated): void 
   const kept = isSomething && nick !== undefined ? { affiliation, nick, ...offline } : { affiliation };
   const details = { ...(reason !== undefined && { reason }), ...(isSomething && exit && { exit }) };
   const hasOrigin = affiliation === 'member' && isSelfAppointed !== undefined && (isSelfAppointed || 'nick' in kept);
+  room.changedUsers?.add(user);
   if (affiliation === 'none') room.affiliations.delete(user);
   else room.affiliations.set(user, { ...kept, ...details, ...(hasOrigin && { isSelfAppointed }) });
   if ('nick' in kept) room.registered.set(comparableNickname(kept.nick) ?? kept.nick, user);

@@ -1,4 +1,5 @@
 /** What is kept of a persistent room, and how it comes back. Spec: XEP-0045 §4.2. Occupants and history are not kept. @module */
+import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { stepRoom } from '../../../../machines/rooms/room.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { RoomListing, RoomRecord } from '../../store/store.ts';
@@ -7,12 +8,16 @@ import { record } from './members.ts';
 import { Room } from './room.ts';
 import type { Surroundings } from './room.ts';
 
-/** What the store is to keep. */
-export function recordOf(room: Room): RoomRecord {
+/** What the store is to keep.
+ *  @param users whose affiliations it has */
+export function recordOf(room: Room, users: Iterable<BareJid> = room.affiliations.keys()): RoomRecord {
   const { jid, creator, configuration, subject, card } = room;
   return {
     room: jid.bare, creator, options: optionsOf(configuration),
-    affiliations: [...room.affiliations].map(([user, affiliated]) => ({ jid: user, ...affiliated })),
+    affiliations: [...users].flatMap((user) => {
+      const affiliated = room.affiliations.get(user);
+      return affiliated === undefined ? [] : { jid: user, ...affiliated };
+    }),
     ...(subject === undefined ? {} : { subject }),
     ...(card !== undefined && { vcard: card }),
   };

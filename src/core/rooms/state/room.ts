@@ -157,6 +157,8 @@ export class Room {
   waiting: { readonly since: number; readonly isAsked: boolean } = { since: 0, isAsked: false };
   /** What the store has yet to be told. */
   unkept: 'write' | 'remove' | undefined;
+  /** Whose affiliations have changed since the last write; undefined while it is unknown which the store has. */
+  changedUsers: Set<BareJid> | undefined;
   /** Set when an owner has destroyed it. */
   destruction: (Destruction & { readonly by: BareJid }) | undefined;
   /** How many stanzas have got an identifier (XEP-0359). */

@@ -104,15 +104,17 @@ function affiliationChange(
 
 /** What is wrong with the changes together: an owner must remain (XEP-0045 §10.4), and there are limits. */
 function faultOf(room: Room, changes: readonly Change[]): StanzaError | undefined {
-  const after = new Map<BareJid, Affiliation>([...room.affiliations].map(([user, each]) => [user, each.affiliation]));
-  for (const change of changes) {
-    if (!('user' in change)) continue;
-    if (change.to.affiliation === 'none') after.delete(change.user);
-    else after.set(change.user, change.to.affiliation);
-  }
-  if (needsOwner(room) && ![...after.values()].includes('owner')) return new StanzaError('conflict');
+  const changed = new Map(changes.flatMap((each) => ('user' in each ? [[each.user, each.to.affiliation]] : [])));
+  if (needsOwner(room) && !keepsOwner(room, changed)) return new StanzaError('conflict');
+  let { size } = room.affiliations;
+  for (const [user, to] of changed) size += Number(to !== 'none') - Number(room.affiliations.has(user));
   const { affiliations: most } = room.surroundings.limits;
-  return after.size > Math.max(most, room.affiliations.size) ? beyond(most, 'affiliations of one room') : undefined;
+  return size > Math.max(most, room.affiliations.size) ? beyond(most, 'affiliations of one room') : undefined;
+}
+
+function keepsOwner({ affiliations }: Room, changed: ReadonlyMap<BareJid, Affiliation>): boolean {
+  for (const [user, { affiliation }] of affiliations) if (affiliation === 'owner' && !changed.has(user)) return true;
+  return [...changed.values()].includes('owner');
 }
 
 function apply(room: Room, { from }: Received, change: Change, actor: string | undefined): readonly Sent[] {

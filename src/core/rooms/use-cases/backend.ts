@@ -43,7 +43,7 @@ export function receiveBackend(room: Room, received: Received, payload: Element)
     case 'post':
       return post(room, received, payload);
     case 'describe':
-      return answer(received, describe(room));
+      return answer(received, describe(room, payload));
     case 'occupants':
       return answer(received, occupantsOf(room));
     default:
@@ -133,7 +133,8 @@ function pseudonymOf(room: Room, user: BareJid, occupantId: string): string {
   return known ?? `user-${occupantId.slice(0, 8)}`.slice(-room.surroundings.limits.nickCharacters);
 }
 
-function describe(room: Room): Element {
+/** If the request has items, only their affiliations are listed. */
+function describe(room: Room, payload: Element): Element {
   const {
     configuration,
     affiliations,
@@ -142,7 +143,11 @@ function describe(room: Room): Element {
   const creator = needsOwner(room) ? room.creator : serverDomain;
   const description = new Element('describe', { xmlns: NS.roomsBackend, creator });
   description.cnode(formElement('result', NS.mucRoomConfig, fieldsOf(configuration, limits, true)));
-  for (const [jid, { affiliation }] of affiliations) description.c('item', { jid, affiliation });
+  const among = ownChildren(payload, 'item').map(({ attrs }) => attrs.jid as BareJid);
+  for (const jid of among.length > 0 ? among : affiliations.keys()) {
+    const { affiliation } = affiliations.get(jid) ?? {};
+    if (affiliation !== undefined) description.c('item', { jid, affiliation });
+  }
   return description;
 }
 

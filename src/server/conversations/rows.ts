@@ -1,0 +1,148 @@
+/** A page of an account's conversations, from the store's rows. It renews only the rows that are stale. Spec: decision
+ *  0054. Not here: a store without rows (list.ts), what a summary says (summary.ts). @module */
+import type { FullStore } from '../../core/store/operations.ts';
+import { hasCapability } from '../../core/store/capabilities.ts';
+import { timeOf } from '../../stores/archive.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { askConversationStore } from '../../core/store/conversation-operations.ts';
+import type { ConversationFacts, ConversationRow } from '../../core/store/conversation-operations.ts';
+import { runTask } from '../../core/store/run-task.ts';
+import { NS } from '../../core/xml/namespaces.ts';
+import { cutPage, type Page } from '../calls/page.ts';
+import { emptyCache, readCache, writeCache } from './cache.ts';
+import { concurrency, isRoom, itemsOf, rankOf, refreshed, roomFor } from './list.ts';
+import type { ArchiveServer, Listed } from './list.ts';
+import type { Summary } from './summary.ts';
+
+/** So many renewed rows are saved with one request. */
+const batchRows = 128;
+
+/** The JSON in a row. */
+type Saved = Omit<Listed, 'address'>;
+
+/** Whose list it is, and what is known of her beside the rows. */
+interface Reader {
+  readonly server: ArchiveServer;
+  readonly account: BareJid;
+  /** The rooms in which she has a session, and these with her bookmarks. */
+  readonly joined: ReadonlySet<string>;
+  readonly followed: ReadonlySet<string>;
+  /** At her first list: the summaries and the read positions from before the rows. */
+  readonly cached?: ReadonlyMap<BareJid, Summary>;
+  readonly positions?: ReadonlyMap<string, string>;
+}
+
+/** The rows have what the rooms in the store say, so they don't hold for a wrapper that keeps rooms of its own. */
+export const hasRows = (store: FullStore): boolean =>
+  hasCapability(store, 'indexesConversations') && hasCapability(store, 'indexesRooms');
+
+/** A room's record, with at least the affiliations that concern an account; null if there is no such room. */
+export async function recordFor(
+  store: FullStore,
+  account: BareJid,
+  room: BareJid,
+): Promise<ConversationFacts['record']> {
+  if (!hasRows(store)) return store.perform({ op: 'room.read', room });
+  const [facts] = await runTask(store, askConversationStore({ op: 'conversation.find', account, addresses: [room] }));
+  return facts?.record ?? null;
+}
+
+/** @param joined the rooms in which the account has a session
+ *  @returns undefined if the store doesn't offer its rows yet */
+export async function pageFromRows(
+  server: ArchiveServer,
+  account: BareJid,
+  joined: readonly string[],
+  { after, limit }: { readonly after: string; readonly limit: number },
+): Promise<Page<Listed> | undefined> {
+  const [{ store, log }, config] = [server, server.config()];
+  const terms = JSON.stringify([config.domain, config.rooms.domain, config.archive?.rooms]);
+  const bookmarks = await itemsOf(store, account, NS.bookmarks);
+  const also = [...joined, ...bookmarks.keys()].filter((address) => isRoom(config, address as BareJid));
+  const request = { op: 'conversation.page', account, terms, also, after, limit: limit + 1 } as const;
+  const page = await runTask(store, askConversationStore(request));
+  if (page === null) return undefined;
+  const cache = page.isFirst ? await readCache(store, account) : undefined;
+  const earlier = cache && {
+    cached: new Map([...cache.chats, ...cache.rooms]),
+    positions: await itemsOf(store, account, NS.displayed),
+  };
+  const reader = { server, account, joined: new Set(joined), followed: new Set(also), ...earlier };
+  const { rows, changed } = await renewAll(reader, page.due);
+  // The list is right without the rows, so it waits for no commit, unless the next one would repeat much work.
+  const saving = saveAll(reader, changed, { terms, upTo: page.upTo })
+    .then((isSaved) => (isSaved && cache ? writeCache(store, emptyCache(account), cache) : undefined))
+    .catch((err: unknown) => log.warn({ err, account }, 'conversations are not cached'));
+  if (changed.length > batchRows) await saving;
+  const renewed = rows.flatMap(({ address, rank, summary }) => (rank && summary ? { address, rank, summary } : []));
+  const { items, ...rest } = cutPage([...page.rows, ...renewed], ({ rank }) => rank, { after, limit });
+  return {
+    items: items.map(({ address, summary }) => ({ address, ...(JSON.parse(summary) as Saved) })),
+    ...rest,
+    total: page.total + renewed.length,
+  };
+}
+
+async function renewAll(reader: Reader, due: readonly BareJid[]) {
+  const { server, account } = reader;
+  const [rows, changed]: [ConversationRow[], ConversationRow[]] = [[], []];
+  async function take(facts: ConversationFacts): Promise<void> {
+    const row = await renew(reader, facts);
+    rows.push(row);
+    // A room that she only follows is due at each list, and mostly unchanged.
+    if (row.state !== 'stale' || row.summary !== facts.summary || reader.cached !== undefined) changed.push(row);
+  }
+  for (let from = 0; from < due.length; from += concurrency) {
+    const addresses = due.slice(from, from + concurrency);
+    const found = await runTask(server.store, askConversationStore({ op: 'conversation.find', account, addresses }));
+    await Promise.all(found.map(take));
+  }
+  return { rows, changed };
+}
+
+/** How a conversation stands to the list, whatever messages it has. */
+function standingOf(reader: Reader, facts: ConversationFacts) {
+  const [{ server, account, joined, followed }, { address, record, last, position }] = [reader, facts];
+  if (record === null) {
+    // Under the address of a room, her own archive has invitations and private messages. They are no chat.
+    const isShown = last !== null && !isRoom(server.config(), address);
+    return { isShown, state: isShown ? 'current' : 'gone' } as const;
+  }
+  const [inside, outside] = [roomFor(server, account, record, [address]), roomFor(server, account, record, [])];
+  const { name, isReadable } = joined.has(address) ? inside : outside;
+  const isMember = record.affiliations.some(({ jid }) => jid === account);
+  if (isMember && inside.isReadable === outside.isReadable)
+    return { name, isShown: isReadable, state: 'current' } as const;
+  if (isMember || followed.has(address)) return { name, isShown: isReadable, state: 'stale' } as const;
+  return { isShown: false, state: position === null ? 'gone' : 'current' } as const;
+}
+
+async function renew(reader: Reader, facts: ConversationFacts): Promise<ConversationRow> {
+  const [{ server, account, cached, positions }, { address, record, first, last, version }] = [reader, facts];
+  const { name, isShown, state } = standingOf(reader, facts);
+  const row = { address, version, state };
+  if (!isShown || first === null || last === null) return { ...row, rank: null, summary: null, since: null };
+  const conversation = record ? { owner: address } : { owner: account, with: address };
+  const kept = facts.summary === null ? cached?.get(address) : (JSON.parse(facts.summary) as Saved).summary;
+  const position = positions?.get(address) ?? facts.position ?? undefined;
+  const summary = await refreshed(server, account, { conversation, first, last }, kept, position);
+  const saved: Saved = { type: record ? 'room' : 'chat', name, summary };
+  const rank = summary.last ? rankOf(summary.last) : null;
+  return { ...row, rank, summary: JSON.stringify(saved), since: summary.since ?? timeOf(summary.oldest) };
+}
+
+/** @returns whether the store has taken all rows */
+async function saveAll(
+  { server: { store }, account, cached }: Reader,
+  all: readonly ConversationRow[],
+  list: { readonly terms: string; readonly upTo: number },
+): Promise<boolean> {
+  let isWhole = true;
+  for (let from = 0; from < all.length || (from === 0 && cached !== undefined); from += batchRows) {
+    const rows = all.slice(from, from + batchRows);
+    const end: object = isWhole && from + batchRows >= all.length ? { list } : {};
+    if (!(await runTask(store, askConversationStore({ op: 'conversation.save', account, rows, ...end }))))
+      isWhole = false;
+  }
+  return isWhole;
+}

@@ -1,0 +1,124 @@
+/** The same work for an account with few and with many conversations, and in a room with few and with many members. The
+ *  stores are filled as an earlier release would have left them. Not here: stores of two sizes (compare.ts). @module */
+import assert from 'node:assert';
+import { once } from 'node:events';
+import { mkdirSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { databaseFile } from '../../../src/stores/sqlite/sqlite-database.ts';
+import { Cluster } from '../../stores/postgres/cluster.ts';
+import { grownStore } from '../population.ts';
+import { show, table } from '../report.ts';
+import { inTurns, roundOf, rowOf, type Comparison } from './compare.ts';
+import { Subject, type Case } from './subject.ts';
+
+const settings = { rooms: { limits: { affiliations: 20_000 } } };
+const roomOf = (number: number): string => `room${number}@rooms.localhost`;
+/** The seller is a member of all rooms, and all users are members of the hall. */
+const [seller, hall] = ['hoarder', roomOf(0)];
+
+async function filled({ database, folder }: Comparison, size: number, root?: string): Promise<Subject> {
+  const data = join(folder, `${database}-${size}-${root === undefined}`, 'data');
+  mkdirSync(data, { recursive: true });
+  const cluster = database === 'postgres' ? new Cluster([]) : undefined;
+  await cluster?.create();
+  const subject = new Subject({ accounts: size, data, cluster }, root);
+  await subject.start().then(() => subject.stop());
+  using file = cluster ? undefined : new DatabaseSync(databaseFile(data));
+  const sql = async (script: string) => (cluster ? cluster.sql(script) : file?.exec(script));
+  function admitting(names: readonly string[]): string {
+    const members = names.map((name) => JSON.stringify({ jid: `${name}@localhost`, affiliation: 'member' }));
+    return `UPDATE room SET record = replace(record, '"affiliations":[', '"affiliations":[${members.join()},')`;
+  }
+  // The population expects to number the nodes itself.
+  await sql(cluster ? 'TRUNCATE node RESTART IDENTITY CASCADE' : 'DELETE FROM node');
+  for await (const script of grownStore(size, Date.now())) await sql(script);
+  await sql(admitting([seller]));
+  await sql(`${admitting(Array.from({ length: size - 3 }, (_, n) => `user${n + 3}`))} WHERE jid = '${hall}'`);
+  await cluster?.sql('VACUUM ANALYZE');
+  return subject;
+}
+
+const send = (subject: Subject, to: string) => subject.perform('messages.send', { from: 'user1', to, body: 'Hello' });
+const list = (subject: Subject, account: string) =>
+  subject.perform<{ total: number }>('conversations.list', { account, limit: 20 });
+
+/** @param placeOf the reader and the room of a call */
+function casesOf(placeOf: (subject: Subject, n: number) => readonly [string, string]): Record<string, Case> {
+  const afterMessage =
+    (call: (subject: Subject, account: string, room: string) => Promise<unknown>): Case =>
+    async (subject, n) => {
+      const [account, room] = placeOf(subject, n);
+      await list(subject, account).then(() => send(subject, room));
+      await subject.rest();
+      return () => call(subject, account, room);
+    };
+  return {
+    'one more member': (subject, n) => () =>
+      subject.perform('rooms.setMember', {
+        room: placeOf(subject, n)[1],
+        account: subject.fresh(),
+        affiliation: 'member',
+      }),
+    'a page': afterMessage(list),
+    'a read marker': afterMessage((subject, account, room) =>
+      subject.perform('conversations.markRead', { account, with: room }),
+    ),
+  };
+}
+
+const axes = {
+  'conversations of an account': (subject: Subject, n: number) => [seller, roomOf(subject.stored(n))] as const,
+  'members of a room': (subject: Subject, n: number) => [`user${subject.stored(n)}`, hall] as const,
+};
+
+/** @param before another checkout, beside which the cost of a message is measured
+ *  @returns the tables */
+export async function compareAxes(comparison: Comparison, before: string | undefined): Promise<string> {
+  const { database, accounts, only, rounds, say } = comparison;
+  const sizes = [100, Math.min(accounts, 10_000)];
+  const [own, earlier]: Subject[][] = [[], []];
+  const [work, messages]: string[][][] = [[], []];
+  async function measure(rows: string[][], name: string, goal: number, both: Subject[], prepare: Case) {
+    if (!only.test(name)) return;
+    const values = await inTurns(both, rounds, (subject, round) => roundOf(subject, prepare, round, rows === messages));
+    say(`${database}: ${rows[rows.push(rowOf(name, goal, values)) - 1].join('  ')}`);
+  }
+  await using endpoint = createServer((request, response) => request.resume().on('end', () => response.end()));
+  await once(endpoint.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(endpoint.address() as AddressInfo).port}/`;
+  const webhooks = { url, secret: `whsec_${'A'.repeat(44)}`, missed: true };
+  try {
+    for (const size of sizes) {
+      const subject = own[own.push(await filled(comparison, size)) - 1];
+      await subject.start(settings);
+      const began = performance.now();
+      assert((await list(subject, seller)).total >= size);
+      say(`${database}: the first list of ${show(size)} conversations takes ${show(performance.now() - began)} ms`);
+    }
+    // The first list has warmed up only the larger server.
+    for (const subject of own) await subject.stop().then(() => subject.start(settings));
+    for (const [axis, placeOf] of Object.entries(axes))
+      for (const [name, each] of Object.entries(casesOf(placeOf)))
+        await measure(work, `${axis}: ${name}`, 2, own, each);
+    for (const [index, size] of before === undefined ? [] : sizes.entries()) {
+      const both = [(earlier[index] = await filled(comparison, size, before)), own[index]];
+      for (const [suffix, more] of Object.entries({ '': {}, ', with message.missed': { webhooks } })) {
+        for (const subject of both) await subject.stop().then(() => subject.start({ ...settings, ...more }));
+        for (const [axis, placeOf] of Object.entries(axes)) {
+          const message: Case = (subject, n) => () => send(subject, placeOf(subject, n)[1]);
+          await measure(messages, `${show(size)} ${axis}${suffix}`, 1, both, message);
+        }
+      }
+    }
+  } finally {
+    for (const subject of [...own, ...earlier]) await subject.stop().then(() => subject.store.cluster?.dispose());
+  }
+  const verdict = ['ratio', 'goal', 'met'];
+  return [
+    table([`${database}: processor time of a call, ms`, ...sizes.map(show), ...verdict], work),
+    ...(before === undefined ? [] : [table(['of a message, ms', 'before', 'now', ...verdict], messages)]),
+  ].join('\n\n');
+}
