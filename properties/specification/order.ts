@@ -60,7 +60,7 @@ export function judgeLaterLogins(context: Context, tracked: Tracked): void {
   const { message, account, itself } = tracked;
   const [own, readings] = [context.sessions.of(account), liveReadingsOf(itself)];
   for (const later of own) {
-    const isNewName = own.find(({ jid }) => jid === later.jid) === later;
+    const isNewName = own.find(({ jid }) => jid === later.jid) === later && !hasHadEarlier(context, tracked, later);
     const first = readings.find(
       ({ session, confirmed }) =>
         (isNewName || session.jid === later.jid) && (confirmed?.step ?? Infinity) < later.begun.step,
@@ -71,6 +71,18 @@ export function judgeLaterLogins(context: Context, tracked: Tracked): void {
     const fault = again && `${message.name} is read by ${first.session.name}, and again by ${later.name}`;
     context.ledgers.laterLogins.check(fault, () => citing('repeated', doubtOf(context, tracked, first)));
   }
+}
+
+/** Whether a session has first read a message that was sent earlier. That one is kept for its name, which is then
+ *  no longer new, and goes on behind it (DESIGN D19). */
+function hasHadEarlier({ custodies }: Context, tracked: Tracked, reader: Session): boolean {
+  const copy = liveReadingsOf(tracked.itself).find(({ session }) => session === reader);
+  const isEarlier = ({ number, itself }: Tracked): boolean =>
+    number < tracked.number
+    && liveReadingsOf(itself).some(
+      ({ session, written }) => session === reader && written.step < (copy?.written.step ?? 0),
+    );
+  return copy !== undefined && [...custodies.all.values()].some(isEarlier);
 }
 
 /** The outage in which the sender's server has returned a message that it had handed to the other all the same. */

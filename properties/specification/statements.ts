@@ -50,7 +50,8 @@ export const statements = {
     name: 'a client without presence gets each message once',
     statement:
       'Until it becomes available, a session reads no message that a session of its name has confirmed before its '
-      + 'login. Under a new name, it reads none that any client has confirmed by then.',
+      + 'login. Under a new name, it reads none that any client has confirmed by then, except behind an older '
+      + 'message that it has had.',
     excuses: ['repeated'],
     spec: ['DESIGN D19'],
   },

@@ -960,3 +960,12 @@ test('a message that a socket has taken before it died is not missed, although t
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a name that has had a stored message goes on behind it, also within its first login', async () => {
+  const fault = await faultOf({ seed: 1794867645, sizes: { pageLength: 1 }, isLastPresenceLate: true }, {}, [
+    { do: 'burst', by: 0, to: 3, isFull: true, count: 20, then: 'rest' },
+    { do: 'retrieve', about: 2, how: 'view and remove', then: 'rest' },
+    { do: 'assortment', by: 0, to: 0, isFull: false, type: 'normal', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
