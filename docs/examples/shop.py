@@ -101,9 +101,9 @@ def messages_in(room, reader):
 def view_of(role, room):
     """What a page shows. Users choose their nicks, so the author is told by the account."""
     reader = account_of(role)
-    listed = call("conversations/list", {"account": reader})["items"]
+    listed = call("conversations/list", {"account": reader, "with": room})["items"]
     return {
-        "unread": sum(each["unread"] for each in listed if each["with"] == room),
+        "unread": sum(each["unread"] for each in listed),
         "messages": [
             {"id": key, "isOwn": each["from"] == reader, "text": each.get("body"), "files": each.get("attachments", [])}
             for key, each in messages_in(room, reader).items()

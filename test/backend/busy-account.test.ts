@@ -1,5 +1,6 @@
 /** An account with more conversations than any limit. Not here: what that costs (../bench/growth/axes.ts). @module */
 import { expect, test } from 'vitest';
+import { jid } from '../stores/fixtures.ts';
 import { memoryStore, sqliteStore } from '../../src/index.ts';
 import { temporaryFolder, until } from '../embedded/embedded.ts';
 import { say, withBackend } from './backend.ts';
@@ -41,18 +42,18 @@ test('the next write of a large room has the change that the store has refused',
   const [inner, written] = [memoryStore(), [] as string[]];
   const perform: typeof inner.perform = (request) => {
     if ('listing' in request) written.push(`${request.op} ${request.record.affiliations.length}`);
-    const isRefused = request.op === 'room.update' && JSON.stringify(request).includes('romeo');
+    const isRefused = 'removed' in request && JSON.stringify(request).includes('romeo');
     return isRefused ? Promise.reject(new Error('the disk is full')) : inner.perform(request);
   };
-  const { server } = await withBackend({
-    store: { ...inner, perform, indexesRooms: true, indexesConversations: true },
-  });
+  const store = { ...inner, perform, indexesRooms: true, indexesConversations: true };
+  const { server } = await withBackend({ store });
   await server.rooms.create('hall');
   await server.rooms.setMembers('hall', Object.fromEntries(Array.from({ length: 40 }, (_, n) => [`u${n}`, 'member'])));
   await expect(server.rooms.setMembers('hall', { romeo: 'member' })).rejects.toThrow();
   await server.rooms.setMembers('hall', { juliet: 'member' });
   await server.rooms.setMembers('hall', { shop: 'member', u0: 'none' });
   expect(written.slice(-3)).toEqual(['room.update 1', 'room.write 42', 'room.update 1']);
-  const { affiliations } = await inner.perform({ op: 'room.read', room: 'hall@rooms.localhost' });
-  expect(affiliations.map(({ jid }) => jid)).toEqual(Object.keys((await server.rooms.describe('hall')).members));
+  const record = await inner.perform({ op: 'room.read', room: jid('hall@rooms.localhost') });
+  const { members = {} } = (await server.rooms.describe('hall')) ?? {};
+  expect(record?.affiliations.map((each) => each.jid)).toEqual(Object.keys(members));
 });

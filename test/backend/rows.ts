@@ -2,6 +2,7 @@
  *  @module */
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import { jid } from '../stores/fixtures.ts';
 import { optInCapabilities } from '../../src/core/store/capabilities.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
 import { drain, joining } from '../embedded/embedded.ts';
@@ -19,14 +20,15 @@ export async function expectSameLists(inner: FullStore, seed: number): Promise<v
   const store = { ...inner, ...optInCapabilities, perform, close: () => inner.close() };
   const { server, online } = await withBackend({ store });
   const [{ conversations, messages }, juliet] = [server.admin, await online('juliet')];
-  const sent: { from: string; to: string; id: string; at: number }[] = [];
-  const pick = <T>(all: readonly T[], n: number): T => all[n % all.length];
+  const sent: { message: { from: string; to: string; id: string }; at: number }[] = [];
+  const pick = <T>(all: readonly T[], n: number): T => all[n % all.length] as T;
   async function create(room: string) {
     await server.rooms.create(room);
     if (room !== rooms[2]) await server.rooms.setMembers(room, { ...(room === rooms[1] && crowd), juliet: 'member' });
   }
   async function send(from: string, to: string) {
-    sent.push({ from, to, id: (await messages.send({ from, to, body: `${sent.length}` })).id, at: Date.now() });
+    const { id } = await messages.send({ from, to, body: `${sent.length}` });
+    sent.push({ message: { from, to, id }, at: Date.now() });
   }
   const tell = (xml: string) => (juliet.send(xml), drain(juliet));
   const unlessRefused = (work: Promise<unknown>) =>
@@ -38,18 +40,18 @@ export async function expectSameLists(inner: FullStore, seed: number): Promise<v
     (_, n) => send(pick(peers, n), 'juliet'),
     (_, n) => send('juliet', pick(peers, n)),
     (room, n) => unlessRefused(conversations.markRead({ account: 'juliet', with: pick([room, ...peers], n) })),
-    (_, n) => unlessRefused(messages.retract({ ...pick(sent.slice(-3), n), at: undefined })),
+    (_, n) => unlessRefused(messages.retract(pick(sent.slice(-3), n).message)),
     (room, n) => server.rooms.setMembers(room, { juliet: pick(affiliations, n) }),
     (room, n) => server.rooms.setMembers(room, { '@localhost': pick(affiliations.slice(0, 2), n) }),
     (room, n) => server.rooms.configure(room, { name: `${n}`, membersOnly: n % 3 === 0 }),
-    (room) => tell(joining(room.split('@')[0], 'J')),
+    (room) => tell(joining(room.replace(/@.*/, ''), 'J')),
     (room) => tell(`<presence to="${room}/J" type="unavailable"/>`),
     (room) => publish(juliet, 'urn:xmpp:bookmarks:1', room, '<conference xmlns="urn:xmpp:bookmarks:1"/>'),
-    () => inner.perform({ op: 'item.remove', owner: 'juliet@localhost', node: 'urn:xmpp:bookmarks:1' }),
+    () => inner.perform({ op: 'item.remove', owner: jid('juliet@localhost'), node: 'urn:xmpp:bookmarks:1' }),
     async (room, n) => n % 3 === 0 && server.rooms.destroy(room).then(() => create(room)),
     (_, n) => inner.perform({ op: 'archive.expire', before: pick(sent, n).at, limit: 999 }),
   ];
-  async function pages(withRows: boolean, after?: string): Promise<object[]> {
+  async function pages(withRows: boolean, after?: string): Promise<{ items: readonly { with: string }[] }[]> {
     offersRows = withRows;
     const page = await conversations.list({ account: 'juliet', limit: 2, after });
     offersRows = true;
@@ -62,6 +64,9 @@ export async function expectSameLists(inner: FullStore, seed: number): Promise<v
     await pick(acts, act)(pick(rooms, room), n);
     if (step % 3 === 0) continue;
     const expected = await pages(false);
+    const only = pick([...rooms, ...peers], n);
+    const single = expected.flatMap(({ items }) => items).filter((each) => each.with === only);
+    if (step % 3 === 1) expect((await conversations.list({ account: 'juliet', with: only })).items).toEqual(single);
     expect(await pages(true), `step ${step}: ${String(pick(acts, act))}`).toEqual(expected);
     lengths.add(expected.length);
   }

@@ -2,6 +2,7 @@
  *  Not here: who is a member (rooms/waking.test.ts), crashes (test/properties/absent-members.long.test.ts). @module */
 import { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
+import { jid as bare, withAllOperations } from '../stores/fixtures.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
 import type { Feature } from '../../src/core/kernel/feature.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
@@ -281,7 +282,11 @@ test('the document of an earlier release becomes rows, and its notifications sta
   await say(room);
   await restart({ indexesConversations: true });
   expect(await say(ROMEO)).toMatchObject(missedIn(JULIET, '2'));
-  const stored = await venue.world.store.perform({ op: 'missed.read', account: ROMEO, limit: 9 });
+  const stored = await withAllOperations(venue.world.store).perform({
+    op: 'missed.read',
+    account: bare(ROMEO),
+    limit: 9,
+  });
   expect([stored.rows.length, stored.document]).toEqual([2, null]);
   await restart({ indexesConversations: true });
   expect(await say(room)).toEqual(nothing);

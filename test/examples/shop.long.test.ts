@@ -1,5 +1,5 @@
 /** The steps of docs/guides/backend.md, with Python and Chromium. WAYSTATE_PYTHON_PACKAGES may name a folder with the
- *  example's packages. @module */
+ *  example's packages, and WAYSTATE_SHOP_ORDERS says how many orders the busy seller has. @module */
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -14,6 +14,7 @@ import { main, spawnServer } from '../cli/server-process.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
 import { isInstalled, launch } from '../inspector/browser/chromium.ts';
 import { freePorts } from '../network/free-port.ts';
+import { withPostgres } from '../stores/postgres/suite.ts';
 
 const root = join(import.meta.dirname, '../..');
 const [python, script] = ['/usr/bin/python3', join(root, 'docs/examples/shop.py')];
@@ -23,11 +24,11 @@ const skipped = hasAll ? '' : ' (skipped: it needs chromium, and pyjwt and stand
 const eventually = <T>(look: () => T) => expect.poll(look, { timeout: 60_000 });
 
 /** The guide's folder, with free ports. */
-async function install() {
+async function install(settings = {}) {
   const [cwd, [port, api, http]] = [temporaryFolder(), await freePorts(3)];
   const config = readFileSync(join(root, 'docs/examples/shop.json'), 'utf8').replace(':8000/', `:${port}/`);
   const own = { console: { port: api }, ports: { c2s: 0, c2sTls: false, http, https: false }, inspector: { port: 0 } };
-  writeFileSync(join(cwd, 'shop.json'), JSON.stringify({ ...JSON.parse(config), ...own }));
+  writeFileSync(join(cwd, 'shop.json'), JSON.stringify({ ...JSON.parse(config), ...own, ...settings }));
   writeFileSync(join(cwd, 'jwt.secret'), `${randomBytes(32).toString('base64')}\n`);
   writeFileSync(join(cwd, 'webhook.secret'), `whsec_${randomBytes(32).toString('base64')}\n`);
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
@@ -136,3 +137,57 @@ test.runIf(hasAll || process.env['WAYSTATE_REQUIRE_ALL'])(
   },
   240_000,
 );
+
+const orders = Number(process.env['WAYSTATE_SHOP_ORDERS'] ?? 120);
+
+/** The seller is away while each order gets a message, the server is killed, and each gets another. */
+async function busySeller(settings: object): Promise<void> {
+  const { cwd, url, admin, startServer, startShop } = await install(settings);
+  const server = await startServer();
+  writeFileSync(join(cwd, 'token.json'), await admin('tokens create shop --scopes conversations messages:read --json'));
+  const { mails } = await startShop();
+  const perform = (name: string, input: object) => performAt(ownerOf(join(cwd, 'data'))?.control ?? '', name, input);
+  const logIn = async (role: string, order: number) =>
+    (await fetch(`${url}${role}/${order}/login`, { method: 'POST' })).json() as Promise<{ jid: string }>;
+  const members = [(await logIn('buyer', 0)).jid, (await logIn('seller', 0)).jid];
+  async function writeTo(order: number, body: string): Promise<void> {
+    const { room } = (await perform('conversations.create', { id: `order-${order}`, members })) as { room: string };
+    await perform('messages.send', { from: members[0], to: room, body });
+  }
+  async function writeToAll(body: string): Promise<void> {
+    for (let from = 0; from < orders; from += 20)
+      await Promise.all(Array.from({ length: Math.min(20, orders - from) }, (_, n) => writeTo(from + n, body)));
+  }
+  const newest = () => perform('conversations.list', { account: members[1], limit: 1 });
+  await writeToAll('Hello');
+  await eventually(() => mails()?.length).toBe(orders);
+  expect(await newest()).toMatchObject({ total: orders, items: [{ unread: 1 }] });
+  await server.stop('SIGKILL');
+  await startServer();
+  await writeToAll('Is it there?');
+  expect(await newest()).toMatchObject({ total: orders, items: [{ unread: 2 }] });
+  // The e-mail for a new order is made last, so no second one for another can still come.
+  await writeTo(orders, 'Hello');
+  await eventually(() => mails()?.at(-1)).toContain(`order-${orders}.`);
+  expect(mails()?.length).toBe(orders + 1);
+  await perform('messages.send', { from: members[0], to: members[1], body: 'A question' });
+
+  const browser = await launch();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  await page.goto(`${url}seller/0`);
+  await shownOn(page).toEqual(['They: Hello', 'They: Is it there?', '2 unread']);
+  await page.getByRole('button', { name: 'Mark as read' }).click();
+  await write(page, 'Yes.');
+  await shownOn(page).toEqual(['They: Hello', 'They: Is it there?', 'You: Yes.', '0 unread']);
+}
+
+const testBusySeller = (settings: () => object) =>
+  test.runIf(hasAll || process.env['WAYSTATE_REQUIRE_ALL'])(
+    `a seller with ${orders} orders gets one e-mail for each across a crash, and opens the oldest${skipped}`,
+    () => busySeller(settings()),
+    240_000 + 100 * orders,
+  );
+
+testBusySeller(() => ({}));
+withPostgres('on PostgreSQL', (cluster) => testBusySeller(() => ({ store: { url: cluster.url() } })));

@@ -2,6 +2,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { NodeStore } from '../../src/cluster/network/store.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { credentials, record } from '../../properties/store/records.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
@@ -11,6 +12,9 @@ export { credentials, listing, record, roomRecord } from '../../properties/store
 
 /** How a test speaks to its store. */
 export type Perform = FullStore['perform'];
+
+/** A store that is also asked for the operations which no public type names. */
+export const withAllOperations = (store: Pick<Store, 'perform'>) => store as unknown as NodeStore;
 
 /** A text as a bare JID. */
 export const jid = (text: string): BareJid => text as BareJid;

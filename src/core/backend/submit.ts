@@ -24,7 +24,7 @@ import { ask, type Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { sendAndAwaitFate } from './fates.ts';
-import { removalsOf } from '../accounts/predecessors.ts';
+import { removalsOf, type RemovalTimes } from '../accounts/predecessors.ts';
 
 /** For how many milliseconds a key holds, from its first use. */
 const keyLifetimeMs = 86_400_000;
@@ -40,6 +40,8 @@ interface Attempt {
   readonly since: number;
   /** An earlier attempt may have sent the message. */
   readonly isDoubted: boolean;
+  /** How many removed accounts have had the sender's name. Only a room asks. */
+  readonly predecessors?: number;
 }
 
 /** `archived` is the number in the recipient's archive, or 0. */
@@ -76,8 +78,16 @@ function sendInTurn(kernel: Kernel, attempt: Attempt, idempotency: Idempotency):
 }
 
 function* sendWithoutKey(kernel: Kernel, attempt: Attempt): Task<Outcome> {
-  const { exists } = yield* ask({ op: 'account.read', account: attempt.from });
-  return exists ? yield* send(kernel, attempt) : noAccount(attempt.from);
+  const reading = ask({ op: 'account.read', account: attempt.from });
+  const [{ exists }, predecessors] = yield* withPredecessors(kernel, attempt, reading);
+  return exists ? yield* send(kernel, { ...attempt, predecessors }) : noAccount(attempt.from);
+}
+
+/** Counts the sender's predecessors beside another request, so that this costs no round trip to the store. */
+function* withPredecessors<R>(kernel: Kernel, { from, nick }: Attempt, task: Task<R>): Task<readonly [R, number]> {
+  if (nick === undefined) return [yield* task, 0];
+  const [result, removals] = yield* kernel.all<unknown>([task, removalsOf(kernel.config, from)]);
+  return [result as R, (removals as RemovalTimes).length];
 }
 
 /** The message gets the `id` of the first attempt. A refused one leaves its claim open, so a retry tries again. */
@@ -85,12 +95,13 @@ function* sendWithKey(kernel: Kernel, attempt: Attempt, { key, digest }: Idempot
   const { message, from: account } = attempt;
   const [id, at] = [message.attrs.id ?? '', Math.floor(kernel.at)];
   const since = at - keyLifetimeMs;
-  const claim = yield* askBackendStore({ op: 'idempotency.claim', account, key, digest, id, at, since });
+  const claiming = askBackendStore({ op: 'idempotency.claim', account, key, digest, id, at, since });
+  const [claim, predecessors] = yield* withPredecessors(kernel, attempt, claiming);
   if (claim === 'no-account') return noAccount(account);
   if (claim === 'conflict') return new StanzaError('conflict', 'This idempotency key was used for another message.');
   message.attrs.id = claim.id;
   if (claim.archived !== null) return { archived: claim.archived, isDuplicate: true };
-  const outcome = yield* send(kernel, { ...attempt, since: claim.at, isDoubted: !claim.isNew });
+  const outcome = yield* send(kernel, { ...attempt, predecessors, since: claim.at, isDoubted: !claim.isNew });
   if (outcome instanceof StanzaError) return outcome;
   yield* askBackendStore({ op: 'idempotency.complete', account, key, archived: outcome.archived });
   return outcome;
@@ -100,7 +111,7 @@ const send = (kernel: Kernel, attempt: Attempt): Task<Outcome> =>
   attempt.nick === undefined ? sendToUser(kernel, attempt) : sendToRoom(kernel, attempt);
 
 function* sendToRoom(kernel: Kernel, attempt: Attempt): Task<Outcome> {
-  const { message, from, to, nick } = attempt;
+  const { message, from, to, nick, predecessors = 0 } = attempt;
   if (attempt.isDoubted) {
     // An attempt that has timed out may still wait at the room, which answers in order.
     const pong = yield* answerTo(kernel, { to, type: 'get', payload: new Element('ping', { xmlns: NS.ping }) });
@@ -110,7 +121,6 @@ function* sendToRoom(kernel: Kernel, attempt: Attempt): Task<Outcome> {
   }
   const payload = new Element('post', { xmlns: NS.roomsBackend, nick, author: from });
   if (attempt.isNickPrivate) payload.attrs['private-nick'] = 'true';
-  const { length: predecessors } = yield* removalsOf(kernel.config, from);
   if (predecessors > 0) payload.attrs['predecessors'] = String(predecessors);
   payload.cnode(message);
   const answer = yield* answerTo(kernel, { to, type: 'set', payload });

@@ -119,9 +119,14 @@ const stanzaIdIn = (item: string | undefined): string | undefined =>
   item ? parse(item).getChild('stanza-id')?.attrs.id?.slice(0, longestId) : undefined;
 
 /** The payloads in a node of the account whose items are named by bare addresses. */
-export async function itemsOf(store: FullStore, owner: BareJid, node: string): Promise<ReadonlyMap<string, string>> {
+export async function itemsOf(
+  store: FullStore,
+  owner: BareJid,
+  node: string,
+  ids?: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
   const all = { isLast: false, limit: unbounded, maxLength: Number.MAX_SAFE_INTEGER, skipsCount: true } as const;
-  const page = await store.perform({ op: 'item.read', owner, node, ...all });
+  const page = await store.perform({ op: 'item.read', owner, node, ...all, ...(ids && { ids }) });
   return new Map(page?.items.map(({ id, xml }) => [parseBare(id) ?? id, xml]));
 }
 

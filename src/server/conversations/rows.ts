@@ -9,7 +9,7 @@ import type { ConversationFacts, ConversationRow } from '../../core/store/conver
 import { runTask } from '../../core/store/run-task.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { cutPage, type Page } from '../calls/page.ts';
-import { emptyCache, readCache, writeCache } from './cache.ts';
+import { emptyCache, readCache, writeCache, type Cache } from './cache.ts';
 import { concurrency, isRoom, itemsOf, rankOf, refreshed, roomFor } from './list.ts';
 import type { ArchiveServer, Listed } from './list.ts';
 import type { Summary } from './summary.ts';
@@ -57,17 +57,17 @@ export async function pageFromRows(
 ): Promise<Page<Listed> | undefined> {
   const [{ store, log }, config] = [server, server.config()];
   const terms = JSON.stringify([config.domain, config.rooms.domain, config.archive?.rooms]);
-  const bookmarks = await itemsOf(store, account, NS.bookmarks);
-  const also = [...joined, ...bookmarks.keys()].filter((address) => isRoom(config, address as BareJid));
+  const known = await readerOf(server, account, joined);
+  const also = [...known.followed].filter((address) => isRoom(config, address as BareJid));
   const request = { op: 'conversation.page', account, terms, also, after, limit: limit + 1 } as const;
   const page = await runTask(store, askConversationStore(request));
   if (page === null) return undefined;
   const cache = page.isFirst ? await readCache(store, account) : undefined;
   const earlier = cache && {
-    cached: new Map([...cache.chats, ...cache.rooms]),
+    cached: summariesIn(cache),
     positions: await itemsOf(store, account, NS.displayed),
   };
-  const reader = { server, account, joined: new Set(joined), followed: new Set(also), ...earlier };
+  const reader = { ...known, ...earlier };
   const { rows, changed } = await renewAll(reader, page.due);
   // The list is right without the rows, so it waits for no commit, unless the next one would repeat much work.
   const saving = saveAll(reader, changed, { terms, upTo: page.upTo })
@@ -82,6 +82,34 @@ export async function pageFromRows(
     total: page.total + renewed.length,
   };
 }
+
+/** One conversation, if her list has it. Its row may not have been through a list yet. */
+export async function listedFromRow(
+  server: ArchiveServer,
+  account: BareJid,
+  joined: readonly string[],
+  address: BareJid,
+): Promise<readonly Listed[]> {
+  const { store, log } = server;
+  const [known, cache, positions] = await Promise.all([
+    readerOf(server, account, joined),
+    readCache(store, account),
+    itemsOf(store, account, NS.displayed, [address]),
+  ]);
+  const renewed = await renewAll({ ...known, cached: summariesIn(cache), positions }, [address]);
+  const rows = renewed.rows.filter(({ rank }) => rank !== null);
+  runTask(store, askConversationStore({ op: 'conversation.save', account, rows })).catch((err: unknown) =>
+    log.warn({ err, account }, 'conversations are not cached'),
+  );
+  return rows.flatMap(({ summary }) => (summary === null ? [] : { address, ...(JSON.parse(summary) as Saved) }));
+}
+
+async function readerOf(server: ArchiveServer, account: BareJid, joined: readonly string[]): Promise<Reader> {
+  const bookmarks = await itemsOf(server.store, account, NS.bookmarks);
+  return { server, account, joined: new Set(joined), followed: new Set([...joined, ...bookmarks.keys()]) };
+}
+
+const summariesIn = ({ chats, rooms }: Cache): ReadonlyMap<BareJid, Summary> => new Map([...chats, ...rooms]);
 
 async function renewAll(reader: Reader, due: readonly BareJid[]) {
   const { server, account } = reader;

@@ -12,7 +12,7 @@ import { noRoom } from '../changes/rooms.ts';
 import { entryOf, type Conversation, type Unchecked } from '../conversations/archived.ts';
 import { editOf, entriesOf, mostScanned } from '../conversations/entries.ts';
 import { conversationsOf, isRoom, rankOf, roomFor } from '../conversations/list.ts';
-import { hasRows, pageFromRows, recordFor } from '../conversations/rows.ts';
+import { hasRows, listedFromRow, pageFromRows, recordFor } from '../conversations/rows.ts';
 import { mostUnread, type Summary } from '../conversations/summary.ts';
 import { accountIn, accountName, existingAccountIn, noAccount } from './addresses.ts';
 import { archivesOf, peerIn } from './archives.ts';
@@ -24,6 +24,8 @@ import { boolean, integer, listOf, object, oneOf, text, time, type ValueOf } fro
 
 /** A page of a history ends once its stanzas have so many characters. */
 const mostCharacters = 1_000_000;
+
+const onlyWith = text('Only the conversation with this user or @domain; or the whole address of a room.');
 
 const message = object(
   {
@@ -97,7 +99,7 @@ export const history = operation({
     {},
     {
       account: text('Whose messages. With a room, the request is refused unless this account may read it.'),
-      with: text('Only the conversation with this user or @domain; or the whole address of a room.'),
+      with: onlyWith,
       all: boolean('Lists every entry of the archive, and gives retractions their text too.'),
       ...paging,
     },
@@ -141,12 +143,23 @@ async function lastMessageOf(store: FullStore, owner: BareJid, ids: ArchiveIds, 
   return original && messageOf(original, corrected ?? original, owner, ids);
 }
 
-async function conversationsAt(context: Context, account: BareJid, bounds: { after: string; limit: number }) {
+/** @param only the one conversation that is wanted */
+async function conversationsAt(
+  context: Context,
+  account: BareJid,
+  bounds: { after: string; limit: number },
+  only: BareJid | undefined,
+) {
   const [server, joined] = [archivesOf(context), await joinedRoomsOf(context, account)];
-  const page = hasRows(server.store) ? await pageFromRows(server, account, joined, bounds) : undefined;
+  const isIndexed = hasRows(server.store);
+  const page = isIndexed && !only ? await pageFromRows(server, account, joined, bounds) : undefined;
   if (page !== undefined) return page;
-  const all = await conversationsOf(server, account, joined);
-  const listed = all.flatMap((each) => (each.summary.last ? { ...each, rank: rankOf(each.summary.last) } : []));
+  const all = await (isIndexed && only
+    ? listedFromRow(server, account, joined, only)
+    : conversationsOf(server, account, joined));
+  const listed = all.flatMap((each) =>
+    each.summary.last && each.address === (only ?? each.address) ? { ...each, rank: rankOf(each.summary.last) } : [],
+  );
   return cutPage(listed, ({ rank }) => rank, bounds);
 }
 
@@ -157,7 +170,7 @@ export const conversationOperations = {
       'Lists the chats of an account, and the rooms that it belongs to, has bookmarked or is in, '
       + 'by their last message, newest first. Unread are the messages of others behind its last read marker.',
     scope: 'messages:read',
-    input: object({ account: accountName }, paging),
+    input: object({ account: accountName }, { ...paging, with: onlyWith }),
     output: pageOf(
       object(
         {
@@ -174,7 +187,8 @@ export const conversationOperations = {
       const [server, account] = [archivesOf(context), accountIn(context, input.account)];
       if (server.store.servesBackends !== true)
         throw new BackendError('feature-not-implemented', "The program's own store can't list conversations.");
-      const page = await conversationsAt(context, account, { after, limit });
+      const only = input.with === undefined ? undefined : peerIn(input.with, context.config().domain, 'with');
+      const page = await conversationsAt(context, account, { after, limit }, only);
       const ownIds = new ArchiveIds(server.secret, account);
       const items = page.items.map(async ({ address, type, name, summary: { last: newest, unread, isCapped } }) => {
         const [owner, ids] = type === 'room' ? [address, new ArchiveIds(server.secret, address)] : [account, ownIds];

@@ -2,7 +2,7 @@
  *  stores are filled as an earlier release would have left them. Not here: stores of two sizes (compare.ts). @module */
 import assert from 'node:assert';
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, mkdtempSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -20,11 +20,14 @@ const roomOf = (number: number): string => `room${number}@rooms.localhost`;
 const [seller, hall] = ['hoarder', roomOf(0)];
 
 async function filled({ database, folder }: Comparison, size: number, root?: string): Promise<Subject> {
-  const data = join(folder, `${database}-${size}-${root === undefined}`, 'data');
+  const data = join(mkdtempSync(join(folder, 'axes-')), 'data');
   mkdirSync(data, { recursive: true });
   const cluster = database === 'postgres' ? new Cluster([]) : undefined;
   await cluster?.create();
-  const subject = new Subject({ accounts: size, data, cluster }, root);
+  const subject = new Subject(
+    { accounts: size, data, ...(cluster && { cluster }), number: () => assert.fail('no query') },
+    root,
+  );
   await subject.start().then(() => subject.stop());
   using file = cluster ? undefined : new DatabaseSync(databaseFile(data));
   const sql = async (script: string) => (cluster ? cluster.sql(script) : file?.exec(script));
@@ -79,12 +82,13 @@ const axes = {
 export async function compareAxes(comparison: Comparison, before: string | undefined): Promise<string> {
   const { database, accounts, only, rounds, say } = comparison;
   const sizes = [100, Math.min(accounts, 10_000)];
-  const [own, earlier]: Subject[][] = [[], []];
-  const [work, messages]: string[][][] = [[], []];
+  const [own, pairs]: [Subject[], Subject[]] = [[], []];
+  const [work, messages]: [string[][], string[][]] = [[], []];
   async function measure(rows: string[][], name: string, goal: number, both: Subject[], prepare: Case) {
     if (!only.test(name)) return;
     const values = await inTurns(both, rounds, (subject, round) => roundOf(subject, prepare, round, rows === messages));
-    say(`${database}: ${rows[rows.push(rowOf(name, goal, values)) - 1].join('  ')}`);
+    rows.push(rowOf(name, goal, values));
+    say(`${database}: ${rows.at(-1)?.join('  ')}`);
   }
   await using endpoint = createServer((request, response) => request.resume().on('end', () => response.end()));
   await once(endpoint.listen(0, '127.0.0.1'), 'listening');
@@ -92,7 +96,8 @@ export async function compareAxes(comparison: Comparison, before: string | undef
   const webhooks = { url, secret: `whsec_${'A'.repeat(44)}`, missed: true };
   try {
     for (const size of sizes) {
-      const subject = own[own.push(await filled(comparison, size)) - 1];
+      const subject = await filled(comparison, size);
+      own.push(subject);
       await subject.start(settings);
       const began = performance.now();
       assert((await list(subject, seller)).total >= size);
@@ -103,22 +108,27 @@ export async function compareAxes(comparison: Comparison, before: string | undef
     for (const [axis, placeOf] of Object.entries(axes))
       for (const [name, each] of Object.entries(casesOf(placeOf)))
         await measure(work, `${axis}: ${name}`, 2, own, each);
-    for (const [index, size] of before === undefined ? [] : sizes.entries()) {
-      const both = [(earlier[index] = await filled(comparison, size, before)), own[index]];
-      for (const [suffix, more] of Object.entries({ '': {}, ', with message.missed': { webhooks } })) {
-        for (const subject of both) await subject.stop().then(() => subject.start({ ...settings, ...more }));
-        for (const [axis, placeOf] of Object.entries(axes)) {
-          const message: Case = (subject, n) => () => send(subject, placeOf(subject, n)[1]);
+    for (const size of before === undefined ? [] : sizes) {
+      for (const subject of [...own, ...pairs]) await subject.stop();
+      for (const root of [before, undefined]) pairs.push(await filled(comparison, size, root));
+      const both = pairs.slice(-2);
+      // The hall comes last, since a server goes on waking its members after a restart.
+      for (const [axis, placeOf] of Object.entries(axes)) {
+        for (const [suffix, more] of Object.entries({ '': {}, ', with message.missed': { webhooks } })) {
+          for (const subject of both) await subject.stop().then(() => subject.start({ ...settings, ...more }));
+          const message: Case = (subject, n) => async () => {
+            for (let count = 0; count < 10; count += 1) await send(subject, placeOf(subject, n)[1]);
+          };
           await measure(messages, `${show(size)} ${axis}${suffix}`, 1, both, message);
         }
       }
     }
   } finally {
-    for (const subject of [...own, ...earlier]) await subject.stop().then(() => subject.store.cluster?.dispose());
+    for (const subject of [...own, ...pairs]) await subject.stop().then(() => subject.store.cluster?.dispose());
   }
   const verdict = ['ratio', 'goal', 'met'];
   return [
     table([`${database}: processor time of a call, ms`, ...sizes.map(show), ...verdict], work),
-    ...(before === undefined ? [] : [table(['of a message, ms', 'before', 'now', ...verdict], messages)]),
+    ...(before === undefined ? [] : [table(['of ten messages, ms', 'before', 'now', ...verdict], messages)]),
   ].join('\n\n');
 }

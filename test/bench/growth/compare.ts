@@ -51,7 +51,8 @@ export async function roundOf(subject: Subject, prepare: Case, round: number, aw
   const settled = (): Promise<number> => sleep(20).then(() => microsOf(processes));
   const [before, end] = [await settled(), performance.now() + longestRoundMs];
   let count = 0;
-  for (const call of calls) if (count === 0 || performance.now() < end) await call().then(() => (count += 1));
+  for (const call of calls)
+    if (count === 0 || awaitsRest || performance.now() < end) await call().then(() => (count += 1));
   if (awaitsRest) await subject.rest();
   const micros = (await settled()) - before;
   await subject.logOut();

@@ -56,7 +56,7 @@ export class Subject {
     const withPorts = (c2sTls: number): Recipe =>
       waystate({
         memory: false,
-        root: this.#root,
+        ...(this.#root && { root: this.#root }),
         settings: { ports: { c2s: false, c2sTls, http: 0, https: false }, ...settings },
       });
     const recipe: Recipe = { ...withPorts(0), prepare: (...given) => withPorts(given[1]).prepare(...given) };

@@ -6,12 +6,12 @@ import { Connection } from '../../../src/stores/postgres/connection.ts';
 import { conversationRows } from '../../../src/stores/postgres/schema-conversations.ts';
 import { migrations } from '../../../src/stores/postgres/schema.ts';
 import { expectSameLists } from '../../backend/rows.ts';
-import { create, juliet as account } from '../fixtures.ts';
+import { create, juliet as account, withAllOperations } from '../fixtures.ts';
 import { earlierRooms, largeRoom, writeRooms } from '../room-migration.ts';
 import { start } from '../sqlite/kill.ts';
 import { withPostgres } from './suite.ts';
 
-const page = { op: 'conversation.page', account, terms: 't', also: [], after: '', limit: 9 };
+const page = { op: 'conversation.page', account, terms: 't', also: [], after: '', limit: 9 } as const;
 const large = largeRoom(40);
 const { room } = large.record;
 
@@ -36,13 +36,13 @@ withPostgres('postgres, the rows of conversations', (cluster, open) => {
       SET lock_timeout = 1; ${writeRooms(earlierRooms.slice(0, 1))};
       LOCK account, archive, offline IN ROW EXCLUSIVE MODE; DROP EVENT TRIGGER hold`);
     await Promise.all([once(victim, 'close'), victim.kill('SIGKILL')]);
-    const store = await open({ url });
+    const store = withAllOperations(await open({ url }));
     await create((request) => store.perform(request));
     expect(await store.perform(page)).toMatchObject({ isFirst: true });
   });
 
   test('beside a node of an earlier release, all stays where that node reads it', async () => {
-    const store = await open();
+    const store = withAllOperations(await open());
     await create((request) => store.perform(request));
     await cluster.sql(`
       INSERT INTO life (id, node, run, holder, terms, functions, born, renewed, lease)
@@ -52,7 +52,7 @@ withPostgres('postgres, the rows of conversations', (cluster, open) => {
       { op: 'room.update', ...large, removed: [] },
       { op: 'missed.write', account, rows: [] },
       page,
-    ];
+    ] as const;
     const answers = () => Promise.all(requests.map((request) => store.perform(request)));
     expect(await answers()).toEqual([null, false, false, null]);
     expect(await cluster.sql('SELECT record FROM room')).toEqual([{ record: JSON.stringify(large.record) }]);
@@ -63,15 +63,15 @@ withPostgres('postgres, the rows of conversations', (cluster, open) => {
   test.each(['owner', 'room'])(
     'a row stays stale while another node holds its %s, and waits for none',
     async (table) => {
-      const store = await open();
+      const store = withAllOperations(await open());
       await create((request) => store.perform(request));
       await store.perform({ op: 'room.write', ...large });
       await store.perform({ op: 'archive.append', entries: [{ owner: room, peer: room, at: 1, xml: '<message/>' }] });
-      const [{ version }] = await store.perform({ op: 'conversation.find', account, addresses: [room] });
-      const rows = [{ address: room, version, rank: 'a', summary: 's', since: 1, state: 'current' }];
+      const [{ version = '' } = {}] = await store.perform({ op: 'conversation.find', account, addresses: [room] });
+      const rows = [{ address: room, version, rank: 'a', summary: 's', since: 1, state: 'current' as const }];
       async function dueAfterSaving() {
         await store.perform({ op: 'conversation.save', account, rows, list: { terms: 't', upTo: 0 } });
-        return (await store.perform(page)).due;
+        return (await store.perform(page))?.due;
       }
       const other = await Connection.openPlain({ url: cluster.url() }, 'other node');
       await other.run(`BEGIN; SELECT FROM waystate.${table} FOR KEY SHARE`);
