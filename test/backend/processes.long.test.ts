@@ -124,6 +124,20 @@ withNodes('a backend', ({ database, nats }) => {
     await expect(b.call('messages.retract', { from: shop, to: room, id })).rejects.toThrow('removed account');
   });
 
+  test('finds each message in the next list, while both nodes write and list for one account', async () => {
+    const [a, b] = await startNodes();
+    async function converse(id: string): Promise<void> {
+      const { room: to } = await a.server.admin.conversations.create({ id, members: ['romeo', shop] });
+      for (let unread = 1; unread <= 10; unread += 1) {
+        const [writer, reader] = unread % 2 === 0 ? [a, b] : [b, a];
+        await writer.send({ from: 'romeo', to, body: id });
+        const { items, total } = await reader.list({ account: shop });
+        expect([items.find((each) => each.with === to)?.unread, total]).toEqual([unread, items.length]);
+      }
+    }
+    await Promise.all(['a', 'b', 'c', 'd', 'e', 'f'].map(converse));
+  });
+
   test('sends once, whichever node it asks, and also after one has left', async () => {
     const receiver = await Receiver.open();
     const ports = { c2s: 0, c2sTls: false, http: 0, https: false } as const;

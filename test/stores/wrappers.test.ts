@@ -5,7 +5,7 @@ import { capabilitiesOf, optInCapabilities } from '../../src/core/store/capabili
 import type { AnyRequest } from '../../src/core/store/operations.ts';
 import { memoryStore, sqliteStore, type FullStore } from '../../src/index.ts';
 import { withBackend } from '../backend/backend.ts';
-import { drain, embedded, joining, temporaryFolder } from '../embedded/embedded.ts';
+import { embedded, joining, temporaryFolder, until } from '../embedded/embedded.ts';
 
 type Perform = (request: AnyRequest) => Promise<unknown>;
 type Wrap = (store: FullStore, own: { readonly perform: Perform }) => unknown;
@@ -91,7 +91,8 @@ describe.each(forms)('a wrapper by %s', (_, wrap) => {
     ] as const) {
       const client = await online(name);
       client.send(joining('board', name));
-      expect(await drain(client)).toContain(answer);
+      // The server's answer to a ping can overtake that of a room which is still being loaded.
+      expect(String(await until(client, `from="board@rooms.localhost/${name}"`))).toContain(answer);
     }
   });
 });
