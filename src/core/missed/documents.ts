@@ -1,6 +1,6 @@
 /** Keeps the conversations in which an account is behind in the store, so that they outlive a restart and a move to
  *  another node. That is only for accounts that somebody is told about: those with a push service, or all if the
- *  application asks. Not here: what happens to them (conversations.ts), their form in the store (storage.ts). @module */
+ *  application asks. Not here: what happens to them (conversations.ts), their stored form (storage.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isReported } from '../kernel/missed.ts';

@@ -225,7 +225,8 @@ function append(account: Account | undefined, given: Appended, kept?: Kept): Ret
 const isFull = (account: Account, { limit, aside }: Pick<Appended, 'limit' | 'aside'>): boolean =>
   aside === undefined && account.offline.length - account.aside - account.exempt >= limit;
 
-const read = ({ kept, isExempt: _, ...message }: Waiting): OfflineMessage => {
+const read = ({ kept, sequence, at, xml: own, aside }: Waiting): OfflineMessage => {
+  const message = { sequence, at, xml: own, ...(aside && { aside }) };
   if (kept === undefined) return message;
   const { id: archived, xml, formerId, isExpired } = kept;
   return { ...message, xml, ...(!isExpired && { archived, ...(formerId !== undefined && { formerId }) }) };
