@@ -37,7 +37,7 @@ async function open(types = asked, config: Partial<CoreConfig> = {}) {
     service: (host) => ({
       domain: 'push.localhost',
       receive(stanza) {
-        if (stanza.name !== 'iq') return;
+        if (stanza.name !== 'iq' || stanza.attrs.to !== 'push.localhost') return;
         counts.push(/message-count.*?<value>(\d+)/.exec(String(stanza))?.[1] ?? 'none');
         const { id } = stanza.attrs;
         host.submit(new Element('iq', { type: 'result', id, from: 'push.localhost', to: 'localhost' }));
@@ -46,7 +46,9 @@ async function open(types = asked, config: Partial<CoreConfig> = {}) {
   };
   const listed = types.filter((type) => type === 'session.ended');
   const events = { types: listed, text: false, ...(types.includes('message.missed') && { missed: true as const }) };
-  const venue = new Venue({ push: true, pubsub: {}, keepsMissed: true, events, ...config }, [service]);
+  const venue = new Venue({ push: true, pubsub: {}, keepsMissed: true, keepsFollowed: true, events, ...config }, [
+    service,
+  ]);
   await venue.send(PHONE, own(`<enable xmlns="${NS.push}" jid="push.localhost" node="phone"/>`));
   await venue.send('juliet', enter('juliet'), configure(privateGroup), affiliate('romeo', 'member'));
   await venue.logOut(PHONE);
@@ -237,14 +239,70 @@ test.each<[string, string[]]>([
   expect(await say(room)).toMatchObject(missedIn(room, '1'));
 });
 
+describe.each(['at once', 'after a restart'])('a script enters and leaves %s', (when) => {
+  const push = own(`<enable xmlns="${NS.push}" jid="push.localhost" node="tablet"/>`);
+  /** A session, from its login to its logout. */
+  type Visit = [user: string, ...stanzas: string[]];
+  test.each<[string, number, ...Visit[]]>([
+    ['has stayed until its logout', 1, [PHONE, join]],
+    ['has become unavailable', 1, [PHONE, '<presence/>', join, '<presence type="unavailable"/>']],
+    ['has stayed, and a tablet has left', 1, [PHONE, join], ['romeo/tablet', push, join, leave]],
+    ['has stayed, as has a tablet that got push later', 2, [PHONE, join], ['romeo/tablet', join, push]],
+    ['has never entered', 0],
+    ['has left', 0, [PHONE, join], [PHONE, join, leave]],
+    ['has not entered in its last session', 0, [PHONE, join], [PHONE, '<presence/>']],
+    ['has stayed, but the room is muted', 0, [PHONE, join], [DESK, bookmark(false)]],
+    ['has stayed, but the bookmark is removed', 0, [PHONE, bookmark(true), join, item('retract', NS.bookmarks, room)]],
+  ])('his phone %s: %i devices are woken', async (_what, woken, ...visits) => {
+    const { venue, say, restart } = await open();
+    const script: Visit = ['romeo/script', join, leave];
+    for (const visit of [...visits, script, script]) {
+      if (visit === script && when !== 'at once') await restart();
+      await venue.send(...visit);
+      await venue.logOut(visit[0]);
+    }
+    const { counts, events } = await say(room);
+    expect([counts.length, events.length]).toEqual([woken, Math.min(woken, 1)]);
+  });
+});
+
+test('a phone that sleeps in the room still follows it after a script and a crash, and its logins write nothing', async () => {
+  const { venue, say, restart } = await open();
+  await venue.send(PHONE, join, sleepy);
+  (await venue.client(PHONE)).drop();
+  await venue.send('romeo/script', join, leave);
+  await restart();
+  expect(await say(room)).toMatchObject(missedIn(room, '1'));
+  await venue.send(PHONE, join);
+  await venue.logOut(PHONE);
+  expect(JSON.stringify(venue.world.effects)).not.toContain('<followed');
+});
+
+const registration = (content: string, to = FAR): string =>
+  `<iq id="r" type="set" to="${to}"><query xmlns="${NS.register}">${content}</query></iq>`;
+const offline = (value: number): string =>
+  `<x xmlns="${NS.dataForms}" type="submit">`
+  + `<field var="{http://tigase.org/protocol/muc}offline"><value>${value}</value></field></x>`;
+const request = registration(offline(1));
+
 test.each([
+  [[request], [missedIn(FAR, '1'), nothing]],
+  [
+    [request, bookmark(false, FAR)],
+    [missedIn(FAR, '1'), nothing],
+  ],
+  [[registration(offline(1), 'another@push.localhost')], [nothing]],
+  [[request, registration(offline(0))], [nothing]],
+  [[request, registration('<remove/>')], [nothing]],
+  [[bookmark(true, FAR), request, item('retract', NS.bookmarks, FAR)], [nothing]],
   [[bookmark(true, FAR)], [missedIn(FAR, '1'), nothing]],
   [[bookmark(false, FAR)], [nothing, nothing]],
   [[], [nothing, nothing]],
-])('a room elsewhere wakes him once, and only with a bookmark: %#', async (stanzas, expected) => {
-  const { venue, told } = await open();
+])('a room elsewhere wakes him once, and only with a bookmark or at his request: %#', async (stanzas, expected) => {
+  const { venue, told, restart } = await open();
   await venue.send(DESK, ...stanzas);
   await venue.logOut(DESK);
+  await restart();
   for (const each of expected) {
     const element = new Element('message', { from: `${FAR}/paris`, to: ROMEO, type: 'groupchat' });
     venue.world.feed({ type: 'stanza.submitted', element: element.c('body').t('Dinner').root() });

@@ -119,3 +119,21 @@ test.each(['item.read', 'account.read'] as const)('a round is repeated when the 
   await scene.run.rest(10_000);
   expect(scene.takeNodes()).toEqual(['phone']);
 });
+
+test.each(restarts)(
+  "another client's leave spares the phone, also after %s; saved sessions: %s",
+  async (signal, isSaving) => {
+    const scene = await open(undefined, { 'resumption.acrossRestarts': isSaving });
+    const script = await scene.logIn(`${JULIET}/script`);
+    await scene.enter(script);
+    await scene.send(script, `<presence to="${ROOM}/juliet" type="unavailable"/>`);
+    await scene.leave(script);
+    scene.site.restart(signal, () => {});
+    await scene.run.rest(5_000);
+    scene.world.connectPushServices();
+    await scene.enter(await scene.online(scene.romeo));
+    scene.write(ROOM, 'groupchat', TEXT);
+    await scene.run.rest(70_000);
+    expect(scene.take()).toHaveLength(1);
+  },
+);

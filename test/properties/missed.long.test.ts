@@ -110,21 +110,17 @@ test('a phone is woken for a stored message, whichever step the crash comes befo
   expect(stored).toContain(1);
 });
 
-test('a member of another server who has asked the room is woken once, also after a restart, until she asks no more', async () => {
+test('a member of another server who has asked the room is woken once, until she asks no more or is removed', async () => {
   const run = new ModelRun(1, { variations: {} });
   onTestFinished(() => run.end());
   const scene = await new Scene(run).start({ servers: 2, hasGroup: true });
   const nurse = scene.device(4);
   const woken: string[] = [];
   scene.world.pushServiceOf(nurse.account)!.onRequest = ({ summary }) => void woken.push(summary['message-count']!);
-  /** She visits the room, registers, and logs out. */
-  async function register(wants: boolean): Promise<void> {
+  /** She visits the room, registers, and logs out.
+   *  @param change what the owner does to her meanwhile, as the attributes of an item */
+  async function register(wants: boolean, change?: string): Promise<void> {
     const session = await scene.online(nurse);
-    const bookmark = `<item id="${ROOM}"><conference xmlns="${NS.bookmarks}" autojoin="true"/></item>`;
-    await scene.set(
-      session,
-      `<pubsub xmlns="${NS.pubsub}"><publish node="${NS.bookmarks}">${bookmark}</publish></pubsub>`,
-    );
     await scene.set(session, enabling('phone', `push.${nurse.domain}`));
     await scene.enter(session);
     const fields = [
@@ -135,7 +131,15 @@ test('a member of another server who has asked the room is woken once, also afte
     const answer = scene.request(session, ['set', query, ROOM]);
     await scene.settle();
     expect(answer()).toBe('result');
+    if (change !== undefined) await administer(change);
     await scene.leave(session);
+  }
+  async function administer(item: string): Promise<void> {
+    const owner = await scene.online(scene.device(0));
+    await scene.enter(owner);
+    const answer = scene.request(owner, ['set', `<query xmlns="${NS.mucAdmin}"><item ${item}/></query>`, ROOM]);
+    await scene.settle();
+    expect(answer()).toBe('result');
   }
   async function say(): Promise<string[]> {
     await scene.enter(await scene.online(scene.romeo));
@@ -149,4 +153,16 @@ test('a member of another server who has asked the room is woken once, also afte
   expect(await say()).toHaveLength(1);
   await register(false);
   expect(await say()).toEqual([]);
+  const made = (affiliation: string): string => `jid="${nurse.account}" affiliation="${affiliation}"`;
+  for (const removal of ['nick="nurse" role="none"', made('none'), made('outcast')]) {
+    await register(true, removal);
+    expect(await say(), removal).toEqual([]);
+    await scene.restart();
+    expect(await say(), removal).toEqual([]);
+    await administer(made('member'));
+    await register(true);
+    // The invitation has woken her too.
+    woken.length = 0;
+    expect(await say(), removal).toHaveLength(1);
+  }
 });

@@ -10,7 +10,7 @@ import { RESTARTS, siteOf } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import { GROUP } from '../world.ts';
 import type { World } from '../world.ts';
-import { hasMuted, markedAt, mayHaveCaughtUp, mayHaveMuted } from './group-interest.ts';
+import { hasMuted, hasStayed, markedAt, mayHaveCaughtUp, mayHaveMuted } from './group-interest.ts';
 import { describe } from './messages.ts';
 import { isUnrestricted, isWorthwhile, loginsOf } from './push-causes.ts';
 
@@ -47,8 +47,8 @@ export const absentMembers: Theorem = {
     + 'device at most once in `pushReminderMs`, and once more after each restart, read marker or change of the '
     + 'bookmark. A group that she has muted or given up wakes no absent device.',
   unless:
-    'the member has left on purpose or has muted the group; the room is administered; it races with a change of the '
-    + 'device or the account; limits are lowered or flooded',
+    'the member has muted the group, or has left it on purpose and the device has not stayed; the room is '
+    + 'administered; it races with a change of the device or the account; limits are lowered or flooded',
   excuses: ['store-refused', 'in-memory'],
   spec: ['XEP-0357 §7', 'XEP-0045 §5.2', 'XEP-0333 §4', 'XEP-0402 §3'],
   judge: (world, ledger) => {
@@ -82,7 +82,9 @@ export const absentMembers: Theorem = {
       const firstAt = said.find((each) => each.sentAt >= since - WAIT_MS)?.sentAt ?? sentAt;
       const isSkipped = ledger.skipIf({
         'not-accepted': !world.readings.has(id),
-        'session-ended': conditions.leavers.has(account) || mayHaveMuted(world, account, sentAt),
+        'session-ended':
+          (conditions.leavers.has(account) && !hasStayed(world, device, enteredAt.get(device)))
+          || mayHaveMuted(world, account, sentAt),
         removal: conditions.happened(['removal'], account, 0) ?? conditions.happened(['password'], account, since),
         race:
           conditions.administered.has(GROUP)

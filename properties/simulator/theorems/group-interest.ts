@@ -1,9 +1,11 @@
 /** What a user's read markers and bookmarks mean for the notifications of her group. Spec: XEP-0333 §4, XEP-0402 §3.
  *  Not here: the verdicts (absent-members.ts, application.ts). @module */
+import type { Device } from '../client/device.ts';
 import type { Message } from '../client/session.ts';
 import { DISTURBING, RESTARTS } from '../failures.ts';
 import { GROUP } from '../world.ts';
 import type { World } from '../world.ts';
+import { loginsOf } from './push-causes.ts';
 
 /** Whether a user's bookmark, or its removal, may keep the group from waking her for a message of this time. */
 export function mayHaveMuted({ conditions }: World, user: string, at: number): boolean {
@@ -28,6 +30,18 @@ export function hasMuted({ conditions, sessions, failures, messages }: World, us
   // The room may not have stored her leave, or may have made her a member anew.
   const failure = failures.during([...RESTARTS, 'store'], [GROUP, user], askedAt);
   return !isBack && failure === undefined && !conditions.administered.has(GROUP);
+}
+
+/** Whether a device's last session is sure to have entered the group with push, and has not left it. Another client's
+ *  leave then doesn't speak for the device.
+ *  @param at when it made the last request to enter that the room has granted */
+export function hasStayed(world: World, device: Device, at = NaN): boolean {
+  const { account, registration, sessions } = device;
+  const last = sessions.at(-1);
+  if (last?.rooms.has(GROUP) !== true || last.enteredAt.get(GROUP) !== at || registration.changedAt >= at) return false;
+  // The registration of an earlier session may be under another resource.
+  if (loginsOf(world, device).some(({ begunAt }) => begunAt > registration.changedAt)) return false;
+  return world.failures.find(DISTURBING, [GROUP, account, device.jid], 0) === undefined;
 }
 
 /** Whether a marker or a bookmark may have ended a user's notifications after a time. */

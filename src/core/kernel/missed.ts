@@ -39,6 +39,8 @@ export interface Missed {
   unreadOf(message: Element, account: BareJid): Unread | undefined;
   /** Whether the next core may have somebody to tell of a message that this one has stored. */
   isToldAfterCrash(account: BareJid): boolean;
+  /** A client sends an iq elsewhere, which may ask a room for its messages (missed/followed.ts). */
+  requesting(account: BareJid, iq: Element, to: Jid): void;
   /** A session has begun. */
   bound(session: Resource): void;
   /** A session, or its connection, is about to give up the copies that it has. */

@@ -25,6 +25,7 @@ import type { Conversation } from './conversation.ts';
 import type { Conversations } from './conversations.ts';
 import { devicesOf } from './devices.ts';
 import type { Documents } from './documents.ts';
+import type { Followed } from './followed.ts';
 import { copyName, findCopy, isDiscarding, unreceivedBy } from './group-copies.ts';
 import type { GroupReceipts } from './group-receipts.ts';
 import type { Positions } from './positions.ts';
@@ -58,14 +59,16 @@ export class Groups {
   readonly #kernel: Kernel;
   readonly #documents: Documents;
   readonly #receipts: GroupReceipts;
+  readonly #followed: Followed;
   readonly #positions: Positions;
   /** By full JID, since a round may name a session that has ended. */
   readonly #ended = new Recent<Ended>(MOST_ENDED);
 
-  constructor(kernel: Kernel, documents: Documents, receipts: GroupReceipts, positions: Positions) {
+  constructor(kernel: Kernel, documents: Documents, receipts: GroupReceipts, positions: Positions, followed: Followed) {
     this.#kernel = kernel;
     this.#documents = documents;
     this.#receipts = receipts;
+    this.#followed = followed;
     this.#positions = positions;
   }
 
@@ -89,7 +92,7 @@ export class Groups {
   }
 
   /** Takes what a room elsewhere sends to the bare JID of a member who is not in it. Anybody can send that, so only a
-   *  bookmark makes it her group. */
+   *  bookmark or her own request makes it her group. */
   takeRemote(account: BareJid, message: Element): void {
     const unread = this.#documents.mayMatter(account) ? unreadOf(this.#kernel.config, message, account) : undefined;
     if (unread === undefined) return;
@@ -111,10 +114,11 @@ export class Groups {
     if (!lacks || (said.devices.length === 0 && !isReported(kernel))) return yield* kernel.untilStored() ?? [];
     const isCounted = yield* this.#documents.using(account, (all) => all === undefined || this.#countOnly(all, said));
     if (isCounted) return;
-    const follows = yield* this.#follows(said);
+    const devices = yield* this.#followers(said);
+    const [wanted, follows] = [{ ...said, devices: devices ?? [] }, devices !== undefined];
     const owner = yield* acquire(kernel, account);
     try {
-      yield* this.#documents.using(account, (all) => all && this.#notify(all, said, owner, follows));
+      yield* this.#documents.using(account, (all) => all && this.#notify(all, wanted, owner, follows));
     } finally {
       release(kernel, owner);
     }
@@ -197,11 +201,17 @@ export class Groups {
     return [...(this.#kernel.accounts.get(account)?.resources.values() ?? [])].filter(({ isDraining }) => !isDraining);
   }
 
-  /** Whether a member wants to hear of a room. A bookmark says that best, since some clients leave all their rooms
-   *  at a logout. */
-  *#follows({ member: { account, isNew, hasLeft }, author, message, unread }: Said): Task<boolean> {
-    const autojoin = yield* this.#autojoin(account, unread.conversation);
-    return autojoin ?? (isNew ? yield* this.#takes(account, author, message) : !hasLeft);
+  /** The devices on which a member wants to hear of a room; undefined if she wants to hear nothing. A bookmark says
+   *  that best, since some clients leave all their rooms at a logout. Siskin asks a room whatever hers says. */
+  *#followers({ member, author, message, unread, devices }: Said): Task<readonly string[] | undefined> {
+    const [{ account, isNew, hasLeft }, room] = [member, unread.conversation];
+    const autojoin = yield* this.#autojoin(account, room);
+    if (autojoin ?? (isNew ? yield* this.#takes(account, author, message) : !hasLeft)) return devices;
+    if (!hasLeft) return undefined;
+    const { asked, stays } = yield* this.#followed.read(account);
+    if (asked.has(room)) return devices;
+    const staying = devices.filter((device) => stays.get(device)?.has(room));
+    return autojoin === undefined && staying.length > 0 ? staying : undefined;
   }
 
   /** Whether the author could write to the account directly. A blocked room must not use up the quota of strangers. */

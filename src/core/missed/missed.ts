@@ -4,6 +4,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { Missed } from '../kernel/missed.ts';
 import { Chats } from './chats.ts';
 import { Documents } from './documents.ts';
+import { Followed } from './followed.ts';
 import { GroupReceipts } from './group-receipts.ts';
 import { Groups } from './group-messages.ts';
 import { Positions } from './positions.ts';
@@ -14,8 +15,9 @@ export function missedOf(kernel: Kernel): Missed {
   const documents = new Documents(kernel);
   const receipts = new GroupReceipts(kernel, documents);
   const chats = new Chats(kernel, documents);
-  const positions = new Positions(kernel, documents, receipts);
-  const groups = new Groups(kernel, documents, receipts, positions);
+  const followed = new Followed(kernel);
+  const positions = new Positions(kernel, documents, receipts, followed);
+  const groups = new Groups(kernel, documents, receipts, positions, followed);
   const ends = new SessionEnds(kernel, chats, receipts);
   return {
     chats,
@@ -23,7 +25,9 @@ export function missedOf(kernel: Kernel): Missed {
     positions,
     unreadOf: (message, account) => unreadOf(kernel.config, message, account),
     isToldAfterCrash: (account) => kernel.config.keepsMissed === true && documents.mayMatter(account),
+    requesting: (account, iq, to) => followed.requesting(account, iq, to),
     bound(session) {
+      followed.bound(session);
       ends.flush(session.account.jid);
       chats.bound(session);
     },
@@ -31,12 +35,16 @@ export function missedOf(kernel: Kernel): Missed {
       groups.losing(session);
       ends.losing(session);
     },
-    ended: (session) => ends.ended(session),
+    ended(session) {
+      ends.ended(session);
+      followed.ended(session);
+    },
     recoverGroup: (account, room) => receipts.lose(account, { type: 'groupchat', conversation: room }),
     withCount: (account, use) =>
       documents.use(account, (all) => use(all === documents.cached(account) ? all?.count : undefined)),
     forget(account) {
       documents.forget(account);
+      followed.forget(account);
       receipts.cancel(account);
       ends.flush(account);
     },

@@ -22,6 +22,7 @@ import { NS } from '../xml/namespaces.ts';
 import type { Conversation } from './conversation.ts';
 import type { Conversations } from './conversations.ts';
 import type { Documents } from './documents.ts';
+import type { Followed } from './followed.ts';
 import type { GroupReceipts } from './group-receipts.ts';
 import { numberOf } from './unread.ts';
 
@@ -32,15 +33,17 @@ export class Positions {
   readonly #kernel: Kernel;
   readonly #documents: Documents;
   readonly #receipts: GroupReceipts;
+  readonly #followed: Followed;
   /** The rooms that sessions are still in, though their user has removed the bookmark. A sleeping one can't leave. */
   readonly #abandoned = new WeakMap<Resource, Set<BareJid>>();
   /** Archive numbers by account and room. A position can overtake the round that tells of its message. */
   readonly #published = new Recent<number>(MOST_POSITIONS);
 
-  constructor(kernel: Kernel, documents: Documents, receipts: GroupReceipts) {
+  constructor(kernel: Kernel, documents: Documents, receipts: GroupReceipts, followed: Followed) {
     this.#kernel = kernel;
     this.#documents = documents;
     this.#receipts = receipts;
+    this.#followed = followed;
   }
 
   /** Takes a message of an account, which may be a read marker. */
@@ -71,12 +74,14 @@ export class Positions {
   /** A session has sent available presence to what may be a room. A client that enters one reads its archive. */
   entering(session: Resource, room: BareJid): void {
     this.#abandoned.get(session)?.delete(room);
+    this.#followed.entering(session, room);
     this.#with(session.account.jid, room, (all, each) => all.enter(each, session.jid, deviceOf(session)));
   }
 
   /** A client has sent unavailable presence to what may be a room.
    *  @returns whether the user leaves it: no other client of hers stays that is connected, and so could leave too */
   leaving(session: Resource, room: BareJid): boolean {
+    this.#followed.leaving(session, room);
     const { jid: account, resources } = session.account;
     const stays = (other: Resource): boolean => other !== session && !other.isDetached && isStaying(other, room);
     if ([...resources.values()].some(stays)) return false;
@@ -97,6 +102,7 @@ export class Positions {
       else if (kernel.isInRoom(session, room))
         this.#abandoned.set(session, (this.#abandoned.get(session) ?? new Set<BareJid>()).add(bare));
     }
+    if (xml === undefined) this.#followed.abandon(account, bare);
     if (xml !== undefined && autojoinOf({ id: bare, xml }) !== false) return;
     this.#receipts.cancel(account, bare);
     this.#end(account, bare, xml === undefined ? 'conversation.left' : 'conversation.muted');

@@ -40,6 +40,7 @@ export function receiveIq(kernel: Kernel, resource: Resource, iq: Element, to: J
   // Who answers has had the request, whether or not it lives to acknowledge it.
   if (!isRequest(iq) && to !== undefined) resource.unanswered?.delete(keyOf(to, iq));
   if (to !== undefined && !isLocal(kernel, to)) {
+    kernel.missed.requesting(from.bare, iq, to);
     // The stream waits for another home, so that what that answers at once comes in its turn.
     if (isRequest(iq)) return route(kernel, iq, to);
     deliver(kernel, iq, to);

@@ -5,6 +5,7 @@
  *  has rules of its own (src/server/logging/log.ts). @module */
 import { Element, parse } from 'ltx';
 import { operationNodePrefix } from '../operation.ts';
+import { offlineField } from '../stanzas/offline-request.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { isSealed, REDACTED, sealed } from './sealed.ts';
@@ -180,6 +181,7 @@ function innerRule(element: Element, namespace: string, outer: Rule): Rule {
   if (namespace === NS.saslUpgrade) return 'keep';
   if (namespace === NS.dataForms && name === 'field' && invitationField.test(attrs.var ?? '')) return 'keep';
   if (namespace === NS.dataForms && name === 'field' && actedOnField.test(attrs.var ?? '')) return 'keep';
+  if (namespace === NS.dataForms && name === 'field' && attrs.var === offlineField) return 'keep';
   const isSecret = secretElement.test(name) || (namespace === NS.upload && name === 'header') || (name === 'field' && secretElement.test(attrs.var?.split(/[#_]/).at(-1) ?? ''));
   if (outer === 'word' || isSecret || namespace === nonSaslNs) return 'word';
   if (outer !== 'presence' || name === 'presence') return outer;

@@ -81,6 +81,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
       },
     }),
     keepsMissed: true,
+    keepsFollowed: true,
     ...externals,
     ...(contacts && { contacts }),
     strangersMayAsk,

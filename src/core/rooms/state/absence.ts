@@ -36,11 +36,14 @@ export function absentMembers(room: Room, isConnected: (session: Session) => boo
 export const offersOffline = (room: Room, user: BareJid): boolean =>
   isGroup(room) && !room.configuration.isPasswordProtected && !user.endsWith(`@${room.surroundings.serverDomain}`);
 
-/** The bare JIDs of the members who have asked for that, and are not in the room. Their servers wake their devices. */
+/** The bare JIDs of the members who have asked for that, are not in the room, and were not kicked from it. Their
+ *  servers wake their devices. */
 export function offlineRecipients(room: Room): readonly Jid[] {
   const users = new Set<BareJid>();
-  for (const user of room.registered.values())
-    if (room.affiliations.get(user)?.wantsOffline === true && offersOffline(room, user)) users.add(user);
+  for (const user of room.registered.values()) {
+    const member = room.affiliations.get(user);
+    if (member?.wantsOffline === true && member.exit !== 'kicked' && offersOffline(room, user)) users.add(user);
+  }
   if (users.size > 0) for (const { user } of room.occupants.values()) users.delete(user);
   return [...users].flatMap((user) => parseJid(user) ?? []);
 }
@@ -57,7 +60,9 @@ export function asGranted(room: Room, user: BareJid, to: Affiliated, by: BareJid
 /** Records that a member has left or was kicked. The end of a session changes nothing about that.
  *  @param exit undefined when she comes back */
 export function noteExit(room: Room, user: BareJid, exit: Affiliated['exit']): void {
-  const member = exit === undefined ? room.affiliations.get(user) : localMemberOf(room, user);
+  // A member of another server stays registered for the room's messages when she leaves, so only her kick matters.
+  const isForAnybody = exit === undefined || (exit === 'kicked' && isGroup(room));
+  const member = isForAnybody ? room.affiliations.get(user) : localMemberOf(room, user);
   if (member === undefined) return;
   const { exit: before, ...rest } = member;
   // Some clients answer a kick with a leave.

@@ -4,12 +4,13 @@ import { Element } from 'ltx';
 import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
+import { offlineField, offlineRequestIn } from '../../stanzas/offline-request.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';
 import { offersOffline } from '../state/absence.ts';
 import { may } from '../state/access.ts';
 import { isAdministrator } from '../state/affiliations.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
-import { booleanOf, formElement, formIn, readForm } from '../../stanzas/forms.ts';
+import { formElement, formIn, readForm } from '../../stanzas/forms.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { changeAffiliation, isAppointed } from '../state/members.ts';
@@ -18,8 +19,6 @@ import { affiliationOf } from '../state/room.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
 
 const formType = `${NS.muc}#register`;
-/** No XEP has this field. Siskin sends it, and Tigase and Prosody's `mod_muc_offline_delivery` take it. */
-const offlineField = '{http://tigase.org/protocol/muc}offline';
 
 /** A request of `jabber:iq:register`. */
 export function receiveRegistration(room: Room, received: Received, query: Element): readonly Sent[] {
@@ -70,7 +69,7 @@ function register(room: Room, received: Received, form: Element): readonly Sent[
   // A right that comes from the user's domain would become the user's own, and stay when the domain loses it.
   const isPrivileged = room.configuration.isMembersOnly || isAdministrator(affiliation);
   if (before === undefined && isPrivileged) return refuse(received, 'not-allowed');
-  const wantsOffline = offersOffline(room, from.bare) && booleanOf(submitted.get(offlineField)?.[0]) === true;
+  const wantsOffline = offersOffline(room, from.bare) && offlineRequestIn(received.stanza) === true;
   const own = { nick: nick.nick, isSelfAppointed: !isAppointed(room, from.bare), wantsOffline };
   const to = { affiliation: affiliation === 'none' ? 'member' : affiliation, ...own } as const;
   const sent = changeAffiliation(room, from.bare, to, {});
