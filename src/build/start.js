@@ -9,6 +9,11 @@ const isBuilt =
   && (await built('server/processes/built.js')
     .then((module) => module.isBuilt())
     .catch(() => false));
+if (!isBuilt && !process.features.typescript) {
+  console.error(`waystate: This Node (${process.versions.node}) can't run the TypeScript sources.`);
+  console.error('Run "npm ci --ignore-scripts=false", which installs Node 24 here, or use Node 22.18 or later.');
+  process.exit(1);
+}
 if (!isBuilt && (command === 'serve' || command === 'inspect') && !process.argv.includes('--help')) {
   // Only the inspector needs these files. The command itself says why a machine is refused.
   await import('../machine-formats/source/derived.ts')

@@ -65,6 +65,11 @@ describe('package: the server', () => {
     });
   });
 
+  claim('node20', 'a checkout without its own Node says how to get it', async (node) => {
+    const { code, stderr } = await project.run(node, join(import.meta.dirname, '../../src/build/start.js'), 'status');
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/^waystate: This Node \(20.*\nRun "npm ci .*\n$/)]);
+  });
+
   for (const [entryPoint, who] of [
     ['waystate', 'waystate/server'],
     ['waystate/server', 'waystate/server'],
