@@ -119,7 +119,10 @@ export async function eraseEverywhere(backends: readonly Backend[], client: Conn
     await eventually(() => call('messages.erase', { from: juliet, to: shop, id, deleteFiles: true })).toBeDefined();
     expect([await file.put(), await file.get()]).toEqual([403, 404]);
   }
-  const erased = () => receiver.requests.flatMap(({ events }) => events).filter(({ data }) => 'isErased' in data);
+  const erased = () =>
+    receiver.requests
+      .flatMap(({ events }) => events)
+      .filter(({ data }) => 'isErased' in data && data.id?.startsWith('photo'));
   await eventually(() => new Set(erased().map(({ id }) => id)).size).toBe(backends.length);
   expect(JSON.stringify(erased())).not.toContain('unwanted');
   receiver.misbehave = undefined;
