@@ -74,6 +74,8 @@ describe('files: a server as it is started', () => {
     await his.client.ask('<iq id="r" type="set"><query xmlns="jabber:iq:register"><remove/></query></iq>');
     await expect.poll(() => statusOf(his.url)).toBe(404);
     expect(await statusOf(again)).toBe(200);
+    // A stop may leave a file that nobody can find to the next start.
+    await expect.poll(() => filesIn('kept')).toHaveLength(1);
     await server.stop();
     expect(filesIn('kept')).toHaveLength(1);
     await withAccounts(settings('kept'), quiet, (accounts) => accounts.remove(parseBare('juliet@localhost')!));
