@@ -17,6 +17,7 @@ import { peerExamples, stepPeer } from './streams/peer.ts';
 import { occupantExamples, stepOccupant } from './rooms/occupant.ts';
 import { presenceExamples, stepPresence } from './presence.ts';
 import { stepReceiver } from './messages/receiver.ts';
+import { removalExamples, stepRemoval } from './account/removal.ts';
 import { residenceExamples, stepResidence } from './rooms/residence.ts';
 import { roomExamples, stepRoom } from './rooms/room.ts';
 import { stepRoster } from './resource/roster.ts';
@@ -163,6 +164,10 @@ export const catalogue: readonly CatalogueEntry[] = [
     examples: missedExamples,
   }),
   entry({
+    name: 'removal', about: 'How far the removal of an account has come.', spec: 'XEP-0077 §3.2', step: stepRemoval,
+    examples: removalExamples,
+  }),
+  entry({
     name: 'home', about: 'The life of the core that serves one shard of a cluster.', spec: 'DESIGN D13', step: stepHome,
     examples: homeExamples,
   }),
@@ -176,7 +181,7 @@ export const catalogue: readonly CatalogueEntry[] = [
 const folders = Object.entries({
   'resource/': ['acknowledged', 'directed-presence', 'iq', 'roster', 'visit'],
   'messages/': ['delivery', 'inbox', 'receiver', 'stall'],
-  'account/': ['missed', 'notification', 'subscription'],
+  'account/': ['missed', 'notification', 'removal', 'subscription'],
   'streams/': ['bosh', 'component', 'link', 'peer', 'stream', 'transport'],
   'rooms/': ['occupant', 'residence', 'room'],
   'server/': ['home', 'shutdown'],

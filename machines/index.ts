@@ -73,6 +73,8 @@ export { stallMachine, stepStall } from './messages/stall.ts';
 export type { StallEvent } from './messages/stall.ts';
 export { missedMachine, stepMissed } from './account/missed.ts';
 export type { MissedEvent } from './account/missed.ts';
+export { removalMachine, stepRemoval } from './account/removal.ts';
+export type { RemovalEvent } from './account/removal.ts';
 export { residenceMachine, stepResidence } from './rooms/residence.ts';
 export type { ResidenceEvent } from './rooms/residence.ts';
 export { shutdownMachine, stepShutdown } from './server/shutdown.ts';

@@ -8,7 +8,7 @@ import { DiskFailure } from '../simulator/environment/disk.ts';
 import type { Perform } from '../simulator/environment/disk.ts';
 import { accountsOf } from '../world/contents.ts';
 
-type Operation = AnyRequest['op'] | keyof NoteOperations;
+type Operation = AnyRequest['op'] | keyof NoteOperations | 'any';
 
 /** Which requests of an operation are meant. */
 export interface Choice {
@@ -108,7 +108,7 @@ export class StoreFaults {
   async #isFailed(request: AnyRequest, queues: readonly string[]): Promise<boolean> {
     const rule = this.#rules.find(({ op, account, where, count }) => {
       const isOfAccount = account === undefined || queues.includes(account);
-      return count > 0 && op === request.op && isOfAccount && where?.(request) !== false;
+      return count > 0 && (op === request.op || op === 'any') && isOfAccount && where?.(request) !== false;
     });
     if (rule === undefined || (rule.skip -= 1) >= 0) return false;
     rule.count -= 1;

@@ -1,5 +1,7 @@
 /** Plays one history and judges it: the acts; then healing, as in the liveness mode of TigerBeetle's simulator; a last
  *  login of every account; and everybody's leaving. @module */
+import type { BareJid } from '../../machines/vocabulary.ts';
+import { readRemoval } from '../../src/core/accounts/stored-removal.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import type { Context } from '../specification/context.ts';
 import { bounds } from './bounds.ts';
@@ -242,13 +244,30 @@ class Run {
     conditions.restedAt = loop.now;
   }
 
-  async #settle(): Promise<void> {
+  async #settle(waitedMs = 0): Promise<void> {
     const { conditions, config, loop } = this.world;
     // A connection that is over its rate pauses behind each piece of a flood, and no I/O shows that it will go on.
     const rate = Math.min(config.limits.stanzasPerSecond, config.limits.stanzasPerSecondOfServers) || Infinity;
     do await loop.rest(Math.max(QUIET_MS, conditions.isFlooded ? (1_000 * STANZAS_PER_PIECE) / rate : 0));
     while (this.world.sites.some(({ server }) => server.state !== 'running'));
+    if (!(await isRemoving(this.world))) return;
+    // A suspended removal goes on by a timer.
+    if (waitedMs > LONGEST_REMOVAL_MS) throw new Livelock();
+    await loop.pass(1_000);
+    await this.#settle(waitedMs + 1_000);
   }
+}
+
+/** Longer than any failure of a store, and the pause behind it. */
+const LONGEST_REMOVAL_MS = 600_000;
+
+/** Whether a store has a removal that has not ended. */
+async function isRemoving(world: World): Promise<boolean> {
+  for (const { kind, account, until } of world.conditions.incidents) {
+    const store = kind === 'removal' && until === Infinity ? world.siteOf(account)?.disk.direct : undefined;
+    if (store !== undefined && (await store.perform(readRemoval(account as BareJid))) !== null) return true;
+  }
+  return false;
 }
 
 /** Reads an archive page by page (XEP-0313 §4.3). */

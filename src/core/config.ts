@@ -225,6 +225,10 @@ export interface CoreConfig extends AccountLimits {
   /** Whether the time of each account's removal is stored, so that the next account of the name is not taken for the
    *  author of its messages and items. That needs a store that keeps nodes. False unless given. */
   readonly recordsRemovals?: boolean;
+  /** Whether a removal is written to the store before it deletes anything. Then it yields to a stop, and goes on after
+   *  a failure of the store; with `recovery` or `home` also in the next core. Otherwise a failure leaves the account in
+   *  use, without some of its contacts and rooms. False unless given. */
+  readonly storesRemovals?: boolean;
   /** Whether the store has an index of rooms (`indexesRooms` of the package's own stores). Then no list of the rooms
    *  stays in memory, and an empty room leaves it. False unless given. */
   readonly indexesRooms?: boolean;

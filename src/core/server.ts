@@ -34,7 +34,8 @@ import { secretsOf } from './secrets.ts';
 import type { Service } from './kernel/service.ts';
 import { hearPresence } from './host/events.ts';
 import { expel, revokeSessions } from './sessions/expel.ts';
-import { removeAccount } from './sessions/removal.ts';
+import { removalsIn, removeAccount } from './sessions/removal.ts';
+import type { RemovalStatus } from './state/removal.ts';
 import { request } from './routing/questions.ts';
 import { submit } from './routing/submit.ts';
 import { sessionsOf, type SessionStatus } from './watching/sessions.ts';
@@ -88,6 +89,9 @@ export interface Core {
   /** How much it uses of the limits that all its users share; likewise.
    *  @internal */
   usage?(): Usage;
+  /** The removals of accounts that have not ended; likewise.
+   *  @internal */
+  removals?(): readonly RemovalStatus[];
   /** What decides whether one address sees another online, as far as it is in memory.
    *  @param watcher who would see, a bare or full JID
    *  @param contact who would be seen, likewise
@@ -219,6 +223,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     sessions: (account) => sessionsOf(kernel, account),
     links: () => federation.statuses(),
     usage: () => ({ links: federation.links, waitingLength: kernel.waitingLength, draining: kernel.draining.size }),
+    removals: () => [...removalsIn(kernel)],
     sight: (watcher, contact) => sightOf(kernel, watcher, contact, () => federation.places()),
     offlineWait: config.offlineWait,
     census: () => ({
@@ -328,7 +333,7 @@ function dispatch(
     case 'stream.unsent':
       return takeBack(kernel, input.stream, input.stanzas);
     case 'account.removing':
-      return kernel.run(removeAccount(kernel, input.account), (isRemoved) => void (isRemoved && kernel.expel(input.account)), () => {});
+      return kernel.run(removeAccount(kernel, input.account));
     case 'password.changed':
       return revokeSessions(kernel, input.account, undefined, input.isDisabled);
     case 'groups.changed':

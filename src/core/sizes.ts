@@ -32,7 +32,9 @@ export const defaultSizes = {
   groupPushes: 500,
   /** Members of a room whose devices are woken at a time. */
   wakeBatch: 25,
-  /** Rooms that are listed at a time, for the list of all or for the removal of an account. */
+  /** Contacts or rooms that an account leaves at a time during its removal. A stop waits for one such batch. */
+  removalBatch: 50,
+  /** Rooms that are listed at a time, for the list of all. */
   roomPage: 500,
   /** Milliseconds for which an empty room stays in memory after its last use. */
   roomIdleMs: 60_000,

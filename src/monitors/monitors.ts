@@ -98,6 +98,7 @@ export class Monitors {
       waitingMessages: () => core.waitingMessages?.() ?? [],
       sessions: (account) => core.sessions?.(account) ?? [],
       links: () => core.links?.() ?? [],
+      removals: () => core.removals?.() ?? [],
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
       offlineWait: core.offlineWait,

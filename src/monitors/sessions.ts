@@ -148,6 +148,8 @@ export class Sessions {
       else if (event.type === 'session.taken') this.#byStream.delete(of);
     } else if (machine === 'acknowledged') this.#count(transition);
     else if (from === to) return;
+    // The session that asks for its account's removal stays for the answer, and is owed no message.
+    else if (machine === 'removal') for (const session of this.of(of)) this.#leave(session);
     else if (machine === 'session' && !isSession(to, 'connected', 'resumable')) this.#leave(this.#byJid.get(of));
     else if (machine === 'route' && isRoute(to, 'closed')) this.#remove(this.#byJid.get(of));
   }

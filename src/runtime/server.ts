@@ -88,7 +88,7 @@ export interface RunningServer {
    *  takes its name inherits nothing.
    *  @returns false when there is no such account
    *  @throws (rejects) when the store fails, and the account is still there; when the server has been stopped; or when its core has no
-   *    `order` and `observe`
+   *    `order` and `observe`. With `storesRemovals` in the core's configuration, a stored removal goes on all the same.
    *  @example
    *  async function dismiss(server: RunningServer): Promise<void> {
    *    const account = parseBare('tybalt@capulet.lit');

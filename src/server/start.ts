@@ -41,6 +41,7 @@ import { addressesOf, runtimeOptionsOf } from './network/start-runtime.ts';
 import { openStore, type OpenedStore } from './data/store.ts';
 import { collectAfterStart } from './young-generation.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
+import { resumeRemovals } from './changes/unfinished-removals.ts';
 import { isDisabledMark, readDisabled } from '../core/accounts/disabled.ts';
 import { withStoreDefaults } from '../config/store-defaults.ts';
 import { capabilitiesOf } from '../core/store/capabilities.ts';
@@ -116,6 +117,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(await commandsOf(config)),
     ...(files && { files: files.core }),
     ...('keepsNodes' in store && { storesGroups: true, recordsRemovals: true }),
+    storesRemovals: true,
     ...capabilitiesOf(store),
     ...(recovers && { recovery: recoveryOf(config, Date.now()) }),
   };
@@ -190,6 +192,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   await engine.begin?.();
   atStop(() => operated.calls.refuse());
   if (cluster !== undefined) atStop(administration.blocked.keep(log));
+  if (program?.store !== undefined && !recovers) atStop(resumeRemovals(operated, log));
   atStop(groups.keep());
   atStop(registry.keep(cluster !== undefined));
   if (ldap?.sync) atStop(ldap.sync.keep(operated));

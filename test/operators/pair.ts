@@ -10,6 +10,7 @@ import type { RunningServer } from '../../src/server/running-server.ts';
 import { startServer } from '../../src/server/start.ts';
 import type { Cluster, Member } from '../../src/cluster/node/cluster.ts';
 import { shardOf } from '../../src/core/shards.ts';
+import type { Store } from '../../src/core/store/store.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { own } from '../../src/stores/sqlite/owner.ts';
 import { KeptLog } from '../runtime/running.ts';
@@ -52,8 +53,9 @@ export interface Seat {
 export async function pair(
   settings: JsonObject = {},
   westServesOperators = true,
+  { perform }: Pick<Store, 'perform'> = memoryStore(),
 ): Promise<{ readonly east: Seat; readonly west: Seat }> {
-  const [log, members, { perform }] = [new KeptLog(), new Map<string, Member>(), memoryStore()];
+  const [log, members] = [new KeptLog(), new Map<string, Member>()];
   const start = async (name: string, shard: number, servesOperators: boolean): Promise<Seat> => {
     const config = configIn(settings);
     const cluster: Cluster = {

@@ -11,6 +11,8 @@ import { startServer } from '../../src/server/start.ts';
 import { showStatus } from '../../src/cli/commands/status.ts';
 import type { Status } from '../../src/cluster/node/status.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { writeRoom } from '../../properties/world/contents.ts';
 import { ownerOf } from '../../src/stores/sqlite/owner.ts';
 import { version } from '../../src/version.ts';
 import { ask, person } from '../inspector/looking.ts';
@@ -192,6 +194,25 @@ test('a new account, a new password and a removal reach the homes of other nodes
   expect(await through(east).remove(bare(tybalt))).toBe(false);
   expect(await through(east).changePassword(bare(romeo), credentials, true)).toBe(true);
   await lover.hears('<reset');
+});
+
+test('the status shows a removal, whose caller is answered although its home has been replaced', async () => {
+  const store = memoryStore();
+  const [reached, late] = [Promise.withResolvers<void>(), Promise.withResolvers<boolean>()];
+  let isStuck = true;
+  const perform: typeof store.perform = (request) =>
+    isStuck && request.op === 'account.remove' ? (reached.resolve(), late.promise as never) : store.perform(request);
+  const { east, west } = await pair({}, true, { perform });
+  await through(east).add(bare(romeo), credentials);
+  for (let n = 0; n < 120; n += 1) await store.perform(writeRoom(`r${n}@rooms.localhost`, bare(juliet), [bare(romeo)]));
+  const removal = through(east).remove(bare(romeo));
+  await reached.promise;
+  expect((await showStatus(east.config, false)).output).toMatch(/ROOMS DONE\nromeo\d@localhost +\S+ +deleting +120/);
+  isStuck = false;
+  west.member.take(1, 8);
+  late.resolve(false);
+  expect(await removal).toBe(true);
+  expect(await statusAt(east)).not.toHaveProperty('removals');
 });
 
 test('where an account has no home, the account commands say so instead of waiting', async () => {

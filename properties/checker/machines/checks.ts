@@ -16,6 +16,7 @@ import { occupantCheck } from './occupant.ts';
 import { peerCheck } from './peer.ts';
 import { presenceCheck } from './presence.ts';
 import { receiverCheck } from './receiver.ts';
+import { removalCheck } from './removal.ts';
 import { residenceCheck } from './residence.ts';
 import { roomCheck } from './room.ts';
 import { rosterCheck } from './roster.ts';
@@ -33,7 +34,8 @@ export const aloneChecks: readonly Check[] = [
   streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, visitCheck, farewellCheck, routeCheck,
   deliveryCheck, receiverCheck, inboxCheck, acknowledgedCheck, stallCheck, notificationCheck,
   linkCheck, peerCheck, componentCheck,
-  transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, missedCheck, homeCheck, shutdownCheck,
+  transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, missedCheck, removalCheck, homeCheck,
+  shutdownCheck,
 ];
 
 /** All checks of single machines. */

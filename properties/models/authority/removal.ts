@@ -3,6 +3,7 @@
  *  the connections of an account that is being removed (../sessions/accounts.ts). @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { readRemoval } from '../../../src/core/accounts/stored-removal.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { roomCommands } from '../../simulator/client/stanzas.ts';
@@ -15,6 +16,9 @@ import { conditionOf, formXml } from '../stanzas.ts';
 import { slotFor, statusOf } from '../uploads.ts';
 
 const accounts = [JULIET, ROMEO, NURSE];
+
+/** More store requests than a removal makes here, so that a crash can also come behind the last. */
+const MOST_REQUESTS = 30;
 
 /** `registered`: a member by nothing but a nick of its own. */
 type Standing = 'owner' | 'admin' | 'member' | 'registered';
@@ -49,6 +53,10 @@ class Scene extends Stage {
     const answer = this.request(await this.online(this.deviceOf(account)), ['set', payload, ROOM]);
     await this.settle();
     this.run.expect('the answer', answer(), 'result');
+  }
+
+  async has(account: BareJid): Promise<boolean> {
+    return (await this.store.perform({ op: 'account.read', account })).exists;
   }
 
   /** Everybody enters, and is told its affiliation and occupant id. */
@@ -92,27 +100,60 @@ class Scene extends Stage {
 async function removeRunning(scene: Scene, account: BareJid, failures: number): Promise<void> {
   const { faults, run, site } = scene;
   faults.fail('room.write', { count: failures });
-  const isThere = async (): Promise<boolean> => (await scene.store.perform({ op: 'account.read', account })).exists;
-  for (let tries = 0; tries <= failures && (await isThere()); tries += 1)
-    await scene.order({ type: 'account.removing', account });
-  run.check((await isThere()) && `${account} can't be removed`);
+  await scene.order({ type: 'account.removing', account });
+  await scene.world.loop.pass(2_000 * failures);
+  run.check((await scene.has(account)) && `the removal of ${account} doesn't go on after a failure`);
   faults.heal();
   await site.addAccount(account);
 }
 
-/** The owner appoints an account whose removal has passed the room. */
-async function removeWhileAppointed(scene: Scene, account: BareJid, owner: BareJid): Promise<void> {
-  const { faults, run, site, world } = scene;
-  const session = await scene.online(scene.deviceOf(owner));
-  faults.hold('account.remove');
-  site.server.driver.feed({ type: 'account.removing', account });
-  await world.loop.pass(2_500);
-  const answer = scene.request(session, ['set', roomCommands['make member']('', account), ROOM]);
-  await world.loop.pass(500);
+/** The server ends when the store has carried out so many requests of a removal. */
+async function removeAcrossRestart(scene: Scene, account: BareJid, requests: number, isKilled: boolean): Promise<void> {
+  const { faults, run, site, store, world } = scene;
+  run.say(`the store carries out ${requests} requests`);
+  faults.hold('any', { skip: requests, count: Infinity });
+  await scene.order({ type: 'account.removing', account });
+  let [isDeleted, goesOn] = [false, false];
+  const restart = scene.restart(isKilled ? 'SIGKILL' : 'SIGTERM', async () => {
+    faults.release('fail');
+    faults.heal();
+    isDeleted = !(await scene.has(account));
+    // A node repeats its request to the next home until the removal is stored.
+    goesOn = !isDeleted && (scene.node !== undefined || (await store.perform(readRemoval(account))) !== null);
+    // What is left of the removal must spare the next account of the name.
+    if (isDeleted) await site.addAccount(account);
+    if (goesOn) faults.hold('account.remove');
+  });
+  if (!isKilled) faults.heal();
+  await restart;
+  await world.loop.pass(2_000);
+  run.check(!(await scene.has(account)) && `${account} is removed although nobody has asked for it`);
+  if (isDeleted) return;
+  if (goesOn) return judgeFence(scene, account);
+  await scene.judgeRoom();
+  await removeRunning(scene, account, 0);
+}
+
+/** Judges an account whose removal has passed the room and waits for the store, and then lets that end. */
+async function judgeFence(scene: Scene, account: BareJid): Promise<void> {
+  const { faults, run, site, world, owner = account } = scene;
+  if (owner !== account) {
+    const session = await scene.online(scene.deviceOf(owner));
+    const answer = scene.request(session, ['set', roomCommands['make member']('', account), ROOM]);
+    await world.loop.pass(500);
+    run.expect('the answer', answer(), 'conflict');
+  }
   faults.heal();
   await scene.settle();
-  run.expect('the answer', answer(), 'conflict');
+  run.check((await scene.has(account)) && `the removal of ${account} doesn't go on`);
   await site.addAccount(account);
+}
+
+async function removeWhileAppointed(scene: Scene, account: BareJid): Promise<void> {
+  scene.faults.hold('account.remove');
+  scene.site.server.driver.feed({ type: 'account.removing', account });
+  await scene.world.loop.pass(2_500);
+  await judgeFence(scene, account);
 }
 
 /** Says something in the room.
@@ -141,10 +182,12 @@ async function remove(scene: Scene, account: BareJid, random: Random): Promise<v
   const former = await scene.online(device);
   // The error that ends a connected session would keep its client from asking for it again.
   await scene.leave(former, 'cut');
-  const way = random.pick(['running', 'running', 'SIGTERM', 'SIGTERM', 'SIGKILL'] as const);
+  const way = random.pick(['running', 'running', 'SIGTERM', 'SIGTERM', 'SIGKILL', 'across', 'across'] as const);
   run.say(`${account} is removed, and somebody else gets the name`);
-  if (way === 'running' && owner !== account && random.chance(0.6)) await removeWhileAppointed(scene, account, owner);
+  if (way === 'running' && owner !== account && random.chance(0.6)) await removeWhileAppointed(scene, account);
   else if (way === 'running') await removeRunning(scene, account, random.pick([0, 1, 2]));
+  else if (way === 'across')
+    await removeAcrossRestart(scene, account, random.below(MOST_REQUESTS), random.chance(0.75));
   else await scene.restart(way, () => site.removeOffline(account).then(() => site.addAccount(account)));
   if (random.chance(0.4)) await scene.restart(random.pick(['SIGTERM', 'SIGKILL'] as const));
   scene.forget(account);
@@ -199,13 +242,14 @@ export const nothingInherited: Model = {
     + 'whether the server was running, stopped or killed, has one home or several, or could not write the room at '
     + 'first. The room of a removed owner goes to its first admin, or else to its first appointed member, and never to '
     + 'one who has only registered a nick. An account gains no affiliation during its removal. The next one has '
-    + 'another occupant id, and retracts only its own messages.',
+    + 'another occupant id, and retracts only its own messages. A removal that a stop or a crash interrupts at any '
+    + 'request to the store goes on by itself, or has taken nothing.',
   spec: ['XEP-0077 §3.2', 'XEP-0045 §10.4', 'XEP-0363 §4'],
   histories: 30,
   async play(run) {
     const node = run.random.chance(0.3) ? someHomes(run) : undefined;
     const config = { 'resumption.acrossRestarts': run.random.chance(0.8), 'files.url': 'https://files.test/files' };
-    const scene = await new Scene(run).start({ config }, { node });
+    const scene = await new Scene(run).start({ config, sizes: { removalBatch: 1 } }, { node });
     scene.node = node;
     await scene.addRoom();
     await scene.judgeRoom();

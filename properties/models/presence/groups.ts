@@ -95,25 +95,25 @@ class Members {
     send(this.#people, member.user, other.jid, type);
   }
 
-  /** The operator or the user asks for it. A removal that has failed can be asked for again. */
+  /** The operator or the user asks for it. A failure doesn't bring the account back into its groups. */
   async remove(member: Member, random: Random): Promise<void> {
     const { run } = this.#stage;
     const { session } = member;
     const asker = random.chance(0.5) ? session : undefined;
-    if (random.chance(0.4)) {
-      this.#stage.faults.fail('account.remove');
-      await this.#askRemoval(member, asker);
-      await this.#expectAccount(member, true);
-      if (asker !== undefined) await this.#stage.send(asker, { type: 'unavailable' });
-      forgetContact(this.#people, member.jid);
-      this.#endSession(member);
-      this.#notice();
-      this.judge();
-      run.expect('the session goes on', session?.stream.state === 'open', asker !== undefined);
-    }
+    const fails = random.chance(0.4);
+    if (fails) this.#stage.faults.fail('account.remove');
     // The store lists the account until it is removed, and that must not bring it back into a group.
     this.#stage.faults.hold('account.remove');
     await this.#askRemoval(member, asker);
+    if (fails) {
+      await this.#expectAccount(member, true);
+      member.account = 'none';
+      forgetContact(this.#people, member.jid);
+      this.#endSession(member);
+      this.judge();
+      run.expect('the session goes on', session?.stream.state === 'open', false);
+      await this.#askRemoval(member);
+    }
     if (random.chance(0.5)) await this.regroup(random);
     if (run.interrupts) {
       const other = random.pick(this.all.filter((each) => each !== member));
@@ -129,14 +129,15 @@ class Members {
     this.#stage.faults.hold('roster.write', { account: contact.jid });
     await this.#askRemoval(member);
     if (isOvertaken) await this.#askRemoval(contact);
+    if (!isOvertaken) this.#stage.faults.hold('document.read', { account: member.jid });
     await this.#stage.act(`the write for ${contact.jid} fails`, () => this.#stage.faults.release('fail'));
     await this.#expectAccount(member, !isOvertaken);
+    this.#stage.faults.heal();
     for (const each of isOvertaken ? [] : [member, contact]) await this.#askRemoval(each);
     for (const each of [member, contact]) {
       await this.#expectAccount(each, false);
       this.#forget(each);
     }
-    if (!isOvertaken) this.#notice();
   }
 
   /** Each client has its own items with those of its groups laid over them, and believes in those contacts who are
@@ -195,7 +196,7 @@ class Members {
   }
 
   async #expectAccount({ jid }: Member, isOwed: boolean): Promise<void> {
-    const { exists } = await this.#stage.site.disk.direct.perform({ op: 'account.read', account: jid as BareJid });
+    const { exists } = await this.#stage.store.perform({ op: 'account.read', account: jid as BareJid });
     this.#stage.run.expect(`${jid} is in the store`, exists, isOwed);
   }
 }
@@ -206,7 +207,7 @@ export const groupMembers: Model = {
   statement:
     'At each rest a client has its own roster items and those of its groups, also with a cached roster, '
     + 'and believes in exactly those contacts who are there. An account is in its groups from its first login until '
-    + 'it is removed. A removal that fails leaves it in them, and can be asked for again.',
+    + 'its removal begins, even if the store fails then.',
   spec: ['RFC 6121 §2.1.6', 'RFC 6121 §2.6', 'RFC 6121 §3.2.2', 'XEP-0077 §3.2'],
   histories: 70,
   async play(run) {

@@ -80,17 +80,16 @@ class Account {
     this.endSessions('not-authorized', asker);
   }
 
-  /** The contacts are told first, then the rooms; the store is last. */
+  /** The contacts are told first, then the rooms; the store is last. A failure only suspends the removal. */
   endRemoval(failure: 'none' | 'at the contacts' | 'at the store'): void {
     const asker = this.clients.find((client) => client === this.removal?.asker);
     const isDone = failure === 'none';
-    this.removal = undefined;
+    this.removal = isDone ? undefined : { asker: undefined };
     this.report(isDone ? 'removed' : 'failed');
     asker?.connection.due.push(isDone ? 'result register' : 'refused internal-server-error register');
-    this.known.group = !isDone;
     this.known.room &&= failure === 'at the contacts';
-    if (!isDone) return;
     this.endSessions('not-authorized');
+    if (!isDone) return;
     Object.assign(this, { exists: false, wasRemoved: true });
     Object.assign(this.known, { node: false, presence: false });
   }
@@ -153,12 +152,16 @@ function actsOn(scene: Scene, model: Account, random: Random, romeo: Connection)
       driver.feed({ type: 'account.removing', account });
       model.report('failed');
     }),
-    act(model.removal && 6, `the removal goes on; failure: ${failure}`, () => {
+    act(model.removal && 6, `the removal goes on; failure: ${failure}`, async () => {
       if (failure === 'at the store') faults.fail('account.remove');
       faults.release(failure === 'at the contacts' ? 'fail' : 'perform');
       model.endRemoval(failure);
       // Other homes clear their nodes before the store is asked.
       if (isSpread && failure === 'at the store') model.known.node = false;
+      if (failure === 'none') return;
+      faults.hold('account.list');
+      await scene.pass();
+      remove();
     }),
     act(!model.exists && 3, 'somebody registers the name', () => {
       scene.connect('registers').begin(credentialsXml).due.push('result register');
@@ -183,8 +186,8 @@ export const accountsEnd: Model = {
   name: 'nothing outlasts a new password or the removal of its account',
   statement:
     'A new password, disabling and a removal end every session and every login of the account, but for the session '
-    + 'that has asked. One removal runs at a time, and is reported once. If it fails, the account can be used and '
-    + 'removed again; otherwise nobody keeps anything of it, and its successor gets other full JIDs.',
+    + 'that has asked. One removal runs at a time, and each attempt is reported once. If it fails, the account stays '
+    + 'shut until it goes on. Then nobody keeps anything of it, and its successor gets other full JIDs.',
   spec: ['XEP-0077 §3.2', 'XEP-0077 §3.3'],
   histories: 45,
   async play(run) {

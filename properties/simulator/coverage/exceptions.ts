@@ -32,6 +32,8 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
       'home: settling / work.done → packing',
       'home: packing / work.done → closed',
       'home: closing / work.done → closed',
+      'removal: running.rooms / home.opened → running.fencing',
+      'removal: running.deleting / home.opened → running.fencing',
       'visit: visiting / session.replacing → owedToFormer',
       'shutdown: serving / move.requested → moving.draining',
       'shutdown: stopping / stop.requested',

@@ -150,6 +150,7 @@ export class Server {
       startedAt: now(),
       recovery: recoveryOf(config, now()),
       recordsRemovals: true,
+      storesRemovals: true,
       ...optInCapabilities,
       ...(files && { files: files.core }),
       ...(parts.sizes && { sizes: parts.sizes }),

@@ -238,7 +238,8 @@ function withBosh({ settings: drawn, acts }: History): History {
 function withUnloading({ settings: drawn, acts }: History): History {
   const turn = drawn.seed % 9;
   if (turn % 3 === 2) return { settings: drawn, acts };
-  const sizes = { ...drawn.sizes, roomIdleMs: turn < 5 ? 1 : 300, idleRooms: 1, roomPage: 1 + (turn % 2) };
+  const batches = { roomPage: 1 + (turn % 2), removalBatch: 1 + (turn % 2) };
+  const sizes = { ...drawn.sizes, roomIdleMs: turn < 5 ? 1 : 300, idleRooms: 1, ...batches };
   if (drawn.hasGroup !== true || turn % 3 === 1) return { settings: { ...drawn, sizes }, acts };
   const visitors = new Set<number>();
   const mixed = acts.flatMap((act, index): Act[] => {

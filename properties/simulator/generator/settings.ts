@@ -136,11 +136,11 @@ const change = fc.oneof(
 export const oneOf = <const T>(...values: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
 
 /** Most sizes are lowered together, since a history uses few of them. A `…Length` counts characters.
- *  `wakeBatch` comes with a group, and the sizes of rooms by the seed (history.ts). */
+ *  `wakeBatch` comes with a group, and the sizes of rooms and removals by the seed (history.ts). */
 const smallSizes: fc.Arbitrary<Partial<Sizes>> = fc.record(
   Object.fromEntries(
     Object.keys(defaultSizes)
-      .filter((name) => name !== 'wakeBatch' && !/room/i.test(name))
+      .filter((name) => name !== 'wakeBatch' && !/room|removal/i.test(name))
       .map((name) => [name, name.endsWith('Length') ? oneOf(1, 600, 15_000) : oneOf(1, 2, 3)]),
   ),
   { requiredKeys: [] },

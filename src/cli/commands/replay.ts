@@ -60,7 +60,7 @@ async function play(trace: Trace, context: ReplayContext): Promise<Outcome> {
   // Older records have no transitions of these machines and events, or those of an inbox without `written`.
   const namesOf = ({ machine, event }: TraceStep['transitions'][number]): string[] => [machine, event.type];
   const known = new Set(steps.flatMap((step) => step.transitions.flatMap(namesOf)));
-  const later = ['shutdown', 'residence', 'missed', 'inbox', 'ack.delayed', 'stall', 'receiver'];
+  const later = ['shutdown', 'residence', 'missed', 'inbox', 'ack.delayed', 'stall', 'receiver', 'removal'];
   const lacking = new Set(later.filter((name) => !known.has(name)));
   const comparable = (step: TraceStep): TraceStep => ({
     ...step,

@@ -19,7 +19,7 @@ export function showStatus(config: Config, json: boolean): Promise<Outcome> {
   return withControl(config, show, 'the key health.port');
 }
 
-function textOf({ domain, problems, nodes, silent, shards, keys, limits = [] }: Status): string {
+function textOf({ domain, problems, nodes, silent, shards, keys, limits = [], removals }: Status): string {
   const parts =
     shards.length === 0
       ? 'one process'
@@ -51,9 +51,24 @@ function textOf({ domain, problems, nodes, silent, shards, keys, limits = [] }: 
       waitingOf({ errand: each.errands }),
     ]),
   );
-  const notes = [...(keys ? [keysText(keys)] : []), ...limitWarnings(limits)];
+  const notes = [
+    ...(removals ? [removalsText(removals)] : []),
+    ...(keys ? [keysText(keys)] : []),
+    ...limitWarnings(limits),
+  ];
   return [summary, ofNodes, ...(shards.length === 0 ? [] : [ofShards]), ...notes].join('\n\n');
 }
+
+const removalsText = (removals: NonNullable<Status['removals']>): string =>
+  tableOf(
+    ['BEING REMOVED', 'SINCE', 'STAGE', 'ROOMS DONE'],
+    removals.map(({ account, since, stage, rooms, isSuspended }) => [
+      account,
+      new Date(since).toISOString(),
+      isSuspended ? `${stage} (suspended)` : stage,
+      rooms,
+    ]),
+  );
 
 function keysText({ missing, locked }: NonNullable<Status['keys']>): string {
   const have = (count: number): string => counted(count, 'account has', 'accounts have');

@@ -1,6 +1,7 @@
 /** The status of a whole server, put together from each node's report. `waystate status --json` prints it as it
  *  is. @module */
 import type { HomeState } from '../../../machines/server/home.ts';
+import type { RemovalStatus } from '../../core/state/removal.ts';
 
 /** Only a node that is `serving` is ready for clients. */
 export type NodeState = 'starting' | 'serving' | 'without lease' | 'stopping';
@@ -42,6 +43,8 @@ export interface Status {
   readonly keys?: { readonly missing: Readonly<Record<string, number>>; readonly locked: number };
   /** The limits that all users share, by their keys in the configuration. Only `waystate status` has them. */
   readonly limits?: readonly { readonly key: string; readonly used: number; readonly limit: number }[];
+  /** Only while accounts are being removed. */
+  readonly removals?: readonly RemovalStatus[];
 }
 
 /** A node's report of its own status. */
@@ -50,7 +53,12 @@ export interface Report {
   readonly homes: readonly HomeStatus[];
   /** The number of the node's unanswered shard requests, by shard. */
   readonly errands: readonly number[];
+  /** A node of an earlier release reports none. */
+  readonly removals?: readonly RemovalStatus[];
 }
+
+export const removalsPart = (removals: readonly RemovalStatus[]): Pick<Status, 'removals'> =>
+  removals.length === 0 ? {} : { removals };
 
 export function statusOf(
   domain: string,
@@ -76,5 +84,6 @@ export function statusOf(
           ? []
           : [`${unserved.length === 1 ? `Shard ${unserved[0]} is` : `Shards ${unserved.join(', ')} are`} not served.`]),
       ];
-  return { domain, problems, nodes, silent, shards };
+  const removals = [...answers.values()].flatMap((report) => report.removals ?? []);
+  return { domain, problems, nodes, silent, shards, ...removalsPart(removals) };
 }

@@ -11,6 +11,8 @@ import { ask, type Task } from '../store/task.ts';
 import { writeDisabled } from './disabled.ts';
 import { writeLockout, type Lockout } from './lockout.ts';
 import { revokeStored } from './push-services.ts';
+import { beingRemoved } from './removal-fence.ts';
+import { readRemoval } from './stored-removal.ts';
 
 export type PasswordPolicy = Pick<CoreConfig, 'hasExternalPasswords' | 'hasJwtLogins'>;
 
@@ -127,6 +129,7 @@ export function* setDisabled(host: ChangeHost, accounts: readonly BareJid[], isD
     if (isDisabled && host.actor?.account === account)
       return new StanzaError('not-allowed', "You can't disable your own account.");
     if (!(yield* ask({ op: 'account.read', account })).exists) return noSuchAccount(account);
+    if (!isDisabled && (yield* ask(readRemoval(account))) !== null) return beingRemoved(account);
   }
   for (const account of accounts) {
     yield* ask(writeDisabled(account, isDisabled));

@@ -13,10 +13,13 @@ const timerOf = (account: BareJid): string => `fence ${account}`;
 export const isBeingRemoved = ({ accounts, fenced }: Kernel, account: BareJid): boolean =>
   accounts.get(account)?.isLeaving === true || fenced.has(account);
 
+export const beingRemoved = (account: BareJid): StanzaError =>
+  new StanzaError('conflict', `The account ${account} is being removed.`);
+
 /** The error for a request that would give these users a right; undefined if all may have it. */
 export function grantRefusal(kernel: Kernel, users: readonly BareJid[]): StanzaError | undefined {
   const leaving = users.find((user) => isBeingRemoved(kernel, user));
-  return leaving && new StanzaError('conflict', `The account ${leaving} is being removed.`);
+  return leaving && beingRemoved(leaving);
 }
 
 /** Has the other homes fence an account. A home of an earlier release fails the request, and stays without a fence.
@@ -45,7 +48,7 @@ export function liftFence(kernel: Kernel, account: BareJid): void {
   kernel.cancelTimer(timerOf(account));
 }
 
-/** Asks from time to time whether a removal goes on, since one that dies with its home tells nobody. */
+/** Asks from time to time whether a removal goes on, since one that is not stored dies with its home. */
 function checkLater(kernel: Kernel, home: Home, account: BareJid): void {
   function* check(): Task {
     const isLeaving = yield* unlessFailed(home.askAt(account, { type: 'account.leaving', account }));

@@ -5,6 +5,7 @@ import { stepShutdown } from '../../../machines/server/shutdown.ts';
 import type { ShutdownEvent } from '../../../machines/server/shutdown.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { roomsOf } from '../rooms/service.ts';
+import { suspendRemovals } from '../sessions/removal.ts';
 import { enqueue } from '../streams/queue.ts';
 
 const clientsLeft = { type: 'clients.left' } as const;
@@ -13,6 +14,7 @@ const clientsLeft = { type: 'clients.left' } as const;
 export function advanceShutdown(kernel: Kernel, event: ShutdownEvent): void {
   const { state, effects } = kernel.transit('shutdown', kernel.config.domain, stepShutdown, kernel.shutdown, event);
   kernel.shutdown = state;
+  suspendRemovals(kernel);
   for (const { type } of effects) {
     if (type === 'shutDownStreams') shutDownStreams(kernel);
     else if (type === 'detachClients') detachClients(kernel);

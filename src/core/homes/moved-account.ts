@@ -48,9 +48,18 @@ export interface MovedAccount {
 }
 
 type FromStore =
-  'exists' | 'canSetAside' | 'hasRanges' | 'privacy' | 'nodes' | 'photo' | 'ended' | 'lastSeen' | 'predecessors';
-type WorkedOut = 'jid' | 'groups' | 'archiveIds' | 'shown' | 'listening';
-type NothingAtRest = 'isLeaving' | 'users';
+  | 'exists'
+  | 'canSetAside'
+  | 'hasRanges'
+  | 'privacy'
+  | 'nodes'
+  | 'photo'
+  | 'ended'
+  | 'lastSeen'
+  | 'predecessors'
+  | 'removal';
+type WorkedOut = 'jid' | 'groups' | 'archiveIds' | 'shown' | 'listening' | 'isLeaving';
+type NothingAtRest = 'users';
 /** The next core checks all contacts anew. */
 type AskedAgain = 'probes';
 type Moved = keyof MovedAccount | 'privateMessages' | 'inbox';

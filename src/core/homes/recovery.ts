@@ -7,6 +7,7 @@ import { parse } from 'ltx';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { subscribersOf } from '../accounts/contacts.ts';
+import { isRemovingNote } from '../accounts/stored-removal.ts';
 import { deliver } from '../kernel/destination.ts';
 import { endNoteName, withMissed } from '../kernel/events.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -21,6 +22,7 @@ import { countSeers } from '../presence/subscribers.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { endSaved } from '../sessions/expel.ts';
+import { recoverRemoval } from '../sessions/removal.ts';
 import { FIRST_SHARD, HANDOFF_KEY } from '../shards.ts';
 import type { Note } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -112,13 +114,15 @@ function* settleAll(kernel: Kernel, notes: Notes, progress: Progress, until?: nu
     }
   }
   const byOwner = new Map<BareJid, Note[]>();
-  for (const note of [...left].filter((each) => !isHandoff(each) && !isOutbound(each))) {
+  for (const note of [...left].filter((each) => !isHandoff(each) && !isOutbound(each) && !isRemovingNote(each))) {
     const owed = byOwner.get(note.owner);
     if (owed === undefined) byOwner.set(note.owner, [note]);
     else owed.push(note);
   }
   try {
     yield* kernel.all([...byOwner].map(settleOwner));
+    // A removal empties the roster, which says who is owed a goodbye.
+    yield* recoverRemovals(kernel, left);
   } finally {
     // Another server may dial back at once, so links come last. A room would refuse a message behind the goodbye.
     sendOutbound(kernel, notes, left);
@@ -129,6 +133,15 @@ function* settleAll(kernel: Kernel, notes: Notes, progress: Progress, until?: nu
         left.delete(note);
       }
     }
+  }
+}
+
+/** A removal of another domain, which a command has left, waits for a server of that domain. */
+function* recoverRemovals(kernel: Kernel, left: Set<Note>): Task {
+  for (const note of [...left].filter(isRemovingNote)) {
+    const isServed = note.owner.endsWith(`@${kernel.config.domain}`) && kernel.home?.owns(note.owner) !== false;
+    if (isServed) yield* recoverRemoval(kernel, note);
+    left.delete(note);
   }
 }
 
@@ -188,6 +201,7 @@ function debtorOf(
     case 'missed':
     case 'outbound':
     case 'removed':
+    case 'removing':
     case 'wake':
       return undefined;
   }

@@ -16,7 +16,8 @@ import { noteReceived } from '../messages/unreceived.ts';
 import { submit } from '../routing/submit.ts';
 import { CoreChangeHost } from '../sessions/change-host.ts';
 import { revokeSessions } from '../sessions/expel.ts';
-import { forgetNeighbour, forgetRemovedNeighbour, removeAccount } from '../sessions/removal.ts';
+import { forgetNeighbour, forgetRemovedNeighbour } from '../sessions/removal-work.ts';
+import { expelOnce, removeAccount } from '../sessions/removal.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
@@ -102,12 +103,10 @@ export const handlers: {
   },
   'rooms.survey': ({ rooms }, query) => rooms?.survey(query) ?? noRooms,
   'account.exists': (kernel, { to }) => exists(kernel, to),
-  *'account.remove'(kernel, { account, doubtedSince }) {
-    // The former home may have died between the store's removal and telling the other homes.
+  *'account.remove'(kernel, { account, until, doubtedSince }) {
     const isDone = doubtedSince !== undefined && !(yield* ask({ op: 'account.read', account })).exists;
-    const isRemoved = isDone || (yield* removeAccount(kernel, account));
-    if (isRemoved) kernel.expel(account);
-    return isRemoved;
+    if (isDone) expelOnce(kernel, account);
+    return isDone || (yield* removeAccount(kernel, account, { until }));
   },
   'account.bar'(kernel, { account, outcome, isDisabled }) {
     revokeSessions(kernel, account, undefined, isDisabled);
@@ -126,8 +125,11 @@ export const handlers: {
   'account.fence': (kernel, { account }) => fence(kernel, account),
   'account.unfence': (kernel, { account }) => liftFence(kernel, account),
   'account.leaving': (kernel, { account }) => isBeingRemoved(kernel, account),
-  'account.forget': (kernel, { account, removedAt }) =>
-    removedAt === undefined ? forgetNeighbour(kernel, account) : recordRemoval(kernel, account, removedAt),
+  *'account.forget'(kernel, { account, removedAt, after }) {
+    if (removedAt === undefined) return yield* forgetNeighbour(kernel, account, after);
+    yield* recordRemoval(kernel, account, removedAt);
+    return null;
+  },
   'account.gone': (kernel, { account }) => forgetRemovedNeighbour(kernel, account),
   'account.expel': (kernel, { account }) => kernel.expel(account),
   // Only homes of earlier releases send this request.

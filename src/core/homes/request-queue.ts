@@ -81,7 +81,8 @@ export class RequestQueue {
       if (stream !== undefined) transferStream(kernel, home, stream, input);
     } else if (input.type === 'account.removing') {
       const { account } = input;
-      const removal = home.ask(shardOf(account, shards), { type: 'account.remove', account });
+      // An open request would keep this node from stopping, and would fail when the home moves.
+      const removal = home.ask(shardOf(account, shards), { type: 'account.remove', account, until: 'stored' });
       // The home tells every node the outcome, unless the request can't be sent.
       kernel.run(
         removal,

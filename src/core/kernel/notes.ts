@@ -26,6 +26,8 @@ export type RecoveryNote =
   | { readonly type: 'end-event'; readonly data: SessionEventData }
   /** The account was removed while no core ran (homes/removed-while-stopped.ts). */
   | { readonly type: 'removed'; readonly account: BareJid }
+  /** The account may have a stored removal (accounts/stored-removal.ts). */
+  | { readonly type: 'removing' }
   /** This message or goodbye, accepted at this time, may not have reached another server or a component. */
   | { readonly type: 'outbound'; readonly xml: string; readonly at: number };
 
@@ -108,14 +110,18 @@ export class Notes {
     const known = notes.get(name);
     const text = JSON.stringify(content);
     if (known?.text === text) return;
-    const { epoch, shard } = this.config;
-    // No key comes twice, so the end of one session never removes a note of the next.
-    const note = { owner, text, key: known?.key ?? `${epoch} ${shard} ${(this.#lastNote += 1)}` };
+    const { shard } = this.config;
+    const note = { owner, text, key: known?.key ?? this.nextKey() };
     this.#owed.set(debtor, notes.set(name, note));
     // The task of a message waits for its own note.
     const mayLag = content.type !== 'shown' && content.type !== 'directed' && content.type !== 'occupant';
     // A failure is in the log, and changes nothing here: on a full disk people go on talking.
     this.#ask({ op: 'note.write', shard, ...note, ...(mayLag && { mayLag }) }, ignore, ignore);
+  }
+
+  /** No key comes twice, so the end of one session never removes a note of the next. */
+  nextKey(): string {
+    return `${this.config.epoch} ${this.config.shard} ${(this.#lastNote += 1)}`;
   }
 
   /** Settles a debtor's note, if it has one: what was owed is done in this step. */

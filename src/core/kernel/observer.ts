@@ -79,7 +79,9 @@ export interface CallAnswer {
 /** What came of the removal of an account (XEP-0077 §3.2). */
 export interface Removal {
   readonly account: BareJid;
-  /** `unknown`: there is no such account. `failed`: the store has failed, and it can be asked for again; what others were told by then stays so. */
+  /** `unknown`: there is no such account. `failed`: the store has failed, and it can be asked for again;
+   *  what others were told by then stays so. With `storesRemovals`, a removal that has deleted anything goes on by
+   *  itself, and is reported again. */
   readonly outcome: 'removed' | 'unknown' | 'failed';
 }
 

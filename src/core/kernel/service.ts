@@ -5,6 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Place } from './observer.ts';
 import type { WaitingMessage } from './wait.ts';
+import type { RoomBatch } from '../state/removal.ts';
 import type { Task } from '../store/task.ts';
 
 /** A domain that is served beside the accounts'. */
@@ -30,6 +31,10 @@ export interface Service {
   waitingMessages?(): Iterable<WaitingMessage>;
   /** An account of this server is being removed: whoever takes its name is a stranger. Its sessions have ended. */
   forget?(account: BareJid): Task;
+  /** The same for one batch of rooms, which the store has when the task ends.
+   *  @param after where the batch begins; empty for the first
+   *  @internal */
+  forgetBatch?(account: BareJid, after: string): Task<RoomBatch>;
   /** The server is about to stop. */
   stop?(): void;
 }

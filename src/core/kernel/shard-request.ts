@@ -10,6 +10,7 @@ import type { NoteOperations } from '../shards.ts';
 import type { Packed } from '../xml/packed.ts';
 import type { Credentials, RoomListing } from '../store/store.ts';
 import type { Source } from './authority.ts';
+import type { RoomBatch } from '../state/removal.ts';
 import type { AuditEntry, Removal } from './observer.ts';
 
 /** A stream at the moment when SASL has identified its account. */
@@ -126,8 +127,12 @@ interface AccountRequests {
   /** Whether the account's own home is removing it. */
   'account.leaving': { request: { readonly account: BareJid }; reply: boolean };
   /** An account of another home is being removed: groups, rooms and services forget it. With `removedAt`, the domain's
-   *  home records that time instead. A home of an earlier release would fail a new request, and so the removal. */
-  'account.forget': { request: { readonly account: BareJid; readonly removedAt?: number }; reply: null };
+   *  home records that time instead. A home of an earlier release would fail a new request, and so the removal.
+   *  With `after`, only one batch of rooms is meant; such a home does them all, and answers null. */
+  'account.forget': {
+    request: { readonly account: BareJid; readonly removedAt?: number; readonly after?: string };
+    reply: RoomBatch | null;
+  };
   /** The account has been removed from the store. */
   'account.gone': { request: { readonly account: BareJid }; reply: null };
   /** The account has been removed from the store: its own home ends its sessions. */
@@ -229,7 +234,8 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'rooms.survey': { request: SurveyQuery; reply: Survey };
   /** Whether an account exists. Answered after the earlier stanzas for that account. */
   'account.exists': { request: { readonly to: BareJid }; reply: boolean };
-  'account.remove': { request: { readonly account: BareJid }; reply: boolean };
+  /** With `until`, the answer comes once the removal is stored; `home.bar` tells the outcome. */
+  'account.remove': { request: { readonly account: BareJid; readonly until?: 'stored' }; reply: boolean };
   /** Ends the sessions of an account whose password has changed; at a pre-authentication core, the logins that may have
    *  used the old password. `outcome`: the result of the account's removal, for the observers of that node. */
   'account.bar': {

@@ -16,6 +16,7 @@ import { sendToSubscriber } from './subscribers.ts';
 import { admits, isAllowed } from '../privacy/filter.ts';
 import { kinds } from '../stanzas/kind.ts';
 import type { Account } from '../state/resources.ts';
+import type { RemovalPass } from '../state/removal.ts';
 import type { Roster } from '../state/presence-records.ts';
 import type { RosterRecord } from '../store/store.ts';
 import { presence, readdressed } from '../stanzas/stanza.ts';
@@ -248,20 +249,31 @@ function* endSubscriptions(kernel: Kernel, { jid }: Account, contact: BareJid, s
   }
 }
 
-/** Ends all subscriptions of an account that is about to be removed, so that nothing is left of them for
- *  whoever takes its name (XEP-0077 §3.2). */
-export function* leaveContacts(kernel: Kernel, account: Account): Task {
+/** Ends one batch of the subscriptions of an account that is about to be removed, so that nothing is left of them for
+ *  whoever takes its name (XEP-0077 §3.2).
+ *  @returns whether it was the last */
+export function* leaveContacts(kernel: Kernel, account: Account, pass: RemovalPass): Task<boolean> {
   const roster = yield* rosterOf(account);
-  for (const { jid, subscription } of [...roster.records.values()]) {
+  const { removalBatch } = kernel.sizes;
+  for (const record of [...roster.records.values()].slice(0, removalBatch)) {
+    const { jid, subscription } = record;
     if (isSubscriber(roster, jid)) sendPresence(kernel, account, jid, false);
     // A contact that logs in from here on must not be shown it again: no further goodbye would follow.
     roster.records.delete(jid);
-    yield* unlessGone(jid, endSubscriptions(kernel, account, jid, subscription, true));
+    try {
+      yield* unlessGone(jid, endSubscriptions(kernel, account, jid, subscription, true));
+    } catch (failure) {
+      // The next attempt begins with the contacts that are left in memory.
+      roster.records.set(jid, record);
+      throw failure;
+    }
   }
-  // What its last session says as it ends is for nobody any more.
-  roster.records.clear();
+  if (roster.records.size > 0) return false;
   // Somebody may have approved it beforehand, of which it knows nothing (RFC 6121 §3.4).
-  for (const holder of yield* ask({ op: 'account.list', domain: kernel.config.domain, contact: account.jid })) yield* unlessGone(holder, disown(kernel, holder, account.jid));
+  pass.holders ??= [...(yield* ask({ op: 'account.list', domain: kernel.config.domain, contact: account.jid }))];
+  for (const holder of pass.holders.splice(-removalBatch))
+    yield* unlessGone(holder, disown(kernel, holder, account.jid));
+  return pass.holders.length === 0;
 }
 
 /** What can't be written for a contact that is being removed as well need not be. */

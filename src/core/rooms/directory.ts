@@ -109,32 +109,26 @@ export class RoomDirectory {
     yield* this.residences.ask(room, this.#read(room, kept));
   }
 
-  /** Calls back for each room in memory, and loads for that each stored room that mentions a user. */
-  *visitKnowing(user: BareJid, visit: (room: Room) => void): Task {
-    const visitLoaded = (bare: BareJid): void => {
-      const room = this.loaded.get(bare);
-      if (room !== undefined) visit(room);
-    };
-    for (const { room } of this.listings(true, () => true)) {
-      const kept = this.isIndexed || this.loaded.has(room) ? null : yield* ask({ op: 'room.read', room });
-      if (kept !== null && isKnownTo(kept, user)) yield* this.load(room, kept);
-      visitLoaded(room);
-    }
-    const limit = this.#kernel.sizes.roomPage;
-    for (let after = this.isIndexed ? '' : undefined; after !== undefined;) {
-      const rooms: readonly BareJid[] = yield* askRoomStore({
-        op: 'room.knowing',
-        domain: this.domain,
-        user,
-        after,
-        limit,
-      });
-      for (const room of rooms.filter((each) => this.owns(each))) {
-        yield* this.load(room);
-        visitLoaded(room);
-      }
-      after = rooms.length < limit ? undefined : rooms.at(-1);
-    }
+  /** Loads one batch of the stored rooms that may mention a user, and calls back for each.
+   *  @returns the `after` of the next batch; undefined if this was the last */
+  *visitKnowing(user: BareJid, after: string, visit: (room: Room) => void): Task<string | undefined> {
+    const limit = this.#kernel.sizes.removalBatch;
+    const rooms =
+      this.#list === undefined
+        ? yield* askRoomStore({ op: 'room.knowing', domain: this.domain, user, after, limit })
+        : [...this.#list.keys()]
+            .filter((room) => room > after)
+            .sort()
+            .slice(0, limit);
+    yield* this.#kernel.all(rooms.filter((room) => this.owns(room)).map((room) => this.#visit(room, user, visit)));
+    return rooms.length < limit ? undefined : rooms.at(-1);
+  }
+
+  *#visit(bare: BareJid, user: BareJid, visit: (room: Room) => void): Task {
+    const kept = this.isIndexed || this.loaded.has(bare) ? undefined : yield* ask({ op: 'room.read', room: bare });
+    if (kept === undefined || (kept !== null && isKnownTo(kept, user))) yield* this.load(bare, kept);
+    const room = this.loaded.get(bare);
+    if (room !== undefined) visit(room);
   }
 
   /** Records the state of a room, in memory and in the store, as {@link Saving.save} describes. */

@@ -15,6 +15,7 @@ import type { WaitingMessage } from '../kernel/wait.ts';
 import { beyond } from '../stanzas/error.ts';
 import { childIn } from '../stanzas/stanza.ts';
 import type { RoomListing } from '../store/store.ts';
+import type { RoomBatch } from '../state/removal.ts';
 import type { Task } from '../store/task.ts';
 import { isAdmin, isServer, sourceOf } from '../kernel/authority.ts';
 import { audit } from '../kernel/audit.ts';
@@ -190,16 +191,27 @@ class Rooms implements Service, RoomsAtHome {
   }
 
   /** The name must not become free before the store has forgotten it too, or a restart would bring its rights back. */
-  *forget(account: BareJid): Task {
+  *forgetBatch(account: BareJid, from: string): Task<RoomBatch> {
+    const directory = this.#directory;
     yield* this.readList();
-    yield* this.#directory.tombstones.forget(account);
-    yield* this.#directory.visitKnowing(account, (room) => {
+    if (from === '') {
+      yield* directory.tombstones.forget(account);
+      // The store lists only the rights that it has, and a room may leave memory before the last batch.
+      yield* directory.saving.flush(this.loaded);
+    }
+    let count = 0;
+    const forget = (room: Room): void => {
       const sent = forgetUser(room, account);
+      if (room.unkept !== undefined) count += 1;
       // An empty room that doesn't know the account is not to stay in memory longer for this.
-      const isUnused = this.#directory.isIndexed && room.unkept === undefined && room.occupants.size === 0;
+      const isUnused = directory.isIndexed && room.unkept === undefined && room.occupants.size === 0;
       if (!isUnused) this.#afterRemoval(room, sent);
-    });
-    yield* this.#directory.saving.flush(this.loaded);
+    };
+    const after = yield* directory.visitKnowing(account, from, forget);
+    // Temporary rooms and pending invitations are only in memory.
+    if (after === undefined) for (const room of [...this.loaded.values()]) forget(room);
+    yield* directory.saving.flush(this.loaded);
+    return { count, after };
   }
 
   /** Forgets an account that was removed while the rooms in memory were saved for a restart. */

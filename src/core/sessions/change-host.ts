@@ -52,8 +52,9 @@ export class CoreChangeHost implements ChangeHost {
     const kernel = this.#kernel;
     if (kernel.home?.owns(account) === false)
       return yield* kernel.home.askAt(account, { type: 'account.remove', account });
-    const isRemoved = yield* removeAccount(kernel, account, this.#sessionOf(account));
-    if (isRemoved) this.#runOrDefer(account, () => kernel.expel(account));
+    const requester = this.#sessionOf(account);
+    const isRemoved = yield* removeAccount(kernel, account, { requester });
+    if (isRemoved && requester !== undefined) this.#deferred = () => kernel.expel(account);
     return isRemoved;
   }
 

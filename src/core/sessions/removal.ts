@@ -1,96 +1,183 @@
-/** The removal of an account, whoever asks for it: its user, the operator, or the program around the core. What others
- *  keep of it ends first and what the store keeps of it last, so that a removal that was cut short can be asked for
- *  again. Spec: XEP-0077 §3.2. Not here: the requests for it (features/register.ts, server.ts), what becomes of its
- *  rooms (rooms/forget.ts). @module */
+/** The removal of an account, whoever asks for it: its user, the operator, or the program around the core. This file
+ *  advances the machine and carries out its effects. Spec: XEP-0077 §3.2. Not here: the requests for it
+ *  (features/register.ts, server.ts), the work on the store (removal-work.ts). @module */
+import { stepRemoval, type RemovalEvent } from '../../../machines/account/removal.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
-import { removeEntries } from '../accounts/group-entries.ts';
+import { newRemoval, storedRemovalOf } from '../accounts/stored-removal.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { leaveGroups, regroupAll, regroupLater } from '../presence/groups.ts';
-import { leaveContacts } from '../presence/subscriptions.ts';
-import { forgetPerson } from '../pubsub/nodes.ts';
+import { leaveGroups, regroupAll } from '../presence/groups.ts';
+import type { Note } from '../shards.ts';
+import { AccountRemoval, type RemovalRecord, type RemovalStatus, type RemovalWaiter } from '../state/removal.ts';
 import type { Account, Resource } from '../state/resources.ts';
-import { ask } from '../store/task.ts';
-import type { Task } from '../store/task.ts';
-import { endSessions, partFrom, removed, reportRemoval } from './expel.ts';
-import { parseJid } from '../stanzas/jid.ts';
-import { fenceAtOthers, liftFence } from '../accounts/removal-fence.ts';
-import { recordRemoval } from '../accounts/predecessors.ts';
+import { StoreFailure, unlessFailed, type Task } from '../store/task.ts';
+import { endSessions, removed, reportRemoval } from './expel.ts';
+import { leaveNodes, removalWork } from './removal-work.ts';
 
-/** Removes an account. When that is done, and whoever has asked for it is answered, it is to be expelled (expel.ts).
- *  @param requester the session that asks for it, if one does: it goes on until it is answered
- *  @returns false when there is no such account, or it is being removed already */
-export function* removeAccount(kernel: Kernel, jid: BareJid, requester?: Resource): Task<boolean> {
-  let account: Account | undefined;
+type Removal = AccountRemoval<Resource>;
+type RemovalEffect = ReturnType<typeof stepRemoval>['effects'][number]['type'];
+
+/** The pause between two batches, in milliseconds. A store in memory would otherwise leave sockets no turn. */
+const BATCH_PAUSE = 1;
+/** The pause before another attempt, in milliseconds. It doubles with each failure. */
+const FIRST_RETRY = 1_000;
+const LONGEST_RETRY = 60_000;
+
+const timerOf = ({ jid }: Account): string => `removal ${jid}`;
+
+interface RemovalRequest {
+  /** The account's session that asks. It goes on until it is answered, and then the caller expels the account. */
+  readonly requester?: Resource | undefined;
+  readonly until?: RemovalWaiter['until'] | undefined;
+}
+
+/** Removes an account, or waits for the removal that has begun.
+ *  @returns false when there is no such account
+ *  @throws StoreFailure also when the core stops first. A stored removal goes on later. */
+export function* removeAccount(
+  kernel: Kernel,
+  jid: BareJid,
+  { requester, until = 'removed' }: RemovalRequest = {},
+): Task<boolean> {
+  const account = yield* unlessFailed(acquire(kernel, jid));
+  if (account?.exists !== true) reportRemoval(kernel, { account: jid, outcome: account ? 'unknown' : 'failed' });
+  if (account === undefined) throw new StoreFailure();
   try {
-    account = yield* acquire(kernel, jid);
-    if (account.isLeaving) return false;
-    account.isLeaving = account.exists === true;
-    if (account.isLeaving) yield* remove(kernel, account, requester);
-    else reportRemoval(kernel, { account: jid, outcome: 'unknown' });
-    return account.isLeaving;
-  } catch (failure) {
-    if (account !== undefined) {
-      account.isLeaving = false;
-      account.roster = undefined;
-      regroupAll(kernel);
-      kernel.home?.sendToOthers({ type: 'account.unfence', account: jid });
-    }
-    reportRemoval(kernel, { account: jid, outcome: 'failed' });
-    throw failure;
+    if (account.exists !== true || account.removal?.state.hasTag('removed') === true) return false;
+    // The removal that has begun has ended this session.
+    if (requester !== undefined && account.isLeaving) return false;
+    const removal = account.removal ?? begin(account, newRemoval(kernel.at, requester !== undefined));
+    removal.requester ??= requester;
+    removal.retries = 0;
+    yield* kernel.until((done, failed) => {
+      removal.waiting.push({ until, done, failed });
+      advance(kernel, account, removal, { type: 'removal.requested' });
+    });
+    return true;
   } finally {
-    if (account !== undefined) release(kernel, account);
+    release(kernel, account);
   }
 }
 
-function* remove(kernel: Kernel, account: Account, requester: Resource | undefined): Task {
-  // Nobody acts for the account any more.
-  endSessions(kernel, account.jid, removed, requester?.stream);
-  leaveGroups(kernel, account.jid);
-  yield* fenceAtOthers(kernel, account.jid);
-  yield* revokeRights(kernel, account);
-  if (kernel.config.storesGroups === true) yield* removeEntries(kernel.config.domain, account.jid);
-  account.predecessors = undefined;
-  if (kernel.config.recordsRemovals === true) yield* recordRemoval(kernel, account.jid, Math.floor(kernel.at));
-  // A home that has opened meanwhile had no fence, and may have granted a right.
-  while (yield* fenceAtOthers(kernel, account.jid)) yield* revokeRights(kernel, account);
-  yield* ask({ op: 'account.remove', account: account.jid });
+/** Takes over the removal of which a former core has left a note.
+ *  @throws StoreFailure */
+export function* recoverRemoval(kernel: Kernel, note: Note): Task {
+  const account = yield* acquire(kernel, note.owner);
+  try {
+    const record = yield* storedRemovalOf(note.owner);
+    if (account.removal === undefined && record !== undefined) {
+      const removal = Object.assign(begin(account, record), { isStored: true });
+      advance(kernel, account, removal, { type: 'removal.recovered' });
+    }
+    if (account.removal !== undefined) return void account.removal.notes.push(note);
+    if (account.exists !== true) expelOnce(kernel, note.owner);
+    kernel.notes?.settle(note);
+  } finally {
+    release(kernel, account);
+  }
+}
+
+/** Ends a removal whose core may have died between the deletion and telling the other homes and the observers. */
+export function expelOnce(kernel: Kernel, account: BareJid): void {
+  if (!kernel.departures.has(account)) kernel.expel(account);
+}
+
+/** Ends the pauses of a core that stops, so that no request waits for a batch that will not come. */
+export function suspendRemovals(kernel: Kernel): void {
+  for (const account of [...kernel.accounts.values()]) if (account.isLeaving) kernel.fire(timerOf(account));
+}
+
+export function* removalsIn({ accounts }: Kernel): Generator<RemovalStatus> {
+  for (const { jid: account, removal } of accounts.values()) {
+    if (removal === undefined) continue;
+    const { since, stage, rooms } = removal.record;
+    yield { account, since, stage, rooms, isSuspended: removal.state.hasTag('suspended') };
+  }
+}
+
+/** The account stays in memory until {@link end}. */
+function begin(account: Account, record: RemovalRecord): Removal {
+  account.users += 1;
+  return (account.removal = new AccountRemoval(record));
+}
+
+function end(kernel: Kernel, account: Account, { notes }: Removal): void {
+  for (const note of notes) kernel.notes?.settle(note);
+  release(kernel, account);
+}
+
+function advance(kernel: Kernel, account: Account, removal: Removal, event: RemovalEvent): void {
+  const { state, effects, ignored } = kernel.transit('removal', account.jid, stepRemoval, removal.state, event);
+  removal.state = state;
+  const { value } = state;
+  if (typeof value === 'object') removal.record.stage = value.running;
+  if (!ignored) kernel.cancelTimer(timerOf(account));
+  for (const { type } of effects) perform(kernel, account, removal, type);
+  if (removal.isStored) for (const { done } of takeWaiting(removal, 'stored')) done();
+}
+
+function perform(kernel: Kernel, account: Account, removal: Removal, effect: RemovalEffect): void {
+  const { jid } = account;
+  const next = (event: RemovalEvent): void => advance(kernel, account, removal, event);
+  const pause = (delayMs: number): void => {
+    const ended = (): void => next({ type: kernel.shutdown.hasTag('serving') ? 'pause.ended' : 'stop.requested' });
+    if (kernel.shutdown.hasTag('serving')) kernel.startTimer(timerOf(account), '', ended, delayMs);
+    else ended();
+  };
+  switch (effect) {
+    case 'storeRemoval':
+    case 'checkRemoval':
+    case 'fenceAccount':
+    case 'leaveContacts':
+    case 'leaveRooms':
+    case 'deleteAccount':
+      return kernel.run(
+        removalWork[effect](kernel, account, removal),
+        (type) => next({ type }),
+        () => next({ type: 'work.failed', isStored: removal.isStored }),
+      );
+    case 'endSessions':
+      endSessions(kernel, jid, removed, removal.requester?.stream);
+      return leaveGroups(kernel, jid);
+    case 'scheduleBatch':
+      // No later core would finish a removal that is not stored, so that one doesn't yield.
+      return removal.isStored ? pause(BATCH_PAUSE) : next({ type: 'pause.ended' });
+    case 'scheduleRetry':
+      removal.retries += 1;
+      return pause(Math.min(FIRST_RETRY * 2 ** (removal.retries - 1), LONGEST_RETRY));
+    case 'reportFailure':
+      return reportRemoval(kernel, { account: jid, outcome: 'failed' });
+    case 'refuseWaiting':
+      removal.requester = undefined;
+      return takeWaiting(removal).forEach(({ failed }) => failed());
+    case 'restoreAccount':
+      return restore(kernel, account, removal);
+    case 'finishRemoval':
+      return finish(kernel, account, removal);
+    default:
+  }
+}
+
+function restore(kernel: Kernel, account: Account, removal: Removal): void {
+  account.removal = account.roster = undefined;
+  regroupAll(kernel);
+  kernel.home?.sendToOthers({ type: 'account.unfence', account: account.jid });
+  end(kernel, account, removal);
+}
+
+function finish(kernel: Kernel, account: Account, removal: Removal): void {
   leaveNodes(kernel, account.jid);
+  end(kernel, account, removal);
+  // An administrator's request leaves its audit record only if it succeeds.
+  if (removal.retries > 0 && !removal.record.isOwn)
+    kernel.onAudit?.({ by: kernel.config.domain, origin: undefined, action: 'delete-user', targets: [account.jid] });
+  if (removal.requester === undefined) kernel.expel(account.jid);
+  for (const { done } of takeWaiting(removal)) done();
 }
 
-function* revokeRights(kernel: Kernel, account: Account): Task {
-  yield* leaveContacts(kernel, account);
-  yield* leaveServices(kernel, account.jid);
-  if (kernel.home !== undefined) yield* kernel.home.askOthers({ type: 'account.forget', account: account.jid });
-}
-
-/** Removes an account from the services of this home. Each home has rooms; any other service is at one home only. */
-function* leaveServices({ services, home }: Kernel, account: BareJid): Task {
-  for (const service of services.values()) {
-    const jid = parseJid(service.domain);
-    if (service.forget !== undefined && (jid === undefined || home?.has(jid) !== false)) yield* service.forget(account);
-  }
-}
-
-/** Removes an account from the loaded PEP nodes of others; the store does the same for the stored ones. */
-function leaveNodes(kernel: Kernel, account: BareJid): void {
-  for (const { nodes } of kernel.accounts.values())
-    for (const node of nodes?.nodes.values() ?? []) forgetPerson(node, account);
-}
-
-/** Forgets an account that another home is about to remove, so that a later write of a node doesn't store its name
- *  again. */
-export function* forgetNeighbour(kernel: Kernel, account: BareJid): Task {
-  leaveGroups(kernel, account);
-  leaveNodes(kernel, account);
-  yield* leaveServices(kernel, account);
-}
-
-/** Forgets an account once more after another home has removed it, since nodes and groups may have been loaded
- *  meanwhile. */
-export function forgetRemovedNeighbour(kernel: Kernel, account: BareJid): void {
-  liftFence(kernel, account);
-  leaveNodes(kernel, account);
-  regroupLater(kernel);
-  partFrom(kernel, account);
+/** @param only takes only the requests that wait for this */
+function takeWaiting(removal: Removal, only?: RemovalWaiter['until']): readonly RemovalWaiter[] {
+  const taken = removal.waiting.filter(({ until }) => until === (only ?? until));
+  removal.waiting = removal.waiting.filter(({ until }) => until !== (only ?? until));
+  return taken;
 }

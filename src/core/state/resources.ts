@@ -1,6 +1,7 @@
 /** Who is connected: streams, the connected resources that they have bound, and the accounts that
  *  these belong to. Data, and what a delivery decision may know of a route. Not here: what happens to
  *  them (the other modules of the core); what an account has stored (store.ts). @module */
+import type { AccountRemoval } from './removal.ts';
 import type { Element } from 'ltx';
 import { ResourceRecord } from '../../../machines/resource/record.ts';
 import type { Visit } from '../../../machines/resource/record.ts';
@@ -140,8 +141,8 @@ export class Account {
   /** Whether the store knows it; undefined until the store has been asked. False for the account of
    *  an anonymous user, of which nothing is kept (XEP-0175). */
   exists: boolean | undefined;
-  /** It is being removed: nobody gets in, and who writes to it is told that there is no such account. */
-  isLeaving = false;
+  /** Its removal, once that has begun. */
+  removal: AccountRemoval<Resource> | undefined;
   /** How many removed accounts have had its name; undefined until it enters a room. */
   predecessors: number | undefined;
   /** The messages that it is owed. */
@@ -179,6 +180,11 @@ export class Account {
 
   constructor(jid: BareJid) {
     this.jid = jid;
+  }
+
+  /** It is being removed: nobody gets in, and who writes to it is told that there is no such account. */
+  get isLeaving(): boolean {
+    return this.removal?.state.hasTag('leaving') === true;
   }
 
   /** The resources that are available to others (RFC 6121 §4.2). */

@@ -7,7 +7,7 @@ const members: Readonly<Record<string, readonly string[]>> = {
   'The three lifecycles': lifecycles,
   Resource: ['visit', 'directed-presence', 'acknowledged', 'roster', 'iq'],
   Messages: ['inbox', 'receiver', 'delivery'],
-  Account: ['subscription', 'missed', 'notification'],
+  Account: ['subscription', 'missed', 'notification', 'removal'],
   Streams: ['stream', 'transport', 'stall', 'bosh', 'link', 'peer', 'component'],
   Rooms: ['room', 'occupant', 'residence'],
   Server: ['home', 'shutdown'],

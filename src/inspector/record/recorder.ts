@@ -123,6 +123,7 @@ export class Recorder {
       waitingMessages: () => core.waitingMessages?.() ?? [],
       sessions: (account) => core.sessions?.(account) ?? [],
       links: () => core.links?.() ?? [],
+      removals: () => core.removals?.() ?? [],
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
       offlineWait: core.offlineWait,

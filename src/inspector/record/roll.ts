@@ -103,6 +103,7 @@ export class Roll {
       return known === undefined ? this.#owner('session', of, '', at) : { subject: known, part: '' };
     }
     if (ofLink.has(machine)) return this.#owner('link', of, '', at);
+    if (machine === 'removal') return this.#owner('account', of, '', at);
     if (machine === 'room') return this.#owner('room', of, '', at);
     // Any address has a residence while the store is asked for it, also one without a room.
     if (machine === 'residence') return this.#subjects.has(`room ${of}`) ? this.#owner('room', of, '', at) : undefined;

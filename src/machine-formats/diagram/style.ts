@@ -26,7 +26,7 @@ export const hues = {
 export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   stream: 'blue', link: 'blue', peer: 'blue', component: 'blue', acknowledged: 'blue', transport: 'blue',
   bosh: 'blue', stall: 'blue',
-  session: 'orange', notification: 'orange', missed: 'orange',
+  session: 'orange', notification: 'orange', missed: 'orange', removal: 'orange',
   presence: 'green', 'directed-presence': 'green',
   subscription: 'purple', roster: 'purple',
   route: 'violet', delivery: 'violet', inbox: 'violet', receiver: 'violet',

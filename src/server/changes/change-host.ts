@@ -5,6 +5,7 @@ import { passwordPolicyOf } from '../../config/config-logins.ts';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
 import { addAccount, type Change, type Changed, type ChangeHost } from '../../core/accounts/changes.ts';
+import { readRemoval } from '../../core/accounts/stored-removal.ts';
 import { StanzaError } from '../../core/stanzas/error.ts';
 import { credentialsFrom } from '../../core/store/keys.ts';
 import { awaiting, runTask } from '../../core/store/run-task.ts';
@@ -13,7 +14,7 @@ import type { Driver } from '../../runtime/driver/driver.ts';
 import type { RunningServer } from '../../runtime/server.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { succeeds } from '../calls/calls.ts';
-import { within } from '../calls/deadline.ts';
+import { inTime, within } from '../calls/deadline.ts';
 import type { Engine } from '../engine/engine.ts';
 import { storedSpellingOf } from '../engine/start-nodeprep.ts';
 import type { AuditTrail } from './audit.ts';
@@ -82,10 +83,21 @@ export async function ensureAccount(server: ChangedServer, account: BareJid): Pr
   await succeeds(makeChange(server, undefined, addAccount, account, credentialsFrom({})), 'conflict');
 }
 
-/** A shard request waits for a home however long that takes; an operator gets an error instead. */
-async function erase({ runtime, engine: { homes } }: ChangedServer, account: BareJid): Promise<boolean> {
+/** A shard request waits for a home however long that takes; an operator gets an error once a removal has made no
+ *  progress for a while. */
+async function erase({ store, runtime, engine: { homes } }: ChangedServer, account: BareJid): Promise<boolean> {
   if (homes === undefined) return runtime.removeAccount(account);
   await homes.requireHome(account, 'Nothing was removed');
   const late = `The home of ${account} has not confirmed the removal. See waystate status, then try again.`;
-  return within(removalMs, runtime.removeAccount(account), late);
+  const removal = runtime.removeAccount(account);
+  for (let known: string | null = null; ;) {
+    try {
+      return await within(removalMs, removal, late);
+    } catch (error) {
+      if (!(error instanceof BackendError)) throw error;
+      const progress = await inTime(store.perform(readRemoval(account))).catch(() => undefined);
+      if (progress === undefined || progress === known) throw error;
+      known = progress;
+    }
+  }
 }

@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { writeDisabled } from '../../core/accounts/disabled.ts';
+import { ensureRemoval, newRemoval, removingNoteOf } from '../../core/accounts/stored-removal.ts';
 import { defaultConfig } from '../../core/config.ts';
 import { noteRemoval } from '../../core/homes/removed-while-stopped.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
@@ -13,7 +15,7 @@ import { Kernel } from '../../core/kernel/kernel.ts';
 import { roomsService } from '../../core/rooms/service.ts';
 import { createCore } from '../../core/server.ts';
 import type { Service } from '../../core/kernel/service.ts';
-import { keepsNotes } from '../../core/shards.ts';
+import { FIRST_SHARD, keepsNotes } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { capabilitiesOf } from '../../core/store/capabilities.ts';
 import { runTask } from '../../core/store/run-task.ts';
@@ -64,6 +66,12 @@ export async function removeFromStore(
   { rooms, log, keep, clock = Date.now }: StoreRemoval,
 ): Promise<boolean> {
   const domain = domainOf(account);
+  if (!(await store.perform({ op: 'account.read', account })).exists) return false;
+  // If this process dies, the next server finishes the removal. Its start moves the note to the account's shard.
+  const note = { shard: FIRST_SHARD, ...removingNoteOf(account, 'offline') };
+  if (keepsNotes(store)) await store.perform({ op: 'note.write', ...note });
+  await runTask(store, ensureRemoval(account, newRemoval(clock())));
+  await store.perform(writeDisabled(account, true));
   if (keepsNotes(store)) await runTask(store, noteRemoval(account));
   const { records } = await store.perform({ op: 'roster.read', account });
   const elsewhere = new Set(
@@ -90,7 +98,9 @@ export async function removeFromStore(
     authenticator: { mechanisms: () => [], begin: () => undefined },
   });
   try {
-    return await new Removals(core, driver).remove(account);
+    const isRemoved = await new Removals(core, driver).remove(account);
+    if (keepsNotes(store)) await store.perform({ op: 'note.remove', shard: note.shard, owner: account, key: note.key });
+    return isRemoved;
   } finally {
     await driver.stop(graceMs);
   }

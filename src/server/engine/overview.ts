@@ -95,6 +95,7 @@ export class Overview {
     const waiting = { requests, errands: sum(errands), frames };
     return {
       homes,
+      removals: cores.flatMap(({ core }) => core.removals?.() ?? []),
       errands,
       node: {
         release: version,

@@ -1,7 +1,7 @@
 /** A server that is one process: one core, wrapped by its recorder, its monitors and its inspector. Not here: one
  *  process of several (start-member.ts). @module */
 import { hostname } from 'node:os';
-import type { NodeState, Status } from '../../cluster/node/status.ts';
+import { removalsPart, type NodeState, type Status } from '../../cluster/node/status.ts';
 import { createCore } from '../../core/server.ts';
 import type { Core } from '../../core/server.ts';
 import { recorded } from '../../core/traces/recording.ts';
@@ -36,7 +36,7 @@ export async function startAlone(config: Config, parts: EngineParts): Promise<En
     find: recorder && lazyFinderOf(recorder),
     listings: inner,
     state: phase,
-    status: async () => statusOf(config, core, phase()),
+    status: async () => statusOf(config, inner, phase()),
     metrics: async () => metrics?.values() ?? [],
   };
 }
@@ -51,7 +51,7 @@ function statusOf({ domain }: Config, core: Core, state: NodeState): Status {
     sessions: resources,
     waiting: { requests, errands: 0, frames: 0 },
   };
-  return { domain, problems: [], nodes: [node], silent: [], shards: [] };
+  return { domain, problems: [], nodes: [node], silent: [], shards: [], ...removalsPart(core.removals?.() ?? []) };
 }
 
 /** Wraps a core in the monitors, which log each broken theorem. */

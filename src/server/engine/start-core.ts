@@ -24,7 +24,16 @@ import { pagesOriginOf } from '../network/pages-origin.ts';
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
 export type CoreExternals = Pick<
   CoreConfig,
-  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes' | 'recordsRemovals' | Capability
+  | 'secret'
+  | 'components'
+  | 'startedAt'
+  | 'calls'
+  | 'files'
+  | 'recovery'
+  | 'sizes'
+  | 'recordsRemovals'
+  | 'storesRemovals'
+  | Capability
 >;
 
 /** Reads the secrets that a configuration names, and makes the core's configuration.

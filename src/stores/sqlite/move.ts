@@ -147,10 +147,12 @@ function moveConversations(change: (sql: string) => number): void {
   change('DELETE FROM missed WHERE account IN (SELECT id FROM account WHERE is_new(jid))');
 }
 
-/** Keeps the notes about messages. The others are about sessions, which can't go on under another address. */
+/** Keeps the notes about messages and removals. The others are about sessions, which can't go on under another
+ *  address. */
 function moveNotes(change: (sql: string) => number): void {
   change(`
-    DELETE FROM note WHERE owner <> new_jid(owner) AND coalesce(text ->> 'type', '') NOT IN ('unreceived', 'outbound')`);
+    DELETE FROM note WHERE owner <> new_jid(owner)
+      AND coalesce(text ->> 'type', '') NOT IN ('unreceived', 'outbound', 'removing')`);
   change(`
     UPDATE note SET text = json_set(text, '$.xml', new_xml(text ->> 'xml')) WHERE text ->> 'type' = 'outbound'`);
   change('UPDATE note SET owner = new_jid(owner)');

@@ -154,7 +154,7 @@ test('pages list stored and temporary rooms in one order, and load none', async 
 });
 
 test('the removal of an account loads only the rooms that know it', async () => {
-  const venue = new Venue({ sizes: { roomPage: 1 } });
+  const venue = new Venue({ sizes: { removalBatch: 1 } });
   await venue.send('juliet', ...founding('a'), ...founding('b'), ...founding('verona'));
   await venue.send('juliet', ...inRoom('a', affiliate('romeo', 'admin')), affiliate('romeo', 'outcast'));
   await expire(venue);

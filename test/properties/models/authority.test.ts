@@ -13,6 +13,7 @@ describe.each([
   { model: rightsOfHolders, wrong: without(/<command /), fault: /: false; the model has true/ },
   { model: nothingInherited, wrong: wrongStore('note.shards', () => []), fault: /affiliation|resumes/ },
   { model: nothingInherited, wrong: wrongStore('item.read', () => null), fault: /archived texts|occupant id/ },
+  { model: nothingInherited, wrong: wrongStore('note.list', () => []), fault: /the answer|doesn't go on/ },
   { model: tokensEnd, wrong: wrongStore('credentials.write', () => true), fault: /true; the model has false/ },
   { model: tokensEnd, wrong: wrongStore('document.write', () => null), fault: /it logs in/ },
 ])('$model.name', ({ model, wrong, fault }) => {

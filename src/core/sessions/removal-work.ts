@@ -1,0 +1,135 @@
+/** The work of each state of an account's removal, at its own home and at the others. All of it may be repeated.
+ *  Spec: XEP-0077 §3.2. Not here: its order (machines/account/removal.ts), what becomes of a room (rooms/forget.ts).
+ *  @module */
+import type { RemovalEvent } from '../../../machines/account/removal.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { writeDisabled } from '../accounts/disabled.ts';
+import { removeEntries } from '../accounts/group-entries.ts';
+import { recordRemoval } from '../accounts/predecessors.ts';
+import { fenceAtOthers, liftFence } from '../accounts/removal-fence.ts';
+import { ensureRemoval, removingNoteOf, storedRemovalOf, writeRemoval } from '../accounts/stored-removal.ts';
+import { askNode } from '../kernel/home.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { leaveGroups, regroupLater } from '../presence/groups.ts';
+import { leaveContacts } from '../presence/subscriptions.ts';
+import { forgetPerson } from '../pubsub/nodes.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import type { AccountRemoval, RoomBatch } from '../state/removal.ts';
+import type { Account, Resource } from '../state/resources.ts';
+import { ask, type Task } from '../store/task.ts';
+import { partFrom } from './expel.ts';
+
+type Outcome = Task<Exclude<RemovalEvent['type'], 'work.failed'>>;
+type Work = (kernel: Kernel, account: Account, removal: AccountRemoval<Resource>) => Outcome;
+
+/** The effects of the machine that need the store. Each ends with the machine's next event. */
+export const removalWork = {
+  *storeRemoval(kernel, { jid }, removal): Outcome {
+    if (kernel.config.storesRemovals !== true) return 'work.done';
+    if (kernel.notes !== undefined) {
+      const note = removingNoteOf(jid, kernel.notes.nextKey());
+      removal.notes.push(note);
+      yield* askNode({ op: 'note.write', shard: kernel.notes.config.shard, ...note, mayLag: true });
+    }
+    removal.record = yield* ensureRemoval(jid, removal.record);
+    removal.isStored = true;
+    return 'work.done';
+  },
+
+  // A database can commit the deletion and lose its answer. The name may have a new account by now.
+  *checkRemoval(_, { jid }): Outcome {
+    return (yield* storedRemovalOf(jid)) === undefined ? 'account.gone' : 'work.done';
+  },
+
+  *fenceAccount(kernel, { jid }, removal): Outcome {
+    removal.pass = {};
+    // The console, tokens, links and uploads ask the store, and not the core.
+    if (removal.isStored) yield* ask(writeDisabled(jid, true));
+    yield* fenceAtOthers(kernel, jid);
+    return 'work.done';
+  },
+
+  *leaveContacts(kernel, account, removal): Outcome {
+    const isDone = yield* leaveContacts(kernel, account, removal.pass);
+    return isDone ? 'work.done' : yield* endBatch(kernel, account, removal);
+  },
+
+  *leaveRooms(kernel, account, removal): Outcome {
+    const { jid } = account;
+    if (removal.pass.cursors === undefined) yield* leaveServices(kernel, jid);
+    else if (yield* fenceAtOthers(kernel, jid)) return 'home.opened';
+    const cursors = (removal.pass.cursors ??= firstCursors(kernel));
+    function* leave([place, after]: readonly [string | number, string]): Task {
+      const task =
+        typeof place === 'string'
+          ? kernel.services.get(place)?.forgetBatch?.(jid, after)
+          : kernel.home?.ask(place, { type: 'account.forget', account: jid, after });
+      const batch = task && (yield* task);
+      removal.record.rooms += batch?.count ?? 0;
+      if (batch?.after === undefined) cursors.delete(place);
+      else cursors.set(place, batch.after);
+    }
+    yield* kernel.all([...cursors].map(leave));
+    return cursors.size === 0 ? 'work.done' : yield* endBatch(kernel, account, removal);
+  },
+
+  *deleteAccount(kernel, account, removal): Outcome {
+    const { storesGroups, recordsRemovals, domain } = kernel.config;
+    if (storesGroups === true) yield* removeEntries(domain, account.jid);
+    account.predecessors = undefined;
+    removal.removedAt ??= Math.floor(kernel.at);
+    if (recordsRemovals === true) yield* recordRemoval(kernel, account.jid, removal.removedAt);
+    if (yield* fenceAtOthers(kernel, account.jid)) return 'home.opened';
+    yield* ask({ op: 'account.remove', account: account.jid });
+    return 'work.done';
+  },
+} satisfies Record<string, Work>;
+
+function* endBatch(kernel: Kernel, { jid }: Account, { isStored, record }: AccountRemoval<Resource>): Outcome {
+  if (isStored) yield* writeRemoval(jid, record, kernel.at);
+  return 'batch.done';
+}
+
+function firstCursors({ services, home }: Kernel): Map<string | number, string> {
+  return new Map([...services.keys(), ...(home?.otherShards ?? [])].map((place) => [place, '']));
+}
+
+/** Removes an account from the services of this home, except the rooms. Each of them is at one home only. */
+function* leaveServices({ services, home }: Kernel, account: BareJid): Task {
+  for (const service of services.values()) {
+    const jid = parseJid(service.domain);
+    if (service.forget !== undefined && (jid === undefined || home?.has(jid) !== false)) yield* service.forget(account);
+  }
+}
+
+/** Removes an account from the loaded PEP nodes of others; the store does the same for the stored ones. */
+export function leaveNodes(kernel: Kernel, account: BareJid): void {
+  for (const { nodes } of kernel.accounts.values())
+    for (const node of nodes?.nodes.values() ?? []) forgetPerson(node, account);
+}
+
+/** Forgets an account that another home is about to remove, so that a later write of a node doesn't store its name
+ *  again.
+ *  @param after where the batch of rooms begins. A home of an earlier release gives none, and waits for all rooms. */
+export function* forgetNeighbour(kernel: Kernel, account: BareJid, after?: string): Task<RoomBatch | null> {
+  if ((after ?? '') === '') {
+    leaveGroups(kernel, account);
+    leaveNodes(kernel, account);
+    yield* leaveServices(kernel, account);
+  }
+  const rooms = kernel.services.get(kernel.config.rooms?.domain ?? '');
+  if (rooms?.forgetBatch === undefined) return null;
+  if (after !== undefined) return yield* rooms.forgetBatch(account, after);
+  let next: string | undefined = '';
+  while (next !== undefined) next = (yield* rooms.forgetBatch(account, next)).after;
+  return null;
+}
+
+/** Forgets an account once more after another home has removed it, since nodes and groups may have been loaded
+ *  meanwhile. */
+export function forgetRemovedNeighbour(kernel: Kernel, account: BareJid): void {
+  liftFence(kernel, account);
+  leaveNodes(kernel, account);
+  regroupLater(kernel);
+  partFrom(kernel, account);
+}
