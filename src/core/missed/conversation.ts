@@ -42,6 +42,7 @@ export const keyOf = (type: Unread['type'], address: string): string => `${type}
 export class Conversation {
   readonly type: Unread['type'];
   readonly address: string;
+  readonly key: string;
   state = stepMissed.initial;
   /** It is a room that wakes the account's absent devices, and not only one that a session is in. */
   isGroup = false;
@@ -58,16 +59,13 @@ export class Conversation {
   constructor(type: Unread['type'], address: string) {
     this.type = type;
     this.address = address;
+    this.key = keyOf(type, address);
   }
 
   static restore({ type, address, phase, woken, ...rest }: StoredConversation): Conversation {
     const conversation = Object.assign(new Conversation(type, address), rest, { woken: new Map(woken) });
     for (const event of ways[phase]) conversation.state = stepMissed(conversation.state, { type: event }).state;
     return conversation;
-  }
-
-  get key(): string {
-    return keyOf(this.type, this.address);
   }
 
   get phase(): keyof typeof ways | 'caughtUp' {
