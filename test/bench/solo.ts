@@ -9,7 +9,6 @@ import type { Command, Option } from '../../properties/command-line.ts';
 const solo: Readonly<Record<string, string>> = {
   absent: '[--members N] [--seconds S]',
   accounts: '[ACCOUNTS]',
-  conversations: '[--messages N,N] [--postgres]',
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
   bot: '[--before DIR] [--kept N] [--logins N] [--databases LIST]',
   crowd: '[--members N] [--rounds N] [--previous]',
