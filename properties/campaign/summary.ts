@@ -7,7 +7,7 @@ import type { Counts } from '../simulator/coverage/counts.ts';
 import type { AreaCoverage } from '../simulator/coverage/functions.ts';
 import { allTheorems } from '../theorems.ts';
 import type { Campaign } from './campaign.ts';
-import { columns, outcomesOf } from './tables.ts';
+import { columns, outcomesOf, shareOf } from './tables.ts';
 
 /** The subject of each theorem of docs/reference/theorems.md. */
 const titles: Readonly<Record<string, string>> = {
@@ -39,7 +39,7 @@ interface Judged {
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
-const shareOf = (counts: readonly number[]): string => `${counts.filter(Boolean).length} of ${counts.length}`;
+const countOf = (counts: readonly number[]): string => `${counts.filter(Boolean).length} of ${counts.length}`;
 
 const judgedIn = (counts: Counts): Judged[] => [
   ...statements.map((each) => ({ number: each.number, outcomes: outcomesOf(counts, each) })),
@@ -50,7 +50,8 @@ const judgedIn = (counts: Counts): Judged[] => [
 function rowOf(number: string, parts: readonly Judged[]): string {
   const cells = [0, 1, 2].map((index) => sum(parts.map(({ outcomes }) => outcomes?.[index] ?? 0)));
   const compared = sum(parts.map((each) => each.compared ?? 0));
-  return `  ${number.padEnd(5)}${columns([sum(cells), ...cells, compared])}  ${titles[number] ?? ''}`;
+  const share = shareOf(cells[0] ?? 0, sum(cells));
+  return `  ${number.padEnd(5)}${columns([sum(cells), ...cells, share, compared])}  ${titles[number] ?? ''}`;
 }
 
 /** One row for each theorem, the numbers of histories, and the coverage. */
@@ -66,11 +67,11 @@ export function summaryOf({ counts, played }: Campaign, areas: readonly AreaCove
   const functions = sum(areas.map(({ total }) => total));
   const missed = sum(areas.map((each) => each.missed.length));
   return [
-    '            owed  =  met + excused + skipped   models  (obligations, and comparisons with models)',
+    '            owed  =  met + excused + skipped   judged   models  (obligations, and comparisons with models)',
     ...rows,
     `\nHistories: ${played.server} of the whole server, ${played.model} of models, ${played.core} of the core alone, `
       + `${played.cluster} of a cluster.`,
-    `They have judged ${shareOf(verdicts)} statements, taken ${shareOf([...counts.transitions.values()])} transitions `
+    `They have judged ${countOf(verdicts)} statements, taken ${countOf([...counts.transitions.values()])} transitions `
       + `and run ${functions - missed} of ${functions} functions.`,
   ].join('\n');
 }

@@ -12,6 +12,10 @@ import type { Statement } from '../simulator/theorem.ts';
 const excuseNames = Object.keys(excuses) as ExcuseName[];
 const skipNames = Object.keys(skips) as Skip[];
 
+const INDENT = ' '.repeat(56);
+
+export const shareOf = (met: number, owed: number): string => (owed > 0 ? `${Math.floor((100 * met) / owed)} %` : '-');
+
 export const columns = (cells: readonly (number | string)[]): string =>
   cells.map((each) => String(each).padStart(9)).join('');
 
@@ -29,16 +33,19 @@ export function obligationsOf(counts: Counts, theorems: readonly Pick<Statement,
     const [met, excused, skipped] = outcomesOf(counts, theorem);
     const listOf = (title: string, names: readonly Outcome[]): string[] => {
       const reasons = names.flatMap((name) => (countOf(name) > 0 ? `${countOf(name)} ${name}` : []));
-      return reasons.length > 0 ? [`${' '.repeat(47)}${title}: ${reasons.join(', ')}`] : [];
+      return reasons.length > 0 ? [`${INDENT}${title}: ${reasons.join(', ')}`] : [];
     };
+    const [owed, dead] = [met + excused + skipped, countOf('dead-connection')];
+    const [alive, running] = [shareOf(met, owed - dead), shareOf(met, owed - dead - countOf('in-memory'))];
     return [
-      `  ${theorem.number.padEnd(5)}${columns([met + excused + skipped, met, excused, skipped])}  ${theorem.name}`,
+      `  ${theorem.number.padEnd(5)}${columns([owed, met, excused, skipped, shareOf(met, owed)])}  ${theorem.name}`,
+      ...(dead > 0 ? [`${INDENT}judged: ${alive} without dead connections, ${running} without crashes too`] : []),
       ...listOf('excused', excuseNames),
       ...listOf('skipped', skipNames),
     ];
   });
   return [
-    '            owed  =  met + excused + skipped',
+    '            owed  =  met + excused + skipped   judged',
     ...rows,
     '\n  docs/explanation/failure-model.md explains the excuses, and `npm run report -- --show skips` the skips.',
   ].join('\n');

@@ -37,10 +37,11 @@ export interface BookmarkChange {
   readonly doneAt: number;
 }
 
-/** The keys of the configuration whose limits can refuse a login, end a session that is detached, or do any harm. */
+/** The keys whose limits can refuse a login, end a detached session, stop a link, or do any harm. */
 const limitsOn = {
   login: /resourceLimit|maxConnections|[uU]nauthenticated|slowLogin/,
   resumption: /^resumption\.(sessions|\w+Bytes)|(resource|request)Limit|maxQueued|[uU]nauthenticated|(Second|burstMs)$/,
+  links: /^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)/,
   anything: /^(limits|accounts|resumption|offline)\.(?!acrossRestarts)|TimeoutMs$/,
 };
 
@@ -69,8 +70,7 @@ export class Conditions {
   readonly administered = new Set<string>();
   /** The accounts of which a client has asked for push notifications, to any service. */
   readonly withPush = new Set<string>();
-  /** By account: when a session of it last began, ended or changed, and when one was last found unresponsive. */
-  readonly #changedAt = new Map<string, number>();
+  /** By account: when a session of it was last found unresponsive. */
   readonly #unresponsiveAt = new Map<string, number>();
   readonly #loop: EventLoop;
 
@@ -91,7 +91,7 @@ export class Conditions {
 
   /** Whether the configuration lets links come up, and carry all that a history without a flood sends. */
   get areLinksSound(): boolean {
-    return !this.#hasChanged(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/);
+    return !this.#hasChanged(limitsOn.links) && !this.#hasChanged(/^limits\.(maxQueued|.*OfServers)/);
   }
 
   /** Whether no limit that ends a session or refuses a message can be reached: none is lowered, and nobody floods. */
@@ -113,20 +113,13 @@ export class Conditions {
     return this.#changedKeys.some((key) => keys.test(key));
   }
 
-  change(account: string): void {
-    this.#changedAt.set(account, this.#loop.now);
-  }
-
-  /** @param concerned the accounts whose sessions or contacts it may change
-   *  @param cause who has asked for it, if somebody has */
+  /** @param cause who has asked for it, if somebody has */
   noteIncident(
     kind: Incident['kind'],
     account: string,
-    concerned: readonly string[],
     cause: Pick<Incident, 'isByOperator' | 'isPending'> = { isByOperator: false, isPending: () => false },
   ): void {
     this.incidents.push({ kind, account, at: this.#loop.now, until: Infinity, ...cause });
-    for (const each of concerned) this.change(each);
   }
 
   /** A session of the account has a route, or may have, and its client does not read; for so long from now. */
@@ -145,16 +138,6 @@ export class Conditions {
       deafSince !== undefined && releasedAt >= since;
     if (this.#logins.some((login) => login.account === account && wasDeaf(login))) return false;
     return (this.#unresponsiveAt.get(account) ?? -Infinity) < since;
-  }
-
-  /** Whether nothing has happened to the account's sessions since the last rest. */
-  isSteady(account: string): boolean {
-    return this.isUnchanged(account) && this.isResponsive(account, this.restedAt);
-  }
-
-  /** The same, whether or not they read. */
-  isUnchanged(account: string): boolean {
-    return (this.#changedAt.get(account) ?? -Infinity) < this.restedAt;
   }
 
   /** A change of these kinds to the account of an address that was under way at some moment since a time. */

@@ -45,6 +45,9 @@ interface Terms {
   readonly excuses: readonly ExcuseName[];
 }
 
+/** Where the verdicts of one statement go. Each obligation is met, excused, skipped or violated. */
+export type Ledger = Pick<Obligations, 'check' | 'expect' | 'skip'>;
+
 export class Obligations {
   readonly #theorem: Terms;
   readonly #failures: Failures;

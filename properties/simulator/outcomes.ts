@@ -7,10 +7,11 @@ import type { Tracked } from '../specification/custody.ts';
 import { mayFindNobody, mayFindSomebody } from '../specification/reach.ts';
 import type { Session } from '../specification/sessions.ts';
 import type { Message } from './client/session.ts';
+import { DISTURBING } from './failures.ts';
 import type { Watcher } from './play.ts';
 import { firstOf } from './skips.ts';
 import type { Skip } from './skips.ts';
-import { readersOf, readingsOf, unsteadinessOf } from './theorems/messages.ts';
+import { isSteady, partiesOf, readersOf, readingsOf } from './theorems/messages.ts';
 import type { World } from './world.ts';
 
 /** Whether an account has read a message. */
@@ -100,11 +101,13 @@ export function noteOutcomes(world: World, context: Context, outcomes: Outcomes)
   const note = (outcome: MessageOutcome): void => void outcomes.set(`${outcome.message.id} ${outcome.when}`, outcome);
 
   function noteAtOnce(message: Message): void {
-    if (unsteadinessOf(world, message) !== undefined || message.content.endsWith('chat state')) return;
+    const [{ account, isAccepted }, { restedAt }] = [context.custodies.get(message.id), world.conditions];
+    if (!isAccepted || !isSteady(world, context, account) || message.content.endsWith('chat state')) return;
+    if (world.failures.find(DISTURBING, partiesOf(message), restedAt)) return;
+    if (world.blocks.mayPart(account, message.from.account, restedAt)) return;
     // Presence is traffic, and traffic decides when a dead line is noticed: so who is connected can differ, too.
-    const connected = world.connected.filter(({ account }) => account === bareOf(message.to));
     // A device that has had to log in again has repeated its first presence, which may opt out.
-    const clients = connected.map(({ jid, hasOptedOut }) => `${jid} ${hasOptedOut}`);
+    const clients = context.sessions.routesOf(account).map(({ jid, priority = 0 }) => `${jid} ${priority < 0}`);
     const premise = [message.to, ...clients.sort()].join();
     note({ message, when: 'at once', isRead: readersOf(world, message).length > 0, premise });
   }

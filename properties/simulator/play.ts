@@ -180,10 +180,7 @@ class Run {
     if (isLate) {
       await this.#wait(waitMs, 'acts');
       this.#watcher?.beforeLastPresence?.();
-      for (const session of sessions) {
-        world.conditions.change(session.account);
-        session.broadcast(0);
-      }
+      for (const session of sessions) session.broadcast(0);
       await this.#rest('acts');
     }
     // What is said finds the occupants that a failure has left behind (XEP-0045 §18.1.2).

@@ -6,6 +6,7 @@ export const skips = {
   removal: 'an account is removed, or the operator or a new password ends its sessions',
   'not-accepted': 'the sender has not learned that the server has the message',
   'not-reading': 'a client has stopped reading, or has lost its connection',
+  'dead-connection': 'the connection has died under a client that is owed its goodbyes',
   'session-ended': 'the stanza is only for one session, which has ended or has left the room',
   inactive: 'a client has said that nobody looks at it, so presence and chat states wait',
   invisible: 'the client has been invisible',

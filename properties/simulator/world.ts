@@ -186,7 +186,7 @@ export class World implements DeviceHost {
           const watched = this.unconfirmed?.watch(domain, reported, (stream) => {
             return this.siteOf(domain)?.server.driver.connectionOf(stream)?.transport;
           });
-          return this.recorder.watch(domain, watched ?? reported);
+          return this.recorder.watch(domain, watched ?? reported, core);
         },
         onError: (source, sentence) => void this.errors[source].push(sentence),
       });
@@ -386,11 +386,9 @@ export class World implements DeviceHost {
       if (device?.sessions.includes(session) && !wasDeaf && !wasSlow && !this.hasEnded(session))
         session.noteRead('conflict');
     }
-    this.conditions.change(login.account);
   }
 
   loginEnded(login: Login, session: Session | undefined): void {
-    this.conditions.change(login.account);
     if (session !== undefined && session !== login.resuming) this.sessions.push(session);
     for (const judge of this.judges) judge.loggedIn?.(login, session);
   }
@@ -411,8 +409,7 @@ export class World implements DeviceHost {
   }
 
   heard(session: Session, heard: Heard): void {
-    if (typeof heard === 'string') this.conditions.change(session.account);
-    else this.#record(session, heard);
+    if (typeof heard !== 'string') this.#record(session, heard);
     for (const judge of this.judges) judge.heard?.(session, heard);
   }
 
@@ -426,7 +423,7 @@ export class World implements DeviceHost {
     if (leftMs <= 0) return;
     this.loop.after(Math.max(0, leftMs - 2), () => {
       const isEnding = login.stream.releasedAt === undefined && (login.credential ?? credential) === credential;
-      if (isEnding) this.conditions.noteIncident('expiry', login.account, this.accounts);
+      if (isEnding) this.conditions.noteIncident('expiry', login.account);
     });
   }
 

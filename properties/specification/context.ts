@@ -1,12 +1,11 @@
 /** What the rules of the specification share. @module */
-import type { Obligations } from '../simulator/obligations.ts';
+import type { Ledger } from '../simulator/obligations.ts';
 import type { Custodies } from './custody.ts';
 import type { Premises } from './log.ts';
 import type { Sessions } from './sessions.ts';
 import type { statements } from './statements.ts';
 
-/** Where the verdicts of one statement go. Each obligation is met, excused, skipped or violated. */
-export type Ledger = Pick<Obligations, 'check' | 'expect' | 'skip'>;
+export type { Ledger };
 
 export interface Context {
   readonly premises: Premises;

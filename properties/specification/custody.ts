@@ -6,7 +6,7 @@ import type { Failure } from '../simulator/failures.ts';
 import { bareOf } from './log.ts';
 import type { Connection, Entry, Message, MessageItem, Moment, Premises, Stanza } from './log.ts';
 import { isAvailable } from './sessions.ts';
-import type { Session, Sessions } from './sessions.ts';
+import type { Knowledge, Session, Sessions } from './sessions.ts';
 
 /** No server gives up waiting for an acknowledgement sooner. */
 const MIN_PATIENCE_MS = 1_000;
@@ -82,7 +82,14 @@ export interface Tracked {
   readonly number: number;
   readonly itself: Custody;
   readonly error: Custody;
+  /** What the recipient's account knew each time that it decided. Only the last decision stands. */
+  readonly decisions: Knowledge[];
+  mayBeBlocked?: boolean;
+  /** Who has read a carbon, once for each. */
+  readonly carbons: Session[];
+  /** Its session, and when the server took it from that. */
   sender?: Session | undefined;
+  taken?: Moment;
   isAccepted?: boolean;
 }
 
@@ -150,6 +157,18 @@ export class Custodies {
         return;
       case 'sent':
         return this.#track(entry.message);
+      case 'decided': {
+        const [tracked, { mayBlock }] = [this.get(entry.message.id), this.#premises];
+        const [{ account, decisions }, { from, sentAt }] = [tracked, entry.message];
+        tracked.mayBeBlocked = mayBlock(account, from, sentAt) || mayBlock(from, account, sentAt);
+        return void decisions.push({ ...entry, routes: this.#sessions.routesOf(account) });
+      }
+      case 'read': {
+        const [{ item }, session] = [entry, this.#sessions.on(entry.connection)];
+        const isCarbon =
+          item.is === 'sent carbon' || (item.is === 'message' && item.form === 'carbon' && !item.isError);
+        return void (isCarbon && session && this.get(item.message.id).carbons.push(session));
+      }
       case 'accepted':
         this.get(entry.message.id).isAccepted = true;
         return;
@@ -183,7 +202,8 @@ export class Custodies {
 
   #track(message: Message): void {
     const [account, number] = [bareOf(message.to), this.all.size];
-    this.all.set(message.id, { message, account, number, itself: new Custody(), error: new Custody() });
+    const [itself, error] = [new Custody(), new Custody()];
+    this.all.set(message.id, { message, account, number, itself, error, decisions: [], carbons: [] });
   }
 
   #committed({ site, stanza, as, step, at }: Extract<Entry, { type: 'committed' }>): void {
@@ -198,7 +218,8 @@ export class Custodies {
     const { site } = connection;
     const custody = this.of(item);
     custody.consumptions.set(`${site} ${to}`, (custody.consumptions.get(`${site} ${to}`) ?? 0) + 1);
-    if (connection.peer === 'client' && !isError) this.get(message.id).sender = this.#sessions.on(connection);
+    if (connection.peer === 'client' && !isError)
+      Object.assign(this.get(message.id), { sender: this.#sessions.on(connection), taken: now });
     if (connection.peer === 'server') this.#unprocessed.set(custody, connection);
     if (custody.arrived !== undefined) return;
     custody.isCutOff ||= connection.peer === 'server' && this.#closed.has(connection);

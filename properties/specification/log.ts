@@ -1,5 +1,6 @@
-/** The log of one history, which is all that the specification sees. It has no XML, names no transport, and has nothing
- *  that a server says about itself. Not here: who records it (../simulator/environment/recorder.ts). @module */
+/** The log of one history, which is all that the specification sees. It has no XML and names no transport. A server
+ *  says only what its accounts knew, and when. Not here: who records it (../simulator/environment/recorder.ts).
+ *  @module */
 import type { Failure, Failures } from '../simulator/failures.ts';
 
 /** One connection of a server. */
@@ -28,6 +29,8 @@ export interface Message {
   readonly isDurable: boolean;
   /** It is of a kind that is archived (XEP-0313 §6.1.1). */
   readonly isLasting: boolean;
+  /** It is of a kind that has carbons; undefined where the server may choose (XEP-0280 §6.1). */
+  readonly isCopied?: boolean | undefined;
   readonly isFromProgram: boolean;
   readonly sentAt: number;
 }
@@ -86,10 +89,22 @@ export type Item =
   | { readonly is: 'retrieval' }
   | { readonly is: 'visibility'; readonly isInvisible: boolean }
   | { readonly is: 'client state'; readonly isActive: boolean }
+  | { readonly is: 'carbons'; readonly hasCarbons: boolean }
+  | { readonly is: 'sent carbon'; readonly message: Message }
   | { readonly is: 'bound'; readonly jid: string }
   /** Stream management (XEP-0198). A session without a token can't be resumed. */
   | { readonly is: 'enabled' | 'resumed'; readonly token: string | undefined }
   | { readonly is: 'closing tag' | 'stream error' | 'other' };
+
+/** What an account knows of a session that has not ended. One that a start has restored has no connection. */
+export interface Known {
+  readonly jid: string;
+  readonly connection: Connection | undefined;
+  readonly priority: number | undefined;
+  readonly hasCarbons: boolean;
+  readonly isDetached: boolean;
+  readonly isStalled: boolean;
+}
 
 /** How a client has read a connection, at its worst. */
 export type Pace = 'prompt' | 'slow' | 'stopped';
@@ -104,6 +119,9 @@ export type Event =
   | { readonly type: 'sent' | 'accepted'; readonly message: Message }
   /** A server has taken an item in, or has put one out; a client has read one. */
   | { readonly type: 'consumed' | 'written' | 'read'; readonly connection: Connection; readonly item: Item }
+  /** An event has changed what an account knows of its sessions. The account decides where a message goes. */
+  | { readonly type: 'known'; readonly account: string; readonly sessions: readonly Known[] }
+  | { readonly type: 'decided'; readonly message: Message }
   /** A server has consumed a client's acknowledgement of all messages that were written to it. */
   | { readonly type: 'acknowledged'; readonly connection: Connection }
   /** A server has consumed a client's request other than a ping. */
@@ -122,9 +140,9 @@ export type Event =
     }
   /** A server has no more use for a connection, or more than `limits.maxQueuedBytes` wait for its client. */
   | { readonly type: 'released' | 'overrun'; readonly connection: Connection }
-  /** A client has begun to read slowly, or has stopped. Its connection has ended. */
+  /** A client has begun to read slowly, or has stopped. Its connection has ended, perhaps under it. */
   | { readonly type: 'slowed'; readonly connection: Connection; readonly pace: Pace }
-  | { readonly type: 'disconnected'; readonly connection: Connection }
+  | { readonly type: 'disconnected'; readonly connection: Connection; readonly isCut?: boolean }
   /** A store keeps a stanza for an absent user or for one with presence, or has said that it has no room for it. */
   | {
       readonly type: 'committed';

@@ -1,6 +1,6 @@
 /** The first guarantee. A server decides about a message at some step after its arrival, by the states that the
  *  recipient's sessions have then. Each decision that is right for a possible state is allowed, and no other. Spec: RFC
- *  6121 §8.5. Not here: which of several sessions is chosen (../models/delivery). @module */
+ *  6121 §8.5. Not here: which of several sessions is chosen (choice.ts). @module */
 import { lostIn } from '../simulator/excuses.ts';
 import type { Excuse } from '../simulator/excuses.ts';
 import { firstOf } from '../simulator/skips.ts';
@@ -15,7 +15,7 @@ import type { Session, State } from './sessions.ts';
 const isConnected = ({ route }: State): boolean => route === 'connected';
 
 /** Whether a message goes to other sessions than one that it names. */
-const isForAnySession = ({ to, type }: Message): boolean =>
+export const isForAnySession = ({ to, type }: Message): boolean =>
   type === 'chat' || (!to.includes('/') && (type === 'normal' || type === 'headline'));
 
 /** Whether a message has a recipient at a step, in `every` possible state or in `some`. Availability plays no part. */
@@ -168,7 +168,7 @@ function judgeFirstPresence({ premises, sessions, ledgers }: Context, tracked: T
     const hasRead = itself.readings.some((copy) => copy.session === session && copy.item.form !== 'carbon');
     if (hasRead) ledgers.firstPresence.check(false);
     else if (sessions.isStalled(session)) ledgers.firstPresence.skip('not-reading');
-    else if (session.isPresenceInDoubt || itself.failureOf('store') !== undefined)
+    else if (session.isPresenceRefused || itself.failureOf('store') !== undefined)
       ledgers.firstPresence.skip('failure');
     else if (premises.mayBlock(account, message.from, message.sentAt)) ledgers.firstPresence.skip('block');
     else ledgers.firstPresence.check(`${message.name} passes by ${name}, whose presence had come`);

@@ -1,9 +1,11 @@
 /** The states that each session can be in. A server may put off what it has consumed until its store has answered. So a
- *  state is possible from the input that asks for it, and the one before stays possible until the server is idle. Spec:
- *  RFC 6120 §4.4, §7, RFC 6121 §4.2, §4.5, XEP-0186 §3, XEP-0198 §5. @module */
+ *  state is possible from the input that asks for it, and the one before stays possible until the server is idle. What
+ *  its account knows must be one of them. Spec: RFC 6120 §4.4, §7, RFC 6121 §4.2, §4.5, XEP-0186 §3, XEP-0198 §5.
+ *  @module */
 import type { Failure } from '../simulator/failures.ts';
+import type { Ledger } from '../simulator/obligations.ts';
 import { bareOf } from './log.ts';
-import type { Connection, Entry, Item, Moment, Pace, Premises } from './log.ts';
+import type { Connection, Entry, Item, Known, Moment, Pace, Premises } from './log.ts';
 
 export interface State {
   /** A `detached` session has no connection. It may be resumed, and may end at any time without a word. */
@@ -11,7 +13,13 @@ export interface State {
   /** Undefined without available presence. Nothing but a negative one has a say in whether a message is delivered. */
   readonly priority: number | undefined;
   readonly isActive: boolean;
+  readonly hasCarbons: boolean;
 }
+
+export type Route = Known & { readonly session: Session };
+
+/** What an account has known from some moment on. */
+export type Knowledge = Moment & { readonly routes: readonly Route[] };
 
 /** The steps in which a state is possible, both included. */
 interface Span {
@@ -20,7 +28,7 @@ interface Span {
   until: number;
 }
 
-const ENDED: State = { route: 'ended', priority: undefined, isActive: true };
+const ENDED: State = { route: 'ended', priority: undefined, isActive: true, hasCarbons: false };
 
 export const isEligible = ({ route, priority = 0 }: State): boolean => route === 'connected' && priority >= 0;
 export const isAvailable = (state: State): boolean => isEligible(state) && state.priority !== undefined;
@@ -45,10 +53,13 @@ export class Session {
   requested: Moment | undefined;
   /** When it last asked for another presence. */
   presence: Moment | undefined;
-  /** A store has failed meanwhile, so that the server may have kept the former one. */
-  isPresenceInDoubt = false;
+  /** A store has failed meanwhile, and the account has kept the former one. */
+  isPresenceRefused = false;
+  /** The server has ended it, and has yet to close its stream. */
+  isDismissed = false;
   isInvisible = false;
-  hasVisited = false;
+  /** The rests at which it was responsive. */
+  readonly rests: Moment[] = [];
   isFetching = false;
   /** The state that it will have once all of its input has taken effect. */
   latest: State = { ...ENDED, route: 'connected' };
@@ -70,18 +81,13 @@ export class Session {
 
   /** Makes a change possible from a step on. */
   change(change: Partial<State>, from: number): void {
-    const former = this.isPresenceInDoubt && !('priority' in change) ? this.statesIn(Infinity) : [this.latest];
     this.latest = { ...this.latest, ...change };
-    for (const priority of new Set(former.map((state) => ({ ...state, ...change }).priority)))
-      this.spans.push({ state: { ...this.latest, priority }, from, until: Infinity });
+    this.spans.push({ state: this.latest, from, until: Infinity });
   }
 
   /** All changes have taken effect. */
   settle(step: number): void {
-    const { route, priority, isActive } = this.latest;
-    const isLatest = (state: State): boolean =>
-      state.route === route && state.isActive === isActive && (state.priority === priority || this.isPresenceInDoubt);
-    for (const span of this.spans) if (span.until === Infinity && !isLatest(span.state)) span.until = step;
+    for (const span of this.spans) if (span.until === Infinity && span.state !== this.latest) span.until = step;
   }
 }
 
@@ -101,11 +107,44 @@ export class Sessions {
   readonly #premises: Premises;
   readonly #byConnection = new Map<Connection, Session>();
   readonly #paces = new Map<Connection, Pace>();
-  /** The sessions whose presence has yet to take effect. */
-  readonly #announcing = new Set<Session>();
+  /** The sessions whose presence has yet to take effect, and whether the store has refused their account anything. */
+  readonly #announcing = new Map<Session, boolean>();
+  readonly #knowledge = new Map<string, Knowledge[]>();
+  /** By account: the last step in which a session has asked for a change, or has had one. */
+  readonly #changed = new Map<string, number>();
+  readonly #idle: (Moment & { readonly site: string })[] = [];
+  readonly #ledger: Ledger;
 
-  constructor(premises: Premises) {
+  constructor(premises: Premises, ledger: Ledger) {
     this.#premises = premises;
+    this.#ledger = ledger;
+  }
+
+  /** What an account knows now. */
+  routesOf(account: string): readonly Route[] {
+    return this.#knowledge.get(account)?.at(-1)?.routes ?? [];
+  }
+
+  /** All that it has known in a range of steps. */
+  knowledgeOf(account: string, from: number, until = Infinity): Knowledge[] {
+    const all = this.#knowledge.get(account) ?? [];
+    return all.filter(({ step }, index) => step <= until && (all[index + 1]?.step ?? Infinity) >= from);
+  }
+
+  /** The same from some moment on, until its server waits for nothing. */
+  knowledgeUntilIdle(account: string, site: string, { step }: Moment): Knowledge[] {
+    return this.knowledgeOf(account, step, this.#idle.find((each) => each.step >= step && each.site === site)?.step);
+  }
+
+  /** The step by which a session has read all that was meant for it at some moment; Infinity if it reads no more. */
+  deadlineOf({ jid, rests }: Session, since: Moment): number {
+    const isHealed = (at: number): boolean => !this.#premises.failures.find(['store'], [jid], at, at);
+    return rests.find(({ step, at }) => step > since.step && isHealed(at))?.step ?? Infinity;
+  }
+
+  /** At a rest: whether the sessions of an account and their visits have stayed as they were since the one before. */
+  isUnchanged(account: string): boolean {
+    return (this.#changed.get(account) ?? 0) < (this.#rests.at(-2)?.step ?? 0);
   }
 
   /** The session that a connection carries, or has carried. */
@@ -137,11 +176,17 @@ export class Sessions {
   }
 
   take(entry: Entry): void {
+    const isChange = 'item' in entry && !['message', 'sent carbon', 'other'].includes(entry.item.is);
+    if (isChange) this.#changed.set(this.on(entry.connection)?.account ?? '', entry.step);
     switch (entry.type) {
       case 'consumed':
         return this.#consumed(this.#currentOn(entry.connection), entry.item, entry);
       case 'written':
         return this.#written(entry.connection, entry.item, entry);
+      case 'known':
+        return this.#learn(entry.account, entry.sessions, entry);
+      case 'decided':
+        return this.#judgeCauses(bareOf(entry.message.to), entry);
       case 'requested': {
         const session = this.on(entry.connection);
         if (session !== undefined) session.requested = entry;
@@ -163,8 +208,8 @@ export class Sessions {
         return this.#release(this.#currentOn(entry.connection), entry);
       case 'destroyed':
         if (entry.failure.kind !== 'store') return;
-        for (const session of this.#announcing)
-          session.isPresenceInDoubt ||= entry.failure.concerns?.has(session.account) === true;
+        for (const session of this.#announcing.keys())
+          if (entry.failure.concerns?.has(session.account)) this.#announcing.set(session, true);
         return;
       case 'stopping':
         for (const session of this.#at(entry.site).filter(({ latest }) => latest.route === 'connected')) {
@@ -175,10 +220,12 @@ export class Sessions {
       case 'exited':
         for (const session of this.#at(entry.site)) {
           this.#release(session, entry);
+          this.#knowledge.get(session.account)?.push({ ...entry, routes: [] });
           if (!this.#premises.savesSessions) session.change({ route: 'ended' }, entry.step);
         }
         return this.#settle(this.#at(entry.site), entry);
       case 'idle':
+        this.#idle.push(entry);
         return this.#settle(this.#at(entry.site), entry);
       case 'rest':
         this.#rests.push((this.rest = entry));
@@ -187,7 +234,45 @@ export class Sessions {
           if (absentMs > this.#premises.longestAbsenceMs(session.account))
             session.change({ route: 'ended' }, entry.step);
         }
+        for (const session of this.all) if (this.isResponsive(session)) session.rests.push(entry);
         return this.#settle(this.all, entry);
+    }
+  }
+
+  #learn(account: string, known: readonly Known[], now: Moment): void {
+    const routes = known.flatMap((each) => {
+      const session = (each.connection && this.on(each.connection)) ?? this.all.findLast(({ jid }) => jid === each.jid);
+      return session ? { ...each, session } : [];
+    });
+    // A server that ends a stream of its own accord says so only when the rooms have answered.
+    for (const { session } of this.#premises.mayBeDismissed(account, this.rest.at) ? this.routesOf(account) : []) {
+      session.isDismissed = session.latest.route === 'connected' && !routes.some((each) => each.session === session);
+      if (session.isDismissed) session.change({ route: 'ended' }, now.step);
+    }
+    this.#changed.set(account, now.step);
+    const before = this.#knowledge.get(account) ?? [{ step: 0, at: 0, routes: [] }];
+    this.#knowledge.set(account, [...before, { ...now, routes }]);
+    this.#judgeCauses(account, now);
+  }
+
+  /** What an account knows of each session must be possible by what its server has consumed and written. */
+  #judgeCauses(account: string, { step }: Moment): void {
+    for (const session of this.of(account)) {
+      const known = this.routesOf(account).find((each) => each.session === session);
+      if (known === undefined && session.latest.route === 'ended') continue;
+      const may = (isSo: (state: State) => boolean): boolean => session.statesIn(step).some(isSo);
+      const has = (route: State['route']): boolean => may((state) => state.route === route);
+      const causes = {
+        end: known || has('ended') || has('detached'),
+        // A resumption closes the former stream first.
+        'lost connection': !known?.isDetached || has('detached') || (has('ended') && has('connected')),
+        connection: !known || known.isDetached || has('connected'),
+        presence: !known || may(({ priority }) => priority === known.priority),
+        carbons: !known || may(({ hasCarbons }) => hasCarbons === known.hasCarbons),
+        stall: !known?.isStalled || session.blocks.length > 0,
+      };
+      const [wrong] = Object.entries(causes).find(([, hasCause]) => !hasCause) ?? [];
+      this.#ledger.check(wrong && `the account of ${session.name} is wrong about its ${wrong}`);
     }
   }
 
@@ -197,17 +282,22 @@ export class Sessions {
     else if (item.is === 'stream error') this.#interrupt(session, now.step);
     else if (item.is === 'client state') session.change({ isActive: item.isActive }, now.step);
     else if (item.is === 'retrieval') session.isFetching = true;
-    else if (item.is === 'visit') session.hasVisited = true;
+    else if (item.is === 'carbons') session.change({ hasCarbons: item.hasCarbons }, now.step);
     else if (item.is === 'presence') this.#announce(session, item.priority, now);
     else if (item.is === 'visibility') {
-      if (session.isInvisible && !item.isInvisible) this.#announce(session, undefined, now);
+      if (session.isInvisible && !item.isInvisible) {
+        this.#announce(session, undefined, now);
+        // A client stays as it is if the store has kept it from becoming invisible.
+        if (this.#premises.failures.find(['store'], [session.jid], session.begun.at))
+          this.#announcing.set(session, true);
+      }
       session.isInvisible = item.isInvisible;
     }
   }
 
   #announce(session: Session, priority: number | undefined, now: Moment): void {
-    if (!this.#announcing.has(session)) session.isPresenceInDoubt = false;
-    this.#announcing.add(session);
+    session.isPresenceRefused = false;
+    this.#announcing.set(session, this.#announcing.get(session) ?? false);
     session.presence = now;
     session.change({ priority }, now.step);
   }
@@ -227,24 +317,13 @@ export class Sessions {
     } else if (item.is === 'enabled' && session !== undefined) {
       session.counting = item;
       if (session.released !== undefined && item.token !== undefined) session.change({ route: 'detached' }, now.step);
-    } else if (item.is === 'closing tag' && session !== undefined) {
-      this.#allowDrain(session, now);
-      session.change({ route: 'ended' }, now.step);
-    }
+    } else if (item.is === 'closing tag' && session !== undefined) session.change({ route: 'ended' }, now.step);
   }
 
   #release(session: Session | undefined, now: Moment): void {
     if (session === undefined) return;
-    if (session.released === undefined) this.#allowDrain(session, now);
     session.released ??= now;
     this.#interrupt(session, now.step);
-  }
-
-  /** A server that ends a stream of its own accord says so only when the rooms have answered, and takes no message for
-   *  it meanwhile. So the session of a stream that is over now may have ended at any step since the last rest. */
-  #allowDrain({ account, hasVisited, spans }: Session, now: Moment): void {
-    if (hasVisited && this.#premises.mayBeDismissed(account, this.rest.at))
-      spans.push({ state: ENDED, from: this.rest.step + 1, until: now.step });
   }
 
   #interrupt(session: Session, step: number): void {
@@ -254,6 +333,12 @@ export class Sessions {
 
   #settle(sessions: readonly Session[], { step }: Moment): void {
     for (const session of sessions) {
+      const known =
+        this.#announcing.get(session) && this.routesOf(session.account).find((each) => each.session === session);
+      if (known && known.priority !== session.latest.priority) {
+        session.isPresenceRefused = true;
+        session.change({ priority: known.priority }, step);
+      }
       session.settle(step);
       this.#announcing.delete(session);
     }

@@ -1,8 +1,9 @@
 /** The specification of sessions, visits to rooms, the custody of messages, and authority. It reads a log entry by
  *  entry. Safety: it allows each entry. Liveness: after healing nothing is owed. It imports nothing of the server. Read
- *  log.ts, sessions.ts and custody.ts for its state, and reach.ts, visits.ts, delivery.ts, order.ts and authority.ts
- *  for its rules. @module */
+ *  log.ts, sessions.ts and custody.ts for its state, and reach.ts, choice.ts, visits.ts, delivery.ts, order.ts and
+ *  authority.ts for its rules. @module */
 import { Authority } from './authority.ts';
+import { judgeChoice } from './choice.ts';
 import type { Context } from './context.ts';
 import { Custodies } from './custody.ts';
 import type { Tracked } from './custody.ts';
@@ -23,7 +24,7 @@ export class Specification {
   readonly #waiting = new Set<Tracked>();
 
   constructor(premises: Premises, ledgers: Context['ledgers']) {
-    const sessions = new Sessions(premises);
+    const sessions = new Sessions(premises, ledgers.causes);
     this.context = { premises, ledgers, sessions, custodies: new Custodies(premises, sessions) };
     this.#visits = new Visits(this.context);
     this.#authority = new Authority(this.context);
@@ -59,6 +60,10 @@ export class Specification {
       this.#order.judge(context, tracked, copy);
       const fault = tracked.message.target === 'account' && misdeliveryOf(context, tracked, copy);
       if (fault !== false) context.ledgers.reach.check(fault);
+    }
+    for (const tracked of isLast ? context.custodies.all.values() : []) {
+      if (!tracked.message.isFromProgram && context.premises.accounts.includes(tracked.account))
+        judgeChoice(context, tracked);
     }
   }
 }

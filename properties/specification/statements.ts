@@ -16,6 +16,7 @@ export interface Statement {
 
 const LOSSES = ['dead-socket', 'in-memory', 'store-refused', 'link-down'] as const;
 const GIVEN_UP = 'whoever should read it blocks the other, or is removed';
+const HINDERED = 'the client reads no more; there is a block; it is a chat state for an inactive client';
 
 export const statements = {
   reach: {
@@ -66,6 +67,16 @@ export const statements = {
     excuses: [],
     spec: ['RFC 6121 §4.2.2', 'RFC 6121 §8.5.2.1.1'],
   },
+  choice: {
+    number: 'T1',
+    name: 'presence chooses which resources get a message',
+    statement:
+      'A message to a bare JID is read by the available resources with the highest priority, or by all connected ones '
+      + 'where none is available. Others read it only if these are away, or once the sessions have changed.',
+    unless: HINDERED,
+    excuses: [],
+    spec: ['RFC 6121 §8.5.2.1.1', 'DESIGN D3'],
+  },
   goodbye: {
     number: 'T2',
     name: 'nobody’s route closes before they have been told that they left',
@@ -92,7 +103,7 @@ export const statements = {
     name: 'a route drains for a bounded time',
     statement:
       'A server that has consumed a closing tag writes its own within `drainTimeoutMs` of the next rest, whatever the '
-      + 'rooms do.',
+      + 'rooms do. So does one that ends a session of its own accord.',
     excuses: [],
     spec: ['RFC 6120 §4.4', 'DESIGN D5'],
   },
@@ -165,6 +176,25 @@ export const statements = {
     unless: 'the reader has opted out, and reads stored messages when it opts in; the message is of type `error`',
     excuses: ['late', 'repeated'],
     spec: ['RFC 6120 §10.1', 'DESIGN D8'],
+  },
+  causes: {
+    number: 'T12',
+    name: 'what an account knows has its cause',
+    statement:
+      'An account has exactly the sessions, connections, priorities and wishes for carbons that follow from the input '
+      + 'of its server. It lags behind only while that server waits for its store.',
+    excuses: [],
+    spec: ['DESIGN D21'],
+  },
+  carbons: {
+    number: 'T13',
+    name: 'each device that wants copies has one',
+    statement:
+      'A client with carbons that neither sends nor gets a chat or normal message of its user reads one copy. '
+      + 'Nobody reads one of a headline, or of a notification of a node.',
+    unless: HINDERED,
+    excuses: [],
+    spec: ['XEP-0280 §6'],
   },
   survival: {
     number: 'T15',

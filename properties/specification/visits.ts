@@ -88,7 +88,7 @@ export class Visits {
   }
 
   /** The connection has ended without the closing tag. */
-  #disconnected(session: Session, visitor: Visitor, now: Moment): void {
+  #disconnected(session: Session, visitor: Visitor, now: Extract<Entry, { type: 'disconnected' }>): void {
     const { premises, sessions, ledgers } = this.#context;
     const { connection, counting, name, jid } = session;
     const { at: releasedAt } = session.released ?? now;
@@ -97,6 +97,7 @@ export class Visits {
     const goesOn = isSuspended ? premises.savesSessions : isResumable && visitor.closed === undefined;
     if (visitor.hasClosingTag || goesOn) return;
     const pace = sessions.paceOf(connection);
+    if (now.isCut === true) return ledgers.goodbye.skip('dead-connection');
     if (pace === 'stopped') return ledgers.goodbye.skip('not-reading');
     // A rest waits for a slow reader, so the server began to end this stream after the last one.
     const isTooSlow =
@@ -115,20 +116,20 @@ export class Visits {
     const isLate = waitedMs > premises.drainTimeoutMs;
     if (this.#drained.has(session.connection) || !(isOver || isLate)) return;
     this.#drained.add(session.connection);
-    if (visitor.closed === undefined) return;
+    if (visitor.closed === undefined && !session.isDismissed) return;
     ledgers.drain.check(isLate && `${session.name} has waited more than ${waitedMs} ms for the closing tag`);
   }
 
   #rest(session: Session, visitor: Visitor, now: Moment): void {
     const { premises, sessions, ledgers } = this.#context;
-    const { name, jid, latest, presence, isPresenceInDoubt } = session;
-    if (visitor.closed !== undefined) visitor.drainingSince ??= now.at;
+    const { name, jid, latest, presence, isPresenceRefused } = session;
+    if (visitor.closed !== undefined || session.isDismissed) visitor.drainingSince ??= now.at;
     this.#judgeDrain(session, visitor, now, session.released !== undefined);
     if (!sessions.isResponsive(session)) return;
     const state = latest.priority === undefined ? 'unavailable' : 'available';
     if (presence !== undefined && visitor.wasInvisible) ledgers.echo.skip('invisible');
     else if (presence !== undefined) {
-      const refusal = isPresenceInDoubt ? premises.failures.find(['store'], [jid], presence.at) : undefined;
+      const refusal = isPresenceRefused ? premises.failures.find(['store'], [jid], presence.at) : undefined;
       const fault = visitor.isAvailable !== (state === 'available') && `${name} is not told that it is ${state}`;
       ledgers.echo.expect({ key: name, parties: [jid], fault, excuse: () => citing('store-refused', refusal) });
     }

@@ -94,7 +94,7 @@ test('a run prints one screen unless it is verbose, and fails for a gap only whe
     ['', ' --require-coverage --verbose'].map((more) => run('run.ts', `--seed 1 --runs 1 --jobs 1${more}`)),
   );
   expect([usual!.code, strict!.code]).toEqual([0, 1]);
-  expect(strict!.stdout).toMatch(/owed += +met \+ excused \+ skipped\n[^]*machine transitions \(.*\d+ missed/);
+  expect(strict!.stdout).toMatch(/owed += +met \+ excused \+ skipped +judged\n[^]*machine transitions \(.*\d+ missed/);
   expect(strict!.stdout).toContain('NOT COVERED');
   const lines = usual!.stdout.trimEnd().split('\n');
   expect(lines.length).toBeLessThanOrEqual(32);

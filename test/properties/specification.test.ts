@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { Failures } from '../../properties/simulator/failures.ts';
 import { Obligations } from '../../properties/simulator/obligations.ts';
-import type { Claim, Connection, Credential, Event, Item, Message } from '../../properties/specification/log.ts';
+import type { Claim, Connection, Credential, Event, Item, Known, Message } from '../../properties/specification/log.ts';
 import { Specification } from '../../properties/specification/specification.ts';
 import { statements } from '../../properties/specification/statements.ts';
 
@@ -46,7 +46,7 @@ function messageOf(isLasting = true, more: Partial<Message> = {}) {
 }
 
 /** The verdicts of one statement, on a log that begins with the logins of Romeo and of Juliet's phone. */
-function verdictsOf(judged: keyof typeof statements, log: (Event | Event[])[]): string[] {
+function verdictsOf(judged: keyof typeof statements, log: (Event | Event[])[], hasLimit = false): string[] {
   const [failures, verdicts] = [new Failures(), [] as string[]];
   const ledgers = Object.entries(statements).map(([key, statement]) => {
     const note = (verdict: string) => void (key === judged && verdicts.push(verdict));
@@ -55,7 +55,7 @@ function verdictsOf(judged: keyof typeof statements, log: (Event | Event[])[]): 
   const premises = {
     ...{ accounts: [JULIET, ROMEO], hasArchive: true, savesSessions: false, drainTimeoutMs: 5, lingerMs: 5, failures },
     ...{ hasRoomFor: () => true, longestAbsenceMs: () => 1_000, mayBlock: () => false, wasRemoved: () => false },
-    ...{ mayBeDismissed: () => false, admins: [ROMEO], offlineWaitMs: 3, timerLatenessMs: 0 },
+    ...{ mayBeDismissed: () => hasLimit, admins: [ROMEO], offlineWaitMs: 3, timerLatenessMs: 0 },
   };
   const specification = new Specification(premises, Object.fromEntries(ledgers));
   const logins = [
@@ -87,6 +87,54 @@ describe('the first guarantee', () => {
     ['delivered after an opt-out', [optOut, idle, sent, told(phone, item)], ['violated']],
     ['stored in a race with a logout', [sent, consumed(phone, closingTag), stored], ['judged']],
   ])('%s', (_what, log, verdicts) => expect(verdictsOf('reach', log)).toEqual(verdicts));
+});
+
+describe('what an account knows', () => {
+  const plain = { jid: `${JULIET}/a`, priority: undefined, hasCarbons: false, isDetached: false, isStalled: false };
+  const knows = (ofPhone: Partial<Known>, ofDesk: Partial<Known> = {}): Event => ({
+    type: 'known',
+    account: JULIET,
+    sessions: [
+      { ...plain, connection: phone, ...ofPhone },
+      { ...plain, jid: `${JULIET}/b`, connection: desk, ...ofDesk },
+    ],
+  });
+  const login = written(desk, { is: 'bound', jid: `${JULIET}/b` });
+  const nobody: Event = { type: 'known', account: JULIET, sessions: [] };
+  const chat = messageOf(true, { isCopied: true });
+  const decided: Event = { type: 'decided', message: chat.item.message };
+  const [toPhone, toDesk] = [told(phone, chat.item), told(desk, chat.item)];
+  const carbon = told(desk, { ...chat.item, form: 'carbon' });
+  const [first, withCarbons] = [knows({ priority: 1 }), knows({ priority: 1 }, { hasCarbons: true })];
+
+  test.each<[keyof typeof statements, string, (Event | Event[])[], string]>([
+    ['causes', 'a presence that has come', [consumed(phone, presence(1)), first], 'judged'],
+    ['causes', 'a presence that nobody has sent', [first], 'violated'],
+    ['causes', 'a presence that waits for the store', [consumed(phone, presence(1)), decided], 'judged'],
+    ['causes', 'a presence that is ignored', [consumed(phone, presence(1)), idle, decided], 'violated'],
+    ['causes', 'carbons that nobody wants', [knows({ hasCarbons: true })], 'violated'],
+    ['causes', 'a connection that is not lost', [knows({ isDetached: true })], 'violated'],
+    ['causes', 'an end without a reason', [nobody], 'violated'],
+    ['choice', 'a presence before the decision', [first, decided, toPhone], 'judged'],
+    ['choice', 'the same, and both read', [first, decided, toPhone, toDesk], 'violated'],
+    ['choice', 'a presence after the decision', [decided, first, toPhone, toDesk], 'judged'],
+    ['choice', 'the same, and one reads', [decided, first, toPhone], 'violated'],
+    ['choice', 'a reading after the next rest', [first, decided, rest(), toPhone], 'violated'],
+    ['choice', 'only for one that is away', [knows({ priority: 1, isStalled: true }), decided, toPhone], 'violated'],
+    ['choice', 'no decision', [], 'violated'],
+    ['carbons', 'one copy', [withCarbons, decided, toPhone, carbon], 'judged'],
+    ['carbons', 'none', [withCarbons, decided, first, toPhone], 'violated'],
+    ['carbons', 'two', [withCarbons, decided, toPhone, carbon, carbon], 'violated'],
+    ['carbons', 'one that was asked for too late', [first, decided, withCarbons, toPhone, carbon], 'violated'],
+  ])('%s: %s', (statement, _what, log, verdict) => {
+    const verdicts = verdictsOf(statement, [login, knows({}), chat.sent, ...log]);
+    expect(verdicts.find((each) => each !== 'judged') ?? verdicts[0]).toBe(verdict);
+  });
+
+  test('a session that a limit ends has its stream closed in time', () => {
+    const ended = [login, knows({}), nobody, rest(), written(desk, closingTag), Array<Event>(6).fill(idle)];
+    expect(verdictsOf('drain', ended, true)).toEqual(['judged', 'violated']);
+  });
 });
 
 describe('a stored message', () => {

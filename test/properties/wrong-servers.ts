@@ -136,15 +136,15 @@ const ofFate = (name: Fate['fate'], change: Partial<Fate>) =>
 const silentOn = (report: 'onRefusal' | 'onFollowUp'): CheckOptions => ({
   wrapCore: (core) => ({ ...core, observe: (observer) => core.observe({ ...observer, [report]: () => {} }) }),
 });
-const withoutMarkers: CheckOptions = {
+const blindTo = (child: string): CheckOptions => ({
   wrapCore: (core) => ({
     ...core,
     step(input, at) {
-      if (input.type === 'stream.element') input.element.remove('displayed');
+      if (input.type === 'stream.element') input.element.remove(child);
       return core.step(input, at);
     },
   }),
-};
+});
 const intact = 'a message arrives as it was sent';
 const explained = 'every message has one explanation';
 
@@ -317,11 +317,13 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
     'a restart loses no notification of a chat',
   ],
   ['reads no bookmark', wrongStore('item.read', () => null), absentMembers],
-  ['takes no read marker', withoutMarkers, absentMembers],
+  ['takes no read marker', blindTo('displayed'), absentMembers],
   ['wakes twice', twice(/<notification/), notWoken],
   ['wakes before a client can acknowledge', withDelay(/^push /, (ms) => (ms === 15_000 ? 1 : ms)), notWoken],
   ['keeps push services when the operator changes a password', keepingPush, notWoken],
   ['gives a sleeping device ten minutes', withDelay(/^session /, () => 600_000), 'a sleeping device keeps its session'],
   ['leaves a stored message undated', rewritten(/<delay [^>]*>Offline Storage<.delay>/, () => ''), intact],
   ['calls a message written that it never writes', rewritten(/^<message.*<body>.*/s, () => '<message/>'), explained],
+  ['reads no priority', blindTo('priority'), 'what an account knows has its cause'],
+  ['passes a chosen desk by', without(/^<message to="[^"]*\/desk/), 'presence chooses which resources get a message'],
 ];

@@ -43,9 +43,8 @@ export class ClientStream {
   /** Since when the client has read nothing, because it has stopped or its line has died. */
   deafSince: number | undefined;
   wasDeaf = false;
-  /** The times for which it has stopped reading, and has read again afterwards. */
-  readonly #pauses: { readonly from: number; readonly until: number }[] = [];
   wasSlow = false;
+  isCut = false;
   readonly #end: End;
   readonly #framing: Framing;
   /** A WebSocket has no half-close (RFC 6455 §7.1.1), nor has BOSH. */
@@ -118,6 +117,7 @@ export class ClientStream {
   /** The line dies under the client, which gives the connection up. */
   cut(how: 'reset' | 'silence' | 'hang-up'): void {
     if (this.state === 'over') return how === 'reset' ? this.line.reset() : undefined;
+    this.isCut = true;
     this.#becomeDeaf();
     this.bosh?.stop(how);
     if (how === 'silence') this.line.silence();
@@ -133,17 +133,11 @@ export class ClientStream {
       this.#becomeDeaf();
       return input.pause();
     }
-    if (this.deafSince !== undefined) this.#pauses.push({ from: this.deafSince, until: this.line.loop.now });
     this.deafSince = undefined;
     this.wasSlow ||= bytesPerSecond < Infinity;
     if (bytesPerSecond < Infinity) this.#watcher?.slowed(this);
     input.bytesPerSecond = bytesPerSecond;
     input.resume();
-  }
-
-  /** Whether the client was reading nothing at a time. */
-  wasDeafAt(at: number): boolean {
-    return (this.deafSince ?? Infinity) <= at || this.#pauses.some(({ from, until }) => from <= at && at < until);
   }
 
   /** The elements that the server's kernel has accepted in full, and that the client will never read. */

@@ -42,6 +42,8 @@ export function requestIn(element: Element, messages: Messages, jid: string | un
   if (xmlns === NS.clientState) return { is: 'client state', isActive: name === 'active' };
   if (xmlns === NS.streams) return { is: 'closing tag' };
   const [payload] = element.getChildElements();
+  const wish = [element, payload].find((each) => each?.attrs.xmlns === NS.carbons);
+  if (wish !== undefined) return { is: 'carbons', hasCarbons: wish.name === 'enable' };
   if (payload?.is('enable', NS.push) === true) return { is: 'registration', node: payload.attrs.node ?? '' };
   if (payload?.attrs.xmlns === NS.retrieval || payload?.attrs.node === NS.retrieval) return { is: 'retrieval' };
   if (payload?.attrs.xmlns === NS.invisible) return { is: 'visibility', isInvisible: payload.name === 'invisible' };
@@ -56,6 +58,8 @@ export function requestIn(element: Element, messages: Messages, jid: string | un
  *  @param jid the full JID of the client, once it has one */
 export function itemsIn(element: Element, messages: Messages, jid: string | undefined): Item[] {
   const { name, attrs } = element;
+  const sent = element.getChild('sent', NS.carbons) && messages.get(messageIn(element, '')?.message.attrs.id ?? '');
+  if (sent !== undefined && attrs.type !== 'error') return [{ is: 'sent carbon', message: sent }];
   if (name === 'message') return [messageItemOf(element, messages) ?? claimIn(element) ?? OTHER];
   const notification = name === 'iq' ? notificationIn(element, 0) : undefined;
   if (notification) return [{ is: 'notification', node: notification.node, isTelling: notification.sender !== '' }];

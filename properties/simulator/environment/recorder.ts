@@ -2,12 +2,17 @@
  *  Not here: what the log means (../../specification), what failures destroy (holdings.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { AnyCall } from '../../../src/core/call.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input, StreamId } from '../../../src/core/input.ts';
+import type { Kernel } from '../../../src/core/kernel/kernel.ts';
+import { kernelIn } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
+import type { Account } from '../../../src/core/state/resources.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
 import { batchLength } from '../../../src/runtime/connection/output.ts';
+import { bareOf } from '../../specification/log.ts';
 import type { Connection, Entry, Event, Item, Message, Phase, Stanza } from '../../specification/log.ts';
 import { isStanza } from '../../world/acknowledging.ts';
 import { peek } from '../../world/parse.ts';
@@ -79,19 +84,55 @@ export class Recorder {
     if (connection !== undefined) this.record({ type: 'authenticated', connection, ...login });
   }
 
-  /** Records what the core of a new process consumes and writes. */
-  watch(site: string, core: Core): Core {
+  /** Records what the core of a new process consumes and writes, and what its accounts know.
+   *  @param inner the same without its wrappers */
+  watch(site: string, core: Core, inner: Core): Core {
     const process: Process = { site, connections: new Map(), requests: new Set() };
+    const { events, note } = this.#watchAccounts(process, inner);
     const step = (input: Input | AnyOrder, at: number): readonly Effect[] => {
       if (this.onEntry === undefined) return tell(core, input, at);
       this.#step += 1;
       this.#input(process, input);
       const effects = tell(core, input, at);
       for (const effect of effects) this.#effect(process, effect);
+      // Carbons are switched outside the steps of an account.
+      for (const account of kernelIn(inner)?.accounts.keys() ?? []) note(account);
+      for (const event of events.splice(0)) this.record(event);
       if (process.requests.size === 0) this.record({ type: 'idle', site });
       return effects;
     };
     return { ...core, step, order: step };
+  }
+
+  /** The events wait for the effects of their step, which name its new sessions. */
+  #watchAccounts({ connections }: Process, core: Core): { events: Event[]; note(account: BareJid): void } {
+    const { accounts, steps } = kernelIn(core) as Kernel;
+    const [events, last, { observer }] = [[] as Event[], new Map<string, string>(), steps];
+    const note = (account: BareJid): void => {
+      if (this.onEntry === undefined) return;
+      let key = '';
+      const open = [...(accounts.get(account)?.resources.values() ?? [])].filter(({ hasEnded }) => !hasEnded);
+      const sessions = open.map(({ jid, stream, isAvailable, priority, hasCarbons, isDetached, isStalled }) => {
+        key += [stream.id, isAvailable, priority, hasCarbons, isDetached, isStalled].join();
+        const connection = connections.get(stream.id);
+        return { jid, connection, priority: isAvailable ? priority : undefined, hasCarbons, isDetached, isStalled };
+      });
+      if (key !== (last.get(account) ?? '')) events.push({ type: 'known', account, sessions });
+      last.set(account, key);
+    };
+    steps.observer = (account, ...rest) => {
+      const ended = observer?.(account, ...rest);
+      return () => (ended?.(), note((account as Account).jid));
+    };
+    core.observe({
+      onDecision: ({ id = '', type, to }) => {
+        const message = this.#messages.get(id);
+        if (message?.target !== 'account' || (type === 'error' && message.type !== type)) return;
+        note(bareOf(to) as BareJid);
+        events.push({ type: 'decided', message });
+      },
+    });
+    return { events, note };
   }
 
   /** Records what clients read. */
@@ -133,7 +174,7 @@ export class Recorder {
   #heard(stream: ClientStream, heard: Heard): void {
     const connection = this.#clients.get(stream);
     if (connection === undefined) return;
-    if (heard === 'disconnected') return this.record({ type: 'disconnected', connection });
+    if (heard === 'disconnected') return this.record({ type: 'disconnected', connection, isCut: stream.isCut });
     const items = heard === 'closing tag' ? [{ is: heard } as const] : itemsIn(heard, this.#messages, connection.jid);
     for (const item of items) this.record({ type: 'read', connection, item });
   }

@@ -138,6 +138,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
         return { settings: parts.reduce(settingsFor, own), acts: [...first.acts, ...runs.flat()] };
       });
     })
+    .map(withVerdicts)
     .map(withGroup)
     .map(withConversations)
     .map(withClaims)
@@ -159,6 +160,24 @@ function settingsFor(drawn: Settings, { settings: own, isResumable }: Opening): 
     return isResumable && device === 0 ? { ...profile, management: 'resumption' } : profile;
   });
   return { ...drawn, profiles, ...own };
+}
+
+/** A flood across a block would leave a thousand messages without a verdict, and so does a sleeping session that a
+ *  message ends. So nobody blocks before a flood, and two phones of three come back after a quiet night. */
+function withVerdicts({ settings: drawn, acts }: History): History {
+  const flood = acts.findIndex((act) => act.do === 'flood');
+  const steered = acts.flatMap((act, index): Act[] => {
+    if (act.do === 'block' && index < flood) return [];
+    if (act.do !== 'doze' || act.how !== 'reset' || (drawn.seed + index) % 3 === 0) return [act];
+    // Those of the openings are to sleep through what follows.
+    return act.then === 'rest'
+      ? [act]
+      : [
+          { ...act, then: 700 },
+          { do: 'login', by: act.by, then: 'rest' },
+        ];
+  });
+  return { settings: drawn, acts: steered };
 }
 
 /** In one history of thirteen the first room is a group. A phone with push visits it at the beginning and in the

@@ -30,14 +30,6 @@ function pairOf(world: World, act: Pick<ActOf<'subscription'>, 'by' | 'to' | 'is
   return act.isReversed ? [other, one] : [one, other];
 }
 
-/** Does something that changes what a session is or gets. */
-function change(world: World, by: number, act: (session: Session) => void): void {
-  deviceOf(world, by).online((session) => {
-    world.conditions.change(session.account);
-    act(session);
-  });
-}
-
 /** @param name that of the act that sends it, so that its `id` is the same in a history with other presence */
 export function messageOf(
   world: World,
@@ -77,7 +69,7 @@ export const byClients: Performers<Exclude<Kind, Elsewhere>> = {
     world.noteUnresponsive(deviceOf(world, by).account);
     deviceOf(world, by).logIn(resume);
   },
-  close: (world, { by, how }) => change(world, by, (session) => close(world, session, how)),
+  close: (world, { by, how }) => deviceOf(world, by).online((session) => close(world, session, how)),
   message: (world, { by, to, isFull, type, content }, id) => {
     const { jid, account } = deviceOf(world, to);
     deviceOf(world, by).online((from) =>
@@ -114,11 +106,12 @@ export const byClients: Performers<Exclude<Kind, Elsewhere>> = {
     };
     deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, addresses[to], type)]));
   },
-  presence: (world, { by, priority, content }) => change(world, by, (session) => session.broadcast(priority, content)),
+  presence: (world, { by, priority, content }) =>
+    deviceOf(world, by).online((session) => session.broadcast(priority, content)),
   keepalive: (world, { by }) => deviceOf(world, by).online(({ stream }) => stream.keepAlive()),
-  unavailable: (world, { by }) => change(world, by, (session) => session.broadcast(undefined)),
+  unavailable: (world, { by }) => deviceOf(world, by).online((session) => session.broadcast(undefined)),
   invisible: (world, { by, is, probe }) =>
-    change(world, by, (session) => {
+    deviceOf(world, by).online((session) => {
       if (is && !session.isInvisible) session.endDirected();
       if (!is && session.isInvisible) session.priority = undefined;
       const { isInvisible: before } = session;
@@ -155,14 +148,14 @@ export const byClients: Performers<Exclude<Kind, Elsewhere>> = {
       ]);
     }),
   block: (world, act) =>
-    change(world, act.by, (session) => world.blocks[act.how](session, otherOf(world, act).account, act.is)),
+    deviceOf(world, act.by).online((session) => world.blocks[act.how](session, otherOf(world, act).account, act.is)),
   clientState: (world, { by, isActive }) =>
-    change(world, by, (session) => {
+    deviceOf(world, by).online((session) => {
       session.isActive = isActive;
       session.stream.send(`<${isActive ? 'active' : 'inactive'} xmlns="${NS.clientState}"/>`);
     }),
   carbons: (world, { by, is }) =>
-    change(world, by, (session) => {
+    deviceOf(world, by).online((session) => {
       session.hasCarbons = is;
       session.request(['set', `<${is ? 'enable' : 'disable'} xmlns="${NS.carbons}"/>`]);
     }),
@@ -173,12 +166,10 @@ export const byClients: Performers<Exclude<Kind, Elsewhere>> = {
       domain: deviceOf(world, by).domain,
     };
     if (what.includes('push')) world.conditions.withPush.add(deviceOf(world, by).account);
-    // What a client reads in its archive is not sent to it again.
-    if (what === 'read the archive') change(world, by, (session) => session.request(requests[what]()));
-    else deviceOf(world, by).online((session) => session.request(requests[what](addresses)));
+    deviceOf(world, by).online((session) => session.request(requests[what](addresses)));
   },
   retrieve: (world, { about, how }) =>
-    change(world, about, (session) => {
+    deviceOf(world, about).online((session) => {
       const andThen = (first: Iq, second: Iq): void =>
         session.request(first, ({ attrs }) => attrs.type === 'result' && session.request(second));
       if (how === 'count' || how === 'fetch') return session.request(retrieval[how]);
@@ -191,10 +182,10 @@ export const byClients: Performers<Exclude<Kind, Elsewhere>> = {
   join: (world, { by, room, nick }) => {
     const own = nickOf(deviceOf(world, by));
     const nicks = { own, shared: own.split('-')[0] as string, other: `${own}-2` };
-    change(world, by, (session) => enter(session, roomOf(world, room), nicks[nick]));
+    deviceOf(world, by).online((session) => enter(session, roomOf(world, room), nicks[nick]));
   },
   leave: (world, { by, room }) =>
-    change(world, by, (session) => {
+    deviceOf(world, by).online((session) => {
       const jid = roomOf(world, room);
       if (jid === GROUP) world.conditions.leavers.add(session.account);
       session.rooms.delete(jid);
@@ -207,7 +198,7 @@ export const byClients: Performers<Exclude<Kind, Elsewhere>> = {
     const { session } = deviceOf(world, by);
     const nick = session?.rooms.has(jid) === true ? session.view.rooms.get(jid)?.nick : undefined;
     if (nick !== undefined)
-      change(world, by, (own) => own.send(`<presence to="${jid}/${nick}"><show>away</show></presence>`));
+      deviceOf(world, by).online((own) => own.send(`<presence to="${jid}/${nick}"><show>away</show></presence>`));
   },
   say: (world, { by, room }, id) =>
     deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, roomOf(world, room), 'groupchat')])),
@@ -221,20 +212,19 @@ export const byClients: Performers<Exclude<Kind, Elsewhere>> = {
     visit(world, by, roomOf(world, room), (from) => [messageOf(world, id, from, roomOf(world, room), 'groupchat')]),
   push: (world, { by, is }) => deviceOf(world, by).online((session) => register(world, by, session, is)),
   doze: (world, { by, room, how }) =>
-    change(world, by, (session) => {
+    deviceOf(world, by).online((session) => {
       const { stream, account } = session;
       register(world, by, session, true);
       if (!session.rooms.has(roomOf(world, room))) enter(session, roomOf(world, room), nickOf(deviceOf(world, by)));
       world.loop.io(DOZE_MS, () => {
         world.noteUnresponsive(account);
-        world.conditions.change(account);
         if (how === 'frozen') stream.readAt(speeds.stopped);
         else stream.cut(how);
       });
     }),
   moderate,
   read: (world, { by, speed }) =>
-    change(world, by, ({ account, stream }) => {
+    deviceOf(world, by).online(({ account, stream }) => {
       if (speed === 'stopped') world.noteUnresponsive(account);
       stream.readAt(speeds[speed]);
     }),
@@ -278,7 +268,7 @@ function register(world: World, by: number, session: Session, isOn: boolean): vo
 }
 
 function visit(world: World, by: number, room: string, messagesOf: (from: Session) => Message[]): void {
-  change(world, by, (session) => {
+  deviceOf(world, by).online((session) => {
     if (!session.rooms.has(room)) enter(session, room, nickOf(deviceOf(world, by)));
     session.write(messagesOf(session));
   });
@@ -309,7 +299,6 @@ function moderate(world: World, { by, room, to, what }: ActOf<'moderate'>, id: s
   const others = occupants.filter(({ account }) => account !== owner.account);
   const target = others[to % others.length] ?? deviceOf(world, to);
   const nick = target.session?.view.rooms.get(jid)?.nick ?? nickOf(target);
-  for (const account of world.accounts) world.conditions.change(account);
   // A client that answers a room with an error is put out (XEP-0045 §18.1.2).
   const error = `<error type="cancel"><gone xmlns="${NS.stanzas}"/></error>`;
   if (what === 'refuse') return target.session?.send(`<message to="${jid}" type="error">${error}</message>`);

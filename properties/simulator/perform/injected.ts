@@ -13,10 +13,6 @@ function healIn({ conditions, loop }: World, ms: number): void {
   conditions.healsAt = Math.max(conditions.healsAt, loop.now + ms);
 }
 
-function changeAll({ accounts, conditions }: World): void {
-  for (const account of accounts) conditions.change(account);
-}
-
 /** @param whileDown what the operator does between the two processes */
 export function restart(world: World, site: Site, signal: Signal, whileDown?: () => Promise<void>): void {
   const onSignal = (): void => {
@@ -26,7 +22,6 @@ export function restart(world: World, site: Site, signal: Signal, whileDown?: ()
     world.unconfirmed?.signal(site.domain, kind);
     for (const session of online)
       if (kind === 'stop' && world.siteOf(session.jid) === site) session.noteRead('system-shutdown');
-    changeAll(world);
   };
   site.restart(signal, onSignal, whileDown);
 }
@@ -78,7 +73,6 @@ export const injected: Performers<'cut' | 'cutComponent' | 'abort' | 'link' | 'd
     if (aheadMs < DAY_MS) return;
     const { now } = world.loop;
     world.failures.add({ kind: 'clock', at: site.domain, from: now, until: Infinity, isOver: () => true });
-    changeAll(world);
   },
   restart: (world, { server, signal }) => restart(world, serverOf(world, server), signal),
 };

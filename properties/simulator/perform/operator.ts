@@ -25,7 +25,7 @@ import { restart } from './injected.ts';
 function note(world: World, kind: Incident['kind'], account: string, asker?: Session): () => void {
   let isAnswered = false;
   const isPending = (): boolean => asker !== undefined && !isAnswered && !world.hasEnded(asker);
-  world.conditions.noteIncident(kind, account, world.accounts, { isByOperator: !asker, isPending });
+  world.conditions.noteIncident(kind, account, { isByOperator: !asker, isPending });
   if (kind === 'removal') world.blocks.doubt(account);
   return () => void (isAnswered = true);
 }
@@ -202,7 +202,6 @@ export const byOperator: Performers<OfOperator> = {
       announce: ['server.announce', { text: id }],
     } as const;
     const [name, input] = operations[act.what];
-    if (act.what !== 'announce') for (const each of world.accounts) world.conditions.change(each);
     if (act.what !== 'announce') world.conditions.administered.add(room);
     operate(world, serverOf(world, act.room), name, input);
   },

@@ -76,6 +76,9 @@ export const absentMembers: Theorem = {
     const judge = (device: Device, message: Message, since: number, until: number): void => {
       const { account, registration } = device;
       const { id, sentAt } = message;
+      const isNamed = notifications.some(({ text }) => text.startsWith(`${id} `));
+      if (world.reports.fatesOf(id)[0]?.reason?.code === 'room-refused' && !world.readings.has(id))
+        return ledger.check(isNamed && `${describe(message)} is refused, and wakes a device`);
       const isWoken = notifications.some(({ node, at }) => node === registration.node && at >= since && at <= until);
       if (isWoken) return ledger.check(false);
       // A login cancels a notification that still waits, which may be that of an earlier message.

@@ -12,7 +12,6 @@ import { beliefs, blocking, strangers, toldOnce } from './presence.ts';
 import { discreet, notWoken } from './push-restraint.ts';
 import { wokenAcrossRestarts } from './push-restarts.ts';
 import { woken } from './push.ts';
-import { choice, copies } from './choice.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
 import { answers, continuity, liveness, resumption } from './sessions.ts';
 import { lasting, notHidden, wokenAtEnd } from './sleeping.ts';
@@ -22,7 +21,6 @@ import { occupants, roomMessages, rosters } from './views.ts';
 /** The specification first, then the other judges by number. At a rest they are judged in this order. */
 export const theorems: readonly Theorem[] = [
   ...specified,
-  choice,
   nothingStranded,
   answers,
   operationsAnswered,
@@ -40,7 +38,6 @@ export const theorems: readonly Theorem[] = [
   blocking,
   noErrors,
   monitors,
-  copies,
   archives,
   privateCopies,
   retention,

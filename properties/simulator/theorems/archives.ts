@@ -1,4 +1,4 @@
-/** T13 for every message: what the last clients find in their archives. Not here: carbons (choice.ts). @module */
+/** T13 for every message: what the last clients find in their archives. Not here: carbons. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Context } from '../../specification/context.ts';
@@ -75,28 +75,22 @@ export const privateCopies: Theorem = {
   number: 'T13',
   name: 'a private message in a room is archived once',
   statement: 'Two clients that share a nickname read a private message under the same identifier of their archive.',
-  unless: 'it races with a login or a failure; limits are lowered or flooded',
+  unless: 'it races with a login or a failure',
   excuses: [],
   spec: ['XEP-0045 §7.5', 'XEP-0313 §6.1', 'XEP-0359 §3'],
   judge: (world, ledger) => ({
     rested(phase) {
-      const { conditions, failures } = world;
       for (const message of phase === 'archives' ? world.messages.values() : []) {
         const { id, target, from, to, sentAt } = message;
         if (target !== 'occupant') continue;
         const [one, other] = (world.readings.get(id) ?? []).filter(({ how, session, message: read }) => {
-          const isSettled = failures.rests.some((rest) => rest > session.begunAt && rest <= sentAt);
+          const isSettled = world.failures.rests.some((rest) => rest > session.begunAt && rest <= sentAt);
           return how === 'live' && isSettled && read.attrs.to === session.jid && !read.getChild('delay', NS.delay);
         });
         if (one === undefined || other?.session.account !== one.session.account) continue;
-        const failure = failures.during(DISTURBING, [from.jid, to, one.session.jid], sentAt);
-        if (
-          ledger.skipIf({
-            limit: !conditions.isWithinLimits,
-            failure: failure ?? conditions.diskStalledUntil >= sentAt,
-          })
-        )
-          continue;
+        const isStalled = world.conditions.diskStalledUntil >= sentAt;
+        const failure = world.failures.during(DISTURBING, [from.jid, to, one.session.jid], sentAt) ?? isStalled;
+        if (one.archiveId !== other.archiveId && ledger.skipIf({ failure })) continue;
         ledger.check(one.archiveId !== other.archiveId && `${describe(message)} is archived for each of two clients`);
       }
     },

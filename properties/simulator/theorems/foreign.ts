@@ -24,7 +24,7 @@ export const foreignServers: Theorem = {
     'A link asks only for what the other server offers, and carries no stanza before authentication. Requests reach a '
     + 'sound server once and in order. Their sender reads an error at once where the server’s header is wrong, where '
     + 'it refuses the link, and where it hangs up without acknowledging. A stanza with a wrong address ends the link.',
-  unless: 'the sender’s account changes or doesn’t read; its server or store fails; limits are lowered or flooded',
+  unless: 'the sender’s account changes or doesn’t read; its server or store fails; links are limited or flooded',
   excuses: [],
   spec: ['RFC 6120 §4.7', 'RFC 6120 §8.1.1.2', 'RFC 6120 §10.4.3', 'XEP-0178 §3', 'XEP-0220 §2.1', 'XEP-0288 §2.1'],
   judge: (world, ledger) => {
@@ -32,11 +32,10 @@ export const foreignServers: Theorem = {
     const judged = new Set<ForeignServer>();
     const isSkipped = (session: Session): boolean => {
       const { conditions, failures, connected } = world;
-      const { jid, stream } = session;
+      const { jid } = session;
       return ledger.skipIf({
-        limit: !conditions.areLinksSound || !conditions.isWithinLimits,
-        'not-reading': !connected.includes(session) || stream.wasDeaf,
-        race: stream.openedAt >= conditions.restedAt,
+        limit: conditions.isFlooded || conditions.mayReachLimit('links', session.account),
+        'not-reading': !connected.includes(session),
         removal: hasCause(world, jid, conditions.restedAt),
         failure: failures.find([...RESTARTS, 'store'], [jid], conditions.restedAt),
       });

@@ -1,10 +1,9 @@
 /** What the theorems about messages share: which messages are judged when, and who has read them. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
+import type { Context } from '../../specification/context.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
-import { DISTURBING, siteOf } from '../failures.ts';
-import { firstOf } from '../skips.ts';
-import type { Skip } from '../skips.ts';
+import { siteOf } from '../failures.ts';
 import type { Reading, World } from '../world.ts';
 
 /** A message of a kind that waits for an absent user, or is answered with an error (RFC 6121 §8.5, XEP-0160). */
@@ -42,20 +41,6 @@ export const readingsOf = ({ readings }: World, { id, to }: Message): Reading[] 
 export const readersOf = ({ readings }: World, { id }: Message): Session[] =>
   (readings.get(id) ?? []).flatMap(({ how, session }) => (how === 'live' ? session : []));
 
-/** Why more than the server's own rules may have decided about a message that was sent since the last rest; undefined
- *  where the recipient's sessions have stayed as they were and have read everything, and nothing has failed. */
-export function unsteadinessOf(world: World, message: Message): Skip | undefined {
-  const { conditions, failures, blocks } = world;
-  const { to, from, acceptedAt } = message;
-  const { restedAt } = conditions;
-  const account = bareOf(to);
-  return firstOf({
-    'not-accepted': acceptedAt === undefined,
-    'not-reading': !conditions.isResponsive(account, restedAt),
-    race: !conditions.isUnchanged(account),
-    failure:
-      failures.find(DISTURBING, partiesOf(message), restedAt)
-      ?? world.connected.some((session) => session.account === account && world.refusalOf(session)),
-    block: blocks.mayPart(account, from.account, restedAt),
-  });
-}
+/** Whether the sessions of an account have stayed as they were since the last rest, and have read everything. */
+export const isSteady = ({ conditions }: World, { sessions }: Context, account: string): boolean =>
+  sessions.isUnchanged(account) && conditions.isResponsive(account, conditions.restedAt);

@@ -33,15 +33,17 @@ function mustBelieve(world: World, watcher: Session, subject: Session, disagreed
     [watcher.account, subject.account],
     [subject.account, watcher.account],
   ] as const;
-  if (disagreedAt >= watcher.begunAt) return undefined;
+  // After a failure, a server probes only those to whom its own roster shows a subscription.
+  if (disagreedAt >= watcher.begunAt && world.failures.find(LOSSY, pairs[0], watcher.begunAt)) return undefined;
+  const isInDoubt = conditions.hasGroups || disagreedAt >= watcher.begunAt;
   const isBlocked = pairs.some(([owner, other]) => blocks.hasBlocked(owner, other, world.loop.now));
   if (!isBlocked && blocks.mayPart(watcher.account, subject.account, world.loop.now)) return undefined;
   return sees({
     isBlocked,
     isShown: subject.priority !== undefined && !subject.isInvisible,
-    isSubscribed: conditions.hasGroups ? undefined : isSubscribed(world, watcher.account, subject.account),
-    // Which sessions directed presence has reached is not known, nor what one that does not listen has kept.
-    isListening: watcher.priority !== undefined && !watcher.wasInvisible ? true : undefined,
+    isSubscribed: isInDoubt ? undefined : isSubscribed(world, watcher.account, subject.account),
+    // Which sessions directed presence has reached is not known, nor what an invisible one has kept.
+    isListening: watcher.wasInvisible ? undefined : watcher.priority !== undefined,
     isDirected: [...subject.directed].some((to) => bareOf(to) === watcher.account) ? undefined : false,
     isWithdrawn: subject.everDirected.has(watcher.account) ? undefined : false,
   });
@@ -153,7 +155,8 @@ export const beliefs: Theorem = {
         // Only an available resource is told when others go, so the answer to another's probe holds for the moment.
         if (from === session.jid && heard.name === 'presence')
           listening[type === undefined ? 'add' : 'delete'](session);
-        if (session.wasInvisible || !listening.has(session)) judge.forgetBroadcasts();
+        const mayHaveProbed = session.everDirected.size > 0;
+        if (session.wasInvisible || (mayHaveProbed && !listening.has(session))) judge.forgetBroadcasts();
       },
       rested() {
         const { connected, accounts, loop } = world;

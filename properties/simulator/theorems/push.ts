@@ -2,6 +2,7 @@
  *  (push-restraint.ts), how long a session with push lasts (sleeping.ts). @module */
 import { defaultDelays } from '../../../src/core/config.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import type { Sessions } from '../../specification/sessions.ts';
 import { bounds } from '../bounds.ts';
 import type { Device } from '../client/device.ts';
 import type { Notification } from '../client/push-service.ts';
@@ -13,7 +14,7 @@ import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
-import { disturbanceOf, isAbout, isUnrestricted, isWorthwhile, loginsOf } from './push-causes.ts';
+import { disturbanceOf, isAbout, isWorthwhile, loginsOf } from './push-causes.ts';
 import { VISIT_LOSSES, excuseOfVisit } from './visits.ts';
 
 const SLACK_MS = bounds.timerSlackMs.value;
@@ -29,8 +30,7 @@ function isFor(world: World, device: Device, message: Message, isAbsent: boolean
     const isReflected = world.readings.get(id)?.some(({ session }) => session === from) === true;
     const isSeen = from.view.rooms.get(to)?.occupants.has(nick) === true;
     const isInside = device.sessions.at(-1)?.rooms.has(to) === true;
-    const isKnown = world.conditions.isUnchanged(account);
-    return isReflected && isSeen && isInside && isKnown && from.account !== account && from.isActive;
+    return isReflected && isSeen && isInside && from.account !== account && from.isActive;
   }
   if (target !== 'account' || bareOf(to) !== account || !contents[content].isStored) return false;
   return isAbsent ? type === 'chat' || to === account : type === 'chat' && to === device.jid;
@@ -47,7 +47,7 @@ interface Due {
 }
 
 /** What is due to a device for a message that was sent since the last rest. */
-function dueTo(world: World, ledger: Obligations, device: Device, message: Message): Due | undefined {
+function dueTo(world: World, known: Sessions, ledger: Obligations, device: Device, message: Message): Due | undefined {
   const { conditions, loop } = world;
   const { registration, account } = device;
   const { restedAt } = conditions;
@@ -60,8 +60,8 @@ function dueTo(world: World, ledger: Obligations, device: Device, message: Messa
     && logins.at(-1)?.stream === session.stream
     && (session.stream.deafSince ?? Infinity) <= message.sentAt;
   if (!(isAbsent || isFrozen) || !isFor(world, device, message, isAbsent)) return undefined;
+  if (message.target === 'room' && !known.isUnchanged(account)) return undefined;
   const isSkipped = ledger.skipIf({
-    'not-accepted': message.acceptedAt === undefined,
     race: registration.changedAt > restedAt,
     // A removal or a new password ends a registration, also one that has raced with it.
     removal: conditions.happened(['removal', 'password'], account, registration.requestedAt),
@@ -94,10 +94,10 @@ export const woken: Theorem = {
     + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it, '
     + 'counted from the last acknowledgement of an earlier one. After `pushBurst` notifications the next may take '
     + '`pushSpacingMs` longer.',
-  unless: 'it races with a change of the device or the account; the sender is blocked; limits are lowered or flooded',
+  unless: 'it races with a change of the device or the account; the sender is blocked',
   excuses: [...new Set([...LOSSES, ...VISIT_LOSSES]), 'slow-reader'],
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
-  judge: (world, ledger) => {
+  judge: (world, ledger, { sessions }) => {
     const sent: Message[] = [];
     const notifications: Notification[] = [];
     let dues: Due[] = [];
@@ -127,14 +127,6 @@ export const woken: Theorem = {
       // The error may have found no sender to read it.
       const isBounced = world.bounces.has(id) || world.reports.fatesOf(id).some(({ fate }) => fate === 'bounced');
       if ((hasRead === true && message.content !== 'call') || isBounced) return;
-      const isSkipped = ledger.skipIf({
-        race:
-          registration.changedAt >= sentAt
-          || loginsOf(world, device).some(({ begunAt }) => begunAt >= sentAt && begunAt <= until),
-        failure: (world.pushServiceOf(account)?.readySince ?? Infinity) > sentAt,
-        limit: !isUnrestricted(world, device, message),
-      });
-      if (isSkipped) return;
       const isWoken = notifications.some((each) => {
         const isInTime = each.at >= sentAt && each.at <= until;
         return (
@@ -143,6 +135,14 @@ export const woken: Theorem = {
           && (isAbsent && !isInBurst(due) ? isAbout(each, message) : each.text !== '')
         );
       });
+      const reasons = {
+        'not-accepted': message.acceptedAt === undefined,
+        race:
+          registration.changedAt >= sentAt
+          || loginsOf(world, device).some(({ begunAt }) => begunAt >= sentAt && begunAt <= until),
+        failure: (world.pushServiceOf(account)?.readySince ?? Infinity) > sentAt,
+      };
+      if (!isWoken && ledger.skipIf(reasons)) return;
       ledger.check(!isWoken && `${registration.node} is not woken for ${describe(message)}`, () => {
         const visitor = message.target === 'room' ? device.sessions.at(-1) : undefined;
         return (
@@ -157,7 +157,7 @@ export const woken: Theorem = {
       notified: (notification) => void notifications.push(notification),
       rested() {
         for (const message of sent.splice(0)) {
-          dues.push(...world.devices.flatMap((device) => dueTo(world, ledger, device, message) ?? []));
+          dues.push(...world.devices.flatMap((device) => dueTo(world, sessions, ledger, device, message) ?? []));
         }
         dues = dues.map(postpone);
         dues.filter((due) => deadlineOf(due) <= world.loop.now).forEach(judge);

@@ -2,6 +2,7 @@
  *  and requests are answered. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import { lingerOf } from '../../../src/runtime/limits.ts';
+import type { Context } from '../../specification/context.ts';
 import { bounds } from '../bounds.ts';
 import type { Session } from '../client/session.ts';
 import type { ClientStream } from '../client/stream.ts';
@@ -12,6 +13,7 @@ import { RESTARTS } from '../failures.ts';
 import type { SkipReasons } from '../skips.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
+import { isSteady } from './messages.ts';
 
 /** The stream errors with which a limit ends a stream (RFC 6120 §4.9.3). */
 const LIMIT_ERRORS = new Set<string | undefined>(['connection-timeout', 'policy-violation', 'resource-constraint']);
@@ -166,9 +168,9 @@ export const liveness: Theorem = {
 };
 
 /** Why what could answer a request may not be there, or may not read. */
-function obstaclesOf({ blocks, conditions }: World, session: Session, to: string, sentAt: number): SkipReasons {
-  const race = to !== bareOf(to) && !(conditions.isSteady(bareOf(to)) && sentAt >= conditions.restedAt);
-  return { race, block: blocks.mayPart(session.account, bareOf(to), sentAt) };
+function obstaclesOf(world: World, specified: Context, session: Session, to: string, sentAt: number): SkipReasons {
+  const race = to !== bareOf(to) && !(isSteady(world, specified, bareOf(to)) && sentAt >= world.conditions.restedAt);
+  return { race, block: world.blocks.mayPart(session.account, bareOf(to), sentAt) };
 }
 
 /** Whether an address is of a service that is switched off: its server takes that domain for another server's. */
@@ -183,7 +185,7 @@ export const answers: Theorem = {
   unless: 'it goes to a client that changes or doesn’t read, or across a block',
   excuses: ['in-memory', 'link-down', 'repeated'],
   spec: ['RFC 6120 §8.2.3', 'RFC 6120 §10.3'],
-  judge: (world, ledger) => ({
+  judge: (world, ledger, specified) => ({
     rested() {
       const { failures, loop } = world;
       for (const session of world.connected) {
@@ -191,7 +193,7 @@ export const answers: Theorem = {
           const parties = [session.jid, isUnserved(world, to) ? 'nowhere.test' : (to ?? session.jid)] as const;
           if (count === 0 && !failures.isHealed(parties, loop.now)) continue;
           session.requests.delete(id);
-          if (count === 0 && to !== undefined && ledger.skipIf(obstaclesOf(world, session, to, sentAt))) continue;
+          if (count === 0 && to && ledger.skipIf(obstaclesOf(world, specified, session, to, sentAt))) continue;
           ledger.check(
             count !== 1 && `${session.name} has ${count} answers to its request ${id} to ${to ?? 'its server'}`,
             () => {

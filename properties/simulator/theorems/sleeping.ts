@@ -1,68 +1,70 @@
 /** T16: how long the session of a device with push lasts without a connection. @module */
-import { bareOf } from '../../../src/judges/presence.ts';
+import { chosenFor } from '../../specification/choice.ts';
+import type { Context } from '../../specification/context.ts';
+import type { Copy, Tracked } from '../../specification/custody.ts';
+import type { Moment } from '../../specification/log.ts';
+import type { Session } from '../../specification/sessions.ts';
 import { bounds } from '../bounds.ts';
-import type { Message, Session } from '../client/session.ts';
 import type { Notification } from '../client/push-service.ts';
 import { ENDINGS } from '../conditions.ts';
 import { citing } from '../excuses.ts';
-import { DISTURBING, RESTARTS } from '../failures.ts';
+import { RESTARTS } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
-import type { Reading, World } from '../world.ts';
 import { describe, isDurable } from './messages.ts';
 import { isWorthwhile, loginsOf } from './push-causes.ts';
 import { excuseOfEnd, hasCause } from './sessions.ts';
 
 const SLACK_MS = bounds.timerSlackMs.value;
 
-/** Whether a message may wait for a session: no client of its account has confirmed it by a time, or the store has
- *  sent it to the session since. */
-function mayWaitFor(world: World, sleeper: Session, message: Message, since: number): boolean {
-  if (bareOf(message.to) !== sleeper.account || world.bounces.has(message.id)) return false;
-  const readings = (world.readings.get(message.id) ?? []).filter(({ session }) => session.account === sleeper.account);
-  const isConfirmed = ({ session, at }: Reading): boolean =>
-    at <= since && (at <= (world.readUntil.get(session) ?? 0) || session.stream.hasClosingTag);
-  return !readings.some(isConfirmed) || readings.some(({ session, at }) => session === sleeper && at > since);
+/** Whether a message may wait for a session: by a time its own copy was not confirmed or, without one, no other. */
+function waitsFor(sleeper: Session, tracked: Tracked, at: number): boolean {
+  const { account, itself } = tracked;
+  if (account !== sleeper.account || itself.arrived === undefined) return false;
+  const own = itself.copies.filter(({ session }) => session === sleeper);
+  const isConfirmed = ({ confirmed }: Copy): boolean => (confirmed?.at ?? Infinity) <= at;
+  return !(own.length > 0 ? own : itself.copies).some(isConfirmed);
 }
+
+/** When a session has ended for its account; Infinity until then. */
+function endOf({ sessions }: Context, session: Session): number {
+  const known = sessions.knowledgeOf(session.account, session.begun.step);
+  const last = known.findLastIndex(({ routes }) => routes.some((each) => each.session === session));
+  return known[last + 1]?.at ?? Infinity;
+}
+
+const sessionOf = ({ sessions }: Context, token: string | undefined): Session =>
+  sessions.all.find(({ counting }) => counting?.token === token) as Session;
 
 export const lasting: Theorem = {
   number: 'T16',
   name: 'a sleeping device keeps its session',
-  statement: 'A device with push can resume its session for `resumption.pushSeconds`, whatever is said in its rooms.',
-  unless: 'a message for its account waits; its rooms say more than 256 KiB; as for T9',
+  statement:
+    'A device with push can resume its session for `resumption.pushSeconds`, whatever is said in its rooms. '
+    + 'The session may end sooner once a message waits for it, but not within `resumption.seconds`.',
+  unless: 'its rooms say more than 256 KiB; as for T9',
   excuses: ['in-memory', 'store-refused'],
   spec: ['XEP-0198 §5', 'XEP-0357 §7'],
-  judge: (world, ledger) => {
-    /** By account: when something came for it that was not said in a room. */
-    const writtenAt = new Map<string, number>();
-    return {
-      sent({ to, target }) {
-        if (target === 'account') writtenAt.set(bareOf(to), world.loop.now);
-      },
-      submitted: ({ to }) => void writtenAt.set(bareOf(to), world.loop.now),
-      notified({ node, text, at }) {
-        if (text !== '' && world.messages.get(text.split(' ')[0] ?? '')?.target !== 'room')
-          writtenAt.set(bareOf(node), at);
-      },
-      loggedIn({ resuming, account, device: name }, session) {
-        const { conditions, loop } = world;
-        const { registration } = world.devices.find((each) => each.account === account && each.name === name) ?? {};
-        if (resuming === undefined || session === undefined || registration?.state !== 'on') return;
-        const since = world.readUntil.get(resuming) ?? -Infinity;
-        const deafSince = resuming.stream.deafSince ?? loop.now;
-        const awayMs = loop.now - deafSince;
-        const isWaiting = [...world.messages.values()].some((each) => mayWaitFor(world, resuming, each, since));
-        const isQuiet = !isWaiting && (writtenAt.get(account) ?? -1) < since && registration.changedAt <= deafSince;
-        const isEnded = resuming.stream.hasClosingTag || hasCause(world, account, resuming.stream.openedAt);
-        if (isEnded || awayMs < world.resumptionMs || awayMs > world.pushResumptionMs - SLACK_MS) return;
-        const limit = !conditions.isWithinLimits || conditions.hasChatter;
-        if (ledger.skipIf({ race: !isQuiet || conditions.isInDoubt(account), limit })) return;
-        ledger.check(
-          session !== resuming && `${resuming.name} has push, and can't resume its session after ${awayMs} ms`,
-          () => excuseOfEnd(world, resuming),
-        );
-      },
-    };
-  },
+  judge: (world, ledger, specified) => ({
+    loggedIn({ resuming, account, device: name }, session) {
+      const { conditions, loop } = world;
+      const { registration } = world.devices.find((each) => each.account === account && each.name === name) ?? {};
+      if (resuming === undefined || session === undefined || registration?.state !== 'on') return;
+      const deafSince = resuming.stream.deafSince ?? loop.now;
+      const awayMs = loop.now - deafSince;
+      const isEnded = resuming.stream.hasClosingTag || hasCause(world, account, resuming.stream.openedAt);
+      if (isEnded || awayMs < world.resumptionMs || awayMs > world.pushResumptionMs - SLACK_MS) return;
+      const sleeper = sessionOf(specified, resuming.counts?.id);
+      const waiting = [...specified.custodies.all.values()].filter((each) => waitsFor(sleeper, each, deafSince));
+      const until = Math.max(deafSince + world.resumptionMs, Math.min(...waiting.map(({ message }) => message.sentAt)));
+      const isEarly = session !== resuming && endOf(specified, sleeper) <= until - SLACK_MS;
+      const limit = conditions.mayReachLimit('resumption', account) || conditions.hasChatter;
+      const race = registration.changedAt > deafSince || conditions.isInDoubt(account);
+      if (isEarly && ledger.skipIf({ race, limit })) return;
+      ledger.check(isEarly && `${resuming.name} has push, and can't resume its session after ${awayMs} ms`, () =>
+        excuseOfEnd(world, resuming),
+      );
+    },
+  }),
 };
 
 export const wokenAtEnd: Theorem = {
@@ -74,7 +76,7 @@ export const wokenAtEnd: Theorem = {
   unless: 'the device or its account changes; another login has its name',
   excuses: ['store-refused'],
   spec: ['XEP-0357 §7', 'XEP-0198 §5'],
-  judge: (world, ledger) => {
+  judge: (world, ledger, specified) => {
     const notifications: Notification[] = [];
     return {
       notified: (notification) => void notifications.push(notification),
@@ -87,17 +89,20 @@ export const wokenAtEnd: Theorem = {
           const { stream } = session;
           if (registration.state !== 'on' || stream.closedAt !== undefined || stream.hasClosingTag) continue;
           const race = registration.changedAt > awakeAt || loginsOf(world, device).at(-1)?.stream !== stream;
-          if (ledger.skipIf({ race, removal: world.conditions.happened(ENDINGS, account, 0) })) continue;
+          const removal = world.conditions.happened(
+            ENDINGS,
+            account,
+            Math.min(session.begunAt, registration.requestedAt),
+          );
           // A crash or a limit can end the session before the device goes. After a limit, the stream still drains.
-          const restedAt = world.failures.rests.findLast((rest) => rest <= awakeAt && !stream.wasDeafAt(rest)) ?? 0;
-          const mayEndEarly = world.conditions.mayReachLimit('anything', account);
-          const limitAt = mayEndEarly ? Math.max(restedAt, stream.openedAt) : Infinity;
-          const since = Math.min(awakeAt, limitAt, stream.releasedAt ?? Infinity);
+          const endedAt = endOf(specified, sessionOf(specified, session.counts.id));
+          const since = Math.min(awakeAt, endedAt - 1, stream.releasedAt ?? Infinity);
           const own = notifications.filter(({ node, at }) => node === registration.node && at > since);
           const isWoken =
             own.some(({ text }) => text === '')
             || own.length >= bounds.pushBurst.value
             || (own.length > 0 && world.failures.find(RESTARTS, [account], awakeAt) !== undefined);
+          if (!isWoken && ledger.skipIf({ race, removal })) continue;
           // Only a crash needs what was stored before the device went away: the note of its session.
           const hasCrashed = world.failures.find(['crash'], [account], session.begunAt) !== undefined;
           ledger.check(!isWoken && `${registration.node} is not woken at the end of its session`, () =>
@@ -109,23 +114,23 @@ export const wokenAtEnd: Theorem = {
   },
 };
 
-/** Since when the one session of an account that acknowledges has been without a connection, at a time.
- *  @returns undefined where another may have had a message too, or where the session's time may have begun anew */
-function absenceOf(world: World, account: string, at: number): number | undefined {
-  const { conditions, devices } = world;
-  const sessions = world.sessions.filter((each) => each.account === account && each.begunAt <= at);
-  const logins = world.logins.filter((each) => each.account === account && each.begunAt <= at);
-  const [sleeper, second] = sessions.filter(({ counts }) => counts !== undefined);
-  const isKnown = logins.every(({ stream }) => sessions.some(({ streams }) => streams.includes(stream)));
-  if (sleeper === undefined || second !== undefined || !isKnown) return undefined;
-  const ends = logins.map(({ stream }) => {
-    const isInvolved = stream.wasDeaf || stream.wasSlow || sleeper.streams.includes(stream);
-    return isInvolved ? (stream.releasedAt ?? Infinity) : 0;
-  });
-  const since = Math.max(...ends);
-  const registration = devices.find((device) => device.sessions.includes(sleeper))?.registration;
-  const isSame = !conditions.withPush.has(account) || (registration?.state === 'on' && registration.changedAt <= since);
-  return isSame && !conditions.happened(ENDINGS, account, 0) ? since : undefined;
+/** For how long a message has waited for each session without a connection, from its arrival until a time. */
+function waitsOf({ sessions }: Context, tracked: Tracked, arrived: Moment, until: number): Map<Session, number> {
+  const [since, waits] = [new Map<Session, number>(), new Map<Session, number>()];
+  const all = sessions.knowledgeOf(tracked.account, arrived.step).filter(({ at }) => at < until);
+  for (const [index, known] of all.entries()) {
+    const chosen = chosenFor(tracked, known);
+    const sleepers = known.routes.flatMap(({ session, isDetached }) =>
+      isDetached && chosen.includes(session) ? session : [],
+    );
+    for (const session of since.keys()) if (!sleepers.includes(session)) since.delete(session);
+    for (const session of sleepers) {
+      const from = since.get(session) ?? Math.max(known.at, arrived.at);
+      since.set(session, from);
+      waits.set(session, Math.max(waits.get(session) ?? 0, (all[index + 1]?.at ?? until) - from));
+    }
+  }
+  return waits;
 }
 
 export const notHidden: Theorem = {
@@ -134,30 +139,21 @@ export const notHidden: Theorem = {
   statement:
     'A session without a connection keeps text, an invitation or a call from the other clients and from the store '
     + 'for at most `resumption.seconds`, though it has push.',
-  unless: 'another session of the account acknowledges; it races with a failure or a block; limits are lowered',
   excuses: [],
   spec: ['XEP-0198 §5', 'XEP-0357 §7'],
-  judge: (world, ledger) => {
-    const { blocks, conditions, failures, loop, reports } = world;
-    const open = new Set<Message>();
-    return {
-      sent: (message) => void (isDurable(message) && isWorthwhile(message) && open.add(message)),
-      rested() {
-        for (const message of open) {
-          const { id, from, to, sentAt, acceptedAt = Infinity } = message;
-          const until = reports.endedAt.get(id) ?? loop.now;
-          const failure = failures.find([...DISTURBING, 'clock'], [from.jid, to], sentAt, until);
-          if (reports.endedAt.has(id) || failure !== undefined) open.delete(message);
-          const arrivedAt = failures.rests.find((rest) => rest > acceptedAt) ?? Infinity;
-          const since = until <= arrivedAt ? undefined : absenceOf(world, bareOf(to), until);
-          if (since === undefined || since > until) continue;
-          const waitedMs = until - Math.max(since, arrivedAt);
-          const isLate = waitedMs > world.resumptionMs + bounds.livenessSlackMs.value;
-          const block = blocks.mayPart(bareOf(to), from.account, sentAt);
-          if ((isLate || !open.has(message)) && !ledger.skipIf({ failure, block, limit: !conditions.isWithinLimits }))
-            ledger.check(isLate && `${describe(message)} waits ${waitedMs} ms for a session without a connection`);
+  judge: (world, ledger, specified) => ({
+    rested(phase) {
+      for (const message of phase === 'last login' ? world.messages.values() : []) {
+        const tracked = specified.custodies.get(message.id);
+        const { arrived } = tracked.itself;
+        if (arrived === undefined || !isDurable(message) || !isWorthwhile(message)) continue;
+        const crashedAt = tracked.itself.failureOf('crash')?.from ?? Infinity;
+        const until = Math.min(world.reports.endedAt.get(message.id) ?? world.loop.now, crashedAt);
+        for (const [{ name }, ms] of waitsOf(specified, tracked, arrived, until)) {
+          const isLate = ms > world.resumptionMs + bounds.livenessSlackMs.value;
+          ledger.check(isLate && `${describe(message)} waits ${ms} ms for ${name}, which has no connection`);
         }
-      },
-    };
-  },
+      }
+    },
+  }),
 };

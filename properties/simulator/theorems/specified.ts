@@ -50,7 +50,10 @@ function messageOf(
   const { type } = asRouted(sent);
   const isDurable =
     target === 'account' && contents[content].isStored && (type === 'chat' || (type === 'normal' && !isFromProgram));
+  // What is neither chat nor text is copied if it belongs to a conversation (XEP-0280 §6.1).
+  const isCopied = contents[content].isCopied && (type === 'chat' || (type === 'normal' && content !== 'event'));
   const kind = {
+    isCopied: type === 'normal' && content === 'subject' ? undefined : isCopied,
     isDurable,
     isLasting: isDurable && contents[content].isArchived,
     isChatState: content.endsWith('chat state'),

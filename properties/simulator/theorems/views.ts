@@ -8,7 +8,7 @@ import type { Excuse } from '../excuses.ts';
 import { LOSSY } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
-import { describe, readersOf } from './messages.ts';
+import { describe, isSteady, readersOf } from './messages.ts';
 import { VISIT_LOSSES, excuseOfVisit } from './visits.ts';
 
 /** What an item shows of each state: `subscription`, and `ask` (RFC 6121 §2.1.2). */
@@ -105,7 +105,7 @@ export const roomMessages: Theorem = {
   unless: 'the occupant changes meanwhile, or does not read',
   excuses: [...VISIT_LOSSES, 'in-memory', 'repeated'],
   spec: ['XEP-0045 §7.4', 'RFC 6120 §10.1'],
-  judge: (world, ledger) => {
+  judge: (world, ledger, specified) => {
     const { conditions, failures } = world;
     const said: Message[] = [];
     const lastRead = new Map<string, Message>();
@@ -142,7 +142,7 @@ export const roomMessages: Theorem = {
           for (const session of occupantsOf(world, message.to))
             if (
               readersOf(world, message).includes(session)
-              || !ledger.skipIf({ race: !conditions.isSteady(session.account) })
+              || !ledger.skipIf({ race: !isSteady(world, specified, session.account) })
             )
               judgeReach(message, session);
         }
