@@ -20,6 +20,7 @@ export async function runTests(folder: string, files: readonly string[]): Promis
   const report = join(folder, 'report.json');
   const test = {
     include: files,
+    setupFiles: ['causes.js'],
     // One worker loads the package once.
     isolate: false,
     maxWorkers: 1,
@@ -32,6 +33,11 @@ export async function runTests(folder: string, files: readonly string[]): Promis
     reporters: ['minimal', ['json', { outputFile: report }]],
   };
   writeFileSync(join(folder, 'vitest.config.js'), `export default ${JSON.stringify({ cacheDir: 'cache', test })};`);
+  // The report leaves out an error's cause, which is where fast-check puts what a property has thrown.
+  writeFileSync(
+    join(folder, 'causes.js'),
+    "import fc from 'fast-check'; fc.configureGlobal({ includeErrorInReport: true });",
+  );
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('VITEST')));
   const command = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--configLoader=native'];
   const child = spawn(process.execPath, command, { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'] });
