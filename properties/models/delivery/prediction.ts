@@ -8,7 +8,7 @@ import { Facts, nameOf, readingOf, subjectOf } from './facts.ts';
 import { isConversation, isCopied, isPassing, isPrivateInRoom, isStorable, mayStay } from './message.ts';
 import type { Message } from './message.ts';
 import { admits, chosenOf, denies, hasOptedOut, isAvailable, isRefusal } from './verdict.ts';
-import { verdictOf, withoutLists } from './verdict.ts';
+import { verdictOf, withheldFrom, withoutLists } from './verdict.ts';
 import type { Account, Client, Verdict } from './verdict.ts';
 
 export const MALFORMED = '@';
@@ -96,6 +96,7 @@ export class Prediction {
     if (isFull || !account.exists) return this.refuse(message);
     if (archiving === 'due') this.archive(account, message);
     account.stored += 1;
+    account.waiting.push(message);
     account.hasStored = true;
     this.facts.add(subjectOf(`${account.jid} stores`, message), nameOf(message));
     this.#copyReceived(account, message, account.clients.filter(hasOptedOut));
@@ -163,7 +164,8 @@ export class Prediction {
     // What is stored goes out before it, but not before an error that no archive has.
     const readers =
       message.type === 'error' && archiving === 'none' ? receivers.filter((each) => !chosen.includes(each)) : receivers;
-    if (!readers.every(hasOptedOut)) account.stored = 0;
+    const eligible = readers.filter((each) => !hasOptedOut(each));
+    if (eligible.length > 0) account.stored = (account.waiting = withheldFrom(account, eligible)).length;
     if (receivers.length === 0) this.#unreceived.push({ message, archiving });
     account.hasStored ||= verdict.reach !== 'route' && !receivers.some(isAvailable);
   }

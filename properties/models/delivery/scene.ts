@@ -14,7 +14,7 @@ import { drawParts, xmlOf } from './message.ts';
 import type { Message } from './message.ts';
 import { Prediction } from './prediction.ts';
 import type { Premises } from './prediction.ts';
-import { Account, LISTS, isAvailable } from './verdict.ts';
+import { Account, LISTS, isAvailable, withheldFrom } from './verdict.ts';
 import type { Client } from './verdict.ts';
 import { Witness, filter } from './witness.ts';
 
@@ -127,8 +127,10 @@ export class Scene extends Stage {
     const facts = await this.#observe();
     this.#sent = [];
     this.predicted = new Prediction(this.#premises);
-    for (const account of this.accounts.values())
+    for (const account of this.accounts.values()) {
       account.stored = Number(facts.of(`stored messages of ${account.jid}`));
+      account.waiting = account.waiting.filter((message) => this.witness.isWaiting(account.jid, message));
+    }
   }
 
   /** Until the step is judged. */
@@ -165,9 +167,13 @@ export class Scene extends Stage {
     const { run, predicted } = this;
     await run.rest();
     this.faults.heal();
-    for (const { jid, stored, clients } of this.accounts.values()) {
+    for (const account of this.accounts.values()) {
+      const { jid, stored, clients } = account;
       // A client without presence gets the stored messages after a wait (DESIGN D17), which may end in any step.
-      const counts = clients.every(isAvailable) ? [stored] : [stored, 0];
+      const counts = [
+        stored,
+        ...clients.flatMap((each) => (isAvailable(each) ? [] : withheldFrom(account, [each]).length)),
+      ];
       predicted.facts.allow(`stored messages of ${jid}`, counts.map(String));
     }
     predicted.facts.judge(run, await this.#observe(), (subject) => unless?.test(subject) === true);

@@ -31,6 +31,8 @@ export class Account {
   /** How many messages are stored, and whether any may ever have been stored or set aside. */
   stored = 0;
   hasStored = false;
+  /** The stored messages that were predicted. */
+  waiting: Message[] = [];
   /** The messages of which its clients have had copies, by direction, other side and `id`. */
   readonly copied = new Set<string>();
   /** Its own messages that no error has returned, by other side and `id`: archived ones, and with their sender those
@@ -63,6 +65,10 @@ export function denies(who: Client | Account, what: 'messages' | 'everything', p
 
 export const admits = (who: Client | Account, message: Message): boolean =>
   ![message.from, relayedFor(message)].some((peer) => peer !== undefined && denies(who, 'messages', peer));
+
+/** The stored messages that stay when these clients read the store, since only their active lists deny them. */
+export const withheldFrom = (account: Account, readers: readonly Client[]): Message[] =>
+  account.waiting.filter((message) => admits(account, message) && !readers.some((each) => admits(each, message)));
 
 /** Nobody answers a headline or an error. */
 export function refusal({ type }: Message): Verdict {

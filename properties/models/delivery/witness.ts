@@ -37,7 +37,7 @@ export class Witness {
   #identifiers = new Facts();
   /** By account, as they were at the last rest: the number of its last archived message, and its offline store. */
   readonly #lastArchived = new Map<string, number>();
-  readonly #stored = new Map<string, readonly { readonly sequence: number; readonly name: string }[]>();
+  readonly #stored = new Map<string, readonly { sequence: number; aside: unknown; message: Element; name: string }[]>();
 
   /** Serves the domain `bots`. */
   readonly extension: Feature = {
@@ -73,6 +73,13 @@ export class Witness {
       this.facts.add(subjectOf(`${account} stores`, message.attrs), labelOf(message));
     this.facts.add(`stored messages of ${account}`, String(waiting.length));
     this.#stored.set(account, now);
+  }
+
+  /** Whether a message was in the store, and not set aside, when that was last noted. */
+  isWaiting(account: string, { id }: Message): boolean {
+    return (
+      this.#stored.get(account)?.some(({ aside, message }) => aside === undefined && message.attrs.id === id) === true
+    );
   }
 
   /** What comes out of the store is the subject of other models; here it must only come first. */

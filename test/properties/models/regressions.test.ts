@@ -19,6 +19,7 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['a store that fails does not tell of a block', followsTheTables, 1173006814],
   ['a returned message that a list denies is dropped for that list', followsTheTables, 634006366],
   ['an error that a full store refuses has still returned its message', followsTheTables, 1270244028],
+  ['a stored message that only an active list denies stays', followsTheTables, 1410829948],
   ['a held message keeps its time when its home moves', homesLookLikeOneCore, 510438224],
   ['unavailable presence to a bare JID leaves that to a full JID', homesLookLikeOneCore, 1812472842],
   ['the answer to a probe may wait for the store', contactsElsewhere, 510433821],
