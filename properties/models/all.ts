@@ -22,6 +22,7 @@ import { archivedOnce } from './delivery/rooms.ts';
 import { followsTheTables } from './delivery/tables.ts';
 import type { Model } from './model.ts';
 import { operationsTakeEffect } from './operations/operations.ts';
+import { eventsArrive } from './operations/webhooks.ts';
 import { presenceOnArrival } from './presence/arrival.ts';
 import { contactsElsewhere } from './presence/contacts.ts';
 import { groupMembers } from './presence/groups.ts';
@@ -117,6 +118,7 @@ export const models: readonly Model[] = [
 
   // Operations
   operationsTakeEffect,
+  eventsArrive,
 
   // BOSH
   boshRequests,

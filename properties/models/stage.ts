@@ -54,6 +54,7 @@ export class Stage {
   readonly #stepMs: number | undefined;
   readonly #readElsewhere: Heard[] = [];
   #messages = 0;
+  #node: SingleNode | undefined;
 
   /** @param stepMs how long a step takes; by default, until the world is at rest */
   constructor(run: ModelRun, stepMs?: number) {
@@ -66,6 +67,7 @@ export class Stage {
     const { node, hasGateway, pageSize = Infinity, wrapStore: outer = (store) => store, ...wrappers } = options;
     const wrapStore = (store: FullStore): FullStore => outer(faults.wrapStore(store));
     faults.pageSize = pageSize;
+    this.#node = node;
     this.world = await run.start(settings, { ...wrappers, wrapStore, ...(node && { wrapCore: node.wrapCore }) });
     if (node !== undefined) {
       run.say(`${node.shards} shards`);
@@ -113,6 +115,15 @@ export class Stage {
   async act(words: string, deed: () => void): Promise<void> {
     this.run.say(words);
     deed();
+    await this.settle();
+  }
+
+  /** Ends the server or all of its homes, and starts them again. */
+  async restartServer(signal: 'SIGTERM' | 'SIGKILL', whileDown = async (): Promise<void> => {}): Promise<void> {
+    this.run.say(`the server ${signal === 'SIGTERM' ? 'stops' : 'is killed'}`);
+    this.gateway = undefined;
+    if (this.#node === undefined) this.site.restart(signal, () => {}, whileDown);
+    else await this.#node.restart(this.world, signal === 'SIGTERM', whileDown);
     await this.settle();
   }
 

@@ -76,14 +76,6 @@ class Scene extends Stage {
     }
   }
 
-  /** Ends the server or all of its homes, and starts them again. */
-  async restart(signal: 'SIGTERM' | 'SIGKILL', whileDown = async (): Promise<void> => {}): Promise<void> {
-    this.run.say(`the server ${signal === 'SIGTERM' ? 'stops' : 'is killed'}`);
-    if (this.node === undefined) this.site.restart(signal, () => {}, whileDown);
-    else await this.node.restart(this.world, signal === 'SIGTERM', whileDown);
-    await this.settle();
-  }
-
   /** The model's side of a removal. */
   forget(account: BareJid): void {
     const wasOwner = this.affiliations.get(account) === 'owner';
@@ -114,7 +106,7 @@ async function removeAcrossRestart(scene: Scene, account: BareJid, requests: num
   faults.hold('any', { skip: requests, count: Infinity });
   await scene.order({ type: 'account.removing', account });
   let [isDeleted, goesOn] = [false, false];
-  const restart = scene.restart(isKilled ? 'SIGKILL' : 'SIGTERM', async () => {
+  const restart = scene.restartServer(isKilled ? 'SIGKILL' : 'SIGTERM', async () => {
     faults.release('fail');
     faults.heal();
     isDeleted = !(await scene.has(account));
@@ -188,8 +180,8 @@ async function remove(scene: Scene, account: BareJid, random: Random): Promise<v
   else if (way === 'running') await removeRunning(scene, account, random.pick([0, 1, 2]));
   else if (way === 'across')
     await removeAcrossRestart(scene, account, random.below(MOST_REQUESTS), random.chance(0.75));
-  else await scene.restart(way, () => site.removeOffline(account).then(() => site.addAccount(account)));
-  if (random.chance(0.4)) await scene.restart(random.pick(['SIGTERM', 'SIGKILL'] as const));
+  else await scene.restartServer(way, () => site.removeOffline(account).then(() => site.addAccount(account)));
+  if (random.chance(0.4)) await scene.restartServer(random.pick(['SIGTERM', 'SIGKILL'] as const));
   scene.forget(account);
   run.check((await scene.logIn(device)) === former && `the next ${account} resumes the session of the former`);
   await judgeRetractions(scene, account, said);
@@ -230,7 +222,7 @@ async function step(scene: Scene, random: Random): Promise<void> {
       mayGo ? { owner: 6, admin: 3, member: 3, registered: 2, none: 0.5 }[standing ?? 'none'] : 0,
       () => remove(scene, account, random),
     ],
-    [0.5, () => scene.restart('SIGTERM')],
+    [0.5, () => scene.restartServer('SIGTERM')],
   ])();
 }
 

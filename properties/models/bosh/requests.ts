@@ -121,7 +121,7 @@ export const boshRequests: Model = {
     + 'and only what `terminate` gives back may come behind what was stored meanwhile. A '
     + "client that is there reads its room's goodbye before the end, and nothing is left of a session.",
   spec: ['XEP-0124 §13', 'XEP-0124 §14', 'XEP-0206 §6'],
-  histories: 8,
+  histories: 16,
   async play(run) {
     const { random } = run;
     const scene = await new Scene(run).start({
@@ -175,8 +175,14 @@ export const boshRequests: Model = {
         site.restart('SIGTERM', () => {});
         await endsWith('system-shutdown');
       } else {
-        juliet.stream.cut(chance.pick(['reset', 'silence']));
-        if (act === 'vanishes') scene.excuseLastAnswer();
+        const [how, isAtRest] = [chance.pick(['reset', 'silence'] as const), chance.chance(0.6)];
+        if (isAtRest) {
+          // Her request acknowledges what she has read, and nothing else.
+          await run.rest();
+          await scene.send(juliet, `<iq type="result" id="unasked" to="${DOMAIN}"/>`);
+        }
+        juliet.stream.cut(how);
+        if (act === 'vanishes' && !isAtRest) scene.excuseLastAnswer();
         if (chance.chance(0.5)) heWrites();
         await run.rest(GIVEN_UP_MS);
       }

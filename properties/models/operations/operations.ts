@@ -211,7 +211,8 @@ export const operationsTakeEffect: Model = {
   statement:
     'An operation is refused exactly if its object is missing, or exists already; only a conversation can be '
     + 'created again. Afterwards every list shows its effect, in pages of any length; the sessions that it concerns '
-    + 'have ended, and no others; and a client can log in, enter a room and reach another server exactly if it may.',
+    + 'have ended, and no others; and a client can log in, enter a room and reach another server exactly if it may. '
+    + 'The effect lasts across a stop or a crash.',
   spec: ['XEP-0133 §4', 'XEP-0045 §10', 'XEP-0484 §3.6'],
   histories: 50,
   async play(run) {
@@ -231,6 +232,14 @@ export const operationsTakeEffect: Model = {
       const [name, step] = creation ?? random.pick(chosen);
       run.say(name);
       await step(state, name, random);
+      if (random.chance(0.2)) {
+        await state.restartServer(random.pick(['SIGTERM', 'SIGKILL'] as const));
+        // The simulated process lacks these steps of src/server/start.ts.
+        for (const query of ['groups.read', 'links.readBlocked'] as const)
+          await state.finish(state.site.server.operated.askNodes(query, null));
+        state.connected.clear();
+        state.hasFailedLogins = false;
+      }
       await state.judgeLists(random.pick([1, 2, 50]));
       await state.judgeClient(random.pick(state.devices));
     }

@@ -18,8 +18,8 @@ import type { Site } from './site.ts';
 export type WebhookEvent = ChatEvent | MissedEvent;
 
 /** What an endpoint does while it is in trouble. `slow`: it takes a request at once, and may answer too late. `busy`:
- *  it refuses most with 429. `down`: it can't be reached. */
-export type Trouble = 'slow' | 'busy' | 'down';
+ *  it refuses most with 429. `down`: it can't be reached. `limited`: it refuses more than two events with 413. */
+export type Trouble = 'slow' | 'busy' | 'down' | 'limited';
 
 /** Each period begins with trouble. The rest of it is longer than the pause that such a time of failures causes. */
 const [PERIOD_MS, TROUBLE_MS] = [100_000, 30_000];
@@ -95,7 +95,9 @@ export class Application {
     if (trouble === 'down') return answer(1, { kind: 'unreachable', reason: 'ECONNREFUSED' });
     if (trouble === 'busy' && this.#random.chance(0.7))
       return answer(1, { kind: 'unavailable', reason: 'HTTP 429', retryAfterMs: this.#random.below(5_000) });
-    this.events.push(...(JSON.parse(body) as { data: { events: WebhookEvent[] } }).data.events);
+    const { events } = (JSON.parse(body) as { data: { events: WebhookEvent[] } }).data;
+    if (trouble === 'limited' && events.length > 2) return answer(1, { kind: 'refused', reason: 'HTTP 413' });
+    this.events.push(...events);
     const ms = trouble === 'slow' ? this.#random.below(2 * timeoutMs) : 1;
     return ms < timeoutMs ? answer(ms) : answer(timeoutMs, { kind: 'refused', reason: 'no answer' });
   }

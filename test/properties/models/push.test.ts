@@ -1,7 +1,8 @@
-/** The models of push hold for the real server, and each refutes a wrong one. @module */
+/** The models of push and webhooks hold for the real server, and each refutes a wrong one. @module */
 import { describe, expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
 import type { Model } from '../../../properties/models/model.ts';
+import { eventsArrive } from '../../../properties/models/operations/webhooks.ts';
 import { worthwhile } from '../../../properties/models/push/contents.ts';
 import { addressed } from '../../../properties/models/push/devices.ts';
 import { refusals } from '../../../properties/models/push/refusals.ts';
@@ -10,7 +11,7 @@ import { sleeping } from '../../../properties/models/push/sleeping.ts';
 import { timely } from '../../../properties/models/push/timing.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
 import type { Input } from '../../../src/core/input.ts';
-import { without } from '../wrong-servers.ts';
+import { without, wrongStore } from '../wrong-servers.ts';
 
 const ignoring = (isIgnored: (input: Input) => boolean): RunOptions => ({
   wrapCore: (core) => ({ ...core, step: (input, at) => (isIgnored(input) ? [] : core.step(input, at)) }),
@@ -26,6 +27,7 @@ const cases: readonly (readonly [Model, about: string, wrong: RunOptions, fault:
   [addressed, 'wakes nobody for a call', without(/push:summary.*Incoming call/), /^woken are/],
   [timely, 'waits for a frozen app without end', withoutTimer('push'), /^the phone is woken/],
   [sleeping, 'keeps a message from other clients', withoutTimer('push'), /has left the room|is dropped for/],
+  [eventsArrive, 'forgets a refused batch', wrongStore('batch.read', () => null), /^the messages that the endpoint/],
 ];
 
 describe.each(cases.map((each) => [each[0].name, ...each] as const))('%s', (_name, model, about, wrong, fault) => {
