@@ -5,7 +5,7 @@ import { models } from '../models/all.ts';
 import type { Model } from '../models/model.ts';
 import { exactPresence } from '../presence-model.property.ts';
 import type { Theorem } from '../theorem.ts';
-import { allTheorems, archiveTheorems, theorems } from '../theorems.ts';
+import { allTheorems, theorems } from '../theorems.ts';
 import type { CoreJob, Job, ModelJob, ReportJob, ServerJob } from './jobs.ts';
 
 export const SERVER_HISTORIES = 300;
@@ -13,11 +13,11 @@ export const CLUSTER_HISTORIES = 60;
 /** The histories of one job: few enough that the threads end together, and soon after a failure. */
 export const HISTORIES_PER_JOB = 10;
 
-/** How many histories a theorem of the core gets: fewer where each is played several times, or with more features. */
+/** How many histories a theorem of the core gets. Most get few, since the simulation states their rules too; fewer
+ *  still where each is played several times, or with more features. */
 export function coreHistoriesOf(theorem: Theorem): number {
   if (theorem === exactPresence) return 400;
-  if (!theorems.includes(theorem)) return archiveTheorems.includes(theorem) ? 250 : 60;
-  return theorem.beside === undefined && !theorem.name.includes('blocked') ? 3_000 : 400;
+  return theorems.includes(theorem) && theorem.beside === undefined && !theorem.name.includes('blocked') ? 200 : 60;
 }
 
 export interface PlanOptions {
