@@ -38,6 +38,7 @@ const { values } = readCommandLine({
     timeout: { type: 'integer', value: 'SECONDS', min: 1, about: 'for one unit of histories; 60 unless it is given' },
     resume: { type: 'boolean', about: 'finishes the run of the report, and prints its score' },
     survivors: { type: 'boolean', about: 'tries the survivors of the report again, and updates it' },
+    without: { type: 'list', value: 'CHECK', about: "asks whether other checks share the report's finds of these" },
   },
 });
 requireSupportedMachines();
@@ -72,7 +73,9 @@ function run(taken: Extent): void {
   process.exitCode = verdicts.size > 0 && summary.faults.length === 0 ? 0 : 1;
 }
 
-const ofCode = ['generated', 'sample', 'only', 'judge', 'seed', 'runs', 'jobs', 'timeout', 'resume', 'survivors'] as const;
+const ofCode = [
+  'generated', 'sample', 'only', 'judge', 'seed', 'runs', 'jobs', 'timeout', 'resume', 'survivors', 'without',
+] as const;
 const misplaced = ofCode.find((name) => values[name] !== undefined && values[name] !== false);
 
 if (values.guarantees && !values.source) refuse('--guarantees needs --source.');

@@ -229,7 +229,7 @@ describe('the score', () => {
   });
 });
 
-test('a second run tries only the survivors of a report, and updates it', { timeout: 300_000 }, async () => {
+test('a second run tries the survivors of a report, or other checks', { timeout: 300_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'waystate-mutants-'));
   vi.spyOn(console, 'log').mockReturnValue();
   onTestFinished(() => {
@@ -253,5 +253,12 @@ test('a second run tries only the survivors of a report, and updates it', { time
   expect(kept).toEqual(results[0]);
   expect(again?.properties?.result).toMatch(/^(found|crashed|endless)$/);
   expect(gone?.properties?.result).toBe('gone');
+
+  const check = again?.properties?.unit?.replace(/ \d+$/, '') as string;
+  expect(await campaign({ generated: true, without: [check], json, jobs: 1 })).toBe(true);
+  expect(readReport(json).results[1]?.properties?.others).toEqual([expect.not.stringContaining(check)]);
+  const everyCheck = ['server', 'model', 'core', 'cluster'];
+  expect(await campaign({ generated: true, without: everyCheck, json, jobs: 1 })).toBe(false);
+  await expect(campaign({ generated: true, without: ['misspelt'], json })).rejects.toThrow('No check has');
   await expect(campaign({ resume: true, json })).rejects.toThrow('was made with --generated');
 });

@@ -32,7 +32,11 @@ export interface CampaignOptions {
   readonly json?: string | undefined;
   readonly resume?: boolean;
   readonly survivors?: boolean;
+  /** Parts of the names of units. */
+  readonly without?: readonly string[] | undefined;
 }
+
+const isAmong = (unit = '', checks: readonly string[] = []): boolean => checks.some((check) => unit.includes(check));
 
 const pending = (): Outcome => ({ result: 'pending', reached: 0, played: 0 });
 
@@ -73,7 +77,7 @@ async function measure(
   report: Report,
   judge: Judge,
   all: readonly CodeMutant[],
-  { jobs = availableParallelism(), timeout = 60 }: CampaignOptions,
+  { jobs = availableParallelism(), timeout = 60, without }: CampaignOptions,
   save: () => void,
 ): Promise<void> {
   const began = performance.now();
@@ -83,7 +87,7 @@ async function measure(
     if (outcome.result === 'pending' && !byName.has(row.name)) outcome.result = 'gone';
   const open = new Set(rows.filter(({ outcome }) => outcome.result === 'pending'));
   if (open.size === 0) return;
-  const units = unitsOf(judge, report.seed, report.runs);
+  const units = unitsOf(judge, report.seed, report.runs).filter(({ name }) => !isAmong(name, without));
   const first = Math.min(...[...open].map(({ outcome }) => outcome.played));
   const counted = (report.units[judge] = (first > 0 && report.units[judge]) || { all: units.length, failing: [] });
   if (counted.all !== units.length) throw new Error('The run has other histories than it had; use --survivors.');
@@ -129,6 +133,25 @@ async function measure(
   }
 }
 
+/** Plays the other checks against the mutants that only those in `without` have found, and adds their finds.
+ *  @returns whether they find all */
+async function findWithout(file: string, all: readonly CodeMutant[], options: CampaignOptions): Promise<boolean> {
+  const report = reopen(file, options);
+  const units = unitsOf('properties', report.seed, report.runs);
+  const unknown = options.without?.find((check) => !units.some(({ name }) => name.includes(check)));
+  if (unknown !== undefined) throw new Error(`No check has "${unknown}" in its name.`);
+  const results = report.results.flatMap(({ name, properties: first }) => {
+    const isOwn = first && [first.unit, ...(first.others ?? [])].every((unit) => isAmong(unit, options.without));
+    return isOwn === true && isFound(first) ? { name, first, properties: pending() } : [];
+  });
+  await measure({ ...report, units: {}, results }, 'properties', all, options, () => {});
+  const shared = results.filter(({ properties }) => isFound(properties));
+  for (const { first, properties } of shared) (first.others ??= []).push(properties.unit ?? '');
+  writeReport(file, report);
+  console.log(`\nOther checks find ${shared.length} of the ${results.length} mutants that only these had found.`);
+  return shared.length === results.length;
+}
+
 /** Runs the campaign, and prints each outcome and the scores. The report goes to `json`; that of a whole campaign goes
  *  to docs/reference/reports unless this is given.
  *  @returns whether the properties find at least nine in ten of the harmful mutants, where they were run
@@ -139,6 +162,9 @@ export async function campaign(options: CampaignOptions): Promise<boolean> {
   const usual = join(root, `docs/reference/reports/${generated ? 'generated' : 'code'}-mutants.json`);
   const all = generated ? population() : codeFaults.map(mutantOf);
   const isReopened = options.resume === true || options.survivors === true;
+  if (options.without !== undefined && isReopened)
+    throw new Error('--without goes with neither --resume nor --survivors.');
+  if (options.without !== undefined) return findWithout(json ?? usual, all, options);
   const report = isReopened ? reopen(json ?? usual, options) : newReport(all, options);
   const isWhole = [only, judge, runs].every((option) => option === undefined) && (sample ?? 150) >= 150;
   const file = json ?? (isWhole || isReopened ? usual : undefined);

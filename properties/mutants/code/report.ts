@@ -17,6 +17,8 @@ export interface Outcome {
   line?: string;
   /** The unit that has failed. */
   unit?: string;
+  /** Units of other checks that fail too. Only `--without` looks for them. */
+  others?: string[];
   /** How many units have reached the mutant, of how many that were played. */
   reached: number;
   played: number;
