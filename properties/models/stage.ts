@@ -119,7 +119,7 @@ export class Stage {
   }
 
   /** Ends the server or all of its homes, and starts them again. */
-  async restartServer(signal: 'SIGTERM' | 'SIGKILL', whileDown = async (): Promise<void> => {}): Promise<void> {
+  async restartSite(signal: 'SIGTERM' | 'SIGKILL', whileDown = async (): Promise<void> => {}): Promise<void> {
     this.run.say(`the server ${signal === 'SIGTERM' ? 'stops' : 'is killed'}`);
     this.gateway = undefined;
     if (this.#node === undefined) this.site.restart(signal, () => {}, whileDown);

@@ -106,7 +106,7 @@ async function removeAcrossRestart(scene: Scene, account: BareJid, requests: num
   faults.hold('any', { skip: requests, count: Infinity });
   await scene.order({ type: 'account.removing', account });
   let [isDeleted, goesOn] = [false, false];
-  const restart = scene.restartServer(isKilled ? 'SIGKILL' : 'SIGTERM', async () => {
+  const restart = scene.restartSite(isKilled ? 'SIGKILL' : 'SIGTERM', async () => {
     faults.release('fail');
     faults.heal();
     isDeleted = !(await scene.has(account));
@@ -180,8 +180,8 @@ async function remove(scene: Scene, account: BareJid, random: Random): Promise<v
   else if (way === 'running') await removeRunning(scene, account, random.pick([0, 1, 2]));
   else if (way === 'across')
     await removeAcrossRestart(scene, account, random.below(MOST_REQUESTS), random.chance(0.75));
-  else await scene.restartServer(way, () => site.removeOffline(account).then(() => site.addAccount(account)));
-  if (random.chance(0.4)) await scene.restartServer(random.pick(['SIGTERM', 'SIGKILL'] as const));
+  else await scene.restartSite(way, () => site.removeOffline(account).then(() => site.addAccount(account)));
+  if (random.chance(0.4)) await scene.restartSite(random.pick(['SIGTERM', 'SIGKILL'] as const));
   scene.forget(account);
   run.check((await scene.logIn(device)) === former && `the next ${account} resumes the session of the former`);
   await judgeRetractions(scene, account, said);
@@ -222,7 +222,7 @@ async function step(scene: Scene, random: Random): Promise<void> {
       mayGo ? { owner: 6, admin: 3, member: 3, registered: 2, none: 0.5 }[standing ?? 'none'] : 0,
       () => remove(scene, account, random),
     ],
-    [0.5, () => scene.restartServer('SIGTERM')],
+    [0.5, () => scene.restartSite('SIGTERM')],
   ])();
 }
 

@@ -75,7 +75,7 @@ class Scene extends Stage {
       // The homes keep the configuration of their first start.
       if (this.#shape !== 'homes')
         this.site.config = { ...this.site.config, admins: random.chance(0.6) ? [PRINCE] : [] };
-      await this.restartServer(random.pick(['SIGTERM', 'SIGKILL'] as const));
+      await this.restartSite(random.pick(['SIGTERM', 'SIGKILL'] as const));
       await this.#connect();
     }
     for (const session of this.#sessions.slice(0, 3)) await this.enter(session);
@@ -84,7 +84,7 @@ class Scene extends Stage {
   /** The person of the table whose right somebody has now. */
   standingOf(who: Who, { xml }: Right): Who {
     const isOfHall = xml({ id: '', head: '', nick: '', said: '' }).includes(ROOM);
-    if (who === 'prince' && this.site.config.admins.length === 0) return isOfHall ? 'tybalt' : 'romeo';
+    if (who === 'prince' && this.site.config.admins?.length === 0) return isOfHall ? 'tybalt' : 'romeo';
     return who === 'friar' && isOfHall ? equals[this.#affiliationOfFriar] : who;
   }
 

@@ -233,7 +233,7 @@ export const operationsTakeEffect: Model = {
       run.say(name);
       await step(state, name, random);
       if (random.chance(0.2)) {
-        await state.restartServer(random.pick(['SIGTERM', 'SIGKILL'] as const));
+        await state.restartSite(random.pick(['SIGTERM', 'SIGKILL'] as const));
         // The simulated process lacks these steps of src/server/start.ts.
         for (const query of ['groups.read', 'links.readBlocked'] as const)
           await state.finish(state.site.server.operated.askNodes(query, null));

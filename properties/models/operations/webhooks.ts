@@ -1,5 +1,7 @@
 /** Bursts of messages, whose events wait for an endpoint that is in trouble. Not here: who has missed a message
  *  (../../simulator/theorems/application.ts). @module */
+import { keepsEvents } from '../../../src/core/store/event-operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { DOMAIN, JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
@@ -29,7 +31,7 @@ export const eventsArrive: Model = {
         sent.push(stage.write(JULIET, 'chat', '<body>x</body>'));
       await run.rest(random.pick([0, 300, 4_000]));
       if (!random.chance(0.1)) continue;
-      await stage.restartServer(random.pick(['SIGTERM', 'SIGKILL'] as const));
+      await stage.restartSite(random.pick(['SIGTERM', 'SIGKILL'] as const));
       mayRepeat = true;
     }
     await run.rest(RETRIES_MS);
@@ -37,6 +39,7 @@ export const eventsArrive: Model = {
     const events = mayRepeat ? [...new Map(taken.map((event) => [event.id, event])).values()] : taken;
     const told = events.flatMap(({ type, data }) => (type === 'message.sent' ? data.id : []));
     run.expect('the messages that the endpoint knows', told.sort(), sent.sort());
-    run.expect('the batches that are left', await stage.store.perform({ op: 'batch.list' }), []);
+    const store: Store = stage.store;
+    run.expect('the batches that are left', keepsEvents(store) && (await store.perform({ op: 'batch.list' })), []);
   },
 };
