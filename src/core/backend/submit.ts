@@ -125,7 +125,8 @@ function* sendToRoom(kernel: Kernel, attempt: Attempt): Task<Outcome> {
   payload.cnode(message);
   const answer = yield* answerTo(kernel, { to, type: 'set', payload });
   if (answer instanceof StanzaError) return refusalOfRoom(to, answer);
-  const archived = yield* numberIn(kernel, { owner: to.bare }, attempt);
+  // The number is missing after a failure of the store, which may still have committed, and from earlier releases.
+  const archived = Number(answer?.attrs['number'] ?? (yield* numberIn(kernel, { owner: to.bare }, attempt)));
   // The occupants have the message, but absent members get it only from the archive.
   return archived === 0 && answer?.name === 'archiving' ? notStored() : { archived, isDuplicate: false };
 }

@@ -27,6 +27,8 @@ const ways = {
 } as const satisfies Record<string, readonly MissedEvent['type'][]>;
 const phases = Object.keys(ways) as (keyof typeof ways)[];
 
+type Phase = keyof typeof ways | 'caughtUp';
+
 /** A conversation as the store has it. */
 export interface StoredConversation extends Pick<
   Conversation,
@@ -43,7 +45,8 @@ export class Conversation {
   readonly type: Unread['type'];
   readonly address: string;
   readonly key: string;
-  state = stepMissed.initial;
+  #state = stepMissed.initial;
+  #phase: Phase = 'caughtUp';
   /** It is a room that wakes the account's absent devices, and not only one that a session is in. */
   isGroup = false;
   /** When the last message came, in milliseconds since the epoch. */
@@ -68,8 +71,18 @@ export class Conversation {
     return conversation;
   }
 
-  get phase(): keyof typeof ways | 'caughtUp' {
-    return phases.find((phase) => this.state.hasTag(phase)) ?? 'caughtUp';
+  get state(): typeof stepMissed.initial {
+    return this.#state;
+  }
+
+  /** The phase is worked out here, since each message to a group reads that of each member several times. */
+  set state(state) {
+    if (state !== this.#state) this.#phase = phases.find((phase) => state.hasTag(phase)) ?? 'caughtUp';
+    this.#state = state;
+  }
+
+  get phase(): Phase {
+    return this.#phase;
   }
 
   /** How many messages are unread. */

@@ -102,14 +102,14 @@ export class Groups {
 
   *#tell(given: Omit<Said, 'devices'>): Task {
     const kernel = this.#kernel;
-    const { member, unread, id } = given;
+    const { member, author, message, unread, id } = given;
     const { account } = member;
     if (this.#positions.hasRead(account, unread)) return;
     const readers = id === undefined ? [] : this.#readersOf(given).filter((each) => !isDiscarding(each));
     const isWatched = this.#documents.mayMatter(account) || kernel.events.wants('session.ended');
     if (readers.length > 0 && isWatched) this.#receipts.expect(account, readers, unread, id);
     if (!this.#documents.mayMatter(account)) return;
-    const said = { ...given, devices: yield* devicesOf(kernel, account) };
+    const said = { member, author, message, unread, id, devices: yield* devicesOf(kernel, account) };
     const lacks = this.#isMissed(said) || said.devices.some((device) => !this.#hasHad(said, device));
     if (!lacks || (said.devices.length === 0 && !isReported(kernel))) return yield* kernel.untilStored() ?? [];
     const isCounted = yield* this.#documents.using(account, (all) => all === undefined || this.#countOnly(all, said));
@@ -183,6 +183,7 @@ export class Groups {
   /** Whether no client has the message, or is connected to get it. */
   #isMissed(said: Said): boolean {
     const sessions = this.#readersOf(said);
+    if (sessions.length + said.member.readers.length === 0) return true;
     const name = copyName(said.unread.conversation, said.id);
     // Of a session that has ended with a former home, no receipt is known.
     const hasGoneWithIt = (jid: string): boolean =>

@@ -59,7 +59,9 @@ export class Archiving {
     const event = events.attach(entry, roomMessageEvent(this.#kernel, room, message));
     const behind: Sent[] = [];
     this.#pending.set(bare, behind);
-    const archived = (id?: string): void => {
+    const archived = (number?: number): void => {
+      const id = number === undefined ? undefined : room.archiveIds.idOf(number);
+      if (number !== undefined && message.receipt !== undefined) message.receipt.attrs['number'] = String(number);
       // An identifier of the room's own is made of this count, which later messages have raised as well.
       if (id === undefined) room.identified += 1;
       identify(room, message.stanza, at, id);
@@ -75,8 +77,8 @@ export class Archiving {
     };
     this.#kernel.ask(
       { op: 'archive.append', entries: [entry] },
-      ([outcome]) => archived(typeof outcome === 'object' ? room.archiveIds.idOf(outcome.id) : undefined),
-      archived,
+      ([outcome]) => archived(typeof outcome === 'object' ? outcome.id : undefined),
+      () => archived(),
     );
   }
 }

@@ -35,6 +35,8 @@ export interface Sent {
   readonly isResult?: boolean;
   /** Who has really said it, where it is archived before it goes out; then it gets its identifier (XEP-0359). */
   readonly archive?: BareJid;
+  /** Part of an answer that goes out behind it. It gets the `number` under which the archive has the message. */
+  readonly receipt?: Element;
   /** Who has really said it, where it is a message for everybody. */
   readonly author?: BareJid;
   /** Why the stanza that the room has received is refused, where this is its error. */

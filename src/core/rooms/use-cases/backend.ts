@@ -123,8 +123,9 @@ function post(room: Room, received: Received, payload: Element): readonly Sent[]
   });
   said.children = [...message.children, occupantIdElement(occupantId)];
   const sent = broadcast(room, said, author, at);
-  const expectsArchive = sent.archive !== undefined && author !== from.bare;
-  return [sent, ...answer(received, expectsArchive ? new Element('archiving', { xmlns: NS.roomsBackend }) : null)];
+  if (sent.archive === undefined || author === from.bare) return [sent, ...answer(received, null)];
+  const receipt = new Element('archiving', { xmlns: NS.roomsBackend });
+  return [{ ...sent, receipt }, ...answer(received, receipt)];
 }
 
 /** The nick by which the room knows a user, or else one that tells no more than her occupant id. */
