@@ -113,6 +113,7 @@ export class Sessions {
   /** By account: the last step in which a session has asked for a change, or has had one. */
   readonly #changed = new Map<string, number>();
   readonly #idle: (Moment & { readonly site: string })[] = [];
+  readonly #stopping = new Set<string>();
   readonly #ledger: Ledger;
 
   constructor(premises: Premises, ledger: Ledger) {
@@ -212,12 +213,14 @@ export class Sessions {
           if (entry.failure.concerns?.has(session.account)) this.#announcing.set(session, true);
         return;
       case 'stopping':
+        this.#stopping.add(entry.site);
         for (const session of this.#at(entry.site).filter(({ latest }) => latest.route === 'connected')) {
           session.stopped = { connection: session.connection, at: entry.at };
           this.#interrupt(session, entry.step);
         }
         return;
       case 'exited':
+        this.#stopping.delete(entry.site);
         for (const session of this.#at(entry.site)) {
           this.#release(session, entry);
           this.#knowledge.get(session.account)?.push({ ...entry, routes: [] });
@@ -253,6 +256,10 @@ export class Sessions {
     const before = this.#knowledge.get(account) ?? [{ step: 0, at: 0, routes: [] }];
     this.#knowledge.set(account, [...before, { ...now, routes }]);
     this.#judgeCauses(account, now);
+    // A stop drops the queued stanzas of a session that it saves. They are not acknowledged, so they come again.
+    for (const { session, isDetached, priority, hasCarbons } of routes) {
+      if (isDetached && this.#stopping.has(session.connection.site)) session.change({ priority, hasCarbons }, now.step);
+    }
   }
 
   /** What an account knows of each session must be possible by what its server has consumed and written. */

@@ -969,3 +969,19 @@ test('a name that has had a stored message goes on behind it, also within its fi
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a stop drops queued presence, which the client sends again', async () => {
+  const fault = await faultOf(
+    {
+      seed: 491199700,
+      config: { 'resumption.acrossRestarts': true },
+      webhooks: { trouble: 'slow', asksForMissed: false },
+    },
+    { [ROMEO]: { management: 'resumption', presence: 0, push: true } },
+    [
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 4, isAtStore: true, then: 'none' },
+      { do: 'message', by: ROMEO, to: ROMEO_DESK, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
