@@ -557,3 +557,15 @@ test('a burst that fills a socket for a moment goes to no other client', async (
   );
   expect(fault).toBeUndefined();
 });
+
+test('a read marker counts right after a resumption has failed (XEP-0333 §4)', async () => {
+  const fault = await faultOf({ seed: 1152917135, hasGroup: true }, { [JULIET_DESK]: { management: 'resumption' } }, [
+    { do: 'login', by: JULIET_DESK, then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 0, then: 'rest' },
+    { do: 'push', by: JULIET, is: true, then: 'rest' },
+    { do: 'visit', by: ROMEO, room: 0, then: 10 },
+    { do: 'mark', by: JULIET_DESK, isGroup: true, isLast: true, then: 'rest' },
+    { do: 'visit', by: ROMEO, room: 0, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -112,12 +112,17 @@ export const isRepeating = (kernel: Kernel, { stream }: Resource): boolean => ke
 export function* acceptAgain(kernel: Kernel, message: Element, to: Jid, resource: Resource): Task {
   const account = resource.account.jid;
   dropClaims(message, account);
-  if (isForRoom(kernel, message, to)) return yield* routeAgain(kernel, message, to, kernel.at - LOST_FOR);
+  const repeat = (since: number): Task => {
+    // A read marker may be new, or its effect may have died with the core. Taking it twice changes nothing.
+    kernel.missed.positions.sent(account, message, to);
+    return routeAgain(kernel, message, to, since);
+  };
+  if (isForRoom(kernel, message, to)) return yield* repeat(kernel.at - LOST_FOR);
   if (isKnowable(kernel, message)) {
     const began = kernel.at;
     const at = yield* archivedAt(kernel, message, { owner: account, with: to.bare });
     if (at !== undefined) {
-      yield* routeAgain(kernel, message, to, at);
+      yield* repeat(at);
       resource.stream.repeatsUntil += kernel.at - began;
       return;
     }
