@@ -90,7 +90,7 @@ export const privateCopies: Theorem = {
         if (one === undefined || other?.session.account !== one.session.account) continue;
         const isStalled = world.conditions.diskStalledUntil >= sentAt;
         const failure = world.failures.during(DISTURBING, [from.jid, to, one.session.jid], sentAt) ?? isStalled;
-        if (one.archiveId !== other.archiveId && ledger.skipIf({ failure })) continue;
+        if (ledger.skipIf({ failure })) continue;
         ledger.check(one.archiveId !== other.archiveId && `${describe(message)} is archived for each of two clients`);
       }
     },

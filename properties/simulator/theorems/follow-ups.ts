@@ -37,7 +37,7 @@ export const refusals: Theorem = {
       const answer = type === 'error' ? conditionOf(heard.getChild('error')) : type;
       const failure = world.failures.during(DISTURBING, [session.jid, to], sentAt);
       const block = world.blocks.mayPart(session.account, account, sentAt);
-      if (answer !== reported && ledger.skipIf({ failure, block })) return;
+      if (ledger.skipIf({ failure, block })) return;
       ledger.check(
         answer !== reported && `${session.name} reads ${answer} from ${to}, and ${reported ?? 'nothing'} is reported`,
       );

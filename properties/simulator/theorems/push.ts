@@ -142,7 +142,7 @@ export const woken: Theorem = {
           || loginsOf(world, device).some(({ begunAt }) => begunAt >= sentAt && begunAt <= until),
         failure: (world.pushServiceOf(account)?.readySince ?? Infinity) > sentAt,
       };
-      if (!isWoken && ledger.skipIf(reasons)) return;
+      if (ledger.skipIf(reasons)) return;
       ledger.check(!isWoken && `${registration.node} is not woken for ${describe(message)}`, () => {
         const visitor = message.target === 'room' ? device.sessions.at(-1) : undefined;
         return (
