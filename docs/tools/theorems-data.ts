@@ -55,7 +55,7 @@ export function theoremsData(): TheoremsSheet {
       ...checks.map((check) => checkGroup(check, explored, summary, compared)),
       ...[coreGroup(explored), coresGroup(explored), randomGroup(), simulatedGroup(), clusterGroup(), loopGroup()],
     ],
-    controls: negativeControls.map(({ name, about, refutes, steps, within }) => ({ name, about, refutes, steps, within })),
+    controls: negativeControls.map(({ name, about, refutes, steps }) => ({ name, about, refutes, steps })),
     tallies: summary.machines,
     survivors: Object.fromEntries(survivors.map(({ name, reason }) => [name, reason])),
     machines: machinesOf(mutantList()),

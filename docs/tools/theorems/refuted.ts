@@ -9,16 +9,15 @@ import type { TheoremsSheet } from '../../../src/inspector/data/theorems.ts';
 import { wrongShares } from '../../../test/runtime/turns/nobody-waits.ts';
 import { countsOf, numbersIn } from './details.ts';
 import type { Entry, Section } from './details.ts';
-import { counted, readReport } from './reports.ts';
+import { readReport } from './reports.ts';
 
 const wrongServers = ({ controls }: TheoremsSheet): readonly Entry[] => [
-  ...controls.map(({ name, about, refutes, steps, within }) => ({
+  ...controls.map(({ name, about, refutes, steps }) => ({
     name,
     text: about,
     numbers: numbersIn(refutes),
     facts: {
       'refuted by': `${refutes} of the composed system, in ${steps} steps`,
-      'random search': within === 0 ? 'does not find it' : `finds it within ${counted(within)} histories`,
     },
   })),
   ...wrongSites.map(({ name, refutes, programme, moves }) => ({

@@ -94,8 +94,6 @@ export interface ControlSheet {
   /** The statement of the composed system that refutes it. */
   readonly refutes: string;
   readonly steps: number;
-  /** Random histories within which it is refuted too; 0 for one that only the exhaustive search refutes. */
-  readonly within: number;
 }
 
 /** What became of the mutants of a machine. */

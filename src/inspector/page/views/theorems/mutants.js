@@ -21,10 +21,9 @@ const fates = {
 export function controlsPage({ controls }) {
   return h('article', {}, h('h1', {}, 'Wrong servers'),
     h('p.lead', {}, 'Each server has one mistake, and the checker must find every one. Two of the mistakes are from Openfire.'),
-    h('ul.mutants', {}, ...controls.map(({ name, about, refutes, steps, within }) => h('li.mutant', {},
+    h('ul.mutants', {}, ...controls.map(({ name, about, refutes, steps }) => h('li.mutant', {},
       h('span', {}, h('code', {}, name), h('small', {}, about)),
-      h('span.refuter', {}, h('a', { href: addressOf(`composed system: ${refutes}`) }, titled(refutes)),
-        h('small', {}, within === 0 ? ' by exhaustive search only' : ` also by ${counted(within)} random histories or fewer`)),
+      h('span.refuter', {}, h('a', { href: addressOf(`composed system: ${refutes}`) }, titled(refutes))),
       opening(`control:${name}`, steps, name)))));
 }
 
