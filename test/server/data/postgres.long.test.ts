@@ -152,7 +152,17 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
     await fillAll(await sqliteStore({ directory: data }));
     const source = await sqliteStore({ directory: data });
     const batch = { id: 'b', at: 1, events: 1, bytes: 2, body: '{}' };
+    const room = { room: 'large@rooms.example', creator: juliet };
+    const affiliations = Array.from({ length: 40 }, (_, n) => ({ jid: `u${n}@d.example`, affiliation: 'member' }));
     for (const request of [
+      {
+        op: 'room.write',
+        record: { ...room, options: {}, affiliations },
+        listing: { ...room, name: '', isPublic: false },
+      },
+      { op: 'conversation.save', account: juliet, rows: [], list: { terms: 't', upTo: 1 } },
+      { op: 'missed.write', account: juliet, rows: [['k', '{}']] },
+      { op: 'offline.append', account: juliet, xml: '<message/>', at: 1, limit: 9, isExempt: true },
       { op: 'event.append', owner: juliet, at: 1, json: '{}' },
       { op: 'batch.replace', events: [], batches: [], by: [batch] },
       { op: 'idempotency.claim', account: juliet, key: 'k', digest: 'd', id: 'm', at: 1, since: 0 },
@@ -161,8 +171,8 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
     await source.close();
     const { stdout } = await waystate(['store', 'copy', data, overTcp], { env: { PGPASSWORD: password } });
     expect(stdout).toContain(
-      'Copied 2 accounts, 2 roster entries, 4 offline messages, '
-        + '604 archived messages, 2 documents, 1 room, 2 nodes and 2 items from',
+      'Copied 2 accounts, 2 roster entries, 5 offline messages, '
+        + '604 archived messages, 2 documents, 2 rooms, 2 nodes and 2 items from',
     );
     expect(stdout).toContain(`they stay in ${data}.`);
     expect(await copyStore(cluster.url(), join(data, 'back'))).toMatchObject({ exitCode: 0 });
