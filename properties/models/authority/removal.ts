@@ -89,13 +89,16 @@ class Scene extends Stage {
   }
 }
 
-async function removeRunning(scene: Scene, account: BareJid, failures: number): Promise<void> {
+async function removeRunning(scene: Scene, account: BareJid, outageMs: number): Promise<void> {
   const { faults, run, site } = scene;
-  faults.fail('room.write', { count: failures });
-  await scene.order({ type: 'account.removing', account });
-  await scene.world.loop.pass(2_000 * failures);
-  run.check((await scene.has(account)) && `the removal of ${account} doesn't go on after a failure`);
+  if (outageMs > 0) faults.fail('room.write', { count: Infinity });
+  site.server.driver.feed({ type: 'account.removing', account });
+  await scene.world.loop.pass(outageMs);
+  if (outageMs > 0 && scene.affiliations.has(account))
+    run.check(!(await scene.has(account)) && `the name ${account} is free while the stored room knows it`);
   faults.heal();
+  await run.rest(10 * outageMs);
+  run.check((await scene.has(account)) && `the removal of ${account} doesn't go on after a failure`);
   await site.addAccount(account);
 }
 
@@ -177,7 +180,7 @@ async function remove(scene: Scene, account: BareJid, random: Random): Promise<v
   const way = random.pick(['running', 'running', 'SIGTERM', 'SIGTERM', 'SIGKILL', 'across', 'across'] as const);
   run.say(`${account} is removed, and somebody else gets the name`);
   if (way === 'running' && owner !== account && random.chance(0.6)) await removeWhileAppointed(scene, account);
-  else if (way === 'running') await removeRunning(scene, account, random.pick([0, 1, 2]));
+  else if (way === 'running') await removeRunning(scene, account, random.pick([0, 2_000, 4_000]));
   else if (way === 'across')
     await removeAcrossRestart(scene, account, random.below(MOST_REQUESTS), random.chance(0.75));
   else await scene.restartSite(way, () => site.removeOffline(account).then(() => site.addAccount(account)));

@@ -71,7 +71,7 @@ class Scene extends Stage {
       this.#affiliationOfFriar = random.pick(['admin', 'admin', 'admin', 'member', 'none', 'none', 'outcast'] as const);
       await this.#setAsOwner(affiliate(this.#affiliationOfFriar, FRIAR), ROOM);
     }
-    if (random.chance(0.3)) {
+    if (random.chance(this.#affiliationOfFriar === 'none' ? 0.7 : 0.2)) {
       // The homes keep the configuration of their first start.
       if (this.#shape !== 'homes')
         this.site.config = { ...this.site.config, admins: random.chance(0.6) ? [PRINCE] : [] };
@@ -82,7 +82,7 @@ class Scene extends Stage {
   }
 
   /** The person of the table whose right somebody has now. */
-  standingOf(who: Who, { xml }: Right): Who {
+  #standingOf(who: Who, { xml }: Right): Who {
     const isOfHall = xml({ id: '', head: '', nick: '', said: '' }).includes(ROOM);
     if (who === 'prince' && this.site.config.admins?.length === 0) return isOfHall ? 'tybalt' : 'romeo';
     return who === 'friar' && isOfHall ? equals[this.#affiliationOfFriar] : who;
@@ -134,6 +134,14 @@ class Scene extends Stage {
     this.said = this.stanzas(juliet, 'message').at(-1)?.getChild('stanza-id')?.attrs.id ?? '';
   }
 
+  async judge(who: Who, what: string, id: string): Promise<void> {
+    const right = rights[what] as Right;
+    const standing = this.#standingOf(who, right);
+    if (right.only?.includes(standing) === false) return;
+    const read = await this.try(right, this.requesters.get(who) as Requester, id);
+    this.run.expect(`${who} may ${what}`, isGranted(right, read, id), right.holders.includes(standing));
+  }
+
   /** @returns what the requester has read */
   async try(right: Right, { from, send, take }: Requester, id: string): Promise<readonly Element[]> {
     take();
@@ -173,14 +181,12 @@ export const rightsOfHolders: Model = {
     const drawn = run.random.shuffle(Object.entries(rights));
     for (const random of run.steps(drawn.length)) {
       const [what, right] = drawn[run.stepCount - 1] as [string, Right];
-      if (random.chance(0.25)) await scene.change(random);
-      for (const [who, requester] of random.shuffle([...scene.requesters])) {
-        const standing = scene.standingOf(who, right);
-        if (right.only?.includes(standing) === false) continue;
-        const id = `${who}${run.stepCount}`;
-        const read = await scene.try(right, requester, id);
-        run.expect(`${who} may ${what}`, isGranted(right, read, id), right.holders.includes(standing));
+      if (random.chance(0.25)) {
+        await scene.change(random);
+        await scene.judge('friar', 'speak in the hall', `changed${run.stepCount}`);
       }
+      for (const who of random.shuffle([...scene.requesters.keys()]))
+        await scene.judge(who, what, `${who}${run.stepCount}`);
       const { bridge } = scene;
       if (bridge !== undefined && right.name !== undefined)
         await tryName(scene, bridge, [what, right], `bridge${run.stepCount}`);

@@ -121,7 +121,7 @@ export const boshRequests: Model = {
     + 'and only what `terminate` gives back may come behind what was stored meanwhile. A '
     + "client that is there reads its room's goodbye before the end, and nothing is left of a session.",
   spec: ['XEP-0124 §13', 'XEP-0124 §14', 'XEP-0206 §6'],
-  histories: 16,
+  histories: 30,
   async play(run) {
     const { random } = run;
     const scene = await new Scene(run).start({
