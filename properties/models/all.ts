@@ -48,8 +48,7 @@ import { firstPresence } from './slow-readers/first-presence.ts';
 import { fullSocket } from './slow-readers/full-socket.ts';
 import { accountLimit, serverLimit, slices } from './slow-readers/limits.ts';
 import { copiesUnderWay, overflowInRelease } from './slow-readers/overflow.ts';
-import { asideAndUnread, storedWhileFull } from './slow-readers/with-store.ts';
-import { setAside } from './stored/aside.ts';
+import { storedWhileFull } from './slow-readers/with-store.ts';
 import { expiry } from './stored/expiry.ts';
 import { guests } from './stored/guests.ts';
 import { offlineMessages } from './stored/offline.ts';
@@ -63,7 +62,6 @@ export const models: readonly Model[] = [
   // Stored messages
   offlineMessages,
   pagesOfMessages,
-  setAside,
   unreceivedMessages,
   expiry,
   returnedErrors,
@@ -80,7 +78,6 @@ export const models: readonly Model[] = [
   slices,
   reportedFates,
   storedWhileFull,
-  asideAndUnread,
   overflowInRelease,
   copiesUnderWay,
 

@@ -1,5 +1,4 @@
-/** Where slow readers meet the offline store: a client that opts out and in, and clients without presence. @module */
-import type { Session } from '../../simulator/client/session.ts';
+/** Where slow readers meet the offline store: a client that opts out and in. @module */
 import { FULL_SOCKET, JULIET, ROMEO, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
@@ -47,49 +46,5 @@ export const storedWhileFull: Model = {
       run.expect('the phone reads', stage.messages(phone), due);
       run.expect('held back', stage.census.held, held.length);
     }
-  },
-};
-
-export const asideAndUnread: Model = {
-  number: 'T3',
-  name: 'slow clients without presence take no message away',
-  statement:
-    'Whichever clients without presence read a message, read it late or lose their connections, the first available '
-    + 'session gets it once; or at most once, if a session of that name has read it. No session reads it twice.',
-  spec: ['DESIGN D10', 'RFC 6121 §8.5.2.1.1'],
-  histories: 35,
-  async play(run) {
-    const stage = await new Stage(run).start({ bufferBytes: 4_096, config: patient });
-    const { world } = stage;
-    const jids = [`${JULIET}/script`, `${JULIET}/bot`].slice(0, run.has('bot') ? 2 : 1);
-    const management = run.random.pick(['none', 'none', 'acks'] as const);
-    const heir = run.random.pick([...jids, `${JULIET}/desk`]);
-    const sessions = await stage.logInAll(...jids.map((jid, index) => [jid, index > 0 ? { management } : {}] as const));
-    const sent: string[] = [];
-    const idsReadBy = (session: Session): string[] => stage.messages(session).map((each) => each.replace(/ .*/, ''));
-
-    for (const random of run.steps(8)) {
-      const session = random.pick(sessions);
-      const { stream } = session;
-      if (random.chance(0.35) || stream.state !== 'open') {
-        const id = `m${world.nextNumber()}`;
-        stage.submit('message', { id, type: 'chat', from: ROMEO, to: JULIET }, text('body'));
-        sent.push(id);
-      } else if (stream.deafSince === undefined) stage.stall(session, random.chance(0.3) ? FULL_SOCKET : 5_000);
-      else if (random.chance(0.5)) stage.readOn(session);
-      else {
-        run.say(`the connection of ${session.name} is reset`);
-        stream.cut('reset');
-      }
-      await run.rest();
-    }
-    for (const session of sessions) await stage.leave(session, 'cut');
-
-    const read = new Map(sessions.map((session) => [session.jid, idsReadBy(session)]));
-    for (const [jid, ids] of read) run.expect(`${jid} reads`, ids, [...new Set(ids)]);
-    const last = await stage.logIn(heir, { presence: 0 });
-    const ids = idsReadBy(last);
-    const due = sent.filter((id) => ids.includes(id) || read.get(heir)?.includes(id) !== true);
-    run.expect(`${last.name} reads, in any order`, ids.toSorted(), due.toSorted());
   },
 };

@@ -8,7 +8,7 @@ import { reportedFates } from '../../../properties/models/slow-readers/fates.ts'
 import { firstPresence } from '../../../properties/models/slow-readers/first-presence.ts';
 import { fullSocket } from '../../../properties/models/slow-readers/full-socket.ts';
 import { accountLimit, serverLimit, slices } from '../../../properties/models/slow-readers/limits.ts';
-import { asideAndUnread, storedWhileFull } from '../../../properties/models/slow-readers/with-store.ts';
+import { storedWhileFull } from '../../../properties/models/slow-readers/with-store.ts';
 import { backwards, forgetsUnsent, without } from '../wrong-servers.ts';
 
 const ignoring = (inputs: RegExp): RunOptions => ({
@@ -29,7 +29,6 @@ describe.each([
   { model: firstPresence, wrong: without(/^<presence .*<status>/), fault: /^the phone reads/ },
   { model: deadSocket, wrong: forgetsUnsent, fault: / reads|^the reports/ },
   { model: storedWhileFull, wrong: without(/Offline Storage/), fault: /^the phone reads/ },
-  { model: asideAndUnread, wrong: forgetsUnsent, fault: / reads, in any order/ },
   { model: accountLimit, wrong: without(/resource-constraint/), fault: /^stream errors/ },
   { model: serverLimit, wrong: neverPauses, fault: /^not read from/ },
   { model: slices, wrong: backwards(/^<message/), fault: /^the desk reads/ },

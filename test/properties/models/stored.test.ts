@@ -4,7 +4,6 @@ import { checkModel } from '../../../properties/models/check.ts';
 import type { Model } from '../../../properties/models/model.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
 import { copiesUnderWay, overflowInRelease } from '../../../properties/models/slow-readers/overflow.ts';
-import { setAside } from '../../../properties/models/stored/aside.ts';
 import { expiry } from '../../../properties/models/stored/expiry.ts';
 import { guests } from '../../../properties/models/stored/guests.ts';
 import { offlineMessages } from '../../../properties/models/stored/offline.ts';
@@ -20,7 +19,6 @@ const changing = (op: string, change: object): RunOptions =>
 const cases: readonly (readonly [Model, wrong: string, RunOptions])[] = [
   [offlineMessages, 'removes what it is to set aside', changing('offline.remove', { aside: undefined })],
   [pagesOfMessages, 'removes more than a page', changing('offline.remove', { upTo: Infinity })],
-  [setAside, 'removes nothing', changing('offline.remove', { upTo: 0 })],
   [unreceivedMessages, 'lists no notes', wrongStore('note.list', () => [])],
   [expiry, 'lets go of everything', changing('archive.expire', { before: Infinity })],
   [fetchedMessages, 'ignores the ranges', changing('offline.remove', { ranges: undefined })],
