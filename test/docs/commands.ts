@@ -100,7 +100,8 @@ export function faultOf([program = '', ...words]: readonly string[]): string | u
 function faultOfNpm([first = '', ...words]: readonly string[]): string | undefined {
   if (ofNpm.has(first)) return undefined;
   const [name, rest] = first === 'run' ? [words[0] ?? '', words.slice(1)] : [first, words];
-  const script = scripts[name];
+  // The flags of Node itself are not the script's.
+  const script = scripts[name]?.replace(/^node( --\S+)+/, 'node');
   if (script === undefined) return `there is no script ${name}`;
   if (rest.length > 0 && rest[0] !== '--') return `npm keeps ${rest[0] ?? ''} for itself; -- belongs before it`;
   return rest.length < 2 ? undefined : faultOf([...(script.split(' && ').at(-1) ?? '').split(' '), ...rest.slice(1)]);
