@@ -87,17 +87,18 @@ export function probeHomes(home: Home, { jid: from, neighbours: known }: Resourc
 export function answerHome(kernel: Kernel, { from, contacts }: ShardRequest<'presence.probe'>): void {
   const seer = parseJid(from);
   if (seer === undefined) return;
-  const stanzas: Packed[] = [];
+  // A probe may name both a resource and its account.
+  const answers = new Map<Resource, Packed>();
   for (const { bare, full } of contacts.flatMap((contact) => parseJid(contact) ?? [])) {
     for (const other of kernel.accounts.get(bare)?.resources.values() ?? []) {
       if (full !== undefined && other.jid !== full) continue;
       if (other.lastPresence !== undefined && isShownTo(kernel, other, seer.bare))
-        stanzas.push(pack(other.lastPresence));
+        answers.set(other, pack(other.lastPresence));
       else if (full !== undefined && isTold(kernel, other, seer))
-        stanzas.push(pack(presence({ from: full, to: addressTold(other, from, seer.bare) })));
+        answers.set(other, pack(presence({ from: full, to: addressTold(other, from, seer.bare) })));
     }
   }
-  const { home } = kernel;
+  const [{ home }, stanzas] = [kernel, [...answers.values()]];
   if (stanzas.length > 0) home?.send(home.shardOf(seer), { type: 'presence.show', to: from, stanzas });
 }
 

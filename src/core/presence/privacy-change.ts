@@ -116,6 +116,8 @@ function* heardBy(kernel: Kernel, resource: Resource, { mentioned = [] }: Concer
   for (const [address, isNamed] of resource.neighbours ?? []) if (isNamed || resource.hearsPresence) yield address;
   for (const address of new Set([...contacts, ...told, ...mentioned])) {
     const jid = parseJid(address);
+    // A contact of another home may have resources that this one has no note of, as after their directed goodbye.
+    if (jid !== undefined && contacts.has(address) && kernel.home?.isNeighbour(jid) === true) yield address;
     if (jid === undefined || isOfDomain(kernel, jid)) continue;
     if (contacts.has(jid.bare) || told.includes(address) || (jid.full !== undefined && rooms.has(jid.bare))) yield address;
   }
@@ -149,7 +151,7 @@ function tellUser(kernel: Kernel, before: View, after: View): void {
     if (from === undefined) continue;
     // Who is no contact any more will say so, and may not be heard saying it.
     const isHeard = after.heard.get(address) ?? (wasHeard && isAllowed(kernel, resource, 'presence-in', from));
-    if (isHeard === wasHeard) continue;
+    if (isHeard === wasHeard || (!isHeard && from.full === undefined && isOfDomain(kernel, from))) continue;
     if (!isHeard) speakFor(kernel, resource, address);
     else if (isLocal(kernel, from)) tellAgain(kernel, resource, from);
     else if (isOfDomain(kernel, from)) neighbours.push(from);

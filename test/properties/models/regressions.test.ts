@@ -22,6 +22,7 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['a stored message that only an active list denies stays', followsTheTables, 1410829948],
   ['a held message keeps its time when its home moves', homesLookLikeOneCore, 510438224],
   ['unavailable presence to a bare JID leaves that to a full JID', homesLookLikeOneCore, 1812472842],
+  ['a lifted block shows all resources of a contact at another home', homesLookLikeOneCore, 1557588133],
   ['the answer to a probe may wait for the store', contactsElsewhere, 510433821],
   ['that to a probe for a full JID has no time to wait for', contactsElsewhere, 510435626],
   ['the refusal of a doubled request does not overtake its answer', boshRequests, 5005, { store: 'batched' }],
