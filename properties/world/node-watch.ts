@@ -64,6 +64,8 @@ export class NodeWatch implements Published {
   #deeds: AnyDeed[] = [];
   #told: Notice[] = [];
   #published = 0;
+  /** For each user who has lost a connection since then: the items that the nodes have had from that moment on. */
+  readonly #mayWait = new Map<BareJid, Set<number>>();
   /** Which nodes each client has heard of by then. */
   #before = new Map<App, ReadonlySet<string>>();
 
@@ -84,6 +86,12 @@ export class NodeWatch implements Published {
     if (deed.do === 'publish') this.#all.push({ number: this.#all.length + 1, owner: bareOf(client), node: deed.node });
   }
 
+  /** A client loses its connection. Until its session has ended, a sender's later messages to the user wait behind those
+   *  for this client (THEOREMS T4). */
+  cut(client: App): void {
+    if (!this.#mayWait.has(bareOf(client))) this.#mayWait.set(bareOf(client), new Set());
+  }
+
   /** The store is asked for so many things. */
   ask(requests: number): void {
     this.#asked += requests;
@@ -92,6 +100,8 @@ export class NodeWatch implements Published {
   /** The store has carried out a request. */
   answer(): void {
     this.#answered += 1;
+    for (const items of this.#mayWait.values())
+      for (const number of this.#contents.nodes().flatMap(numbersOf)) items.add(number);
     this.#doubts = this.#doubts.filter((doubt) => !this.#isRight(doubt));
     for (const { what, until } of this.#doubts) if (until <= this.#answered) this.leaks.push(what);
     this.#doubts = this.#doubts.filter(({ until }) => until > this.#answered);
@@ -105,10 +115,11 @@ export class NodeWatch implements Published {
     for (const number of stanza.name === 'presence' && !isCalm ? [] : itemsIn(xml)) {
       const item = this.#all[number - 1];
       if (item === undefined || item.owner === bareOf(client)) continue;
+      const hasWaited = stanza.name === 'message' && this.#mayWait.get(bareOf(client))?.has(number) === true;
       const doubt = {
         client,
         item,
-        isGone: xml.includes('<retract '),
+        isGone: xml.includes('<retract ') || hasWaited,
         what: `${client.jid} learns of ${itemName(number)} at ${item.node} of ${item.owner}: ${xml}`,
         until: this.#asked,
       };
@@ -136,6 +147,7 @@ export class NodeWatch implements Published {
     this.#published = this.#all.length;
     this.#deeds = [];
     this.#told = [];
+    this.#mayWait.clear();
   }
 
   #note(client: App, item: Publication | undefined): void {

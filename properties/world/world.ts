@@ -150,6 +150,7 @@ class World {
     switch (deed.do) {
       case 'close': return this.#end(session);
       case 'cut':
+        this.#watch?.cut(session);
         if (!session.client.canResume) this.#live.delete(session.jid);
         return session.client.end('cut');
       case 'share': return this.#driver.feed({ type: 'groups.changed', groups: { household: deed.members } });

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { inOrder, inOrderArchived } from '../../properties/message.property.ts';
 import { noGhosts } from '../../properties/presence.property.ts';
+import { nothingHidden } from '../../properties/publishing.property.ts';
 import { judge } from '../../properties/theorem.ts';
 
 const clientOf = (name: string, resource: string) => ({ name, resource });
@@ -51,4 +52,25 @@ test("directed presence that waits for a client's first presence is void once th
     { by: desk, deed: { do: 'unavailable' } },
   ];
   expect(judge(noGhosts, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
+});
+
+test('a notification that waits behind a lost connection may be of an item that is replaced meanwhile', () => {
+  const [juliet, phone, desk] = [clientOf('juliet', 'a'), clientOf('romeo', 'a'), clientOf('romeo', 'b')];
+  const [publish, interested] = [
+    { do: 'publish', node: 'tune' },
+    { do: 'interested', nodes: ['tune'], priority: 0 },
+  ];
+  const history = [
+    ...[juliet, phone, desk].map((by) => ({ by, deed: { do: 'roster' } })),
+    { by: juliet, deed: { do: 'subscription', to: 'romeo@localhost', type: 'subscribed' } },
+    { by: phone, deed: { do: 'subscription', to: 'juliet@localhost', type: 'subscribe' } },
+    { by: desk, deed: interested },
+    { by: juliet, deed: { do: 'hold' } },
+    ...[juliet, desk, juliet].map((by) => ({ by, deed: publish })),
+    { by: phone, deed: interested },
+    { by: desk, deed: { do: 'vcard', to: 'juliet@localhost' } },
+    { by: desk, deed: { do: 'cut' } },
+    { by: juliet, deed: publish },
+  ];
+  expect(judge(nothingHidden, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
 });
