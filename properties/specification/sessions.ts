@@ -134,7 +134,12 @@ export class Sessions {
 
   /** The same from some moment on, until its server waits for nothing. */
   knowledgeUntilIdle(account: string, site: string, { step }: Moment): Knowledge[] {
-    return this.knowledgeOf(account, step, this.#idle.find((each) => each.step >= step && each.site === site)?.step);
+    return this.knowledgeOf(account, step, this.idleFrom(site, step));
+  }
+
+  /** The first step from one on in which a server waits for nothing; Infinity until there is one. */
+  idleFrom(site: string, step: number): number {
+    return this.#idle.find((each) => each.step >= step && each.site === site)?.step ?? Infinity;
   }
 
   /** The step by which a session has read all that was meant for it at some moment; Infinity if it reads no more. */

@@ -985,3 +985,30 @@ test('a stop drops queued presence, which the client sends again', async () => {
   );
   expect(fault).toBeUndefined();
 });
+
+test('an acknowledgement may still wait behind its stream’s messages when another client logs in', async () => {
+  const fault = await faultOf(
+    { seed: 1545049507, storeLatencyMs: 40, quotesMarkup: true, webhooks: { trouble: 'down', asksForMissed: true } },
+    { [ROMEO]: { management: 'resumption' } },
+    [
+      { do: 'login', by: ROMEO, then: 'rest' },
+      { do: 'message', by: NURSE, to: ROMEO, isFull: false, type: 'normal', content: 'text', then: 'none' },
+      { do: 'assortment', by: ROMEO_DESK, to: NURSE_DESK, isFull: false, type: 'chat', then: 'moment' },
+      { do: 'assortment', by: ROMEO, to: JULIET, isFull: false, type: 'normal', then: 'none' },
+      { do: 'message', by: ROMEO, to: ROMEO_DESK, isFull: false, type: 'headline', content: 'text', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('an unacknowledged message that only its sender’s archive has wakes nobody', async () => {
+  const fault = await faultOf({ seed: 1378798538 }, {}, [
+    { do: 'block', by: JULIET, to: NURSE, is: true, how: 'command', then: 'rest' },
+    { do: 'push', by: JULIET, is: true, then: 'rest' },
+    { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+    { do: 'login', by: ROMEO, then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 5, then: 'none' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

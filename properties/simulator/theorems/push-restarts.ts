@@ -59,7 +59,8 @@ export const wokenAcrossRestarts: Theorem = {
       const { stream } = from;
       verdicts.push(() => {
         const isBounced = world.bounces.has(id) || world.reports.fatesOf(id).some(({ fate }) => fate === 'bounced');
-        const wasStored = world.readings.has(id) && message.from.stream === stream;
+        const isRead = world.readings.get(id)?.some(({ session }) => session.account === account) === true;
+        const wasStored = isRead && message.from.stream === stream;
         if (ledger.skipIf({ 'not-accepted': (acceptedAt === undefined && !wasStored) || isBounced })) return;
         ledger.check(`${registration.node} is not woken for ${describe(message)}`, () => excuse);
       });
