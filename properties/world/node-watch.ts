@@ -86,8 +86,8 @@ export class NodeWatch implements Published {
     if (deed.do === 'publish') this.#all.push({ number: this.#all.length + 1, owner: bareOf(client), node: deed.node });
   }
 
-  /** A client loses its connection. Until its session has ended, a sender's later messages to the user wait behind those
-   *  for this client (THEOREMS T4). */
+  /** A client loses its connection. Until its session has ended, a sender's later messages to the user wait behind
+   *  those for this client (THEOREMS T4). */
   cut(client: App): void {
     if (!this.#mayWait.has(bareOf(client))) this.#mayWait.set(bareOf(client), new Set());
   }

@@ -266,7 +266,7 @@ describe.each(['at once', 'after a restart'])('a script enters and leaves %s', (
   });
 });
 
-test('a phone that sleeps in the room still follows it after a script and a crash, and its logins write nothing', async () => {
+test('a phone that sleeps in the room follows it after a script and a crash; its logins write nothing', async () => {
   const { venue, say, restart } = await open();
   await venue.send(PHONE, join, sleepy);
   (await venue.client(PHONE)).drop();

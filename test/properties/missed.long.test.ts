@@ -110,7 +110,7 @@ test('a phone is woken for a stored message, whichever step the crash comes befo
   expect(stored).toContain(1);
 });
 
-test('a member of another server who has asked the room is woken once, until she asks no more or is removed', async () => {
+test('a remote member who has asked the room is woken once, until she asks no more or is removed', async () => {
   const run = new ModelRun(1, { variations: {} });
   onTestFinished(() => run.end());
   const scene = await new Scene(run).start({ servers: 2, hasGroup: true });

@@ -36,7 +36,10 @@ export async function runTests(folder: string, files: readonly string[]): Promis
   // The report leaves out an error's cause, which is where fast-check puts what a property has thrown.
   writeFileSync(
     join(folder, 'causes.js'),
-    "import fc from 'fast-check'; fc.configureGlobal({ includeErrorInReport: true });",
+    `import { afterEach } from 'vitest';
+    afterEach(({ task }) => {
+      for (const error of task.result.errors ?? []) if (error.cause) error.stack += ' Cause: ' + error.cause.message;
+    });`,
   );
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('VITEST')));
   const command = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--configLoader=native'];
