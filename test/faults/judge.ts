@@ -18,7 +18,16 @@ interface Letter {
 }
 
 export class Judge {
-  readonly totals = { written: 0, acknowledged: 0, heard: 0, heardAgain: 0, remote: 0, returned: 0, inRoom: 0 };
+  readonly totals = {
+    written: 0,
+    acknowledged: 0,
+    heard: 0,
+    heardAgain: 0,
+    remote: 0,
+    remoteAgain: 0,
+    returned: 0,
+    inRoom: 0,
+  };
   /** What no waiting mends. */
   readonly violations: string[] = [];
   readonly #letters = new Map<string, Letter>();
@@ -70,7 +79,8 @@ export class Judge {
     const letter = this.#letters.get(id);
     if (letter?.to !== by) return void this.violations.push(`${id} has reached ${by}`);
     if (letter.stanzaId !== undefined) {
-      this.totals.heardAgain += 1;
+      // A link repeats what the other server has not acknowledged, also across a stop that saves the sessions.
+      this.totals[letter.isRemote ? 'remoteAgain' : 'heardAgain'] += 1;
       if (stanzaId !== letter.stanzaId && !letter.isRemote)
         this.violations.push(`${id} was heard again with another stanza-id`);
       return;

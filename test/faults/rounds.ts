@@ -62,7 +62,7 @@ function totalsOf({ judge: { totals }, people }: Company): string {
   return (
     `${Math.round(process.uptime())} s: ${totals.acknowledged} acknowledged, `
     + `${totals.heard} heard, ${totals.returned} of ${totals.remote} remote returned, ${totals.inRoom} in the room, `
-    + `${totals.heardAgain} heard again, ${sum('sentAgain')} sent again, `
+    + `${totals.heardAgain} heard again, ${totals.remoteAgain} remote repeated, ${sum('sentAgain')} sent again, `
     + `${sum('resumed')} resumptions, ${sum('sessions') - people.length} new sessions`
   );
 }
