@@ -34,8 +34,8 @@ export function changePrivacy(people: People, user: User, change: () => void): v
     for (const to of session.told) if (!session.allows('other', to)) endDirected(people, session, to);
     // The client hears no more of those elsewhere, so its server speaks for them.
     for (const from of far.filter((each) => !session.allows('in', each))) {
-      session.visits.delete(from);
-      session.owed.push({ from, to: session.jid, type: 'unavailable' });
+      const ofRoom = session.visits.delete(from) && { codes: ['110', '333'] };
+      session.owed.push({ from, to: session.jid, type: 'unavailable', ...ofRoom });
     }
     for (const to of heardElsewhere(people, session))
       if (!far.includes(to)) people.deliver({ from: user.jid, to, type: 'probe' });

@@ -18,6 +18,7 @@ import { addressTold, hasToldResource, noteShown } from './told.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
 import { presence } from '../stanzas/stanza.ts';
+import { goodbye as roomGoodbye } from '../stanzas/unavailable.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import { parcelOf } from '../state/parcel.ts';
 import { probeHomes } from './neighbours.ts';
@@ -152,7 +153,7 @@ function tellUser(kernel: Kernel, before: View, after: View): void {
     // Who is no contact any more will say so, and may not be heard saying it.
     const isHeard = after.heard.get(address) ?? (wasHeard && isAllowed(kernel, resource, 'presence-in', from));
     if (isHeard === wasHeard || (!isHeard && from.full === undefined && isOfDomain(kernel, from))) continue;
-    if (!isHeard) speakFor(kernel, resource, address);
+    if (!isHeard) speakFor(kernel, resource, from);
     else if (isLocal(kernel, from)) tellAgain(kernel, resource, from);
     else if (isOfDomain(kernel, from)) neighbours.push(from);
     else if (from.full === undefined) probe(kernel, resource, from);
@@ -161,8 +162,12 @@ function tellUser(kernel: Kernel, before: View, after: View): void {
 }
 
 /** What a room would say, and is not heard saying any more, is said: it owes no more (THEOREMS T2.c). */
-function speakFor(kernel: Kernel, resource: Resource, address: string): void {
-  const goodbye = presence({ from: address, to: resource.jid, type: 'unavailable' });
+function speakFor(kernel: Kernel, resource: Resource, from: Jid): void {
+  const visit = resource.visits?.get(from.bare);
+  // A client knows its own departure by the status code 110 (XEP-0045 §7.14).
+  const goodbye = visit?.nick !== undefined && visit.nick === from.resource && visit.state.context.visits > 0
+    ? roomGoodbye(from.bare, visit.nick, resource.jid)
+    : presence({ from: from.full ?? from.bare, to: resource.jid, type: 'unavailable' });
   const to = parseJid(resource.jid);
   if (to !== undefined)
     kernel.wiring.hearPresence(to, goodbye, () => put(kernel, resource, parcelOf(goodbye)));
