@@ -122,7 +122,8 @@ function coreGroup(explored: readonly (Explored | Scheduled)[]): GroupSheet {
   return {
     name: 'one core', about: 'A few clients and a slow store, in every order of their turns.', way: ways.core, command: 'npm run explore',
     reports: ['explore'],
-    theorems: localTheorems.map(({ name, statement, formula, spec }) => ({ name, statement, formula, spec })),
+    theorems: localTheorems.map(({ name, statement, formula, spec }) =>
+      ({ name, statement, ...(formula && { formula }), spec })),
     scopes: localProgrammes.map(programmeOf), ...premisesOf(explored, 'core schedules'),
   };
 }
@@ -133,7 +134,7 @@ function coresGroup(explored: readonly (Explored | Scheduled)[]): GroupSheet {
     reports: ['explore'],
     theorems: federatedTheorems.map(({ name, statement, formula, spec }) => {
       const refutes = wrongSites.filter((site) => site.refutes.includes(name)).map((site) => `a server that ${site.name}`);
-      return { name, statement, formula, spec, ...(refutes.length > 0 && { refutes }) };
+      return { name, statement, ...(formula && { formula }), spec, ...(refutes.length > 0 && { refutes }) };
     }),
     scopes: federatedProgrammes.map(programmeOf), ...premisesOf(explored, 'schedules of two cores'),
   };

@@ -93,10 +93,10 @@ function hasHadEarlier({ custodies }: Context, tracked: Tracked, reader: Session
 }
 
 /** The outage in which the sender's server has returned a message that it had handed to the other all the same. */
-export function abandonmentOf({ premises }: Context, { message, error }: Tracked): Failure | undefined {
+export function abandonmentOf({ premises }: Context, { message, itself, error }: Tracked): Failure | undefined {
   const consumed = [...error.consumptions.values()].reduce((sum, count) => sum + count, 0);
   const made = Math.max(liveReadingsOf(error).length, Number(error.copies.length > 0 || error.stored !== undefined));
-  return made > consumed ? outageOf(premises, message) : undefined;
+  return made > consumed && itself.arrived !== undefined ? outageOf(premises, message) : undefined;
 }
 
 /** What has kept a message from a reader for a while: another session has had it, or a failure has touched it. */

@@ -65,7 +65,8 @@ export type Tamper = Rule<readonly Effect[], readonly Effect[]>;
 export function stepping(makeStep: (core: Core) => Core['step']): CoreMaker {
   return (wanted) => {
     const core = realCore(wanted);
-    return { ...core, step: makeStep(core) };
+    // The recorder finds the accounts of a core by its identity.
+    return Object.assign(core, { step: makeStep({ ...core }) });
   };
 }
 

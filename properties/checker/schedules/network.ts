@@ -84,7 +84,7 @@ export class Network {
         this.#channelTo(site),
       ),
     );
-    site.driver.step({ type: 'stream.opened', stream, channel: this.#channelTo(taker) });
+    site.driver.step({ type: 'stream.opened', stream, peer: 'server', channel: this.#channelTo(taker) });
   }
 
   /** Ends an attempt, if the server still waits for it. */

@@ -1,6 +1,7 @@
 /** A run: what came of one schedule, as the clients and the store saw it. Data only. @module */
 import type { Fate } from '../../../src/core/kernel/observer.ts';
 import type { Census } from '../../../src/core/server.ts';
+import type { Statement } from '../../specification/statements.ts';
 import type { Heard, Transcript } from '../../world/transcript.ts';
 import type { Deed } from './programme.ts';
 
@@ -37,13 +38,18 @@ export interface Waiting {
   readonly deadlines: number;
 }
 
+/** What the specification has found for one of its statements. */
+export interface Verdict {
+  met: number;
+  fault?: string;
+}
+
 /** A schedule that has come to its end. */
 export interface Run {
+  readonly verdicts: ReadonlyMap<Statement, Verdict>;
   readonly sessions: readonly Session[];
   /** As told by the last server that had the message. */
   readonly fates: readonly (Fate & { readonly at: number })[];
-  /** What was handed over to another server. */
-  readonly routed: Run['fates'];
   /** The stanzas that another server, or a component, has brought to a server. */
   readonly arrived: readonly Heard[];
   readonly mishaps: readonly Mishap[];
@@ -52,13 +58,8 @@ export interface Run {
   readonly ranOutAt: readonly number[];
   /** Steps after which nothing waited for the store. */
   readonly restedAt: readonly number[];
-  /** The ids of the messages that are still kept, by account. */
-  readonly kept: ReadonlyMap<string, readonly string[]>;
   /** What is in the archives, by account: the id of each message, and the number of the store. */
   readonly archived: ReadonlyMap<string, readonly { readonly id: string; readonly number: number }[]>;
-  /** How many requests failed: because their stream ended before its output had left the process, or in
-   *  the store. */
-  readonly failures: { readonly unsent: number; readonly store: number };
   /** What the core reported to be broken. */
   readonly reports: readonly string[];
   /** What is left in memory once everybody has gone. */

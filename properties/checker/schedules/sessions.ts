@@ -4,9 +4,12 @@ import type { StreamId } from '../../../src/core/input.ts';
 import { Client } from '../../world/client.ts';
 import type { Driver } from '../../world/driver.ts';
 import { requestXml } from '../../world/resumption.ts';
-import { isAway } from '../../world/transcript.ts';
+import { heardIn, isAway } from '../../world/transcript.ts';
+import type { Heard } from '../../world/transcript.ts';
+import type { Log } from './log.ts';
 import { stanzasOf } from './programme.ts';
 import type { Deed, Script } from './programme.ts';
+import { isEndedByServer } from './run.ts';
 import type { Session } from './run.ts';
 import type { Leaving } from './slow-store.ts';
 
@@ -16,11 +19,13 @@ type LiveSession = Client & Session;
 export class Sessions {
   readonly all: LiveSession[] = [];
   readonly #driver: Driver;
+  readonly #log: Log;
   /** The newest session of each device and full JID. */
   readonly #newest = new Map<string, LiveSession>();
 
-  constructor(driver: Driver) {
+  constructor(driver: Driver, log: Log) {
     this.#driver = driver;
+    this.#log = log;
   }
 
   /** Whether a deed is possible. Most need a bound resource; to connect, a client must have no session or be away. */
@@ -44,7 +49,9 @@ export class Sessions {
   }
 
   say(session: LiveSession, deed: Deed, id: string): void {
-    session.said.push({ at: this.#driver.clock.now + 1, deed, id });
+    const said = { at: this.#driver.clock.now + 1, deed, id };
+    session.said.push(said);
+    this.#log.said(session, said);
     if (deed.do === 'close' || deed.do === 'cut') session.end(deed.do);
     else if (deed.do === 'vanish' || deed.do === 'enable') session[deed.do]();
     else if (deed.do === 'request') this.#driver.write(session.stream, requestXml);
@@ -55,6 +62,15 @@ export class Sessions {
   *unended(): Generator<LiveSession> {
     for (const session of this.all)
       if (!session.wasCut && session.said.at(-1)?.deed.do !== 'close' && !isAway(session)) yield session;
+  }
+
+  /** The ids of what the server answers for. It may drop what waits on a stream that it ends, and what a client that
+   *  is away would send again (XEP-0198 §5). */
+  *accepted(): Generator<string> {
+    for (const session of this.all.filter((each) => !isEndedByServer(each))) {
+      const unhandled = isAway(session) ? session.acknowledged?.counts.left.map((xml) => heardIn(xml, 0).id) : [];
+      for (const { id } of session.said) if (!unhandled?.includes(id)) yield id;
+    }
   }
 
   /** The server has ended a session; its client may not know. */
@@ -79,8 +95,9 @@ export class Sessions {
     const refused = (asked: StreamId): void => {
       if (this.#currentOf(script) === session) this.#add(script, asked).bind();
     };
+    const heard = (each: Heard): void => this.#log.heard(session, each);
     // Reading ahead acknowledges stored messages early, so that their removal races with the other moves.
-    const client = new Client(this.#driver, script.jid, { refused, readsAhead: true }, stream);
+    const client = new Client(this.#driver, script.jid, { refused, heard, readsAhead: true }, stream);
     const session = Object.assign(client, { said: [] });
     this.all.push(session);
     this.#newest.set(nameOf(script), session);

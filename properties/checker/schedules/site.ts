@@ -8,6 +8,8 @@ import type { Fate, Transition } from '../../../src/core/kernel/observer.ts';
 import type { Core } from '../../../src/core/server.ts';
 import { Driver } from '../../world/driver.ts';
 import type { StepClock } from '../../world/driver.ts';
+import { heardIn } from '../../world/transcript.ts';
+import type { Log } from './log.ts';
 import { bareOf, hasNetwork, roomsOf, siteOf } from './programme.ts';
 import type { Programme } from './programme.ts';
 import type { Waiting } from './run.ts';
@@ -23,6 +25,7 @@ export const componentSecret = 'sixteen tons';
 /** What the servers of a world share. */
 export interface Surroundings {
   readonly clock: StepClock;
+  readonly log: Log;
   /** Carries out an effect that concerns neither a client, nor the store, nor a timer. */
   perform(site: Site, effect: Effect): void;
 }
@@ -41,13 +44,16 @@ export class Site {
   constructor(domain: string, programme: Programme, makeCore: SiteMaker, surroundings: Surroundings) {
     const { before, clients, mayFail, setsAside } = programme;
     const scripts = [...before, ...clients].filter(({ jid }) => siteOf(jid) === domain);
-    const core = makeCore(configOf(domain, programme));
+    const { log } = surroundings;
+    const core = log.watch(domain, makeCore(configOf(domain, programme)));
     this.domain = domain;
     this.#surroundings = surroundings;
     this.accounts = [...new Set(scripts.map(({ jid }) => bareOf(jid) as BareJid))];
     this.driver = new Driver(core, { carryOut: (effects) => this.#carryOut(effects) }, surroundings.clock);
-    this.sessions = new Sessions(this.driver);
+    this.sessions = new Sessions(this.driver, log);
     this.store = new SlowStore(this.accounts, mayFail, (stream) => this.sessions.leavingOf(stream), setsAside);
+    this.store.onCommit = (request, reply) => log.committed(domain, request, reply);
+    this.store.onRefusal = (request) => log.refused(domain, request);
     const onTransition = ({ machine, of, from, to }: Transition): void => {
       if (machine === 'session' && to === 'ended' && from !== to) this.sessions.noteEnd(of);
     };
@@ -64,6 +70,11 @@ export class Site {
       ({ endedAt, heard, wasCut }) => endedAt !== undefined && !wasCut && heard.at(-1)?.name !== 'closed',
     );
     return { site: this.domain, sessions, deadlines: this.driver.timersOf('route').length };
+  }
+
+  /** The ids of the messages that are stored for an account. */
+  storedFor(account: BareJid): string[] {
+    return this.store.contents.offline(account).map(({ xml }) => heardIn(xml, 0).id);
   }
 
   #carryOut(effects: readonly Effect[]): void {

@@ -37,8 +37,9 @@ export class SlowStore {
   readonly #leaving: (stream: StreamId) => Leaving;
   readonly #times = new Map<string, number>();
   #waiting: Waiting[] = [];
-  /** Requests that failed: never made, or refused. */
-  readonly failures = { unsent: 0, store: 0 };
+  #hasRefused = false;
+  onCommit?: (request: Asked['operation'], reply: unknown) => void;
+  onRefusal?: (request: Asked['operation']) => void;
 
   constructor(accounts: readonly BareJid[], mayFail: StoreOperation | undefined, leaving: (stream: StreamId) => Leaving, setsAside = false) {
     this.contents = contentsOf(accounts, setsAside);
@@ -65,7 +66,8 @@ export class SlowStore {
         const isNext = !accounts.some((account) => served.has(account));
         for (const account of accounts) served.add(account);
         if (isNext) moves.push({ turn: 'answer', request: name });
-        if (isNext && asked.operation.op === this.#mayFail && this.failures.store === 0) moves.push({ turn: 'fail', request: name });
+        if (isNext && asked.operation.op === this.#mayFail && !this.#hasRefused)
+          moves.push({ turn: 'fail', request: name });
       }
     }
     return moves;
@@ -82,8 +84,13 @@ export class SlowStore {
       this.#waiting.push({ ...waiting, isBehind: false });
       return undefined;
     }
-    if (turn === 'answer') return { type: 'store.replied', request: asked.request, reply: this.contents.perform(asked.operation) };
-    this.failures[waiting.isBehind ? 'unsent' : 'store'] += 1;
+    if (turn === 'answer') {
+      const reply = this.contents.perform(asked.operation);
+      this.onCommit?.(asked.operation, reply);
+      return { type: 'store.replied', request: asked.request, reply };
+    }
+    this.#hasRefused ||= !waiting.isBehind;
+    if (!waiting.isBehind) this.onRefusal?.(asked.operation);
     return { type: 'store.failed', request: asked.request };
   }
 

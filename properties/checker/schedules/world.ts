@@ -3,15 +3,17 @@
  *  (schedules.ts), what a move is (moves.ts), what is between two servers (network.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Effect } from '../../../src/core/effect.ts';
+import type { Phase } from '../../specification/log.ts';
 import type { Contents } from '../../world/contents.ts';
 import type { Driver, StepClock } from '../../world/driver.ts';
 import { heardIn } from '../../world/transcript.ts';
 import type { Heard } from '../../world/transcript.ts';
 import { realCore } from '../../world/world.ts';
 import { RoomComponent } from './component.ts';
+import { Log } from './log.ts';
 import type { Move } from './moves.ts';
 import { Network } from './network.ts';
-import { hasNetwork, roomsOf, siteOf } from './programme.ts';
+import { available, connect, hasNetwork, roomsOf, siteOf } from './programme.ts';
 import type { Deed, Erasure, Programme, Script } from './programme.ts';
 import type { Mishap, Run, Waiting } from './run.ts';
 import { Site } from './site.ts';
@@ -34,6 +36,7 @@ export class World {
   readonly #restedAt: number[] = [];
   readonly #ranOutAt: number[] = [];
   readonly #clock: StepClock = { now: 0 };
+  readonly #log: Log;
   #ids = 0;
   #hasBegun = false;
 
@@ -43,18 +46,18 @@ export class World {
     this.#isErased = isErased;
     this.#next = programme.clients.map(() => 0);
     const domains = hasNetwork(programme) ? ['verona.test', 'mantua.test'] : ['localhost'];
-    const surroundings: Surroundings = { clock: this.#clock, perform: (site, effect) => this.#perform(site, effect) };
+    this.#log = new Log(programme, this.#clock);
+    const surroundings: Surroundings = {
+      clock: this.#clock,
+      log: this.#log,
+      perform: (site, effect) => this.#perform(site, effect),
+    };
     this.#sites = domains.map((domain) => new Site(domain, programme, makeCore, surroundings));
     this.#network = new Network(this.#sites, programme.isUncertified !== true);
     const rooms = roomsOf(programme);
     if (rooms !== undefined && programme.roomsAre !== 'real')
       this.#component = new RoomComponent(this.#site(rooms.slice('rooms.'.length)), rooms);
-    for (const client of programme.before) {
-      for (const deed of client.does) {
-        this.#do(client, deed, `before-${(this.#ids += 1)}`);
-        this.#settle();
-      }
-    }
+    for (const client of programme.before) this.#play(client);
     this.#hasBegun = true;
   }
 
@@ -100,25 +103,63 @@ export class World {
   }
 
   /** Comes to an end: everything that is under way arrives, whoever is away does not come back, and the other sessions
-   *  close one after the other. */
+   *  close one after the other. A last client fetches what is still stored. */
   finish(): Run {
     this.#settle();
+    this.#noteAccepted();
     for (const { driver } of this.#sites)
       for (const stream of driver.dead) driver.step({ type: 'stream.lost', stream });
     for (const move of [...this.#resumptionWindows(), ...this.#waits()]) {
       this.make(move);
       this.#settle();
     }
+    this.#log.endWaits();
+    this.#settle();
+    this.#closeAll();
+    this.#logInLast();
+    this.#closeAll();
+    // Links and drains end by their timers. A server without a network must have no timer left (T8).
+    if (hasNetwork(this.#programme)) this.#runOut();
+    else this.#disconnect();
+    return this.#run();
+  }
+
+  #hasStopped({ domain }: Site): boolean {
+    return this.#mishaps.some(({ what, site }) => what === 'stop' && site === domain);
+  }
+
+  /** No server starts again here, so nobody can read what a stopped one has stored. */
+  #noteAccepted(): void {
+    const stopped = this.#sites.filter((site) => this.#hasStopped(site));
+    const stored = stopped.flatMap((site) => site.accounts.flatMap((account) => site.storedFor(account)));
+    for (const { sessions, fates } of this.#sites)
+      for (const id of [...sessions.accepted(), ...fates.map(({ id: fated = '' }) => fated)])
+        if (!stored.includes(id)) this.#log.accepted(id);
+  }
+
+  #closeAll(): void {
     for (const { sessions } of this.#sites) {
       for (const session of sessions.unended()) {
         sessions.say(session, { do: 'close' }, '');
         this.#settle();
       }
     }
-    // Links and drains end by their timers. A server without a network must have no timer left (T8).
-    if (hasNetwork(this.#programme)) this.#runOut();
-    else this.#disconnect();
-    return this.#run();
+  }
+
+  #logInLast(): void {
+    for (const site of this.#sites.filter((each) => !this.#hasStopped(each))) {
+      for (const account of site.accounts.filter((each) => site.storedFor(each).length > 0))
+        this.#play({ jid: `${account}/last`, does: [connect, available()] });
+    }
+    this.#settle('last login');
+  }
+
+  /** Plays a script without any race. */
+  #play(client: Script): void {
+    for (const deed of client.does) {
+      this.#do(client, deed, `before-${(this.#ids += 1)}`);
+      this.#settle();
+    }
   }
 
   /** What must happen sooner or later, in a fixed order. */
@@ -237,9 +278,13 @@ export class World {
     }
   }
 
-  #settle(): void {
+  #settle(phase: Phase = 'acts'): void {
     for (let [move] = this.#usualMoves(); move !== undefined; [move] = this.#usualMoves()) this.make(move);
     this.#restedAt.push(this.#clock.now);
+    this.#log.rest(
+      phase,
+      this.#sites.flatMap(({ sessions }) => sessions.all),
+    );
     for (const site of this.#sites) this.#waiting.push(site.waiting());
   }
 
@@ -267,7 +312,9 @@ export class World {
 
   #note(what: Mishap['what'], site = ''): void {
     const isStep = what !== 'cut' && what !== 'silent';
-    this.#mishaps.push({ at: this.#clock.now + (isStep ? 1 : 0), what, site });
+    const mishap = { at: this.#clock.now + (isStep ? 1 : 0), what, site };
+    this.#mishaps.push(mishap);
+    this.#log.failed(mishap);
   }
 
   #site(domain: string | undefined): Site {
@@ -285,17 +332,15 @@ export class World {
     return {
       sessions: sites.flatMap(({ sessions }) => sessions.all),
       fates: fates.filter(({ fate }) => fate !== 'routed'),
-      routed: fates.filter(({ fate }) => fate === 'routed'),
+      verdicts: this.#log.verdicts,
       arrived: this.#arrived,
       mishaps: this.#mishaps,
       waiting: this.#waiting,
       ranOutAt: this.#ranOutAt,
       restedAt: this.#restedAt,
-      kept: byAccount((contents, account) => contents.offline(account).map(({ xml }) => heardIn(xml, 0).id)),
       archived: byAccount((contents, account) =>
         contents.archive(account).map(({ id, xml }) => ({ id: heardIn(xml, 0).id, number: id })),
       ),
-      failures: sumOf(sites.map(({ store }) => store.failures)),
       reports: sites.flatMap(({ reports }) => reports),
       // The component that the model of the rooms is stays as long as its server.
       census: { ...census, peers: census.peers - (this.#component?.isConnected === true ? 1 : 0) },

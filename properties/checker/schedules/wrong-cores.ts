@@ -57,7 +57,13 @@ export const wrongCores: readonly WrongCore[] = [
     makeCore: dropping((effect) => effect.type === 'startTimer' && effect.timer.startsWith('wait')),
   },
   { name: 'delivers live before what was stored', refutes: ['T4'], programme: 'a flush races live delivery', makeCore: puttingFirst(isLive) },
-  { name: 'loses what was held back for a flush', refutes: ['T1.a', 'T3'], programme: 'a flush races live delivery', makeCore: tampered(() => (effects) => (effects.some(isFlushed) ? effects.filter((effect) => !isLive(effect)) : effects)) },
+  {
+    name: 'loses what was held back for a flush',
+    refutes: ['T3'],
+    programme: 'a flush races live delivery',
+    makeCore: tampered(() => (effects) =>
+      (effects.some(isFlushed) ? effects.filter((effect) => !isLive(effect)) : effects)),
+  },
   { name: 'delivers a held message twice', refutes: ['T3'], programme: 'a flush races live delivery', makeCore: tampered(() => (effects) => (effects.some(isFlushed) ? twice(effects, isLive) : effects)) },
   { name: 'forgets what it has not flushed', refutes: ['T3'], programme: 'a flush races live delivery', makeCore: without(/^<message.*<delay/) },
   { name: 'lets a resource that has not shown itself take messages away', refutes: ['T3.aside'], programme: 'a script comes before its user', makeCore: forgetful },

@@ -127,9 +127,23 @@ export const wrongSites: readonly Required<WrongCore>[] = [
   { name: 'lets only available resources hear rooms', refutes: ['T2.c', 'T2.c.heard'], programme: 'entering, going unavailable, and the end', moves: 0, makeCore: at(here, onlyToAvailable(/^<presence(?=[^>]* from="[^"]*@rooms\.)/)) },
   { name: 'closes before it says goodbye', refutes: ['T2', 'T2.d'], programme: 'unavailable and the end in one write', moves: 0, makeCore: at(here, closesFirst) },
   { name: 'sends the queue of a link backwards when that is set up again', refutes: ['T4'], programme: 'a message while the link breaks and is set up again', moves: 3, makeCore: reordered },
-  { name: 'forgets what was on its way when a link broke', refutes: ['T3'], programme: 'a message while the link breaks and is set up again', moves: 13, makeCore: tamperedHere(() => (effects, input) => (isResumed(input) ? effects.filter((effect) => !isSend(effect, /^<message/)) : effects)) },
+  {
+    name: 'forgets what was on its way when a link broke',
+    refutes: ['T3'],
+    programme: 'a message while the link breaks and is set up again',
+    moves: 2,
+    makeCore: tamperedHere(() => (effects, input) =>
+      (isResumed(input) ? effects.filter((effect) => !isSend(effect, /^<message/)) : effects)),
+  },
   { name: 'sends once more what has arrived over a link that broke', refutes: ['T3'], programme: 'a message while the link breaks and is set up again', moves: 1, makeCore: at(here, reading((input) => (isResumed(input) ? { ...input, element: new Element('resumed', { ...input.element.attrs, h: '0' }) } : input))) },
-  { name: 'forgets what waits for a link', refutes: ['T3'], programme: 'messages while the link is set up', moves: 11, makeCore: tamperedHere(() => (effects, input) => effects.filter((effect) => !isSend(effect, /^<message/) || !isLine(effect.stream) || ('stream' in input && isOfClient(input.stream)))) },
+  {
+    name: 'forgets what waits for a link',
+    refutes: ['T3'],
+    programme: 'messages while the link is set up',
+    moves: 1,
+    makeCore: tamperedHere(() => (effects, input) => effects.filter((effect) =>
+      !isSend(effect, /^<message/) || !isLine(effect.stream) || ('stream' in input && isOfClient(input.stream)))),
+  },
   { name: 'says a bounce twice', refutes: ['T3'], programme: 'a link that is refused, or takes too long', moves: 2, makeCore: at(here, doubling(/^<message[^>]* type="error"/)) },
   { name: 'bounces what it has handed over already', refutes: ['T3'], programme: 'a message while the link breaks and is set up again', moves: 0, makeCore: bouncesWhatIsGone },
   { name: 'forgets whom a user of it has told on another server', refutes: ['T6'], programme: 'directed presence across, and then the end', moves: 1, makeCore: tamperedHere(() => (effects) => effects.filter((effect) => !isSend(effect, userGoodbye) || !isLine(effect.stream))) },
@@ -144,6 +158,12 @@ export const wrongSites: readonly Required<WrongCore>[] = [
   { name: 'delivers what was under way from who is blocked', refutes: ['T10'], programme: 'a block, and what is under way', moves: 3, makeCore: tamperedHere(() => deliversInSpite) },
   { name: 'forgets a privacy list when it says that the stream ends', refutes: ['T6.across'], programme: 'a privacy list before anybody is told', moves: 0, makeCore: leaks(' type="unavailable"', (_, input) => input.type === 'stream.ended' && isOfClient(input.stream)) },
   { name: 'shows who hides behind a privacy list', refutes: ['T10'], programme: 'a privacy list, and the end of the stream', moves: 2, makeCore: leaks('', (effects) => effects.some((effect) => isSend(effect, /<priority>1</) && isOfClient(effect.stream))) },
-  { name: 'is silent when a room is blocked that has been left', refutes: ['T2.c'], programme: 'a block of a room that has been left', moves: 1, makeCore: at(here, without(/^<presence(?=[^>]* from="[^"]*@rooms\.)[^>]*type="unavailable"\/>/)) },
+  {
+    name: 'is silent when a room is blocked that has been left',
+    refutes: ['T2.c'],
+    programme: 'a block of a room that has been left',
+    moves: 1,
+    makeCore: at(here, without(/code="333"/)),
+  },
   { name: 'takes nothing for an answer of the store', refutes: ['T12'], programme: 'a recipient on another server comes and goes', moves: 0, makeCore: at(there, reading((input) => (input.type === 'store.replied' ? { ...input, reply: null } : input))) },
 ];

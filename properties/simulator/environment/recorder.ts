@@ -48,7 +48,7 @@ export class Recorder {
   /** Nothing is recorded without it. */
   onEntry: ((entry: Entry) => void) | undefined;
   readonly holdings: Holdings;
-  readonly #loop: EventLoop;
+  readonly #loop: Pick<EventLoop, 'now'>;
   readonly #failures: Failures;
   readonly #messages = new Map<string, Message>();
   /** The connections of which a client or a server still has its end. */
@@ -59,7 +59,7 @@ export class Recorder {
   #accepted: Recorded | undefined;
   #step = 0;
 
-  constructor(loop: EventLoop, failures: Failures) {
+  constructor(loop: Pick<EventLoop, 'now'>, failures: Failures) {
     this.#loop = loop;
     this.#failures = failures;
     this.holdings = new Holdings(this.#messages, (event) => this.record(event));
@@ -85,9 +85,10 @@ export class Recorder {
   }
 
   /** Records what the core of a new process consumes and writes, and what its accounts know.
-   *  @param inner the same without its wrappers */
-  watch(site: string, core: Core, inner: Core): Core {
-    const process: Process = { site, connections: new Map(), requests: new Set() };
+   *  @param inner the same without its wrappers
+   *  @param connections is filled with those of the process */
+  watch(site: string, core: Core, inner: Core, connections = new Map<StreamId, Connection>()): Core {
+    const process: Process = { site, connections, requests: new Set() };
     const { events, note } = this.#watchAccounts(process, inner);
     const step = (input: Input | AnyOrder, at: number): readonly Effect[] => {
       if (this.onEntry === undefined) return tell(core, input, at);
@@ -148,8 +149,13 @@ export class Recorder {
     heard: (stream, heard) => this.#heard(stream, heard),
   };
 
-  rest(phase: Phase): void {
-    const stalled = new Set<Connection>();
+  read(connection: Recorded, heard: Element | 'closing tag'): void {
+    const items = heard === 'closing tag' ? [{ is: heard } as const] : itemsIn(heard, this.#messages, connection.jid);
+    for (const item of items) this.record({ type: 'read', connection, item });
+  }
+
+  /** @param stalled connections whose clients don't read, beside those that {@link clients} watches */
+  rest(phase: Phase, stalled = new Set<Connection>()): void {
     for (const [stream, connection] of this.#clients) {
       const { state, deafSince, releasedAt } = stream;
       if (deafSince !== undefined || state !== 'open') stalled.add(connection);
@@ -175,8 +181,7 @@ export class Recorder {
     const connection = this.#clients.get(stream);
     if (connection === undefined) return;
     if (heard === 'disconnected') return this.record({ type: 'disconnected', connection, isCut: stream.isCut });
-    const items = heard === 'closing tag' ? [{ is: heard } as const] : itemsIn(heard, this.#messages, connection.jid);
-    for (const item of items) this.record({ type: 'read', connection, item });
+    this.read(connection, heard);
   }
 
   #input({ site, connections, requests }: Process, input: Input | AnyOrder): void {

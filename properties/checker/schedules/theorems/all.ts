@@ -2,27 +2,18 @@
 import { everyDevice } from './archive.ts';
 import { aboutPeople, unblocked, undisturbed } from './evidence.ts';
 import { boundedDrain, orderAtTheEnd, ownGeneration, roomBeforeClose, roomsAreHeard, toldAcross } from './farewells.ts';
-import {
-  inOrder,
-  keptForShown,
-  oneFate,
-  oneFateAcross,
-  presenceDecidesNothing,
-  reachesEligible,
-  storedNeedNoPresence,
-} from './messages.ts';
-import {
-  goodbyeFirst,
-  mayAct,
-  noLeak,
-  nothingBroken,
-  nothingLeft,
-  noTrace,
-  oneGoodbye,
-  reachesWhoComes,
-} from './presence.ts';
+import { presenceDecidesNothing } from './messages.ts';
+import { mayAct, noLeak, nothingBroken, nothingLeft, noTrace, oneGoodbye, reachesWhoComes } from './presence.ts';
 import { blockedIsSilent } from './privacy.ts';
 import { acknowledgedIsReceived, goesOn, nobodyIsTold, fatesFirst, oneOwner } from './returns.ts';
+import {
+  goodbyeFirst,
+  inOrder,
+  keptForShown,
+  nothingLost,
+  reachesEligible,
+  storedNeedNoPresence,
+} from './specified.ts';
 import type { ScheduleTheorem } from './theorem.ts';
 
 /** What is judged of each schedule of one server. */
@@ -33,7 +24,7 @@ export const localTheorems: readonly ScheduleTheorem[] = [
   storedNeedNoPresence,
   reachesWhoComes,
   goodbyeFirst,
-  oneFate,
+  nothingLost,
   keptForShown,
   inOrder,
   noLeak,
@@ -51,7 +42,7 @@ export const localTheorems: readonly ScheduleTheorem[] = [
 
 /** What is judged of each schedule of two servers. */
 export const federatedTheorems: readonly ScheduleTheorem[] = [
-  undisturbed(unblocked(reachesEligible)),
+  reachesEligible,
   undisturbed(presenceDecidesNothing),
   undisturbed(unblocked(mayAct)),
   goodbyeFirst,
@@ -60,7 +51,7 @@ export const federatedTheorems: readonly ScheduleTheorem[] = [
   orderAtTheEnd,
   boundedDrain,
   unblocked(ownGeneration),
-  oneFateAcross,
+  nothingLost,
   inOrder,
   aboutPeople(noLeak),
   undisturbed(noTrace),

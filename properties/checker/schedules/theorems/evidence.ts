@@ -67,9 +67,8 @@ export function roomWordOf({ name, xml, from }: { readonly name: string; readonl
   const { type, codes = [] } = presenceOf(element);
   if (type !== undefined && type !== 'unavailable' && type !== 'error') return undefined;
   const says = type === undefined ? 'in' : type === 'error' ? 'refused' : 'out';
-  // Of a room that is blocked the user's own server says that it is heard no more, and nothing else.
-  const isBare = says === 'out' && element.children.length === 0;
-  return { room: bareOf(from), isSelf: says === 'refused' || codes.includes('110') || isBare, says, isSpokenFor: codes.includes('333') };
+  const isSelf = says === 'refused' || codes.includes('110');
+  return { room: bareOf(from), isSelf, says, isSpokenFor: codes.includes('333') };
 }
 
 /** What a room has said to an occupant about itself, in order. */

@@ -32,7 +32,8 @@ export const roomBeforeClose: ScheduleTheorem = {
         for (const { heard } of words) judge.readPresence({ ...heard, codes: ['110'] });
         const fault = judge.closed();
         if (fault !== undefined) return fault;
-        if (words.at(-1)?.isSpokenFor === true && doRoomsAnswer(run, session, until)) {
+        const isHeard = doRoomsAnswer(run, session, until) && !hasBlocked(run, session, room, until);
+        if (words.at(-1)?.isSpokenFor === true && isHeard) {
           return `${session.jid} hears the server in the name of ${room}, though that would have answered`;
         }
       }

@@ -1,7 +1,6 @@
-/** What must hold of presence and of sessions in every schedule: T1.d, T2, T5, T6, T8 and T12. All of it is
+/** What must hold of presence and of sessions in every schedule: T1.d, T5, T6, T8 and T12. All of it is
  *  judged by what clients heard; whoever is told something may have to wait for the store, so beliefs are
  *  judged when the store has answered everything. @module */
-import { GoodbyeJudge } from '../../../../src/judges/goodbye.ts';
 import { ToldJudge } from '../../../../src/judges/told.ts';
 import { maySee } from '../../../presence/sight.ts';
 import type { Heard } from '../../../world/transcript.ts';
@@ -20,8 +19,6 @@ const isThere = ({ boundAt, endedAt }: Session, at: number): boolean => boundAt 
 const isListening = (session: Session, at: number): boolean => isThere(session, at) && session.acknowledged?.away.some(({ from, until }) => from <= at && at < until) !== true;
 
 const isAvailability = ({ name, type }: Heard): boolean => name === 'presence' && (type === undefined || type === 'unavailable');
-
-const isOwn = ({ jid }: Session, heard: Heard): boolean => isAvailability(heard) && heard.from === jid && heard.to === bareOf(jid);
 
 /** What a session has last done of some kind. */
 function lastSaid(session: Session, until: number, isKind: (deed: Deed) => boolean): { readonly deed: Deed; readonly place: number } | undefined {
@@ -100,33 +97,6 @@ function stands(session: Session, from: number, until: number): boolean {
   const isTaken = (deed: Deed): boolean => deed.do === 'unavailable' || (deed.do === 'available' && deed.priority < 0) || (deed.do === 'directed' && !deed.isAvailable);
   return (session.endedAt ?? Infinity) > until && !session.said.some(({ at, deed }) => at > from && at <= until && isTaken(deed));
 }
-
-/** T2.b and T2.d. */
-export const goodbyeFirst: ScheduleTheorem = {
-  name: 'T2',
-  statement: 'A resource hears its own unavailable presence once it is unavailable, before its stream is closed, and nothing after the closing tag.',
-  formula: '□ (becomesUnavailable(r) ∧ live(r) ⇒ ¬close(r) W out(r, Self(r)))',
-  spec: ['RFC 6121 §4.5.2', 'RFC 6120 §4.4'],
-  fault: ({ run }, premise) => {
-    for (const session of run.sessions) {
-      const own = session.heard.filter((heard) => isOwn(session, heard));
-      if (own.length > 0 && session.heard.some(({ name }) => name === 'closed')) premise();
-      const judge = new GoodbyeJudge(session.jid);
-      for (const heard of session.heard) {
-        const fault = heard.name === 'closed' ? judge.closed()
-          : isOwn(session, heard) ? judge.readPresence(heard) : judge.readOther();
-        if (fault !== undefined) return fault;
-      }
-      for (const rest of run.restedAt.filter((step) => isListening(session, step))) {
-        const said = lastSaid(session, rest, isBroadcast);
-        if (said?.deed.do !== 'unavailable' || !session.said.slice(0, said.place).some(({ deed }) => deed.do === 'available')) continue;
-        premise();
-        if (own.findLast(({ at }) => at <= rest)?.type !== 'unavailable') return `${session.jid} is unavailable and does not hear so`;
-      }
-    }
-    return undefined;
-  },
-};
 
 /** Whether somebody has heard last that its subscription is no more. */
 const isCancelled = (heard: readonly Heard[], of: string): boolean =>

@@ -42,7 +42,10 @@ export const acknowledgedIsReceived: ScheduleTheorem = {
             fate === 'stored'
             && keptAt > at
             && handled.some((xml) => xml.includes(` id="${id}"`))
-            && !run.sessions.some((other) => bareOf(other.jid) === bareOf(to) && (other.endedAt ?? Infinity) > at),
+            && !run.sessions.some(
+              ({ jid: other, boundAt = 0, endedAt = Infinity }) =>
+                bareOf(other) === bareOf(to) && boundAt <= keptAt && endedAt > at,
+            ),
         );
         if (early !== undefined)
           return `the server says that it has handled message ${early.id} of ${jid}, and has not kept it yet`;

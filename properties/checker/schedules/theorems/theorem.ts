@@ -16,7 +16,7 @@ export interface ScheduleTheorem {
   /** Its number in the list of theorems: stable. */
   readonly name: string;
   readonly statement: string;
-  readonly formula: string;
+  readonly formula?: string;
   readonly spec: readonly string[];
   /** What is wrong with a schedule; undefined when nothing is.
    *  @param premise to be called each time that the premise occurs */
