@@ -152,7 +152,8 @@ export function histories(length = 40): fc.Arbitrary<History> {
     .map(withBosh)
     .map(withUnloading)
     .map(withWebhooks)
-    .map(({ settings: drawn, acts }) => withUnconfirmedWrites(drawn, acts));
+    .map(({ settings: drawn, acts }) => withUnconfirmedWrites(drawn, acts))
+    .map(withInterruptedWaking);
 }
 
 function settingsFor(drawn: Settings, { settings: own, isResumable }: Opening): Settings {
@@ -198,6 +199,21 @@ function withGroup({ settings: drawn, acts }: History): History {
   const first = [...visit({ do: 'close', by: PHONE, how: 'tag', then: 'rest' }), speak(ROMEO, 10)];
   const sizes = { ...drawn.sizes, ...(drawn.seed % 2 === 0 && { wakeBatch: 1 }) };
   return { settings: { ...drawn, sizes, hasGroup: true }, acts: [...first, ...mixed, speak(ROMEO, 10)] };
+}
+
+/** Two groups of five begin with a crash between the first words and the notification of an absent phone. */
+function withInterruptedWaking({ settings: drawn, acts }: History): History {
+  if (drawn.hasGroup !== true || drawn.seed % 5 > 1) return { settings: drawn, acts };
+  const first: Act[] = [
+    { do: 'push', by: PHONE, is: true, then: 'rest' },
+    { do: 'close', by: PHONE, how: 'tag', then: 'rest' },
+    join(ROMEO, LOCAL_ROOM),
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 5 + (drawn.seed % 2), then: 'none' },
+    { do: 'say', by: ROMEO, room: LOCAL_ROOM, then: 'rest' },
+    // The room's history shows that the message was accepted.
+    { ...join(ROMEO, LOCAL_ROOM), then: 130 },
+  ];
+  return { settings: drawn, acts: [...first, ...acts] };
 }
 
 /** A device that dozes is a telephone, and those can resume their sessions. One that is revoked has a token. */

@@ -8,7 +8,7 @@ import type { Message } from '../client/session.ts';
 import { EPOCH } from '../environment/server.ts';
 import { citing } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
-import { DISTURBING, siteOf } from '../failures.ts';
+import { siteOf } from '../failures.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
@@ -75,22 +75,21 @@ export const privateCopies: Theorem = {
   number: 'T13',
   name: 'a private message in a room is archived once',
   statement: 'Two clients that share a nickname read a private message under the same identifier of their archive.',
-  unless: 'it races with a login or a failure',
+  unless: 'it races with a login, or a failure hits it',
   excuses: [],
   spec: ['XEP-0045 §7.5', 'XEP-0313 §6.1', 'XEP-0359 §3'],
-  judge: (world, ledger) => ({
+  judge: (world, ledger, { custodies }) => ({
     rested(phase) {
       for (const message of phase === 'archives' ? world.messages.values() : []) {
-        const { id, target, from, to, sentAt } = message;
+        const { id, target, sentAt } = message;
         if (target !== 'occupant') continue;
         const [one, other] = (world.readings.get(id) ?? []).filter(({ how, session, message: read }) => {
           const isSettled = world.failures.rests.some((rest) => rest > session.begunAt && rest <= sentAt);
           return how === 'live' && isSettled && read.attrs.to === session.jid && !read.getChild('delay', NS.delay);
         });
         if (one === undefined || other?.session.account !== one.session.account) continue;
-        const isStalled = world.conditions.diskStalledUntil >= sentAt;
-        const failure = world.failures.during(DISTURBING, [from.jid, to, one.session.jid], sentAt) ?? isStalled;
-        if (ledger.skipIf({ failure })) continue;
+        const { failures, isResent } = custodies.get(id).itself;
+        if (ledger.skipIf({ failure: isResent || failures.some(({ from }) => from <= other.at) })) continue;
         ledger.check(one.archiveId !== other.archiveId && `${describe(message)} is archived for each of two clients`);
       }
     },

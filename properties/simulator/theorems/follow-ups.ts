@@ -2,7 +2,6 @@
  *  read. Not here: the fates of messages (explanations.ts). @module */
 import { conditionOf } from '../../../src/core/stanzas/error.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
-import { DISTURBING } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import { describe } from './messages.ts';
 import { isWorthwhile } from './push-causes.ts';
@@ -14,7 +13,7 @@ export const refusals: Theorem = {
     'A request to a domain that does not exist, or to a session that there never was, is reported as refused. '
     + 'A request that is reported as refused is answered with an error of that condition. None is refused for '
     + 'want of shared presence, except with `strangersMayAsk: false`.',
-  unless: 'it races with a failure or a block',
+  unless: 'it races with a block',
   excuses: [],
   spec: ['DESIGN D7', 'RFC 6120 §10.4.3', 'RFC 6121 §8.5.3.2.3'],
   judge: (world, ledger) => ({
@@ -35,9 +34,8 @@ export const refusals: Theorem = {
         ledger.check(`${session.name} may not ask ${to}, who shares no presence with it`);
       if (reported === undefined && to !== 'nowhere.test' && !isUnknown()) return;
       const answer = type === 'error' ? conditionOf(heard.getChild('error')) : type;
-      const failure = world.failures.during(DISTURBING, [session.jid, to], sentAt);
       const block = world.blocks.mayPart(session.account, account, sentAt);
-      if (ledger.skipIf({ failure, block })) return;
+      if (ledger.skipIf({ block })) return;
       ledger.check(
         answer !== reported && `${session.name} reads ${answer} from ${to}, and ${reported ?? 'nothing'} is reported`,
       );

@@ -9,6 +9,7 @@ import type { Notification } from '../client/push-service.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { LOSSES, citing, lostIn } from '../excuses.ts';
+import { RESTARTS } from '../failures.ts';
 import type { Failure } from '../failures.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
@@ -93,11 +94,11 @@ export const woken: Theorem = {
     'Text, an invitation or a call, also in a room, causes a notification for each device with push that it is for: '
     + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it, '
     + 'counted from the last acknowledgement of an earlier one. After `pushBurst` notifications the next may take '
-    + '`pushSpacingMs` longer.',
+    + '`pushSpacingMs` longer. A service that is away gets it within as long again after its return.',
   unless: 'it races with a change of the device or the account; the sender is blocked',
   excuses: [...new Set([...LOSSES, ...VISIT_LOSSES]), 'slow-reader'],
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
-  judge: (world, ledger, { sessions }) => {
+  judge: (world, ledger, { sessions, custodies }) => {
     const sent: Message[] = [];
     const notifications: Notification[] = [];
     let dues: Due[] = [];
@@ -109,7 +110,23 @@ export const woken: Theorem = {
       );
       return message.content !== 'call' && recent.length >= BURST;
     };
-    const deadlineOf = (due: Due): number => due.until + (isInBurst(due) ? SPACING_MS + SLACK_MS : 0);
+    /** The pauses between retries double, so the last one is as long as the absence of the service. */
+    const retryOf = ({ device, message }: Due): number => {
+      const readyAt = world.pushServiceOf(device.account)?.readySince ?? Infinity;
+      return readyAt > message.sentAt ? 2 * readyAt - message.sentAt + SPACING_MS + 2 * SLACK_MS : 0;
+    };
+    const deadlineOf = (due: Due): number =>
+      Math.max(retryOf(due), due.until + (isInBurst(due) ? SPACING_MS + SLACK_MS : 0));
+    const notificationOf = (due: Due): Notification | undefined => {
+      const [{ device, message }, until] = [due, deadlineOf(due)];
+      const isOwn = due.isAbsent && !isInBurst(due) && retryOf(due) === 0;
+      return notifications.find((each) => {
+        const isInTime = each.at >= message.sentAt && each.at <= until;
+        return (
+          each.node === device.registration.node && isInTime && (isOwn ? isAbout(each, message) : each.text !== '')
+        );
+      });
+    };
     /** A device that acknowledges earlier messages is awake, and its time begins anew. */
     const postpone = (due: Due): Due => {
       const at = due.isAbsent || due.message.content === 'call' ? undefined : due.session.acknowledgedAt;
@@ -117,8 +134,9 @@ export const woken: Theorem = {
       return until > due.until ? { ...due, until } : due;
     };
     const judge = (due: Due): void => {
-      const { device, message } = due;
-      const [until, isAbsent] = [deadlineOf(due), due.isAbsent];
+      const { device, message, isAbsent } = due;
+      const notification = notificationOf(due);
+      const until = notification?.at ?? deadlineOf(due);
       const { registration, account } = device;
       const { id, sentAt } = message;
       const hasRead = world.readings
@@ -127,26 +145,17 @@ export const woken: Theorem = {
       // The error may have found no sender to read it.
       const isBounced = world.bounces.has(id) || world.reports.fatesOf(id).some(({ fate }) => fate === 'bounced');
       if ((hasRead === true && message.content !== 'call') || isBounced) return;
-      const isWoken = notifications.some((each) => {
-        const isInTime = each.at >= sentAt && each.at <= until;
-        return (
-          each.node === registration.node
-          && isInTime
-          && (isAbsent && !isInBurst(due) ? isAbout(each, message) : each.text !== '')
-        );
-      });
       const reasons = {
-        'not-accepted': message.acceptedAt === undefined,
+        'not-accepted': message.acceptedAt === undefined && custodies.get(id).decisions.length === 0,
         race:
           registration.changedAt >= sentAt
           || loginsOf(world, device).some(({ begunAt }) => begunAt >= sentAt && begunAt <= until),
-        failure: (world.pushServiceOf(account)?.readySince ?? Infinity) > sentAt,
       };
       if (ledger.skipIf(reasons)) return;
-      ledger.check(!isWoken && `${registration.node} is not woken for ${describe(message)}`, () => {
+      ledger.check(!notification && `${registration.node} is not woken for ${describe(message)}`, () => {
         const visitor = message.target === 'room' ? device.sessions.at(-1) : undefined;
         return (
-          lostIn(disturbanceOf(world, device, message))
+          lostIn(disturbanceOf(world, device, message) ?? world.failures.find(RESTARTS, [account], sentAt, until))
           ?? (visitor && excuseOfVisit(world, visitor, message.to))
           ?? citing('slow-reader', isAbsent ? undefined : fullSocketBeside(world, device, message))
         );
@@ -155,13 +164,15 @@ export const woken: Theorem = {
     return {
       sent: (message) => void (isWorthwhile(message) && sent.push(message)),
       notified: (notification) => void notifications.push(notification),
-      rested() {
+      rested(phase) {
         for (const message of sent.splice(0)) {
           dues.push(...world.devices.flatMap((device) => dueTo(world, sessions, ledger, device, message) ?? []));
         }
         dues = dues.map(postpone);
-        dues.filter((due) => deadlineOf(due) <= world.loop.now).forEach(judge);
-        dues = dues.filter((due) => deadlineOf(due) > world.loop.now);
+        const isOpen = (due: Due): boolean => deadlineOf(due) > world.loop.now && notificationOf(due) === undefined;
+        dues.filter((due) => !isOpen(due)).forEach(judge);
+        dues = dues.filter(isOpen);
+        if (phase === 'empty') dues.forEach(() => ledger.skip('failure'));
       },
     };
   },
