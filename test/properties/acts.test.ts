@@ -42,8 +42,8 @@ test('drawn histories give a core every input, order and call', async () => {
 }, 120_000);
 
 test('the model of operations has a step for each operation and each call of the control socket that writes', () => {
-  const operations = [...operationsByName].flatMap(([name, { audit, scope, writes }]) =>
-    audit !== undefined || (scope !== 'contacts' && writes === true) ? name : [],
+  const operations = [...operationsByName].flatMap(([name, { audit, writes }]) =>
+    audit !== undefined || writes === true ? name : [],
   );
   const calls = Object.keys(accountsAt('')).filter((name) => !['list', 'listDisabled', 'lacking'].includes(name));
   expect(Object.keys(steps).sort()).toEqual([...operations, ...calls.map((name) => `control.${name}`)].sort());

@@ -4,14 +4,47 @@ import { JULIET, ROMEO, ROOM } from '../cast.ts';
 import type { State } from './state.ts';
 
 const edits = ['messages.correct', 'messages.retract', 'messages.erase'];
+const file = { url: 'https://example.org/a.png', name: 'a.png', mediaType: 'image/png', size: 0, description: 'A' };
+const contents = [
+  { attachments: [file, { url: 'http://example.org/b' }] },
+  { data: { order: [1, null] } },
+  { data: {}, dataType: 'order' },
+  { replyTo: 'earlier' },
+];
+
+/** A message with a key is sent once, whether its retry overlaps or follows. The archive has all of its content. */
+async function send(state: State, to: string, random: Random): Promise<Readonly<Record<string, string>> | undefined> {
+  const content = Object.assign({ body: 'v0' }, ...contents.filter(() => random.chance(0.4))) as object;
+  const times = random.pick([1, 2]);
+  const input = { from: ROMEO, to, ...content, ...(times > 1 && { idempotencyKey: `${random.next()}` }) };
+  const refusal = to === JULIET && state.account === undefined && 'item-not-found';
+  const [sent, ...retries] = await state.operateAtOnce(times, 'messages.send', input, refusal);
+  if (sent === undefined) return undefined;
+  state.run.expect<unknown>('the first is a duplicate', sent['isDuplicate'], false);
+  if (times > 1) {
+    for (const retry of [...retries, await state.operate('messages.send', input)])
+      state.run.expect<unknown>('the answer to a retry', retry, { ...sent, isDuplicate: true });
+    await state.operate('messages.send', { ...input, body: 'another' }, 'conflict');
+  }
+  const page = await state.operate('messages.history', { [to === ROOM ? 'with' : 'account']: to, limit: 1 });
+  const items = page?.['items'] as unknown as Record<string, unknown>[];
+  const [{ at, xml, nick } = {}, { id, archiveId }] = [items[0], sent];
+  const expected = { from: ROMEO, to, id, archiveId, at, xml, ...(to === ROOM && { nick }), ...content };
+  state.run.expect('the newest message', items, [expected]);
+  return sent;
+}
 
 /** Romeo sends a message, which is changed a few times, and last by the step's operation. After each change every
  *  archive shows, of that message, exactly the versions and the retraction that it should. */
 export async function sendAndEdit(state: State, name: string, random: Random): Promise<void> {
-  const to = state.room !== undefined && random.chance(0.5) ? ROOM : JULIET;
+  const to = random.pick([ROOM, JULIET]);
+  if (to === ROOM && state.room === undefined) {
+    await state.operate('messages.send', { from: ROMEO, to, body: 'early' }, 'item-not-found');
+    await state.operate('rooms.create', { room: ROOM, name: 'hall', membersOnly: false });
+    state.room = { name: 'hall', membersOnly: false, affiliation: 'none' };
+  }
   const parties = { from: ROMEO, to };
-  const isMissing = to === JULIET && state.account === undefined;
-  const sent = await state.operate('messages.send', { ...parties, body: 'v0' }, isMissing && 'item-not-found');
+  const sent = await send(state, to, random);
   if (sent === undefined) return;
   const archives = to === ROOM ? [{ with: ROOM }] : [JULIET, ROMEO].map((account) => ({ account }));
   const names = name === 'messages.send' ? [] : [...edits.filter(() => random.chance(0.3)), name];

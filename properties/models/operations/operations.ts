@@ -4,12 +4,12 @@ import { findPasswordLink } from '../../../src/server/changes/password-links.ts'
 import { PASSWORD } from '../../simulator/client/login.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
-import { DOMAIN, JULIET, ROOM } from '../cast.ts';
+import { DOMAIN, JULIET, ROMEO, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { createConversation, markRead } from './conversations.ts';
 import { deleteFile } from './files.ts';
 import { sendAndEdit } from './messages.ts';
-import { OTHER_DOMAIN, State } from './state.ts';
+import { GROUP_ROOM, OTHER_DOMAIN, State } from './state.ts';
 
 /** Operations read the real clock, so the simulated one runs ahead of it: no login token looks expired. The ids of
  *  files have room for the days up to 2097. */
@@ -105,16 +105,38 @@ const linkAndRevoke: Step = async (state) => {
   }
 };
 
-const changeGroup: Step = async (state, name) => {
+const changeGroup: Step = async (state, name, random) => {
   const refusal = name === 'groups.create' ? state.group !== undefined && 'conflict' : unless(state.group);
-  if (await state.operate(name, { group: 'House' }, refusal))
-    state.group = name === 'groups.remove' ? undefined : (state.group ?? { hasRomeo: false });
+  const [hasRoom, hasRomeo] = [name !== 'groups.remove' && random.chance(0.6), state.group?.hasRomeo === true];
+  const answer = await state.operate(name, { group: 'House', ...(hasRoom && { room: GROUP_ROOM }) }, refusal);
+  if (answer === undefined) return;
+  state.run.expect('a warning that the room exists', 'warning' in answer, hasRoom && state.groupRoom !== undefined);
+  state.group = name === 'groups.remove' ? undefined : { hasRomeo, hasRoom };
+  if (hasRoom) state.groupRoom = { hasRomeo: hasRomeo || state.groupRoom?.hasRomeo === true };
 };
 
 const setGroupMember: Step = async (state, name) => {
-  const hasRomeo = name === 'groups.addMember';
+  const [hasRomeo, hasRoom] = [name === 'groups.addMember', state.group?.hasRoom === true];
   const refusal = unless(hasRomeo ? state.group : state.group?.hasRomeo);
-  if (await state.operate(name, { group: 'House', account: 'romeo' }, refusal)) state.group = { hasRomeo };
+  const answer = await state.operate(name, { group: 'House', account: 'romeo' }, refusal);
+  if (answer === undefined) return;
+  state.run.expect('the room that has changed', answer['room'], hasRoom ? GROUP_ROOM : undefined);
+  state.group = { hasRomeo, hasRoom };
+  if (hasRoom) state.groupRoom = { hasRomeo };
+};
+
+const setAndRemoveContact: Step = async (state, _name, random) => {
+  if (state.account === undefined) return;
+  const pair = { account, contact: ROMEO };
+  const expect = async (...expected: unknown[]): Promise<void> =>
+    state.run.expect<unknown>('the contacts', await state.finish(state.list('contacts.list', { account })), expected);
+  const details = random.pick([{}, { name: 'R' }, { groups: ['G'] }, { name: 'R', groups: ['G'] }]);
+  await state.operate('contacts.set', { account, contact: account }, 'bad-request');
+  for (const input of [{ ...pair, ...details }, pair]) await state.operate('contacts.set', input);
+  await expect({ contact: ROMEO, subscription: 'both', groups: [], ...details });
+  for (const isRemoved of [true, false])
+    state.run.expect<unknown>('the answer', await state.operate('contacts.remove', pair), { isRemoved });
+  await expect();
 };
 
 /** By the name of the operation, or `control.` and the name of the call. A test compares the names with the source. */
@@ -143,6 +165,8 @@ export const steps: Readonly<Record<string, Step>> = {
   'groups.remove': changeGroup,
   'groups.addMember': setGroupMember,
   'groups.removeMember': setGroupMember,
+  'contacts.set': setAndRemoveContact,
+  'contacts.remove': setAndRemoveContact,
   'control.add': setPassword,
   'control.changePassword': setPassword,
   'control.setDisabled': setDisabled,
@@ -209,12 +233,13 @@ export const operationsTakeEffect: Model = {
   number: 'T8',
   name: 'an operation does what it says, and nothing else',
   statement:
-    'An operation is refused exactly if its object is missing, or exists already; only a conversation can be '
+    'An operation is refused exactly if its input is invalid, its scope is lacking, or its object is missing '
+    + 'or exists already; only a conversation can be '
     + 'created again. Afterwards every list shows its effect, in pages of any length; the sessions that it concerns '
     + 'have ended, and no others; and a client can log in, enter a room and reach another server exactly if it may. '
     + 'The effect lasts across a stop or a crash.',
   spec: ['XEP-0133 §4', 'XEP-0045 §10', 'XEP-0484 §3.6'],
-  histories: 50,
+  histories: 70,
   async play(run) {
     const profile = { ...plainProfile, login: 'token' } as const;
     const config = {

@@ -4,17 +4,17 @@ import { accountsOf } from '../../../src/server/changes/accounts.ts';
 import type { Accounts } from '../../../src/server/changes/accounts.ts';
 import { BackendError } from '../../../src/server/calls/backend-error.ts';
 import type { Page } from '../../../src/server/calls/page.ts';
-import { operator } from '../../../src/server/operations/operation.ts';
-import { perform } from '../../../src/server/operations/perform.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
 import { enter } from '../../simulator/perform/clients.ts';
 import { DOMAINS } from '../../simulator/world.ts';
-import { DOMAIN, JULIET, ROOM } from '../cast.ts';
+import { DOMAIN, JULIET, ROMEO, ROOM } from '../cast.ts';
 import { Stage } from '../stage.ts';
+import { ask, judgeRefusals } from './contract.ts';
 
 export const [, OTHER_DOMAIN] = DOMAINS;
 export const CONVERSATION = `order+3eeb7e96@rooms.${DOMAIN}`;
+export const GROUP_ROOM = `house@rooms.${DOMAIN}`;
 
 type Output = Readonly<Record<string, string>>;
 
@@ -25,8 +25,10 @@ export class State extends Stage {
   /** The members of the one conversation. */
   conversation: Set<string> | undefined;
   /** Whether Romeo is in the one group, and his display name. */
-  group: { hasRomeo: boolean } | undefined;
+  group: { hasRomeo: boolean; hasRoom: boolean } | undefined;
   displayName: string | undefined;
+  /** The room of that group, which outlasts it. */
+  groupRoom: { hasRomeo: boolean } | undefined;
   isBlocked = false;
   hasFailedLogins = false;
   /** The devices that have a session, and those that have a token. */
@@ -62,16 +64,24 @@ export class State extends Stage {
 
   /** The same for several equal requests that overlap. */
   async operateAtOnce(times: number, name: string, input: object, refusal: string | false) {
-    const ask = () => this.#ask<Output>(name, input).catch((error: BackendError) => error);
-    return (await this.finish(Promise.all(Array.from({ length: times }, ask)))).map((answer) => {
+    const [{ run }, { operated }] = [this, this.site.server];
+    if (run.vary('wrong requests', false, true)) await this.finish(judgeRefusals(run, operated, name, input));
+    // What a command issues is valid only while its sender is an administrator, and this server has none.
+    const prefersForm = run.vary('ad-hoc commands', false, true) && !/tokens.create|passwordLink/.test(name);
+    const request = (): Promise<unknown> =>
+      ask(operated, name, input, prefersForm).catch((error: Error) =>
+        error instanceof BackendError ? error : Promise.reject(error),
+      );
+    return (await this.finish(Promise.all(Array.from({ length: times }, request)))).map((answer) => {
       this.run.expect(`the refusal of ${name}`, answer instanceof BackendError && answer.condition, refusal);
-      return answer instanceof BackendError ? undefined : answer;
+      return answer instanceof BackendError ? undefined : (answer as Output);
     });
   }
 
   /** Reads a list page by page. */
   async list(name: string, input: object, after?: string): Promise<Output[]> {
-    const { items, next, total } = await this.#ask<Page<Output>>(name, { ...input, ...(after && { after }) });
+    const page = await ask(this.site.server.operated, name, { ...input, ...(after && { after }) });
+    const { items, next, total } = page as Page<Output>;
     const all = [...items, ...(next === undefined ? [] : await this.list(name, input, next))];
     if (after === undefined) this.run.expect(`the total of ${name}`, total, all.length);
     return all;
@@ -79,7 +89,7 @@ export class State extends Stage {
 
   /** @param limit the items of a page */
   async judgeLists(limit: number): Promise<void> {
-    const { account, room, conversation, run } = this;
+    const { account, room, conversation, group, groupRoom, run } = this;
     const expect = async (name: string, fields: string, expected: unknown[], input = {}): Promise<void> => {
       const items = await this.list(name, { ...input, limit });
       const rows = items.map((item) => fields.replace(/\w+/g, (field) => `${item[field]}`));
@@ -94,10 +104,16 @@ export class State extends Stage {
     const members = room?.affiliation === 'none' ? [] : [`${JULIET} ${room?.affiliation}`];
     const lists = [
       expect('accounts.list', 'account isDisabled isAdmin name', accounts),
-      expect('groups.list', 'members', [this.group && `${Number(this.group.hasRomeo)}`]),
+      expect('groups.list', 'members', [group && `${Number(group.hasRomeo)}`]),
+      group && expect('groups.members', 'account', [group.hasRomeo && ROMEO], { group: 'House' }),
+      groupRoom && expect('rooms.members', 'account', [groupRoom.hasRomeo && ROMEO], { room: GROUP_ROOM }),
       expect('sessions.list', 'session state transport ip', sessions),
       account && expect('devices.list', 'session', devices, { account: JULIET }),
-      expect('rooms.list', 'room name', [room && `${ROOM} ${room.name}`, conversation && `${CONVERSATION} `]),
+      expect('rooms.list', 'room name', [
+        room && `${ROOM} ${room.name}`,
+        conversation && `${CONVERSATION} `,
+        groupRoom && `${GROUP_ROOM} House`,
+      ]),
       conversation && expect('rooms.members', 'account', [...conversation], { room: CONVERSATION }),
       room && expect('rooms.members', 'account affiliation', members, { room: ROOM }),
       expect('links.blocked', 'domain', [this.isBlocked && OTHER_DOMAIN]),
@@ -132,9 +148,5 @@ export class State extends Stage {
     if (!connected.has(device)) return;
     run.expect(`${device.name} is in the room`, isInside(device), isWelcome);
     run.expect(`the answer of ${OTHER_DOMAIN}`, answer, this.isBlocked ? 'error' : 'result');
-  }
-
-  #ask<T>(name: string, input: object): Promise<T> {
-    return perform(this.site.server.operated, operator('operator'), name, input) as Promise<T>;
   }
 }
