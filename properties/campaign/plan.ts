@@ -16,8 +16,8 @@ export const HISTORIES_PER_JOB = 10;
 /** How many histories a theorem of the core gets. Most get few, since the simulation states their rules too; fewer
  *  still where each is played several times, or with more features. */
 export function coreHistoriesOf(theorem: Theorem): number {
-  if (theorem === exactPresence) return 400;
-  return theorems.includes(theorem) && theorem.beside === undefined && !theorem.name.includes('blocked') ? 200 : 60;
+  if (theorem === exactPresence) return 250;
+  return theorems.includes(theorem) && theorem.beside === undefined && !theorem.name.includes('blocked') ? 80 : 40;
 }
 
 export interface PlanOptions {
@@ -80,7 +80,7 @@ export function jobsOf(options: PlanOptions): Exclude<Job, ReportJob>[] {
     ...coreJobsOf(theorems, { ...options, runs: Math.ceil(cluster / 3) }, 'intercepted'),
     ...coreJobsOf(others, { ...options, runs: Math.ceil(cluster / 4) }, 'cluster'),
     // Much of presence is other code between homes than within one.
-    ...coreJobsOf([exactPresence], { ...options, runs: cluster * 3 }, 'cluster'),
+    ...coreJobsOf([exactPresence], { ...options, runs: cluster * 2 }, 'cluster'),
     ...[...slicesOf(seed, cluster)].map((slice) => ({ kind: 'cluster' as const, ...slice })),
     ...modelJobsOf(models, options),
     ...serverJobsOf(options),

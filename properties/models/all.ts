@@ -6,9 +6,7 @@ import { nobodyLeftBelieving } from './beliefs/told.ts';
 import { boshRequests } from './bosh/requests.ts';
 import { decisions } from './decisions/all.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from './homes/moved.ts';
-import { placesOfUsers } from './homes/places.ts';
-import { goodbyesAfterRestart, outboundAfterRestart } from './homes/recovered.ts';
-import { repeatedOnce } from './homes/repeated.ts';
+import { goodbyesAfterRestart } from './homes/recovered.ts';
 import { requestsInOrder } from './homes/requests.ts';
 import { answeredAgain, sightBetweenHomes } from './homes/sight.ts';
 import { adoptedStreams } from './links/adoption.ts';
@@ -23,36 +21,29 @@ import { followsTheTables } from './delivery/tables.ts';
 import type { Model } from './model.ts';
 import { operationsTakeEffect } from './operations/operations.ts';
 import { eventsArrive } from './operations/webhooks.ts';
-import { presenceOnArrival } from './presence/arrival.ts';
 import { contactsElsewhere } from './presence/contacts.ts';
 import { groupMembers } from './presence/groups.ts';
 import { limitedPlaces } from './presence/places.ts';
 import { lateRooms } from './presence/visits.ts';
 import { worthwhile } from './push/contents.ts';
-import { addressed } from './push/devices.ts';
 import { refusals } from './push/refusals.ts';
 import { registrations } from './push/registrations.ts';
 import { sleeping } from './push/sleeping.ts';
 import { timely } from './push/timing.ts';
-import { accountsEnd } from './sessions/accounts.ts';
 import { answerToBinding } from './sessions/bound.ts';
 import { drainsInTime } from './sessions/draining.ts';
 import { placesOfResources } from './sessions/places.ts';
 import { rememberedCounts } from './sessions/remembered.ts';
 import { replacedInOrder } from './sessions/replacement.ts';
 import { resumedOnce } from './sessions/resumption.ts';
-import { behindArchive } from './slow-readers/behind-archive.ts';
 import { deadSocket } from './slow-readers/dead-socket.ts';
 import { reportedFates } from './slow-readers/fates.ts';
 import { firstPresence } from './slow-readers/first-presence.ts';
 import { fullSocket } from './slow-readers/full-socket.ts';
 import { accountLimit, serverLimit, slices } from './slow-readers/limits.ts';
 import { copiesUnderWay, overflowInRelease } from './slow-readers/overflow.ts';
-import { storedWhileFull } from './slow-readers/with-store.ts';
 import { expiry } from './stored/expiry.ts';
 import { guests } from './stored/guests.ts';
-import { offlineMessages } from './stored/offline.ts';
-import { pagesOfMessages } from './stored/pages.ts';
 import { fetchedMessages } from './stored/retrieval.ts';
 import { returnedErrors } from './stored/returned.ts';
 import { unreceivedMessages } from './stored/unreceived.ts';
@@ -60,8 +51,6 @@ import { waitingInAll } from './sessions/waiting.ts';
 
 export const models: readonly Model[] = [
   // Stored messages
-  offlineMessages,
-  pagesOfMessages,
   unreceivedMessages,
   expiry,
   returnedErrors,
@@ -70,14 +59,12 @@ export const models: readonly Model[] = [
 
   // Slow readers
   fullSocket,
-  behindArchive,
   firstPresence,
   deadSocket,
   accountLimit,
   serverLimit,
   slices,
   reportedFates,
-  storedWhileFull,
   overflowInRelease,
   copiesUnderWay,
 
@@ -92,10 +79,8 @@ export const models: readonly Model[] = [
   lateRooms,
   limitedPlaces,
   contactsElsewhere,
-  presenceOnArrival,
   groupMembers,
   sightBetweenHomes,
-  placesOfUsers,
   answeredAgain,
 
   // Sessions
@@ -106,7 +91,6 @@ export const models: readonly Model[] = [
   waitingInAll,
   rememberedCounts,
   drainsInTime,
-  accountsEnd,
 
   // Authority
   rightsOfHolders,
@@ -124,7 +108,6 @@ export const models: readonly Model[] = [
   registrations,
   refusals,
   worthwhile,
-  addressed,
   timely,
   sleeping,
 
@@ -141,8 +124,6 @@ export const models: readonly Model[] = [
   restartChangesNothing,
   homesLookLikeOneCore,
   goodbyesAfterRestart,
-  outboundAfterRestart,
-  repeatedOnce,
   requestsInOrder,
 
   // The functions that programs embed

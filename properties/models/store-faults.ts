@@ -3,7 +3,6 @@
  *  @module */
 import type { NoteOperations } from '../../src/core/shards.ts';
 import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
-import type { OfflinePage } from '../../src/core/store/store.ts';
 import { DiskFailure } from '../simulator/environment/disk.ts';
 import type { Perform } from '../simulator/environment/disk.ts';
 import { accountsOf } from '../world/contents.ts';
@@ -44,9 +43,8 @@ export class StoreFaults {
   /** The stores without these faults, in the order of the sites if they are memory stores. Read through these:
    *  `disk.direct` is wrapped, and would wait behind what is held. */
   readonly stores: FullStore[] = [];
-  /** How many messages the store gives at a time, as if they were that long; and the last page of stored ones. */
+  /** How many messages the store gives at a time, as if they were that long. */
   pageSize = Infinity;
-  lastPage: OfflinePage = { messages: [], more: false };
   #rules: Rule[] = [];
   readonly #held: { readonly request: AnyRequest; readonly proceed: (isFailed: boolean) => void }[] = [];
 
@@ -101,7 +99,7 @@ export class StoreFaults {
     if (request.op === 'archive.read') return store.perform({ ...request, limit: Math.min(request.limit, size) });
     if (request.op !== 'offline.read') return (store.perform as Perform)(request);
     const { messages, more, ...rest } = await store.perform(request);
-    return (this.lastPage = { ...rest, messages: messages.slice(0, size), more: more || messages.length > size });
+    return { ...rest, messages: messages.slice(0, size), more: more || messages.length > size };
   }
 
   /** The oldest rule that is not used up decides. */

@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { initialAccount, stepAccount } from '../../machines/index.ts';
 import type { AccountEvent } from '../../machines/index.ts';
-import { EmbeddedAccount } from '../../properties/models/decisions/embedded-account.ts';
+import { EmbeddedAccount } from './embedded-account.ts';
 
 function juliet(settings: Parameters<typeof initialAccount>[0] = {}) {
   const account = new EmbeddedAccount({ initialAccount, stepAccount }, settings);

@@ -11,7 +11,7 @@ export const exactHost: HostKind = {
   settings: { storeRanges: true },
   statements: { ...commonStatements, ...exactStatements },
 };
-const plainHost: HostKind = { settings: {}, statements: commonStatements };
+export const plainHost: HostKind = { settings: {}, statements: commonStatements };
 
 function checkOf(name: string, about: string, kind: HostKind): Check {
   const scopes = accountScopes.map((scope): CheckScope => ({

@@ -59,17 +59,21 @@ export class AccountSystem implements System {
   readonly #accounts: Fields<AccountState<number>>;
   readonly #worlds = new Fields<World>(initialWorld);
   /** The one state in which every history ends. */
-  readonly #over: Uint8Array;
+  readonly over: Uint8Array;
 
-  constructor(scope: AccountScope, kind: HostKind, { step = stepAccount, reduce = resetCounters } = {}) {
+  constructor(
+    scope: AccountScope,
+    kind: HostKind,
+    { initial = initialAccount, step = stepAccount, reduce = resetCounters } = {},
+  ) {
     this.#scope = scope;
     this.#kind = kind;
     this.#step = step;
     this.#reduce = reduce;
-    this.#idle = initialAccount({ ...kind.settings, ...scope.settings });
+    this.#idle = initial({ ...kind.settings, ...scope.settings });
     this.#accounts = new Fields(this.#idle);
     this.initial = this.#encode(initialWorld, this.#idle);
-    this.#over = this.#encode({ ...initialWorld, stage: 'over' }, this.#idle);
+    this.over = this.#encode({ ...initialWorld, stage: 'over' }, this.#idle);
   }
 
   moves(state: Uint8Array, visit: (move: Move) => void): void {
@@ -99,7 +103,7 @@ export class AccountSystem implements System {
       return taken;
     };
     const host = new Host(this.#scope, world, step, verdict);
-    let state = this.#over;
+    let state = this.over;
     try {
       play(host);
       if (isQuiet(host.world)) host.judge.quiet();
@@ -109,7 +113,7 @@ export class AccountSystem implements System {
         if (mayRepeat(world, host.world)) new Host(this.#scope, host.world, step, () => {}).settle();
       }
     } catch (error) {
-      state = this.#over;
+      state = this.over;
       host.shown.push(String(error));
       broken.add('T12 sound steps');
     }

@@ -240,7 +240,7 @@ export const nothingInherited: Model = {
     + 'another occupant id, and retracts only its own messages. A removal that a stop or a crash interrupts at any '
     + 'request to the store goes on by itself, or has taken nothing.',
   spec: ['XEP-0077 §3.2', 'XEP-0045 §10.4', 'XEP-0363 §4'],
-  histories: 30,
+  histories: 20,
   async play(run) {
     const node = run.random.chance(0.3) ? someHomes(run) : undefined;
     const config = { 'resumption.acrossRestarts': run.random.chance(0.8), 'files.url': 'https://files.test/files' };

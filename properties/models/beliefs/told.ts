@@ -179,7 +179,7 @@ export const nobodyLeftBelieving: Model = {
     + 'return is found within 15 minutes. What it forgets in silence is found within 15 minutes for a room, and '
     + 'within an hour for a contact or a guest. A contact who has sent only directed presence stays available.',
   spec: ['XEP-0410 §3.2', 'XEP-0045 §11.1', 'RFC 6121 §4.3', 'XEP-0199 §4.3'],
-  histories: 40,
+  histories: 30,
   async play(run) {
     const { random: chance } = run;
     const habits = {

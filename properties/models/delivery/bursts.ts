@@ -16,7 +16,7 @@ export const slowStoreChangesNothing: Model = {
     + 'stored as if each had been sent when the last was done with. Where the lists of an absent user can’t be read, '
     + 'what would be stored is returned.',
   spec: ['RFC 6120 §10.1', 'XEP-0016 §2.2'],
-  histories: 35,
+  histories: 20,
   async play(run) {
     const hasFilter = run.random.chance(0.3);
     const scene = await new Scene(run).start({

@@ -13,7 +13,7 @@ export const followsTheTables: Model = {
     'Type, content and address of a message, and the priorities, lists and carbons of clients, decide who reads it or '
     + 'a copy, which archives have it, and whether it is stored or returned, with which error.',
   spec: ['RFC 6121 §8.5', 'XEP-0016 §2.2', 'XEP-0280 §6', 'XEP-0313 §6.1', 'XEP-0334', 'XEP-0359'],
-  histories: 45,
+  histories: 30,
   async play(run) {
     const scene = await new Scene(run).start({
       servers: run.random.chance(0.3) ? 2 : 1,

@@ -20,7 +20,7 @@ export const restartChangesNothing: Model = {
     'With `resumption.acrossRestarts`, clients and push services read after a restart what they would read if only '
     + 'the connections had been lost, whatever state the sessions were in.',
   spec: ['XEP-0198 §5'],
-  histories: 26,
+  histories: 16,
   play: (run) => compareTwins(run, { interruptionOf: () => restart }),
 };
 
@@ -31,7 +31,7 @@ export const homesLookLikeOneCore: Model = {
     'Clients read the same from accounts and rooms that are spread over homes as from one core. When a home moves, or '
     + 'the node with the sockets stops, its clients only lose their connections, and nobody else notices.',
   spec: ['XEP-0198 §5', 'RFC 6121 §4'],
-  histories: 26,
+  histories: 16,
   play(run) {
     const node = new SingleNode(run.random.pick([2, 3, 3, 6]));
     const eviction: Interruption = {

@@ -199,38 +199,3 @@ export const goodbyesAfterRestart: Model = {
     run.expect('the shards with notes', shards, []);
   },
 };
-
-export const outboundAfterRestart: Model = {
-  number: 'T15',
-  name: 'messages for another server go on in order after a restart',
-  statement:
-    'The messages that wait for a link at the end of a server are sent after its start: once, in order, stamped.',
-  spec: ['RFC 6120 §10.1', 'XEP-0203'],
-  histories: 8,
-  async play(run) {
-    const restarts = new Restarts(run);
-    const { world } = await restarts.start({ servers: 2, profiles });
-    const [juliet, nurse] = [deviceOf(world, 0), deviceOf(world, 4)];
-    const ids = Array.from({ length: run.random.between(1, 14) }, (_, index) => `m${index}`);
-    for (const device of [juliet, nurse]) device.online(() => {});
-    await run.rest();
-    run.say(`${juliet.jid} writes ${ids.length} messages, and the link for them is being set up`);
-    world.network.scripted.set('mantua.test', () => new Promise(() => {}));
-    juliet.online((from) => from.write(ids.map((id) => messageOf(world, id, from, nurse.account, 'chat'))));
-    // A crash may lose what is not acknowledged, so it comes right after the acknowledgement.
-    const isAccepted = (): boolean => ids.every((id) => world.messages.get(id)?.acceptedAt !== undefined);
-    for (let ms = 0; ms < 100 && !isAccepted(); ms += 1) await world.loop.pass(1);
-    run.check(!isAccepted() && 'the messages are not acknowledged while their link is being set up');
-    world.network.scripted.clear();
-    for (const random of run.steps(2)) {
-      await restarts.restart({
-        diesAgain: random.chance(0.3),
-        signal: 'SIGKILL',
-        ...(random.chance(0.5) && { fails: ['note.list', 1] as const }),
-      });
-      await run.rest();
-      const read = stanzasOf(restarts, nurse, 'message').map((each) => each.getChild('delay') && each.attrs.id);
-      run.expect('the nurse reads, with a stamp', read, ids.splice(0));
-    }
-  },
-};

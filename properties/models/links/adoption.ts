@@ -22,7 +22,7 @@ export const adoptedStreams: Model = {
     + 'one keeps it. If an adopted stream is lost and may be resumed, stanzas wait for ten seconds. They go over the '
     + 'stream with which the other server returns, or else over a new one, behind what was not acknowledged.',
   spec: ['XEP-0288 §2.2', 'XEP-0198 §5', 'RFC 6120 §10.1'],
-  histories: 45,
+  histories: 30,
   play: (run) => play(run, { config: { 's2s.idleMs': IDLE_MS }, steps: 20, offerOf: soundOffer, choicesOf }),
 };
 

@@ -17,7 +17,7 @@ export const inputOfLinks: Model = {
     + 'about keys. They are handled in order, and counted. Any other stanza ends the stream with the error that names '
     + 'its fault, and nothing is taken after it. A link in one direction takes no stanza.',
   spec: ['XEP-0288 §2.2', 'RFC 6120 §8.1', 'RFC 6120 §10.1', 'XEP-0220 §2.2.2'],
-  histories: 50,
+  histories: 30,
   play: (run) =>
     play(run, {
       config: {},

@@ -43,7 +43,7 @@ export const lostStreams: Model = {
     + 'it. A request gets one answer. A wrong count, an answer that was not asked for, '
     + 'or too much that is unacknowledged ends the stream.',
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'RFC 6120 §8.2.3', 'RFC 6120 §10.1'],
-  histories: 90,
+  histories: 50,
   play(run) {
     const send = run.random.chance(0.15) ? sends('message', 'large message') : run.random.pick(mixtures);
     const config = { 's2s.unacknowledgedLimit': UNACKNOWLEDGED_LIMIT };

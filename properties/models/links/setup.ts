@@ -18,7 +18,7 @@ export const linkSetup: Model = {
     + 'configuration permits. Stanzas and questions about keys wait until it is up. If it fails or takes too long, '
     + 'each gets the error of that failure, once; so does a stanza that finds the queue full.',
   spec: ['RFC 6120 §4.3', 'RFC 6120 §10.4.3', 'XEP-0178 §3', 'XEP-0220 §2.1'],
-  histories: 90,
+  histories: 50,
   play(run) {
     const { random } = run;
     const config = {

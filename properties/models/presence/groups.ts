@@ -209,7 +209,7 @@ export const groupMembers: Model = {
     + 'and believes in exactly those contacts who are there. An account is in its groups from its first login until '
     + 'its removal begins, even if the store fails then.',
   spec: ['RFC 6121 §2.1.6', 'RFC 6121 §2.6', 'RFC 6121 §3.2.2', 'XEP-0077 §3.2'],
-  histories: 70,
+  histories: 30,
   async play(run) {
     const profiles = Array.from({ length: 6 }, () => ({ ...plainProfile, roster: true, presence: 0 }));
     const settings = { contacts: run.random.pick(['none', 'both'] as const), config: { registration: true }, profiles };

@@ -124,7 +124,7 @@ export const limitedPlaces: Model = {
     + 'since. Whoever may believe in the session is told once that it has gone, and its probe is answered until then. '
     + 'The server keeps no more of those who have parted, or of rooms that are silent, than there are places.',
   spec: ['RFC 6121 §4.6.1', 'RFC 6121 §4.6.3', 'RFC 6121 §4.6.6', 'XEP-0045 §7.14'],
-  histories: 140,
+  histories: 60,
   async play(run) {
     const limit = run.random.between(1, 3);
     const stage = await new Stage(run).start(

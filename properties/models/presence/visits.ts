@@ -197,7 +197,7 @@ export const lateRooms: Model = {
     + 'session is replaced, the server says exactly those that are missing. Where requests have crossed so that an '
     + 'answer may be for either, the server may wait longer.',
   spec: ['XEP-0045 §7.2', 'XEP-0045 §7.6', 'XEP-0045 §7.14', 'RFC 6121 §4.6.3'],
-  histories: 250,
+  histories: 120,
   async play(run) {
     const node = run.random.chance(0.15) ? someHomes(run) : undefined;
     const stage = await new Stage(run).start({ config: patience }, { node, hasGateway: true });

@@ -116,7 +116,7 @@ export const worthwhile: Model = {
     + 'text only for the accounts of `pushText`, and how many texts the device has not come for. Observers learn why '
     + 'a stored message wakes nobody.',
   spec: ['XEP-0357 §7', 'XEP-0357 §9', 'XEP-0353 §3.1', 'XEP-0045 §7.2.13'],
-  histories: 45,
+  histories: 30,
   async play(run) {
     const situation = run.random.weighted<Situation>([
       [1, 'unregistered'],

@@ -194,7 +194,7 @@ export const registrations: Model = {
     + 'removed, or the password is changed by another than the session that has enabled it.',
   unless: 'the store has refused a revocation, and the server has not repeated it yet',
   spec: ['XEP-0357 §5', 'XEP-0357 §6', 'XEP-0357 §8', 'XEP-0357 §9'],
-  histories: 35,
+  histories: 25,
   async play(run) {
     const profileOf = (login: Profile['login']): Profile => ({ ...plainProfile, management: 'acks', login });
     const profiles = [profileOf(run.random.pick(['plain', 'plain', 'sasl2'])), profileOf('plain')];

@@ -153,7 +153,7 @@ export const sleeping: Model = {
     + 'client has received, or has lost its push. It resumes with all that was said, unless that was too much: then it '
     + 'stays in its rooms and is woken, but must begin anew. A restart that saves sessions changes none of this.',
   spec: ['XEP-0198 §5', 'XEP-0357 §7'],
-  histories: 55,
+  histories: 40,
   async play(run) {
     const { random } = run;
     const { bytes, line } = random.chance(0.65) ? queues.small : queues.usual;

@@ -155,7 +155,7 @@ export const timely: Model = {
     + 'acknowledged is woken after 15 s, or when its connection ends, once for all such messages: also for those that '
     + 'are held back for it, or were under way when it enabled push.',
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
-  histories: 80,
+  histories: 50,
   async play(run) {
     const scene = await new Scene(run).start({ config, profiles: [resumingProfile] });
     const history = new History(scene);

@@ -57,11 +57,6 @@ export class Connection {
     return this;
   }
 
-  /** Answers the challenge of a login that has begun without a password. */
-  respond(): void {
-    this.stream.send(`<response xmlns="${NS.sasl}">${this.#response}</response>`);
-  }
-
   acknowledge(count = this.#stanzas): void {
     this.stream.send(`<a xmlns="${NS.streamManagement}" h="${count}"/>`);
   }

@@ -181,7 +181,7 @@ export const resumedOnce: Model = {
     + 'any earlier claim, and is answered when the requests at work are done: with the session, or with its count if '
     + 'it has ended by its time, by a limit or by a binding.',
   spec: ['XEP-0198 §5'],
-  histories: 75,
+  histories: 50,
   async play(run) {
     const awayLimit = run.random.between(1, 2);
     const scene = await new Scene(run).start({

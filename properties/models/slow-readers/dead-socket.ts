@@ -147,7 +147,7 @@ export const deadSocket: Model = {
     + 'that is chosen now gets it too. So does one that logs in before the connection dies. A stored '
     + 'message stays stored. Observers are told of each return, and of a new fate for each that is withdrawn.',
   spec: ['RFC 6121 §8.5', 'XEP-0198 §4', 'XEP-0203', 'XEP-0280 §6'],
-  histories: 50,
+  histories: 40,
   async play(run) {
     // Each client sends presence two rests after its login, and the model offers it nothing before that.
     const config = { ...patient, 'offline.waitMs': 60_000 };

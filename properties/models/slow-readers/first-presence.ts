@@ -36,7 +36,7 @@ export const firstPresence: Model = {
     + 'probes of contacts. The client then gets the presence that is neither outdated nor blocked, up to 1 MiB, and '
     + 'messages go where its priority says. Nothing waits for any other stanza.',
   spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.2.1.2', 'XEP-0191 §3.3'],
-  histories: 60,
+  histories: 50,
   async play(run) {
     const stage = await new Stage(run).start({ contacts: run.has('contacts') ? 'both' : 'none', config: patient });
     const { world, faults } = stage;

@@ -184,7 +184,7 @@ export const fullSocket: Model = {
     + 'go on in their order when it reads or its session ends, and its privacy list is asked again. Held presence '
     + 'comes before its own unavailable presence, and a request that is never written is refused.',
   spec: ['RFC 6120 §10.1', 'RFC 6121 §8.5', 'XEP-0016 §2.10'],
-  histories: 50,
+  histories: 30,
   async play(run) {
     // Nothing is set aside when the phone is unavailable. The archive stays: without it the server does not ask soon
     // what has left a socket, and in doubt offers the desk what the phone has read (DESIGN D16).

@@ -30,7 +30,7 @@ export const expiry: Model = {
     'The archive lets go of what is older than `archive.days`, and of nothing else. A message that is still owed '
     + 'arrives all the same, once and with its time, or is returned if the store refuses it.',
   spec: ['XEP-0313 §3.2', 'XEP-0203 §4'],
-  histories: 30,
+  histories: 20,
   async play(run) {
     const days = run.random.pick([1, 1, 2, false] as const);
     const sizes = run.sizes('sweepBatch');

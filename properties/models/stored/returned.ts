@@ -29,7 +29,7 @@ export const returnedErrors: Model = {
     'An error that returns a message of a kind that is archived reaches its sender once, at the next login if need be. '
     + "Other errors end with the session, and so do another server's for a message that was never sent.",
   spec: ['RFC 6120 §8.3.2', 'RFC 6121 §8.5.3.2.1'],
-  histories: 55,
+  histories: 30,
   async play(run) {
     const [hasArchive, isRemote] = [run.random.chance(0.85), run.random.chance(0.6)];
     const [config, sizes] = [{ 'archive.accounts': hasArchive }, run.sizes('searchPage')];

@@ -65,13 +65,10 @@ export class Scene extends Stage {
     return this.read(session).map((summary) => summary.replace(/ .*/, ''));
   }
 
-  /** What is stored for Juliet, such as "m1" and "m2 aside".
-   *  @param since what was set aside before this time has expired, and is left out */
-  async stored(since = 0): Promise<string[]> {
+  /** What is stored for Juliet, such as "m1" and "m2 aside". */
+  async stored(): Promise<string[]> {
     const { messages } = await this.store.perform({ op: 'offline.read', account: JULIET, after: 0, maxBytes: 1e9 });
-    return messages
-      .filter(({ aside }) => aside === undefined || aside.at >= since)
-      .map((message) => `${idOf(message)}${message.aside === undefined ? '' : ' aside'}`);
+    return messages.map((message) => `${idOf(message)}${message.aside === undefined ? '' : ' aside'}`);
   }
 
   /** Her archive. */

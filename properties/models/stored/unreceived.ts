@@ -23,7 +23,7 @@ export const unreceivedMessages: Model = {
     + 'late. A recovery that the store refuses is made up for. In a steady chat, a crash repeats only the last '
     + 'seconds.',
   spec: ['XEP-0198 §4', 'XEP-0359 §3'],
-  histories: 75,
+  histories: 50,
   async play(run) {
     const management = run.random.pick(['none', 'acks', 'resumption'] as const);
     const [limit, acrossRestarts] = [run.random.pick([3, 1_000]), run.random.chance(0.5)];

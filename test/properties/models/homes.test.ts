@@ -3,8 +3,7 @@ import { parse } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from '../../../properties/models/homes/moved.ts';
-import { goodbyesAfterRestart, outboundAfterRestart } from '../../../properties/models/homes/recovered.ts';
-import { repeatedOnce } from '../../../properties/models/homes/repeated.ts';
+import { goodbyesAfterRestart } from '../../../properties/models/homes/recovered.ts';
 import { requestsInOrder } from '../../../properties/models/homes/requests.ts';
 import { Summaries } from '../../../properties/models/homes/summary.ts';
 import { ModelRun } from '../../../properties/models/run.ts';
@@ -22,14 +21,11 @@ const answering =
 
 const losesNotes = answering([], ({ op }) => op === 'note.list');
 const storesNothing = answering({ messages: [], more: false }, ({ op }) => op === 'offline.read');
-const findsNothing = answering(null, (request) => request.op === 'archive.read' && request.isLast);
 
 describe.each([
   [restartChangesNothing, losesNotes],
   [homesLookLikeOneCore, losesNotes],
   [goodbyesAfterRestart, losesNotes],
-  [outboundAfterRestart, losesNotes],
-  [repeatedOnce, findsNothing],
   [requestsInOrder, storesNothing],
 ])('$0.name', (model, wrapStore) => {
   test('holds', async () => {

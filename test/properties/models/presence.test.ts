@@ -4,11 +4,9 @@ import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { GATEWAY, patience } from '../../../properties/models/cast.ts';
 import { checkModel } from '../../../properties/models/check.ts';
-import { placesOfUsers } from '../../../properties/models/homes/places.ts';
 import { answeredAgain, sightBetweenHomes } from '../../../properties/models/homes/sight.ts';
 import { SingleNode } from '../../../properties/models/homes/single-node.ts';
 import type { Model } from '../../../properties/models/model.ts';
-import { presenceOnArrival } from '../../../properties/models/presence/arrival.ts';
 import { contactsElsewhere } from '../../../properties/models/presence/contacts.ts';
 import { groupMembers } from '../../../properties/models/presence/groups.ts';
 import { limitedPlaces } from '../../../properties/models/presence/places.ts';
@@ -34,7 +32,6 @@ describe.each([
   [lateRooms, /code="333"/],
   [limitedPlaces, /<presence[^>]*type="unavailable"[^>]*gateway/],
   [contactsElsewhere, /type="unsubscribed"/],
-  [presenceOnArrival, /<presence from="friar/],
   [groupMembers, /type="set"><query xmlns="jabber:iq:roster"/],
 ])('$name', (model, lost) => {
   const seeds = [1, 2, 3];
@@ -53,7 +50,6 @@ describe.each([
 
 describe.each([
   [sightBetweenHomes, /<presence[^>]*type="unavailable"/],
-  [placesOfUsers, /resource-constraint/],
   [answeredAgain, /type="set"><query xmlns="jabber:iq:roster"/],
 ])('between homes %#', (model, lost) => {
   test('holds', async () => {

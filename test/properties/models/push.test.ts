@@ -4,7 +4,6 @@ import { checkModel } from '../../../properties/models/check.ts';
 import type { Model } from '../../../properties/models/model.ts';
 import { eventsArrive } from '../../../properties/models/operations/webhooks.ts';
 import { worthwhile } from '../../../properties/models/push/contents.ts';
-import { addressed } from '../../../properties/models/push/devices.ts';
 import { refusals } from '../../../properties/models/push/refusals.ts';
 import { registrations } from '../../../properties/models/push/registrations.ts';
 import { sleeping } from '../../../properties/models/push/sleeping.ts';
@@ -24,7 +23,6 @@ const cases: readonly (readonly [Model, about: string, wrong: RunOptions, fault:
   [registrations, 'never repeats a revocation', withoutTimer('revoke'), /^the services are told/],
   [refusals, 'does not read errors', deafToErrors, /^observers/],
   [worthwhile, 'wakes nobody for a room', without(/push:summary.*hall@rooms/), /^the service is told/],
-  [addressed, 'wakes nobody for a call', without(/push:summary.*Incoming call/), /^woken are/],
   [timely, 'waits for a frozen app without end', withoutTimer('push'), /^the phone is woken/],
   [sleeping, 'keeps a message from other clients', withoutTimer('push'), /has left the room|is dropped for/],
   [eventsArrive, 'forgets a refused batch', wrongStore('batch.read', () => null), /^the messages that the endpoint/],

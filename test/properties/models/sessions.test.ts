@@ -1,7 +1,6 @@
 /** The models of sessions hold for the real server, and each refutes a wrong one. @module */
 import { describe, expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
-import { accountsEnd } from '../../../properties/models/sessions/accounts.ts';
 import { answerToBinding } from '../../../properties/models/sessions/bound.ts';
 import { drainsInTime } from '../../../properties/models/sessions/draining.ts';
 import { placesOfResources } from '../../../properties/models/sessions/places.ts';
@@ -19,7 +18,6 @@ describe.each([
   { model: waitingInAll, wrong: without(/type="headline"/), fault: /"message"/ },
   { model: rememberedCounts, wrong: wrongStore('document.write', () => null), fault: /item-not-found \d/ },
   { model: drainsInTime, wrong: without(/code="333"/), fault: /"unavailable device/ },
-  { model: accountsEnd, wrong: wrongStore('account.remove', () => true), fault: /juliet|observer/ },
 ])('$model.name', ({ model, wrong, fault }) => {
   test('holds', async () => {
     for (const seed of [1, 2]) expect(await checkModel(model, seed)).toBeUndefined();

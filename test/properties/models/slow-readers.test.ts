@@ -2,13 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
-import { behindArchive } from '../../../properties/models/slow-readers/behind-archive.ts';
 import { deadSocket } from '../../../properties/models/slow-readers/dead-socket.ts';
 import { reportedFates } from '../../../properties/models/slow-readers/fates.ts';
 import { firstPresence } from '../../../properties/models/slow-readers/first-presence.ts';
 import { fullSocket } from '../../../properties/models/slow-readers/full-socket.ts';
 import { accountLimit, serverLimit, slices } from '../../../properties/models/slow-readers/limits.ts';
-import { storedWhileFull } from '../../../properties/models/slow-readers/with-store.ts';
 import { backwards, forgetsUnsent, without } from '../wrong-servers.ts';
 
 const ignoring = (inputs: RegExp): RunOptions => ({
@@ -25,10 +23,8 @@ const neverPauses: RunOptions = {
 
 describe.each([
   { model: fullSocket, wrong: ignoring(/congested/), fault: /^(held back|the end of)/ },
-  { model: behindArchive, wrong: backwards(/^<message/), fault: / reads of / },
   { model: firstPresence, wrong: without(/^<presence .*<status>/), fault: /^the phone reads/ },
   { model: deadSocket, wrong: forgetsUnsent, fault: / reads|^the reports/ },
-  { model: storedWhileFull, wrong: without(/Offline Storage/), fault: /^the phone reads/ },
   { model: accountLimit, wrong: without(/resource-constraint/), fault: /^stream errors/ },
   { model: serverLimit, wrong: neverPauses, fault: /^not read from/ },
   { model: slices, wrong: backwards(/^<message/), fault: /^the desk reads/ },

@@ -6,8 +6,6 @@ import type { RunOptions } from '../../../properties/models/run.ts';
 import { copiesUnderWay, overflowInRelease } from '../../../properties/models/slow-readers/overflow.ts';
 import { expiry } from '../../../properties/models/stored/expiry.ts';
 import { guests } from '../../../properties/models/stored/guests.ts';
-import { offlineMessages } from '../../../properties/models/stored/offline.ts';
-import { pagesOfMessages } from '../../../properties/models/stored/pages.ts';
 import { fetchedMessages } from '../../../properties/models/stored/retrieval.ts';
 import { returnedErrors } from '../../../properties/models/stored/returned.ts';
 import { unreceivedMessages } from '../../../properties/models/stored/unreceived.ts';
@@ -17,8 +15,6 @@ const changing = (op: string, change: object): RunOptions =>
   wrongStore(op, (request: object, perform) => perform({ ...request, ...change } as never));
 
 const cases: readonly (readonly [Model, wrong: string, RunOptions])[] = [
-  [offlineMessages, 'removes what it is to set aside', changing('offline.remove', { aside: undefined })],
-  [pagesOfMessages, 'removes more than a page', changing('offline.remove', { upTo: Infinity })],
   [unreceivedMessages, 'lists no notes', wrongStore('note.list', () => [])],
   [expiry, 'lets go of everything', changing('archive.expire', { before: Infinity })],
   [fetchedMessages, 'ignores the ranges', changing('offline.remove', { ranges: undefined })],

@@ -1,8 +1,8 @@
 /** The least server around `stepAccount`, for one user: it keeps the state as JSON, has a store in memory whose answers
  *  come when they are asked for, and records all else. It has no rule of delivery. @module */
-import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from '../../../machines/index.ts';
-import { stepStore } from '../../checker/account/store.ts';
-import type { Machines } from './decision.ts';
+import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from '../../machines/index.ts';
+import { stepStore } from '../../properties/checker/account/store.ts';
+import type { Machines } from '../../properties/models/decisions/decision.ts';
 
 type Steps = Pick<Machines, 'initialAccount' | 'stepAccount'>;
 type Request = Extract<AccountEffect<string>, { request: number }>;
