@@ -94,7 +94,7 @@ export const woken: Theorem = {
     'Text, an invitation or a call, also in a room, causes a notification for each device with push that it is for: '
     + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it, '
     + 'counted from the last acknowledgement of an earlier one. After `pushBurst` notifications the next may take '
-    + '`pushSpacingMs` longer. A service that is away gets it within as long again after its return.',
+    + '`pushSpacingMs` longer. A service that was away gets it after as long again, and the timeout of a request.',
   unless: 'it races with a change of the device or the account; the sender is blocked',
   excuses: [...new Set([...LOSSES, ...VISIT_LOSSES]), 'slow-reader'],
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
@@ -110,10 +110,12 @@ export const woken: Theorem = {
       );
       return message.content !== 'call' && recent.length >= BURST;
     };
-    /** The pauses between retries double, so the last one is as long as the absence of the service. */
+    /** The pauses between retries double, so the last one is as long as the absence of the service. A request that
+     *  was lost with its connection has to time out first. */
     const retryOf = ({ device, message }: Due): number => {
       const readyAt = world.pushServiceOf(device.account)?.readySince ?? Infinity;
-      return readyAt > message.sentAt ? 2 * readyAt - message.sentAt + SPACING_MS + 2 * SLACK_MS : 0;
+      const absentMs = readyAt - message.sentAt;
+      return absentMs > 0 ? readyAt + absentMs + defaultDelays.requestTimeout + SPACING_MS + 2 * SLACK_MS : 0;
     };
     const deadlineOf = (due: Due): number =>
       Math.max(retryOf(due), due.until + (isInBurst(due) ? SPACING_MS + SLACK_MS : 0));
