@@ -1,6 +1,8 @@
 /** Reduced histories in which the server is right, and which a judge can easily take for a fault. @module */
 import { expect, test } from 'vitest';
+import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { faultOf, JULIET, JULIET_DESK, NURSE, NURSE_DESK, ROMEO, ROMEO_DESK } from './written-history.ts';
+import { deafTo } from './wrong-servers.ts';
 
 test('a crash may cut off a login that follows a stop', async () => {
   const fault = await faultOf({ seed: 476883766 }, { [ROMEO]: { login: 'scram', management: 'resumption' } }, [
@@ -1011,4 +1013,15 @@ test('an unacknowledged message that only its sender’s archive has wakes nobod
     { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
   ]);
   expect(fault).toBeUndefined();
+});
+
+test('a notification that is lost with its service’s connection comes again after its timeout, and must', async () => {
+  const acts: Act[] = [
+    { do: 'push', by: JULIET, is: true, then: 'rest' },
+    { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'none' },
+    { do: 'cutComponent', server: 0, cue: 'notification', then: 130 },
+  ];
+  expect(await faultOf({ seed: 1 }, {}, acts)).toBeUndefined();
+  expect(await faultOf({ seed: 1 }, {}, acts, deafTo(/^push /))).toMatch(/is not woken/);
 });

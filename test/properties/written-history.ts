@@ -1,5 +1,5 @@
 /** Checks a history of the simulation that is written out, and so stays the same when the generator changes. @module */
-import { check } from '../../properties/simulator/check.ts';
+import { check, type CheckOptions } from '../../properties/simulator/check.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import type { Profile, Settings } from '../../properties/simulator/generator/settings.ts';
@@ -15,7 +15,8 @@ export async function faultOf(
   changes: Changes,
   devices: Readonly<Record<number, Partial<Profile>>>,
   acts: Act[],
+  wrong?: CheckOptions,
 ): Promise<string | undefined> {
   const profiles = Array.from({ length: DEVICES }, (_, device) => ({ ...plainProfile, ...devices[device] }));
-  return (await check({ settings: { ...plainSettings, profiles, ...changes }, acts }))?.fault;
+  return (await check({ settings: { ...plainSettings, profiles, ...changes }, acts }, wrong))?.fault;
 }

@@ -186,7 +186,7 @@ export const contactsElsewhere: Model = {
     + '6121. An approval holds from when it is stored, and a cancellation at once. A change that the store refuses, or '
     + 'that a full roster has no place for, leaves everybody with what they knew before.',
   spec: ['RFC 6121 §2.5', 'RFC 6121 §3', 'RFC 6121 §4.3.2', 'RFC 6121 §A', 'XEP-0191 §3.3'],
-  histories: 60,
+  histories: 150,
   async play(run) {
     const limit = run.random.pick([1, 2, 2, 2]);
     const profiles = [run.random.chance(0.8), run.random.chance(0.5)].map((roster) => ({ ...plainProfile, roster }));

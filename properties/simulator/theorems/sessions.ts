@@ -83,7 +83,7 @@ export const continuity: Theorem = {
     'the operator ends a session of the account; a limit is lowered, or the account has a part in a flood: a login '
     + 'may then be refused, and a stream may end with the error of a limit',
   excuses: ['in-memory', 'store-refused'],
-  spec: ['RFC 6120 §4.9.3', 'RFC 6120 §7.7.2.2', 'XEP-0077 §3.2', 'DESIGN D1'],
+  spec: ['RFC 6120 §4.9.3', 'RFC 6120 §7.7.2.2', 'XEP-0077 §3.2', 'XEP-0077 §3.3', 'DESIGN D1'],
   judge: (world, ledger) => ({
     loggedIn({ account, begunAt, stream }, session) {
       const [limit, removal] = [world.conditions.mayReachLimit('login', account), hasCause(world, account, begunAt)];
