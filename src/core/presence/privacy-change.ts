@@ -33,6 +33,8 @@ interface View {
   readonly told: ReadonlyMap<string, boolean>;
   /** Those of whom the resource hears; whether it may. */
   readonly heard: ReadonlyMap<string, boolean>;
+  /** Its own, in the rooms that owe it a goodbye. */
+  readonly occupantJids: ReadonlySet<string>;
 }
 
 /** Changes what the filter depends on, and tells those for whom that makes a difference. */
@@ -102,7 +104,7 @@ function viewOf(kernel: Kernel, resource: Resource, concerned: Concerned, teller
     const from = parseJid(address);
     if (from !== undefined && isConcerned(from)) heard.set(address, isAllowed(kernel, resource, 'presence-in', from));
   }
-  return { resource, subscribers, told, heard };
+  return { resource, subscribers, told, heard, occupantJids: new Set(occupantJidsOf(resource)) };
 }
 
 /** Who a resource may believe to be available: of this server who is, of others who may be. */
@@ -123,6 +125,10 @@ function* heardBy(kernel: Kernel, resource: Resource, { mentioned = [] }: Concer
     if (contacts.has(jid.bare) || told.includes(address) || (jid.full !== undefined && rooms.has(jid.bare))) yield address;
   }
   // A room that has been left, and has not said so yet: the resource goes on believing that it is in (THEOREMS T2.c).
+  yield* occupantJidsOf(resource);
+}
+
+function* occupantJidsOf(resource: Resource): Generator<string> {
   for (const [room, { state, nick }] of resource.visits ?? []) if (state.context.visits > 0) yield `${room}/${nick}`;
 }
 
@@ -153,7 +159,7 @@ function tellUser(kernel: Kernel, before: View, after: View): void {
     // Who is no contact any more will say so, and may not be heard saying it.
     const isHeard = after.heard.get(address) ?? (wasHeard && isAllowed(kernel, resource, 'presence-in', from));
     if (isHeard === wasHeard || (!isHeard && from.full === undefined && isOfDomain(kernel, from))) continue;
-    if (!isHeard) speakFor(kernel, resource, from);
+    if (!isHeard) speakFor(kernel, before, address, from);
     else if (isLocal(kernel, from)) tellAgain(kernel, resource, from);
     else if (isOfDomain(kernel, from)) neighbours.push(from);
     else if (from.full === undefined) probe(kernel, resource, from);
@@ -162,12 +168,11 @@ function tellUser(kernel: Kernel, before: View, after: View): void {
 }
 
 /** What a room would say, and is not heard saying any more, is said: it owes no more (THEOREMS T2.c). */
-function speakFor(kernel: Kernel, resource: Resource, from: Jid): void {
-  const visit = resource.visits?.get(from.bare);
+function speakFor(kernel: Kernel, { resource, occupantJids }: View, address: string, from: Jid): void {
   // A client knows its own departure by the status code 110 (XEP-0045 §7.14).
-  const goodbye = visit?.nick !== undefined && visit.nick === from.resource && visit.state.context.visits > 0
-    ? roomGoodbye(from.bare, visit.nick, resource.jid)
-    : presence({ from: from.full ?? from.bare, to: resource.jid, type: 'unavailable' });
+  const goodbye = occupantJids.has(address)
+    ? roomGoodbye(from.bare, from.resource ?? '', resource.jid)
+    : presence({ from: address, to: resource.jid, type: 'unavailable' });
   const to = parseJid(resource.jid);
   if (to !== undefined)
     kernel.wiring.hearPresence(to, goodbye, () => put(kernel, resource, parcelOf(goodbye)));

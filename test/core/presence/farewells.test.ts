@@ -283,7 +283,7 @@ describe('farewells: a remote room has the last word (XEP-0045 §7.14, DESIGN D5
     other.send(`<iq id="b" type="set"><block xmlns="urn:xmpp:blocking"><item jid="garden@${rooms}"/></block></iq>`);
     await net.settle();
     service.say(goodbye('garden'));
-    expect(await rest(juliet)).toEqual([`${occupant('garden')} unavailable`, 'closed']);
+    expect(await rest(juliet)).toEqual([`${occupant('garden')} unavailable 110 333`, 'closed']);
   });
 
   test('a new nick is no goodbye (XEP-0045 §7.6)', async () => {
@@ -313,7 +313,7 @@ describe('farewells: a remote room has the last word (XEP-0045 §7.14, DESIGN D5
     await net.settle();
     expect(stateOfRoutes()).toBe(2);
     chamber.send(`<iq type="set" id="b"><block xmlns="urn:xmpp:blocking"><item jid="garden@${rooms}"/></block></iq>`);
-    expect(await rest(juliet)).toEqual([`${occupant('garden')} unavailable`, 'closed']);
+    expect(await rest(juliet)).toEqual([`${occupant('garden')} unavailable 110 333`, 'closed']);
     expect(stateOfRoutes()).toBe(1);
     service.say(goodbye('garden'));
     await net.settle();
