@@ -33,7 +33,7 @@ export const DISTURBING = [...LOSSY, 'reset'] as const;
 
 /** The domain of the server that has an address: its last two labels. */
 export function siteOf(jid: string): string {
-  return /[^.@/]+\.[^.@/]+(?=\/|$)/.exec(jid)?.[0] ?? jid;
+  return /([^.@/]+\.[^.@/]+|localhost)(?=\/|$)/.exec(jid)?.[0] ?? jid;
 }
 
 export function describeFailure({ kind, at, from, until }: Failure): string {
@@ -109,7 +109,7 @@ export class Failures {
     const concerns = new Set(
       JSON.stringify(request)
         .replace(/\\(u....|.)/g, ' ')
-        .match(/(?<!\w)\w+@[\w.]+\.test/g),
+        .match(/(?<!\w)\w+@([\w.]+\.test|localhost)/g),
     );
     const last = this.all.at(-1);
     const isSame =

@@ -79,7 +79,10 @@ export class Log {
   }
 
   refused(site: string, request: StoreRequest): void {
-    this.#recorder.holdings.refused(request, this.#failures.noteRefusal(site, request, this.now));
+    const failure = this.#failures.noteRefusal(site, request, this.now);
+    // No schedule fires the timer of a retry, so nothing is due before the last login.
+    failure.until = Infinity;
+    this.#recorder.holdings.refused(request, failure);
   }
 
   failed({ what, site }: Mishap): void {
