@@ -30,8 +30,8 @@ export type Verdict =
   /** It differs, and no statement says that it must not; the shortest dialogue that shows it. */
   | { readonly fate: 'survivor'; readonly scope: string; readonly steps: readonly string[] };
 
-/** Small scopes have no more states than this. */
-const SMALL = 50_000;
+/** Small scopes have no more states than this. Thousands of mutants are explored to the end in each of them. */
+const SMALL = 6_000;
 
 /** More states than any scope of a pull request has: beyond this a mutant has no bounds. */
 const LIMIT = 8_000_000;
@@ -71,7 +71,8 @@ export class Trial {
       const { broken } = explore(systemOf(scope, mutant), { until: 'anything', limit: LIMIT });
       for (const [statement, steps] of broken) {
         const first = { check: check.name, statement };
-        return { fate: 'killed', ...first, scope: scope.name, steps, killers: this.#isEvery ? this.#killersOf(mutant, places) : [first] };
+        const killers = this.#isEvery ? this.#killersOf(mutant, places, first) : [first];
+        return { fate: 'killed', ...first, scope: scope.name, steps, killers };
       }
       if (!isWellFormedness(check)) different.push(place);
     }
@@ -80,8 +81,8 @@ export class Trial {
   }
 
   /** Every statement that notices the mutant in a small scope. */
-  #killersOf(mutant: Mutant, places: readonly Place[]): readonly Killer[] {
-    const killers = new Map<string, Killer>();
+  #killersOf(mutant: Mutant, places: readonly Place[], first: Killer): readonly Killer[] {
+    const killers = new Map([[`${first.check} ${first.statement}`, first]]);
     for (const place of places) {
       const { check, scope } = place;
       if ((scope.pinned?.[0] ?? LIMIT) > SMALL || this.#isSame(mutant, place)) continue;

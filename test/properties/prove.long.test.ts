@@ -78,7 +78,7 @@ describe("what is wrong can't be proved", () => {
     },
   );
 
-  // The list names only the first statement that refutes a mutant of the visit, so these are found here.
+  // The list's scopes have no second session, so the mutants of the visit are found here.
   test('no mutant of the visit that leaves out or swaps something, and breaks T2.c within bounds', async () => {
     const theorem = theoremOf('T2.c') ?? expect.fail('no theorem');
     const entry = entryOf('visit');

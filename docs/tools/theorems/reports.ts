@@ -97,7 +97,7 @@ function ofMachines({ machines }: Summary): Told {
     result:
       `A statement refutes ${all('killed')} of ${all('mutants')} mutants. Of the others, ${all('sameTable')} have the `
       + `machine's table, ${all('equivalentInScope')} can't be told from it within the bounds, and ${all('survivors')} `
-      + 'survive. A mutant of `visit` or `acknowledged` counts only for the first statement that refutes it.',
+      + 'survive. Further statements that refute a mutant are looked for in scopes of up to 6,000 states.',
   };
 }
 
