@@ -85,11 +85,12 @@ export class Log {
     this.#recorder.holdings.refused(request, failure);
   }
 
-  failed({ what, site }: Mishap): void {
+  /** @param isLinkUp a line that breaks can be resumed, and so excuses nothing */
+  failed({ what, site }: Mishap, isLinkUp: boolean): void {
     const { now } = this;
     if (what === 'stop') this.#failures.add({ kind: 'stop', at: site, from: now, until: Infinity });
     else if (what !== 'drain')
-      this.#failures.add({ kind: what === 'cut' ? 'reset' : 'link', at: '', from: now, until: now });
+      this.#failures.add({ kind: what === 'cut' && isLinkUp ? 'reset' : 'link', at: '', from: now, until: now });
   }
 
   /** Every wait for stored messages, and for a client's return, is over. */

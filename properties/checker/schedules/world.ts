@@ -39,6 +39,7 @@ export class World {
   readonly #log: Log;
   #ids = 0;
   #hasBegun = false;
+  #isLinkUp = false;
 
   /** Begins with what has happened before, while everything is quick. */
   constructor(programme: Programme, makeCore: SiteMaker = realCore, isErased: Erasure = () => false) {
@@ -249,6 +250,7 @@ export class World {
     const item = this.#network.read(name, site);
     if (item === undefined) return;
     if (item.xml !== '') this.#noteArrival(item.xml);
+    this.#isLinkUp ||= item.inputs.some((input) => 'element' in input && input.element.name === 'enabled');
     for (const input of item.inputs) this.#site(site).driver.step(input);
     this.#hurry();
   }
@@ -314,7 +316,7 @@ export class World {
     const isStep = what !== 'cut' && what !== 'silent';
     const mishap = { at: this.#clock.now + (isStep ? 1 : 0), what, site };
     this.#mishaps.push(mishap);
-    this.#log.failed(mishap);
+    this.#log.failed(mishap, this.#isLinkUp);
   }
 
   #site(domain: string | undefined): Site {
