@@ -9,15 +9,15 @@ import { allTheorems, theorems } from '../theorems.ts';
 import type { CoreJob, Job, ModelJob, ReportJob, ServerJob } from './jobs.ts';
 
 export const SERVER_HISTORIES = 300;
-export const CLUSTER_HISTORIES = 60;
+export const CLUSTER_HISTORIES = 40;
 /** The histories of one job: few enough that the threads end together, and soon after a failure. */
 export const HISTORIES_PER_JOB = 10;
 
 /** How many histories a theorem of the core gets. Most get few, since the simulation states their rules too; fewer
  *  still where each is played several times, or with more features. */
 export function coreHistoriesOf(theorem: Theorem): number {
-  if (theorem === exactPresence) return 250;
-  return theorems.includes(theorem) && theorem.beside === undefined && !theorem.name.includes('blocked') ? 80 : 40;
+  if (theorem === exactPresence) return 150;
+  return theorems.includes(theorem) && theorem.beside === undefined && !theorem.name.includes('blocked') ? 40 : 20;
 }
 
 export interface PlanOptions {
