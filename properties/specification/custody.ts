@@ -282,9 +282,23 @@ export class Custodies {
       // A store that has refused a request may still have an outdated note of what is unreceived.
       && this.#premises.failures.find(['store'], [to], sentAt, confirmed.at) === undefined;
     const isOnlyStored = custody.isStored && custody.copies.length === 0;
-    if (custody.copies.some(isForgotten) || (isOnlyStored && failure.kind !== 'store')) return;
+    if (isOnlyStored && failure.kind !== 'store') return;
+    if (custody.copies.some(isForgotten) && !(failure.kind === 'crash' && this.#isBehindFullNote(stanza))) return;
     custody.failures.push(failure);
     custody.loss ??= this.#permittedLoss(stanza, custody, failure);
+  }
+
+  /** Whether more earlier stanzas of its account are unreceived than a note lists. All behind them are recovered. */
+  #isBehindFullNote(stanza: Stanza): boolean {
+    const [{ session, written }] = this.of(stanza).copies as [Copy];
+    const isUnreceived = ({ copies, isStored }: Custody): boolean =>
+      !isStored
+      && copies.every(({ confirmed }) => (confirmed?.step ?? Infinity) > this.#sessions.rest.step)
+      && copies.some((copy) => copy.session.account === session.account && copy.written.step < written.step);
+    const lasting = [...this.all.values()].flatMap(({ message, itself, error }) =>
+      message.isLasting ? [itself, error] : [],
+    );
+    return lasting.filter(isUnreceived).length > (this.#premises.notedMessages ?? Infinity);
   }
 
   /** The failure model. */

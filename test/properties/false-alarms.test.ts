@@ -1025,3 +1025,15 @@ test('a notification that is lost with its service’s connection comes again af
   expect(await faultOf({ seed: 1 }, {}, acts)).toBeUndefined();
   expect(await faultOf({ seed: 1 }, {}, acts, deafTo(/^push /))).toMatch(/is not woken/);
 });
+
+test('a crash repeats a received message behind more unreceived ones than a note lists', async () => {
+  const fault = await faultOf({ seed: 1, sizes: { notedMessages: 1 } }, { [JULIET]: { management: 'resumption' } }, [
+    { do: 'presence', by: JULIET_DESK, priority: 0, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
