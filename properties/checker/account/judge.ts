@@ -9,7 +9,8 @@ import type { Client, World } from './world.ts';
 export const commonStatements = {
   'T1.a reach':
     'A message is stored for an absent user, returned or dropped only while no session can take it, whatever presence '
-    + 'the sessions have sent, or when the store has refused it (RFC 6121 §8.5).',
+    + 'the sessions have sent, or when the store has refused it. One that is never stored ends with the session '
+    + 'that it names (RFC 6121 §8.5).',
   'T1.a address':
     'A message is written only to a session that it names, or, if it may go to the bare JID, to one that has not been '
     + 'opted out ever since it came. A session that has ended gets none (RFC 6121 §8.5).',
@@ -110,8 +111,15 @@ export class Judge {
     const earlier = this.#message(number);
     if (!shareOrder(earlier, later) || failures > 0) return true;
     if (bypassed.includes(number) || (later.to === client.resource && !isEligible(client))) return true;
+    if (clients.some((other) => other !== client && this.#keepsUnstored(other, number))) return true;
     if (isAvailable(client) && store.rows.some(({ message }) => message === number)) return false;
     return clients.some((other) => other !== client && (hasReceived(other, number) || this.#holds(other, number)));
+  }
+
+  /** A message that is never stored stays with a detached session that was chosen for it, written or not. */
+  #keepsUnstored({ phase, eligibleUpTo }: Client, number: number): boolean {
+    const message = this.#message(number);
+    return phase === 'detached' && !isStorable(message) && isForUser(message) && number <= eligibleUpTo;
   }
 
   #holds(client: Client, number: number): boolean {
@@ -131,7 +139,13 @@ export class Judge {
     const [message, { clients }] = [this.#message(number), this.#world];
     // A session that is replaced ends before the new one begins (THEOREMS U7).
     const present = cause.type === 'resource.bound' ? clients.slice(0, -1) : clients;
-    this.#verdict('T1.a reach', !present.some((client) => canTake(client, message)));
+    // A message that ends with the session that it names may be dropped only in its turn, after the next login.
+    const hasEndedWith = (client: Client): boolean =>
+      !isLive(client)
+      && client.resource === message.to
+      && (number <= client.eligibleUpTo || (client.priority ?? 0) < 0);
+    const isOutdated = !isStorable(message) && cause.type !== 'message.accepted' && clients.some(hasEndedWith);
+    this.#verdict('T1.a reach', isOutdated || !present.some((client) => canTake(client, message)));
     if (isStorable(message) && (how === 'drop' || isForUser(message)))
       this.#verdict('T3 nothing lost', how === 'store');
   }
@@ -158,8 +172,7 @@ export class Judge {
       const isReceived = this.#receiversOf(number).length > 0;
       const isStored = store.rows.some((row) => row.message === number);
       if (!clients.some(isLive)) this.#verdict('T3 nothing lost', isReceived || isStored);
-      if (detached.some((each) => each.resource === message.to || (!isStorable(message) && canTake(each, message))))
-        continue;
+      if (detached.some((each) => each.resource === message.to || this.#keepsUnstored(each, number))) continue;
       if (open.some((client) => (isStored ? isEligible(client) : canTake(client, message))))
         this.#verdict('T1.e no wait for presence', isReceived);
       if (isReceived && isStorable(message) && open.some(isAvailable))

@@ -1,5 +1,6 @@
 /** Histories of the models that have failed, for a fault of the server or of the model. @module */
 import { expect, test } from 'vitest';
+import { accountKeepsMessages } from '../../../properties/models/decisions/account.ts';
 import { boshRequests } from '../../../properties/models/bosh/requests.ts';
 import { checkModel } from '../../../properties/models/check.ts';
 import { followsTheTables } from '../../../properties/models/delivery/tables.ts';
@@ -26,6 +27,9 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['the answer to a probe may wait for the store', contactsElsewhere, 510433821],
   ['that to a probe for a full JID has no time to wait for', contactsElsewhere, 510435626],
   ['the refusal of a doubled request does not overtake its answer', boshRequests, 5005, { store: 'batched' }],
+  ['a headline for an ended session is dropped after the next login', accountKeepsMessages, 650466541],
+  ['a headline stays with a detached session that has opted out since', accountKeepsMessages, 3993],
+  ['a chat state that was held for a detached session comes late', accountKeepsMessages, 6584],
 ])('%s', async (_what, model, seed, variations = {}) => {
   expect(await checkModel(model, seed, { variations })).toBeUndefined();
 });
