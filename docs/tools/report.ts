@@ -22,7 +22,7 @@ const commands: Readonly<Record<ReportName, readonly string[]>> = {
 const { values, positionals: topics } = readCommandLine({
   name: 'report',
   about:
-    'Runs the long checks, and writes docs/reference/reports and the page of the theorems. That takes half an hour or '
+    'Runs the long checks, and writes docs/reference/reports and the page of the theorems. That takes two hours or '
     + 'more. With --show it prints the details of the theorems, and runs nothing.',
   options: {
     show: { type: 'boolean', about: 'prints each TOPIC, such as T2, T2.a, models or reports; without one, everything' },
