@@ -17,6 +17,8 @@ export interface Said {
   readonly room?: number;
   /** It may be about somebody else. */
   readonly isPerhaps?: boolean;
+  /** The server may have said it in the room's name (status code 333). */
+  readonly isSpokenFor?: boolean;
 }
 
 /** Why no way is left. */
@@ -152,7 +154,7 @@ export class Follower {
         };
       owed.splice(expected, 1);
       // The composed system has no privacy lists. A new one filters the room's goodbye, and the server says it instead.
-      const filtered = each.isPerhaps === true ? owed.findIndex(({ room }) => room === each.room) : -1;
+      const filtered = each.isPerhaps || each.isSpokenFor ? owed.findIndex(({ room }) => room === each.room) : -1;
       if (owed[filtered]?.what === 'goodbye') owed.splice(filtered, 1);
     }
     return undefined;

@@ -2,6 +2,8 @@
  *  own, since resources meet only where it is decided about a message. Machines that the composed system does not have
  *  are counted. Not here: how one full JID is followed (follower.ts), how a message is decided about (deliveries.ts).
  *  @module */
+import { presenceOf } from '../../../src/judges/presence.ts';
+import { peek } from '../../world/parse.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { TraceStep } from '../../../src/core/traces/trace.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
@@ -186,7 +188,8 @@ class Run {
     // The occupant itself (XEP-0045 §7.2.2); a new nick is no goodbye (§7.6).
     const isNamed = xml.includes('<status code="110"/>');
     if (room === -1 || xml.includes('<status code="303"/>') || (!isNamed && type === '')) return [];
-    return [{ what: type === '' ? 'welcome' : 'goodbye', room, ...(!isNamed && { isPerhaps: true }) }];
+    const isSpokenFor = presenceOf(peek(xml)).codes?.includes('333') === true;
+    return [{ what: type === '' ? 'welcome' : 'goodbye', room, isSpokenFor, ...(!isNamed && { isPerhaps: true }) }];
   }
 }
 

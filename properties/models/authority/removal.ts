@@ -1,6 +1,6 @@
 /** What becomes of a removed account's rights: its affiliation in a room, its messages, its session and its upload
  *  slot, and of the room that it has owned. Spec: XEP-0077 §3.2, XEP-0045 §10.4, XEP-0363 §4, decision 0021. Not here:
- *  the connections of an account that is being removed (../sessions/accounts.ts). @module */
+ *  the connections of an account that is being removed (the simulation, T8). @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { readRemoval } from '../../../src/core/accounts/stored-removal.ts';

@@ -1,5 +1,5 @@
 /** Which stanzas wake a device that has not acknowledged them, and what its push service learns of them. Not here:
- *  which devices (devices.ts), and when (timing.ts). @module */
+ *  which devices (../../simulator/theorems/push.ts), and when (timing.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bounds } from '../../simulator/bounds.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
