@@ -96,8 +96,12 @@ const isThere = ({ itself }: Tracked, session: Session): boolean =>
   session.statesIn(Infinity).every(isAvailable)
   || session.statesIn(itself.arrived?.step ?? 0, Infinity).every(isEligible);
 
+/** The wait for stored messages begins when the last client that fetches them has gone (XEP-0013 §2.2). */
+const hasFetchedSince = (session: Session, step: number): boolean =>
+  session.isFetching && session.statesIn(step, Infinity).some(({ route }) => route === 'connected');
+
 /** Whether a session has taken messages, and nothing has failed, for as long as stored ones may wait (DESIGN D17). */
-function hasWaited({ premises, sessions }: Context, { message }: Tracked, session: Session): boolean {
+function hasWaited({ premises, sessions }: Context, { message, itself }: Tracked, session: Session): boolean {
   const waitMs = premises.offlineWaitMs + premises.timerLatenessMs;
   const isQuiet = (session.requested?.step ?? 0) <= (sessions.restBefore(waitMs)?.step ?? 0);
   const start = sessions.restBefore(isQuiet ? waitMs : MOST_WAITS * waitMs);
@@ -106,6 +110,7 @@ function hasWaited({ premises, sessions }: Context, { message }: Tracked, sessio
     && !start.stalled.has(session.connection)
     && premises.failures.isHealed([message.from, message.to], start.at)
     && session.statesIn(start.step, Infinity).every(isEligible)
+    && !(itself.isStored && sessions.of(session.account).some((other) => hasFetchedSince(other, start.step)))
   );
 }
 

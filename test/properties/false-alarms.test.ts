@@ -1,6 +1,7 @@
 /** Reduced histories in which the server is right, and which a judge can easily take for a fault. @module */
 import { expect, test } from 'vitest';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
+import { notHidden } from '../../properties/simulator/theorems/sleeping.ts';
 import { faultOf, JULIET, JULIET_DESK, NURSE, NURSE_DESK, ROMEO, ROMEO_DESK } from './written-history.ts';
 import { deafTo } from './wrong-servers.ts';
 
@@ -1036,4 +1037,50 @@ test('a crash repeats a received message behind more unreceived ones than a note
     { do: 'restart', server: 0, signal: 'SIGKILL', then: 'rest' },
   ]);
   expect(fault).toBeUndefined();
+});
+
+test('requests to a server that cannot answer bounce when the link has waited', async () => {
+  const fault = await faultOf({ seed: 1, servers: 2, config: { 's2s.waitMs': 5001 } }, {}, [
+    { do: 'foreign', by: JULIET, manner: 'is older than features', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a sleeping session between two pages of kept messages has the usual time', async () => {
+  const devices = { [ROMEO]: { management: 'resumption', push: true } } as const;
+  const fault = await faultOf({ seed: 1, sizes: { pageLength: 1 } }, devices, [
+    { do: 'login', by: ROMEO, then: 'rest' },
+    { do: 'burst', by: JULIET, to: ROMEO, isFull: false, count: 8, then: 'rest' },
+    { do: 'read', by: ROMEO, speed: 'stopped', then: 'rest' },
+    { do: 'presence', by: ROMEO, priority: 0, then: 700 },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a sleeping session that inherits a message has its time from then on, and no more', async () => {
+  const devices = { [JULIET]: { management: 'resumption' }, [JULIET_DESK]: { management: 'resumption' } } as const;
+  const acts: Act[] = [
+    { do: 'link', how: 'partition', forMs: 120_000, then: 'rest' },
+    { do: 'doze', by: JULIET, room: 1, how: 'silence', then: 'rest' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'doze', by: JULIET_DESK, room: 1, how: 'reset', then: 700 },
+  ];
+  const settings = { seed: 1648171347, servers: 2 } as const;
+  expect(await faultOf(settings, devices, acts)).toBeUndefined();
+  const neverReviews = { ...deafTo(/^push /), only: [notHidden] };
+  expect(await faultOf(settings, devices, acts, neverReviews)).toMatch(/waits \d+ ms for juliet.*phone/);
+});
+
+test('the wait for stored messages begins when a fetching client has gone, and must end', async () => {
+  const acts: Act[] = [
+    { do: 'retrieve', about: JULIET_DESK, how: 'fetch and purge', then: 'rest' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'login', by: JULIET, then: 10 },
+    { do: 'close', by: JULIET_DESK, how: 'tag', then: 'rest' },
+    { do: 'login', by: NURSE, then: 10 },
+  ];
+  const devices = { [JULIET_DESK]: { presence: -1 } };
+  expect(await faultOf({ seed: 1 }, devices, acts)).toBeUndefined();
+  expect(await faultOf({ seed: 1 }, devices, acts, deafTo(/^wait /))).toMatch(/presence/);
 });

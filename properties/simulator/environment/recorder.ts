@@ -113,10 +113,13 @@ export class Recorder {
       if (this.onEntry === undefined) return;
       let key = '';
       const open = [...(accounts.get(account)?.resources.values() ?? [])].filter(({ hasEnded }) => !hasEnded);
-      const sessions = open.map(({ jid, stream, isAvailable, priority, hasCarbons, isDetached, isStalled }) => {
-        key += [stream.id, isAvailable, priority, hasCarbons, isDetached, isStalled].join();
+      const sessions = open.map((resource) => {
+        const { jid, stream, hasCarbons, isDetached, isStalled, delivery } = resource;
+        const priority = resource.isAvailable ? resource.priority : undefined;
+        const isAwayBetweenPages = isDetached && delivery.hasTag('confirming');
+        key += [stream.id, priority, hasCarbons, isDetached, isStalled, isAwayBetweenPages].join();
         const connection = connections.get(stream.id);
-        return { jid, connection, priority: isAvailable ? priority : undefined, hasCarbons, isDetached, isStalled };
+        return { jid, connection, priority, hasCarbons, isDetached, isStalled, isAwayBetweenPages };
       });
       if (key !== (last.get(account) ?? '')) events.push({ type: 'known', account, sessions });
       last.set(account, key);

@@ -44,14 +44,20 @@ export const foreignServers: Theorem = {
       heard(_, heard) {
         if (typeof heard === 'string' || heard.name !== 'iq') return;
         const { from = '', type = '' } = heard.attrs;
-        if (world.network.foreign.has(from)) answers.set(from, [...(answers.get(from) ?? []), type]);
+        const { server } = world.network.foreign.get(from) ?? {};
+        // A server that can't answer acknowledges nothing either, so its requests bounce when the link's time is over.
+        const isOver = world.loop.now >= world.conditions.restedAt + world.config.s2s.waitMs;
+        const isTimeout = heard.getChild('error')?.getChild('remote-server-timeout') !== undefined;
+        if (server?.manner.outcome === 'read' && isOver && isTimeout) return;
+        if (server !== undefined) answers.set(from, [...(answers.get(from) ?? []), type]);
       },
       rested() {
         for (const { server, asker } of world.network.foreign.values()) {
           for (const fault of server.faults.splice(0)) ledger.check(`${server.domain} is sent ${fault}`);
           if (judged.has(server)) continue;
           judged.add(server);
-          if (!isSkipped(asker)) ledger.check(faultOf(server, answers.get(server.domain) ?? []));
+          const fault = faultOf(server, answers.get(server.domain) ?? []);
+          if (!fault || !isSkipped(asker)) ledger.check(fault);
         }
       },
     };

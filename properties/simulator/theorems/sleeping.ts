@@ -32,6 +32,12 @@ function endOf({ sessions }: Context, session: Session): number {
   return known[last + 1]?.at ?? Infinity;
 }
 
+/** Whether a session was away, and between two pages of stored messages, when it ended. */
+function wasBetweenPages({ sessions }: Context, session: Session): boolean {
+  const routes = sessions.knowledgeOf(session.account, session.begun.step).flatMap((known) => known.routes);
+  return routes.findLast((each) => each.session === session)?.isAwayBetweenPages === true;
+}
+
 const sessionOf = ({ sessions }: Context, token: string | undefined): Session =>
   sessions.all.find(({ counting }) => counting?.token === token) as Session;
 
@@ -40,7 +46,8 @@ export const lasting: Theorem = {
   name: 'a sleeping device keeps its session',
   statement:
     'A device with push can resume its session for `resumption.pushSeconds`, whatever is said in its rooms. '
-    + 'The session may end sooner once a message waits for it, but not within `resumption.seconds`.',
+    + 'The session may end sooner once a message or a further page of the store waits for it, but not within '
+    + '`resumption.seconds`.',
   unless: 'its rooms say more than 256 KiB; as for T9',
   excuses: ['in-memory', 'store-refused'],
   spec: ['XEP-0198 §5', 'XEP-0357 §7'],
@@ -55,7 +62,8 @@ export const lasting: Theorem = {
       if (isEnded || awayMs < world.resumptionMs || awayMs > world.pushResumptionMs - SLACK_MS) return;
       const sleeper = sessionOf(specified, resuming.counts?.id);
       const waiting = [...specified.custodies.all.values()].filter((each) => waitsFor(sleeper, each, deafSince));
-      const until = Math.max(deafSince + world.resumptionMs, Math.min(...waiting.map(({ message }) => message.sentAt)));
+      const waitsFrom = Math.min(...waiting.map(({ message }) => message.sentAt));
+      const until = Math.max(deafSince + world.resumptionMs, wasBetweenPages(specified, sleeper) ? 0 : waitsFrom);
       const isEarly = session !== resuming && endOf(specified, sleeper) <= until - SLACK_MS;
       const limit = conditions.mayReachLimit('resumption', account) || conditions.hasChatter;
       const race = registration.changedAt > deafSince || conditions.isInDoubt(account);
@@ -114,14 +122,21 @@ export const wokenAtEnd: Theorem = {
   },
 };
 
-/** For how long a message has waited for each session without a connection, from its arrival until a time. */
+/** For how long a message has waited for each session without a connection, from its arrival until a time. Such a
+ *  session takes no message over, so one that is chosen later gets it only when those that have it have ended. */
 function waitsOf({ sessions }: Context, tracked: Tracked, arrived: Moment, until: number): Map<Session, number> {
   const [since, waits] = [new Map<Session, number>(), new Map<Session, number>()];
   const all = sessions.knowledgeOf(tracked.account, arrived.step).filter(({ at }) => at < until);
+  let holders: readonly Session[] = [];
   for (const [index, known] of all.entries()) {
     const chosen = chosenFor(tracked, known);
+    const isHolder = (session: Session): boolean =>
+      holders.includes(session)
+      || tracked.itself.copies.some((copy) => copy.session === session && copy.written.step < known.step);
+    holders = known.routes.map(({ session }) => session).filter(isHolder);
+    if (holders.length === 0) holders = chosen;
     const sleepers = known.routes.flatMap(({ session, isDetached }) =>
-      isDetached && chosen.includes(session) ? session : [],
+      isDetached && chosen.includes(session) && holders.includes(session) ? session : [],
     );
     for (const session of since.keys()) if (!sleepers.includes(session)) since.delete(session);
     for (const session of sleepers) {
