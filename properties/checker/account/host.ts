@@ -66,6 +66,7 @@ export class Host {
   accept(): void {
     const message = (this.world.accepted += 1);
     const { type, to, from = 'romeo', isChatState = false } = this.#scope.messages[message - 1] as Message;
+    this.judge.accept(message);
     this.#take({ type: 'message.accepted', message, from, messageType: type, resource: to, isStorable: !isChatState });
   }
 
@@ -90,6 +91,7 @@ export class Host {
       received: 0,
       availableUpTo: 0,
       eligibleUpTo: 0,
+      unstored: [],
       overtaken: [],
       settled: upTo(world.accepted).filter(isSettled),
     };
@@ -180,6 +182,7 @@ export class Host {
     }
     const { effects, ignored, isIdle } = this.#step(event);
     for (const effect of effects) this.#perform(effect, event, unstored);
+    for (const effect of effects) if (effect.type === 'closeRoute') this.judge.closed(effect.session);
     if ('request' in event) this.#verdict('T12 sound steps', !ignored);
     if (!world.clients.some(isLive) && isQuiet(world)) this.#verdict('T3 nothing lost', isIdle);
   }

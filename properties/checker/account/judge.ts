@@ -34,7 +34,8 @@ export const commonStatements = {
     'A session gets the messages of one sender in their order. One may come late, with a delay stamp, only if a later '
     + 'one passed it while another session had it, if the later one named a session that had opted out, or after a '
     + 'failure of the store. Errors have an order of their own (RFC 6120 §10.1).',
-  'T12 sound steps': 'The step never throws, takes every answer of the store, and comes to rest.',
+  'T12 sound steps':
+    'The step never throws, takes every answer of the store, ends the waits of a closed route, and comes to rest.',
 } as const;
 
 /** What holds in addition where the store takes ranges of sequences. */
@@ -77,6 +78,13 @@ export class Judge {
     this.#scope = scope;
     this.#world = world;
     this.#verdict = verdict;
+  }
+
+  /** A message comes. */
+  accept(number: number): void {
+    const message = this.#message(number);
+    const named = this.#world.clients.find((client) => isLive(client) && client.resource === message.to);
+    if (named !== undefined && !isStorable(message)) named.unstored = [...named.unstored, number];
   }
 
   /** A message is about to be written. */
@@ -140,14 +148,16 @@ export class Judge {
     // A session that is replaced ends before the new one begins (THEOREMS U7).
     const present = cause.type === 'resource.bound' ? clients.slice(0, -1) : clients;
     // A message that ends with the session that it names may be dropped only in its turn, after the next login.
-    const hasEndedWith = (client: Client): boolean =>
-      !isLive(client)
-      && client.resource === message.to
-      && (number <= client.eligibleUpTo || (client.priority ?? 0) < 0);
-    const isOutdated = !isStorable(message) && cause.type !== 'message.accepted' && clients.some(hasEndedWith);
+    const isOutdated = clients.some((client) => !isLive(client) && client.unstored.includes(number));
     this.#verdict('T1.a reach', isOutdated || !present.some((client) => canTake(client, message)));
     if (isStorable(message) && (how === 'drop' || isForUser(message)))
       this.#verdict('T3 nothing lost', how === 'store');
+  }
+
+  /** A step has closed a route. Only the wait for the late answers of rooms may go on. */
+  closed(session: string): void {
+    const isLeft = (timer: string): boolean => timer.endsWith(` ${session}`) && !timer.startsWith('formerTimeout');
+    this.#verdict('T12 sound steps', !this.#world.timers.some(isLeft));
   }
 
   /** The store has carried out a request. */

@@ -17,6 +17,8 @@ export interface Client {
   /** The newest message at the last moment at which it was available, and at which it had not opted out. */
   availableUpTo: number;
   eligibleUpTo: number;
+  /** The messages that are never stored, and have named it before its end. */
+  unstored: readonly number[];
   /** The messages that would be out of order if they came now. */
   overtaken: readonly number[];
   /** Those whose receipt, by a session that had ended before this one began, counts for this one too. */
