@@ -1,8 +1,9 @@
 /** What becomes of the stanzas that wait when a session is replaced. Spec: RFC 6120 §7.7.2.2,
  *  docs/explanation/connections.md. Not here: who is replaced (places.ts), rooms elsewhere (draining.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { ping } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
-import { JULIET, ROMEO, ROOM } from '../cast.ts';
+import { FULL_SOCKET, JULIET, ROMEO, ROOM } from '../cast.ts';
 import { someHomes } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';
 import { joinXml } from '../stanzas.ts';
@@ -23,6 +24,7 @@ const stanzas = [
 ];
 
 const JOIN = joinXml(`${ROOM}/juliet`);
+const LEAVE = `<presence to="${ROOM}/juliet" type="unavailable"/>`;
 
 /** The former session has sent stanzas that wait behind a slow request. */
 async function replaceSender(scene: Scene, random: Random, romeo: Connection): Promise<Connection[]> {
@@ -88,6 +90,29 @@ async function replaceReader(scene: Scene, random: Random, romeo: Connection): P
   return [next];
 }
 
+/** The former session visits a room, whose answers wait for its full socket. */
+async function replaceSlowReader(scene: Scene, random: Random, romeo: Connection): Promise<Connection[]> {
+  const ignored = RegExp(`${UNSPOKEN.source}|^message|^result`);
+  const former = scene.connect('binds, and stops reading').logIn(bindXml('phone'));
+  former.due.push('bound');
+  await scene.step();
+  former.stream.readAt(0);
+  former.stream.send(`<iq type="get" id="${'x'.repeat(FULL_SOCKET)}">${ping}</iq>`);
+  await scene.step();
+  const hasLeft = random.chance(0.7);
+  scene.run.say(`${former.name} enters a room${hasLeft ? ', and leaves it' : ''}`);
+  former.stream.send(JOIN + (hasLeft ? LEAVE : ''));
+  await scene.pass();
+  const next = scene.connect('binds as the same client').logIn(bindXml('phone'));
+  await scene.pass();
+  former.stream.readAt(Infinity);
+  former.due.push('available romeo', 'available juliet', 'unavailable juliet', ...endedBy('conflict'));
+  romeo.due.push('available juliet', 'unavailable juliet');
+  next.due.push('bound');
+  await scene.step(ignored);
+  return [next];
+}
+
 /** The former session is in a room of another home. Its successor enters at once, and leaves. */
 async function replaceOccupant(scene: Scene, random: Random, romeo: Connection): Promise<Connection[]> {
   const ignored = RegExp(`${UNSPOKEN.source}|^message`);
@@ -98,9 +123,8 @@ async function replaceOccupant(scene: Scene, random: Random, romeo: Connection):
   romeo.due.push('available juliet');
   await scene.step(ignored);
   const isDetour = random.chance(0.3);
-  const leave = `<presence to="${ROOM}/juliet" type="unavailable"/>`;
   scene.run.say(`${next.name} binds as the same client, and enters${isDetour ? ' twice' : ''}`);
-  next.stream.send(bindXml('phone') + JOIN + (isDetour ? leave + JOIN : '') + leave);
+  next.stream.send(bindXml('phone') + JOIN + (isDetour ? LEAVE + JOIN : '') + LEAVE);
   const visits = <T>(words: T[]): T[] => (isDetour ? [...words, ...words] : words);
   former.due.push('unavailable juliet', ...endedBy('conflict'));
   next.due.push('bound', ...visits([...entry.slice(1), 'unavailable juliet']));
@@ -129,7 +153,8 @@ export const replacedInOrder: Model = {
     for (const random of run.steps(4)) {
       // A join at another home would wait for the account's stored messages.
       const others = isSpread ? [replaceOccupant] : [replaceSender, replaceSender, replaceReader];
-      for (const { stream, due } of await random.pick([replaceSender, ...others])(scene, random, romeo)) {
+      const replace = random.pick([replaceSender, replaceSlowReader, ...others]);
+      for (const { stream, due } of await replace(scene, random, romeo)) {
         stream.close();
         due.push('closing tag');
       }

@@ -47,6 +47,7 @@ class History {
       [reader.isFull ? 1 : 8, () => this.#toggleReading(reader)],
       [7, () => this.#write(random)],
       [2, () => this.#toggleList(reader)],
+      [reader.priority === undefined ? 0 : 2, () => this.#update(reader)],
       [reader === this.#phone && reader.isFull ? 1 : 0, () => this.#withdraw()],
       [reader === this.#phone && reader.isFull ? 1 : 0, () => this.#endPhone(random)],
     ]);
@@ -109,6 +110,16 @@ class History {
     if (denies) this.#backlog.deny(reader, this.#nurse.jid);
     else reader.denied = undefined;
     if (this.#shown.has(this.#nurse)) this.#tell(reader, this.#nurse, denies);
+  }
+
+  /** Its own presence comes back at once, and takes nothing that is held with it. */
+  #update({ session, jid: from, priority, written }: Client): void {
+    const id = `presence${this.#stage.world.nextNumber()}`;
+    const label = `${from} ${id}`;
+    this.#send(session, `<presence id="${id}"><priority>${priority}</priority></presence>`);
+    written.push(label);
+    for (const to of this.#readers)
+      if (to.jid !== from && to.priority !== undefined) this.#backlog.offer({ kind: 'available', label, from, to });
   }
 
   #withdraw(): void {

@@ -11,6 +11,7 @@ import { Scene } from './scene.ts';
 
 const CONTENTS: readonly Content[] = ['text', 'text', 'text', 'no-permanent-store'];
 const UNREACHABLE = 'tybalt@nowhere.test';
+const REMOTE_ROOM = 'hall@rooms.mantua.test';
 
 /** The addresses that refuse a message, with its type and their condition. */
 const refusing = [
@@ -20,6 +21,7 @@ const refusing = [
   ['@verona.test', 'chat', 'jid-malformed'],
   ['@verona.test', 'headline', 'jid-malformed'],
   [UNREACHABLE, 'chat', 'remote-server-not-found'],
+  [REMOTE_ROOM, 'groupchat', 'item-not-found'],
 ] as const;
 
 export const returnedErrors: Model = {
@@ -45,7 +47,8 @@ export const returnedErrors: Model = {
     const conversation = new Map<string, boolean>([['unknown', false]]);
 
     function sendRefused(random: Random): void {
-      const [[to, type, condition], content] = [random.pick(refusing), random.pick(CONTENTS)];
+      const reachable = refusing.filter(([address]) => isRemote || address !== REMOTE_ROOM);
+      const [[to, type, condition], content] = [random.pick(reachable), random.pick(CONTENTS)];
       const id = scene.post(to, { from: device, type, content });
       const isKept = hasArchive && type !== 'headline' && contents[content].isArchived;
       unread.push({ id, condition, isKept });
