@@ -48,6 +48,8 @@ export interface Verdict {
 export interface Run {
   readonly verdicts: ReadonlyMap<Statement, Verdict>;
   readonly sessions: readonly Session[];
+  /** The ids of the stanzas that a server answers for. */
+  readonly accepted: ReadonlySet<string>;
   /** As told by the last server that had the message. */
   readonly fates: readonly (Fate & { readonly at: number })[];
   /** The stanzas that another server, or a component, has brought to a server. */

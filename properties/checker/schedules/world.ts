@@ -107,7 +107,7 @@ export class World {
    *  close one after the other. A last client fetches what is still stored. */
   finish(): Run {
     this.#settle();
-    this.#noteAccepted();
+    const accepted = this.#noteAccepted();
     for (const { driver } of this.#sites)
       for (const stream of driver.dead) driver.step({ type: 'stream.lost', stream });
     for (const move of [...this.#resumptionWindows(), ...this.#waits()]) {
@@ -122,7 +122,7 @@ export class World {
     // Links and drains end by their timers. A server without a network must have no timer left (T8).
     if (hasNetwork(this.#programme)) this.#runOut();
     else this.#disconnect();
-    return this.#run();
+    return this.#run(accepted);
   }
 
   #hasStopped({ domain }: Site): boolean {
@@ -130,12 +130,15 @@ export class World {
   }
 
   /** No server starts again here, so nobody can read what a stopped one has stored. */
-  #noteAccepted(): void {
+  #noteAccepted(): ReadonlySet<string> {
     const stopped = this.#sites.filter((site) => this.#hasStopped(site));
     const stored = stopped.flatMap((site) => site.accounts.flatMap((account) => site.storedFor(account)));
-    for (const { sessions, fates } of this.#sites)
-      for (const id of [...sessions.accepted(), ...fates.map(({ id: fated = '' }) => fated)])
-        if (!stored.includes(id)) this.#log.accepted(id);
+    const ids = this.#sites.flatMap(({ sessions, fates }) => [
+      ...sessions.accepted(),
+      ...fates.map(({ id = '' }) => id),
+    ]);
+    for (const id of ids) if (!stored.includes(id)) this.#log.accepted(id);
+    return new Set(ids);
   }
 
   #closeAll(): void {
@@ -325,7 +328,7 @@ export class World {
     return site;
   }
 
-  #run(): Run {
+  #run(accepted: Run['accepted']): Run {
     const sites = this.#sites;
     const fates = sites.flatMap((site) => site.fates);
     const census = sumOf(sites.map(({ driver }) => driver.core.census()));
@@ -334,6 +337,7 @@ export class World {
     return {
       sessions: sites.flatMap(({ sessions }) => sessions.all),
       fates: fates.filter(({ fate }) => fate !== 'routed'),
+      accepted,
       verdicts: this.#log.verdicts,
       arrived: this.#arrived,
       mishaps: this.#mishaps,

@@ -1,9 +1,11 @@
 /** Negative controls: cores that do something wrong, each of which a theorem must refute in a programme. A
  *  theorem that no wrong core refutes might hold for want of sight. @module */
 import type { Effect } from '../../../src/core/effect.ts';
+import type { Observer } from '../../../src/core/kernel/observer.ts';
 import {
   doubling, dropping, goodbye, isOfClient, isSend, puttingFirst, reading, rewriting, tampered, without,
 } from '../../world/tamper.ts';
+import { realCore } from '../../world/world.ts';
 import type { CoreMaker } from '../../world/world.ts';
 import type { WrongCore } from './check.ts';
 import { wrongReturns } from './wrong-returns.ts';
@@ -48,8 +50,15 @@ const forgetful: CoreMaker = tampered(() => (effects) => effects.map((effect) =>
   return { ...effect, operation: { op, account, upTo } };
 }));
 
+const withoutFates: CoreMaker = (config) => {
+  const core = realCore(config);
+  const real = { ...core };
+  return Object.assign(core, { observe: (observer: Observer) => real.observe({ ...observer, onFate() {} }) });
+};
+
 /** All of them. */
 export const wrongCores: readonly WrongCore[] = [
+  { name: 'reports no fate', refutes: ['T3'], programme: 'a flush races live delivery', makeCore: withoutFates },
   {
     name: 'lets stored messages wait for presence',
     programme: 'a device connects while a message is stored',

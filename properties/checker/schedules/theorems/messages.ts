@@ -1,4 +1,4 @@
-/** What the specification doesn't say of the messages of a schedule: T1.b, which compares two runs. @module */
+/** What the specification doesn't say of the messages of a schedule: their reported fates, and T1.b. @module */
 import type { Heard } from '../../../world/transcript.ts';
 import { bareOf } from '../programme.ts';
 import type { Script, Deed } from '../programme.ts';
@@ -36,6 +36,22 @@ function hearings(run: Run, { said }: Sent): Hearing[] {
 /** Whether a message was heard from the store, and not late because a client that had it has not come back (XEP-0198 §5).
  *  @param fatedAt the step that told its fate */
 const isFlushed = ({ isDelayed, at }: Heard, fatedAt: number): boolean => isDelayed && at > fatedAt;
+
+/** Adds to a theorem what observers are told. */
+export const withFates = (theorem: ScheduleTheorem): ScheduleTheorem => ({
+  ...theorem,
+  statement: `${theorem.statement} Each accepted message has one reported fate, and is read if that is "delivered".`,
+  fault: (evidence, premise) => theorem.fault(evidence, premise) ?? fateFault(evidence.run),
+});
+
+function fateFault(run: Run): string | undefined {
+  for (const sent of sentIn(run)) {
+    const [{ id }, fates] = [sent.said, fatesOf(run, sent).map(({ fate }) => fate)];
+    if (run.accepted.has(id) && fates.length !== 1) return `message ${id} has ${fates.length} fates`;
+    if (fates[0] === 'delivered' && hearings(run, sent).length === 0) return `message ${id} is delivered to nobody`;
+  }
+  return undefined;
+}
 
 /** Presence that neither opts out nor back in. */
 const isPresence = (deed: Deed): boolean => (deed.do === 'available' && deed.priority >= 0) || deed.do === 'unavailable' || deed.do === 'directed';

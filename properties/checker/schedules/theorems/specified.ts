@@ -1,6 +1,7 @@
 /** The statements of the specification that are judged in each schedule. Not here: their log (../log.ts). @module */
 import { statements } from '../../../specification/statements.ts';
 import type { Statement } from '../../../specification/statements.ts';
+import { withFates } from './messages.ts';
 import type { ScheduleTheorem } from './theorem.ts';
 
 function specified(name: string, ...parts: readonly Statement[]): ScheduleTheorem {
@@ -19,6 +20,6 @@ function specified(name: string, ...parts: readonly Statement[]): ScheduleTheore
 export const reachesEligible = specified('T1.a', statements.reach, statements.choice, statements.causes);
 export const storedNeedNoPresence = specified('T1.e', statements.stored);
 export const goodbyeFirst = specified('T2', statements.goodbye, statements.echo);
-export const nothingLost = specified('T3', statements.conservation, statements.promptness, statements.once);
+export const nothingLost = withFates(specified('T3', statements.conservation, statements.promptness, statements.once));
 export const keptForShown = specified('T3.aside', statements.aside);
 export const inOrder = specified('T4', statements.order);
