@@ -200,10 +200,10 @@ async function exploreAll(): Promise<void> {
   for (const check of checks) if (isWanted(check.name)) checkScopes(check);
   if (isWanted('core')) checkCore();
   if (isWanted('two cores')) checkTwoCores();
-  if (isWanted('cluster')) await exploreCluster(isFull, console.log, fail);
-  if (isWanted(composedCheck.name)) checkControls();
   const rows = summary.map((row) => ({ ...row, fingerprint }));
   if (values.json !== undefined) writeFileSync(values.json, JSON.stringify(rows, null, 1));
+  if (isWanted('cluster')) await exploreCluster(isFull, console.log, fail);
+  if (isWanted(composedCheck.name)) checkControls();
   console.log(failures === 0 ? '\nChecked up to these bounds: every statement holds, and every negative control is refuted.' : `\n${failures} failed`);
 }
 
