@@ -35,7 +35,7 @@ const { values } = readCommandLine({
       about: 'checks a wrong core, one with homes apart (cluster), or one with an extension (intercepted)',
     },
     path: { type: 'string', value: 'PATH', about: "goes straight to a failure of the core, by fast-check's path" },
-    jobs: { type: 'integer', min: 1, about: 'how many threads; one for each core unless it is given' },
+    jobs: { type: 'integer', min: 1, about: 'how many threads; by default one for each core, as memory allows' },
     verbose: { type: 'boolean', about: 'lists each statement, with the reasons of its excuses and skips' },
     coverage: { type: 'boolean', about: 'also lists how often each input and transition has occurred' },
     'require-coverage': { type: 'boolean', about: 'fails if something that can occur has not; for a fixed seed' },
@@ -75,7 +75,9 @@ function chosenJobs(): Exclude<Job, ReportJob>[] {
 
 const reporting = { isUnreduced: values.unreduced === true, isFull: values.full };
 const jobs = chosenJobs();
-const pool = new Pool({ countsFunctions: isWhole }, values.jobs);
+const isRequired = values['require-coverage'];
+const countsFunctions = isWhole && (values.verbose || values.coverage || isRequired) === true;
+const pool = new Pool({ countsFunctions }, values.jobs);
 const campaign = new Campaign(pool);
 const { counts } = campaign;
 const historiesOf = (kind: Job['kind']): number => jobs.reduce((sum, job) => sum + (job.kind === kind ? job.runs : 0), 0);
@@ -115,10 +117,10 @@ async function printRun(): Promise<string[]> {
   printDetail(`T11  A cluster, whose nodes die and whose shards move: ${historiesOf('cluster')} histories`);
   printDetail(clusterObligationsOf(counts.tallies.premises));
   if (values['update-rare']) recordRare(counts, historiesOf('server'));
-  const areas = areasOf(await pool.functions());
+  const areas = countsFunctions ? areasOf(await pool.functions()) : [];
   const options = { isThorough, isListed: values.coverage };
   printDetail(`\n${tableOf(counts, areas, options)}`);
-  if (!isDetailed) console.log(`\n${summaryOf(campaign, areas)}`);
+  if (!isDetailed) console.log(`\n${summaryOf(campaign)}`);
   return [...vacuous, ...gapsOf(counts, areas, options)];
 }
 
@@ -141,7 +143,6 @@ await campaign.report({ traces, ...reporting }, console.log, 1);
 const gaps = campaign.failed === 0 ? await printRun() : [];
 await pool.close();
 // What one seed misses is bad luck, and no fault of the server.
-const isRequired = values['require-coverage'];
 if (isRequired) for (const gap of gaps) console.log(`NOT COVERED  ${gap}`);
 const isHolding = campaign.failed === 0 && !(isRequired && gaps.length > 0);
 console.log(isHolding ? '\nAll theorems hold in these histories.' : '\n1 failed');

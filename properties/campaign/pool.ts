@@ -1,13 +1,13 @@
 /** Threads that do jobs, by default one for each core. @module */
 import { once } from 'node:events';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, totalmem } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { FunctionRuns } from '../simulator/coverage/functions.ts';
 import type { Job, Result, ServerJob } from './jobs.ts';
 
 /** What a thread is told at its start. */
 export interface ThreadOptions {
-  /** V8 counts which functions run, which costs a little time. */
+  /** V8 counts which functions run, which costs a twentieth of the time. */
   readonly countsFunctions: boolean;
 }
 
@@ -15,7 +15,10 @@ export interface ThreadOptions {
 const MOST_SECONDS = 600;
 
 /** Histories make much that is short-lived: with more room for that, less time goes into collecting it. */
-const resourceLimits = { maxYoungGenerationSizeMb: 192, maxOldGenerationSizeMb: 4_096 };
+const resourceLimits = { maxYoungGenerationSizeMb: 384, maxOldGenerationSizeMb: 4_096 };
+
+/** A thread takes about 1 GB, so a machine with many cores and little memory gets fewer. */
+const defaultSize = (): number => Math.min(availableParallelism(), Math.ceil(totalmem() / 2 ** 31));
 
 export const startThread = (script: URL, workerData: unknown): Worker =>
   new Worker(script, { workerData, resourceLimits });
@@ -25,7 +28,7 @@ export class Pool {
   readonly #options: ThreadOptions;
   readonly #size: number;
 
-  constructor(options: ThreadOptions, size = availableParallelism()) {
+  constructor(options: ThreadOptions, size = defaultSize()) {
     this.#options = options;
     this.#size = size;
   }

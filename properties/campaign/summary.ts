@@ -4,7 +4,6 @@ import { clusterTheorems } from '../cluster/theorems/all.ts';
 import { models } from '../models/all.ts';
 import { statements } from '../simulator/check.ts';
 import type { Counts } from '../simulator/coverage/counts.ts';
-import type { AreaCoverage } from '../simulator/coverage/functions.ts';
 import { allTheorems } from '../theorems.ts';
 import type { Campaign } from './campaign.ts';
 import { columns, outcomesOf, shareOf } from './tables.ts';
@@ -55,7 +54,7 @@ function rowOf(number: string, parts: readonly Judged[]): string {
 }
 
 /** One row for each theorem, the numbers of histories, and the coverage. */
-export function summaryOf({ counts, played }: Campaign, areas: readonly AreaCoverage[]): string {
+export function summaryOf({ counts, played }: Campaign): string {
   const judged = judgedIn(counts);
   const rows = [...Map.groupBy(judged, ({ number }) => number.replace(/\..*/, ''))]
     .toSorted(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
@@ -64,14 +63,12 @@ export function summaryOf({ counts, played }: Campaign, areas: readonly AreaCove
     ...judged.map(({ outcomes, compared = 0 }) => outcomes?.[0] ?? compared),
     ...allTheorems.map(({ name }) => counts.premisesOf(`: ${name}`)),
   ];
-  const functions = sum(areas.map(({ total }) => total));
-  const missed = sum(areas.map((each) => each.missed.length));
   return [
     '            owed  =  met + excused + skipped   judged   models  (obligations, and comparisons with models)',
     ...rows,
     `\nHistories: ${played.server} of the whole server, ${played.model} of models, ${played.core} of the core alone, `
       + `${played.cluster} of a cluster.`,
-    `They have judged ${countOf(verdicts)} statements, taken ${countOf([...counts.transitions.values()])} transitions `
-      + `and run ${functions - missed} of ${functions} functions.`,
+    `They have judged ${countOf(verdicts)} statements, and taken `
+      + `${countOf([...counts.transitions.values()])} transitions.`,
   ].join('\n');
 }
