@@ -1084,3 +1084,21 @@ test('the wait for stored messages begins when a fetching client has gone, and m
   expect(await faultOf({ seed: 1 }, devices, acts)).toBeUndefined();
   expect(await faultOf({ seed: 1 }, devices, acts, deafTo(/^wait /))).toMatch(/presence/);
 });
+
+test('a message that a crash has left in the archive alone waits for no session', async () => {
+  const fault = await faultOf(
+    { seed: 1532578759, servers: 2, config: { 'resumption.acrossRestarts': true }, store: 'sqlite', latencyMs: 30 },
+    { [JULIET]: { management: 'resumption', push: true } },
+    [
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', then: 'rest' },
+      { do: 'burst', by: JULIET, to: ROMEO_DESK, isFull: true, count: 20, then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 4, isAtStore: true, then: 'none' },
+      { do: 'message', by: ROMEO, to: NURSE_DESK, isFull: true, type: 'groupchat', content: 'text', then: 'none' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 0, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -162,7 +162,10 @@ export const notHidden: Theorem = {
         const tracked = specified.custodies.get(message.id);
         const { arrived } = tracked.itself;
         if (arrived === undefined || !isDurable(message) || !isWorthwhile(message)) continue;
-        const crashedAt = tracked.itself.failureOf('crash')?.from ?? Infinity;
+        // A crash ends the wait without a fate, also if it has destroyed no copy.
+        const { domain } = world.siteOf(tracked.account) ?? {};
+        const crashes = world.failures.all.filter(({ kind, at }) => kind === 'crash' && at === domain);
+        const crashedAt = crashes.find(({ from }) => from >= arrived.at)?.from ?? Infinity;
         const until = Math.min(world.reports.endedAt.get(message.id) ?? world.loop.now, crashedAt);
         for (const [{ name }, ms] of waitsOf(specified, tracked, arrived, until)) {
           const isLate = ms > world.resumptionMs + bounds.livenessSlackMs.value;
