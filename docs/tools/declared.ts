@@ -10,11 +10,26 @@ import { operationTable, scopeTable } from './operations.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-async function helpOf(command = ''): Promise<string> {
+async function printedHelp(command: string): Promise<string> {
   const words = [join(root, 'src/cli/main.ts'), ...command.split(' ').filter(Boolean), '--help'];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, words);
   if (stderr !== '') throw new Error(`waystate ${command} --help: ${stderr}`);
-  return `\`\`\`text\n${stdout.trim()}\n\`\`\``;
+  return stdout;
+}
+
+const exitCodes = /^Exit codes:\n(?: .*\n)+/m;
+const option = /^ {2}(--\S+(?: <\w+>)?) .*\n(?: {3,}\S.*\n)*/gm;
+const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ');
+let commonHelp: Promise<string> | undefined;
+
+/** The page has the exit codes once, and explains an option of `serve` only there. */
+async function helpOf(command = ''): Promise<string> {
+  let help = await printedHelp(command);
+  const common = unwrapped(await (commonHelp ??= printedHelp('serve')));
+  const isCommon = (text: string): boolean => common.includes(unwrapped(text));
+  if (command !== '') help = help.replace(exitCodes, (text) => (isCommon(text) ? '' : text));
+  if (command !== 'serve') help = help.replace(option, (text, flag) => (isCommon(text) ? `  ${flag}\n` : text));
+  return `\`\`\`text\n${help.trim()}\n\`\`\``;
 }
 
 /** The text of a part, by the word in its marker: `<!-- help: serve -->` … `<!-- end -->`. */

@@ -52,6 +52,12 @@ function indexPage(): string {
       const link = `[${entry.name}](${entry.name}.md)`;
       return [entry.group, link, entry.about, entry.spec, String(states.length), String(transitions.length)];
     })), '',
+    '## Notation', '',
+    'A transition without a target leaves the state as it is. The diagram lists it inside the state, and the Mermaid',
+    'text leaves it out. A clock marks a timer.', '',
+    "An action whose name begins with `note` keeps something in the machine's context. Every other one is an effect",
+    'for the core to carry out. An event that is listed neither for a state nor for the state around it is ignored',
+    'there, and the step says so.', '',
     '## Side by side', '',
     'Machines of one hue are about one thing: streams, the session, presence, subscriptions, the route, rooms, requests.', '',
     listed.map(({ name }) => `[<img src="${drawingOf(name)}" alt="${name}" height="240">](${name}.md)`).join('\n'), '',
@@ -85,18 +91,13 @@ function pageOf(entry: CatalogueEntry): string {
     `Source: [${machineFile(name)}](../../../${machineFile(name)}).`,
     `Every state against every event: [golden matrix](../../../test/machines/golden/${name}.txt).`, '',
     picture(name, about), '',
-    'A transition that leaves the state as it is stands in a list inside the state; a clock marks a timer. The same as text,',
-    'without the transitions that stay:', '',
+    '[Notation](README.md#notation). The same as text:', '',
     '```mermaid', mermaid(model), '```', '',
     '## States', '',
     table(['State', 'Meaning', 'Section'], states.map(({ id, description, spec: section }) => [`\`${id}\``, description, section])), '',
     '## Effects', '',
-    'What the machine orders, and what it means. In the source the same stands above each.', '',
     table(['Effect', 'Meaning'], [...effectsOf(name)].map(([effect, meaning]) => [`\`${effect}\``, meaning])), '',
     '## Transitions', '',
-    'A transition without a target leaves the state as it is. An action whose name begins with `note` keeps',
-    'something in the machine\'s context; every other one is an effect for the core to carry out. An event that',
-    'is listed neither for a state nor for the state around it is ignored there, and the step says so.', '',
     ...(transitions.some(({ isForEmbedding }) => isForEmbedding)
       ? [`The server never takes a transition that is marked *${EMBEDDING_ONLY}*. It is for programs that embed the machine.`, '']
       : []),

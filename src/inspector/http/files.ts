@@ -39,7 +39,7 @@ interface PageKind {
  *  transitions stand below the machine's diagram. */
 const unusedParts: Readonly<Record<string, RegExp>> = {
   '.svg': /<style>[^<]*<\/style>/,
-  '.md': / The same as text,[^`]*```mermaid[^`]*```|^## States\n[^]*?(?=^## )|^## Transitions\n[^]*/gm,
+  '.md': /^\[Notation\][^`]*```mermaid[^`]*```|^## States\n[^]*?(?=^## )|^## Transitions\n[^]*/gm,
 };
 
 /** A doc comment on lines of its own. The page's scripts keep their types in these, which no browser needs. */
