@@ -69,15 +69,8 @@ export function judgeLaterLogins(context: Context, tracked: Tracked): void {
     const again = readings.find(({ session }) => session === later);
     if (later.statesIn(0, again?.written.step ?? Infinity).some(isAvailable)) continue;
     const fault = again && `${message.name} is read by ${first.session.name}, and again by ${later.name}`;
-    if (mayBeQueued(context, first, later)) context.ledgers.laterLogins.skip('race');
-    else context.ledgers.laterLogins.check(fault, () => citing('repeated', doubtOf(context, tracked, first)));
+    context.ledgers.laterLogins.check(fault, () => citing('repeated', doubtOf(context, tracked, first)));
   }
-}
-
-/** Whether an acknowledgement may still wait at a login, behind stanzas of its own stream that wait for the store. */
-function mayBeQueued({ sessions }: Context, { session, confirmed }: Copy, { begun }: Session): boolean {
-  if (session.counting === undefined || (session.released?.step ?? Infinity) < begun.step) return false;
-  return sessions.idleFrom(session.connection.site, confirmed?.step ?? 0) > begun.step;
 }
 
 /** Whether a session has first read a message that was sent earlier. That one is kept for its name, which is then

@@ -53,7 +53,6 @@ export const statements = {
       'Until it becomes available, a session reads no message that a session of its name has confirmed before its '
       + 'login. Under a new name, it reads none that any client has confirmed by then, except behind an older '
       + 'message that it has had.',
-    unless: 'the acknowledgement still waits in its stream, while the server waits for its store',
     excuses: ['repeated'],
     spec: ['DESIGN D19'],
   },

@@ -251,3 +251,17 @@ test('a stop awaits the acknowledgements of more sessions than may drain otherwi
   );
   expect(fault).toBeUndefined();
 });
+
+test('an acknowledgement that waits behind a join counts before the next login', async () => {
+  const fault = await faultOf(
+    { seed: 1379543929, storeLatencyMs: 40, hasGroup: true },
+    { [JULIET]: { management: 'acks', presence: 5 } },
+    [
+      { do: 'message', by: ROMEO, to: ROMEO, isFull: false, type: 'normal', content: 'text', then: 'rest' },
+      { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'none' },
+      { do: 'relogin', by: JULIET, resume: true, then: 'none' },
+      { do: 'message', by: ROMEO, to: JULIET_DESK, isFull: false, type: 'normal', content: 'text', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -90,7 +90,14 @@ describe('the first guarantee', () => {
 });
 
 describe('what an account knows', () => {
-  const plain = { jid: `${JULIET}/a`, priority: undefined, hasCarbons: false, isDetached: false, isStalled: false };
+  const plain = {
+    jid: `${JULIET}/a`,
+    priority: undefined,
+    hasCarbons: false,
+    isDetached: false,
+    isStalled: false,
+    isAwayBetweenPages: false,
+  };
   const knows = (ofPhone: Partial<Known>, ofDesk: Partial<Known> = {}): Event => ({
     type: 'known',
     account: JULIET,

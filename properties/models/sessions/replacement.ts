@@ -90,6 +90,27 @@ async function replaceReader(scene: Scene, random: Random, romeo: Connection): P
   return [next];
 }
 
+/** The former session has acknowledged a message behind a slow request, so no later login gets it. */
+async function replaceReceiver(scene: Scene, random: Random, romeo: Connection): Promise<Connection[]> {
+  const ignored = RegExp(`${UNSPOKEN.source}|available`);
+  scene.holdSlowRequests();
+  const former = scene.connect('binds with acknowledgements, and sends presence and a slow request');
+  former.logIn(`${bindXml('phone')}${enableXml()}<presence/>${slowRequest}`).due.push('bound');
+  await scene.step(ignored);
+  romeo.stream.send(`<message to="${JULIET}" type="chat" id="once"><body>x</body></message>`);
+  former.due.push('message once');
+  await scene.step(ignored);
+  former.acknowledge();
+  const name = random.pick(['phone', 'tablet']);
+  const next = scene.connect(`binds ${name}, and sends presence`).logIn(`${bindXml(name)}<presence/>`);
+  next.due.push('bound');
+  if (name === 'phone') former.due.push(...endedBy('conflict'));
+  await scene.step(ignored);
+  scene.faults.heal();
+  await scene.step(ignored);
+  return name === 'phone' ? [next] : [former, next];
+}
+
 /** The former session visits a room, whose answers wait for its full socket. */
 async function replaceSlowReader(scene: Scene, random: Random, romeo: Connection): Promise<Connection[]> {
   const ignored = RegExp(`${UNSPOKEN.source}|^message|^result`);
@@ -139,7 +160,7 @@ export const replacedInOrder: Model = {
   statement:
     'A binding waits up to three seconds for the messages and subscriptions of the session that it replaces, unless '
     + 'that one has acknowledgements; it waits for nothing else. The replaced session reads what a room has said '
-    + "before the room's last word.",
+    + "before the room's last word. What a session has acknowledged by then goes to no new one.",
   spec: ['RFC 6120 §7.7.2.2', 'XEP-0045 §7.14'],
   histories: 25,
   async play(run) {
@@ -153,12 +174,12 @@ export const replacedInOrder: Model = {
     for (const random of run.steps(4)) {
       // A join at another home would wait for the account's stored messages.
       const others = isSpread ? [replaceOccupant] : [replaceSender, replaceSender, replaceReader];
-      const replace = random.pick([replaceSender, replaceSlowReader, ...others]);
+      const replace = random.pick([replaceSender, replaceReceiver, replaceSlowReader, ...others]);
       for (const { stream, due } of await replace(scene, random, romeo)) {
         stream.close();
         due.push('closing tag');
       }
-      await scene.step(/^a |available phone/);
+      await scene.step(/^a |^asked|available (phone|tablet)/);
     }
     await run.rest();
   },

@@ -117,6 +117,8 @@ const isFullFor = ({ config }: Kernel, account: Account, resourcepart: string): 
 const silentOf = (account: Account): Resource | undefined => connectedOf(account).find(({ stream }) => stream.isSilent);
 
 function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: string): void {
+  // The new session would otherwise get again what the others have confirmed.
+  for (const other of connectedOf(account)) kernel.wiring.takeWaitingAcks(other);
   if (stream.login !== undefined) endFormer(kernel, stream, account);
   const isFull = isFullFor(kernel, account, resourcepart);
   // Who is probably dead gives its place to who is there.

@@ -57,6 +57,20 @@ export function receiveLastWord(kernel: Kernel, stream: Stream, element: Element
     receiveAcknowledgement(kernel, stream, stream.resource, element);
 }
 
+/** Takes the acknowledgements that wait behind a stanza that the store holds up. They are no stanzas, so RFC 6120 §10.1
+ *  lets them go first. One with a wrong count waits for its turn, since it ends the stream. */
+export function takeWaitingAcks(kernel: Kernel, resource: Resource): void {
+  const { stream, outbox } = resource;
+  if (outbox === undefined) return;
+  for (const input of [...stream.queue]) {
+    if (input.type !== 'stream.element' || !input.element.is('a', NS.streamManagement)) continue;
+    const h = countIn(input.element);
+    if (!stream.isBound || h === undefined || !isWithin(outbox.state.context, h)) return;
+    stream.queue = stream.queue.filter((each) => each !== input);
+    receiveAcknowledgement(kernel, stream, resource, input.element);
+  }
+}
+
 /** A request waits behind a stanza that the store holds up: after a while it is answered with what is done. */
 export function answerInTime(kernel: Kernel, stream: Stream, { name, attrs }: Element): void {
   if (name !== 'r' || attrs.xmlns !== NS.streamManagement || stream.resource?.outbox === undefined) return;
