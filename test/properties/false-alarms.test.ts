@@ -989,7 +989,7 @@ test('a stop drops queued presence, which the client sends again', async () => {
   expect(fault).toBeUndefined();
 });
 
-test('an acknowledgement may still wait behind its stream’s messages when another client logs in', async () => {
+test('an acknowledgement behind its stream’s messages counts when another client logs in', async () => {
   const fault = await faultOf(
     { seed: 1545049507, storeLatencyMs: 40, quotesMarkup: true, webhooks: { trouble: 'down', asksForMissed: true } },
     { [ROMEO]: { management: 'resumption' } },

@@ -144,16 +144,18 @@ export class BoshClient {
   }
 
   /** The answer to the copy counts only if the server stops. It then forgets the session once it has answered one of
-   *  the two, and its refusal of the other must not overtake that answer, which would be lost. */
+   *  the two, and the refusal or reset of the other must not overtake that answer, which would be lost. */
   #postTwice(body: Buffer, delayMs: number, onAnswer: (answer: string | undefined) => void): void {
     let open = 2;
-    let refusal: string | undefined;
+    let failure: { readonly answer: string | undefined } | undefined;
     const take = (answer: string | undefined, isCopy: boolean): void => {
-      const isStopping = this.#server.state !== 'running';
+      const { state } = this.#server;
+      const isStopping = state !== 'running';
+      const hasFailed = answer?.includes("condition='item-not-found'") ?? (state === 'ended' && !isCopy);
       open -= 1;
-      if (isStopping && answer?.includes("condition='item-not-found'") === true) refusal = answer;
+      if (isStopping && hasFailed) failure = { answer };
       else if (!isCopy || (answer !== undefined && isStopping)) onAnswer(answer);
-      if (open === 0 && refusal !== undefined) onAnswer(refusal);
+      if (open === 0 && failure !== undefined) onAnswer(failure.answer);
     };
     this.#post(body, (answer) => take(answer, false));
     this.#end.line.loop.io(delayMs, () => this.#post(body, (answer) => take(answer, true)));

@@ -27,6 +27,7 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['the answer to a probe may wait for the store', contactsElsewhere, 510433821],
   ['that to a probe for a full JID has no time to wait for', contactsElsewhere, 510435626],
   ['the refusal of a doubled request does not overtake its answer', boshRequests, 5005, { store: 'batched' }],
+  ['nor does its reset when the process ends', boshRequests, 1442565542, { store: 'batched' }],
   ['a headline for an ended session is dropped after the next login', accountKeepsMessages, 650466541],
   ['a headline stays with a detached session that has opted out since', accountKeepsMessages, 3993],
   ['a chat state that was held for a detached session comes late', accountKeepsMessages, 6584],
