@@ -64,9 +64,9 @@ export function takeWaitingAcks(kernel: Kernel, resource: Resource): void {
   if (outbox === undefined) return;
   for (const input of [...stream.queue]) {
     if (input.type !== 'stream.element' || !input.element.is('a', NS.streamManagement)) continue;
-    const h = countIn(input.element);
-    if (!stream.isBound || h === undefined || !isWithin(outbox.state.context, h)) return;
-    stream.queue = stream.queue.filter((each) => each !== input);
+    const [h, index] = [countIn(input.element), stream.queue.indexOf(input)];
+    if (!stream.isBound || index < 0 || h === undefined || !isWithin(outbox.state.context, h)) return;
+    stream.queue.splice(index, 1);
     receiveAcknowledgement(kernel, stream, resource, input.element);
   }
 }
