@@ -35,7 +35,7 @@ const { values } = readCommandLine({
       about: 'checks a wrong core, one with homes apart (cluster), or one with an extension (intercepted)',
     },
     path: { type: 'string', value: 'PATH', about: "goes straight to a failure of the core, by fast-check's path" },
-    jobs: { type: 'integer', min: 1, about: 'how many threads; by default one for each core, as memory allows' },
+    jobs: { type: 'integer', min: 1, about: 'how many threads; one for each core unless it is given' },
     verbose: { type: 'boolean', about: 'lists each statement, with the reasons of its excuses and skips' },
     coverage: { type: 'boolean', about: 'also lists how often each input and transition has occurred' },
     'require-coverage': { type: 'boolean', about: 'fails if something that can occur has not; for a fixed seed' },

@@ -38,7 +38,7 @@ const { values } = readCommandLine({
     ticks: { type: 'integer', min: 0, about: `longer or shorter histories: one act for each ${TICKS_PER_ACT} ticks` },
     servers: { type: 'string', value: 'N', choices: ['1', '2'], about: 'how many servers each history has' },
     cluster: { type: 'boolean', about: 'histories of the nodes of one server' },
-    jobs: { type: 'integer', min: 1, about: 'how many threads; by default one for each core, as memory allows' },
+    jobs: { type: 'integer', min: 1, about: 'how many threads; one for each core unless it is given' },
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where failures are saved' },
     unreduced: { type: 'boolean', about: 'reports failures as they were found' },
     'update-rare': { type: 'boolean', about: 'records the transitions that under 1 % of the histories take' },

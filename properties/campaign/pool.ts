@@ -1,6 +1,6 @@
 /** Threads that do jobs, by default one for each core. @module */
 import { once } from 'node:events';
-import { availableParallelism, totalmem } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { FunctionRuns } from '../simulator/coverage/functions.ts';
 import type { Job, Result, ServerJob } from './jobs.ts';
@@ -17,9 +17,6 @@ const MOST_SECONDS = 600;
 /** Histories make much that is short-lived: with more room for that, less time goes into collecting it. */
 const resourceLimits = { maxYoungGenerationSizeMb: 384, maxOldGenerationSizeMb: 4_096 };
 
-/** A thread takes about 1 GB, so a machine with many cores and little memory gets fewer. */
-const defaultSize = (): number => Math.min(availableParallelism(), Math.ceil(totalmem() / 2 ** 31));
-
 export const startThread = (script: URL, workerData: unknown): Worker =>
   new Worker(script, { workerData, resourceLimits });
 
@@ -28,7 +25,7 @@ export class Pool {
   readonly #options: ThreadOptions;
   readonly #size: number;
 
-  constructor(options: ThreadOptions, size = defaultSize()) {
+  constructor(options: ThreadOptions, size = availableParallelism()) {
     this.#options = options;
     this.#size = size;
   }
