@@ -47,6 +47,7 @@ interface SavedMessage {
   readonly receivers: readonly string[];
   readonly isDelayed?: true;
   readonly isRedirected?: true;
+  readonly fallbacks?: readonly string[];
   /** How it waits for a turn, if it does. */
   readonly waits?: 'queued' | 'repeated';
 }
@@ -127,6 +128,7 @@ function saveMessage(entry: MessageEntry, waits: HeldMessage['type'] | undefined
     receivers,
     ...(isDelayed && { isDelayed }),
     ...(entry.isRedirected && { isRedirected: true }),
+    ...(entry.fallbacks.length > 0 && { fallbacks: entry.fallbacks }),
     ...((waits === 'queued' || waits === 'repeated') && { waits }),
   };
 }
@@ -159,6 +161,7 @@ function loadMessage(account: AccountRecord, saved: SavedMessage): MessageEntry 
   const entry = new MessageEntry(account, position, message, { resource, senders, traits, receivers });
   entry.isDelayed = saved.isDelayed === true;
   entry.isRedirected = saved.isRedirected === true;
+  entry.fallbacks = saved.fallbacks ?? [];
   entry.restore(resolve(stepInbox, saved.state), []);
   if (!entry.hasLeft) account.inbox.add(entry);
   const place = { position, length: entry.size, senders, entry };

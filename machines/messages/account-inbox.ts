@@ -169,10 +169,13 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     return this.#leftBehind !== undefined;
   }
 
-  /** A session has ended.
+  /** A session has ended. The next one of its name is no fallback for earlier messages.
    *  @returns the messages of which it has copies */
   noteEnded(session: Recipient): readonly E[] {
-    const entries = this.entries().filter(({ copies }) => copies.some(({ route }) => route === session));
+    const all = this.entries();
+    for (const entry of all.filter(({ fallbacks }) => fallbacks.includes(session.resourcepart)))
+      entry.fallbacks = entry.fallbacks.filter((name) => name !== session.resourcepart);
+    const entries = all.filter(({ copies }) => copies.some(({ route }) => route === session));
     for (const entry of entries) (this.#leftBehind ??= new LeftBehind()).add(entry);
     return entries;
   }

@@ -26,7 +26,7 @@ export function takersOf(host: Host, entry: Entry): readonly Session[] {
   if (copies.length === 0 || isEnding) return [];
   const { neededBy } = entry;
   if (neededBy === 'nobody') return [];
-  if (!entry.traits.isStorable && !entry.isArchived) return [];
+  if (!entry.traits.isStorable && !entry.isArchived) return fallbacksFor(host, entry);
   // While a client that reads has a copy, the message is not worth coming behind later ones.
   const isStranded = copies.every(({ route }) => route.isAway || route.isHeldBack || route.isDraining);
   const isInTime = ({ cursor }: Session): boolean =>
@@ -34,6 +34,23 @@ export function takersOf(host: Host, entry: Entry): readonly Session[] {
   return candidatesFor(host, entry).filter(
     (route) => !route.isDetached && isInTime(route) && lacks(route, entry) && !passesOver(route, entry),
   );
+}
+
+/** A message that is never stored goes on when no client reads its copies, to the best of the sessions that presence
+ *  has kept it from (DESIGN D23). A later login is none of these, so it gets no stale chat state. */
+function fallbacksFor(host: Host, entry: Entry): readonly Session[] {
+  const { copies, fallbacks, traits } = entry;
+  if (fallbacks.length === 0 || !copies.every(({ route }) => route.isAway || route.isDraining)) return [];
+  const attached = openFor(host, entry).filter(
+    (route) => fallbacks.includes(route.resourcepart) && !route.isDetached && lacks(route, entry),
+  );
+  return chosenIn(traits.routingType, whetherToBare(traits.routingType, attached));
+}
+
+/** The sessions that take messages, and whose filters admit this one. */
+function openFor({ ports }: Host, entry: Entry): readonly Session[] {
+  const admits = ports.filterOf?.(entry);
+  return [...entry.account.resources.values()].filter((route) => !route.isDraining && admits?.(route) !== false);
 }
 
 /** Whether a message whose copies are all lost ends here: it is for the moment, and there is no other session to
@@ -50,9 +67,8 @@ export function isOutdated({ ports }: Host, entry: Entry): boolean {
 
 /** The sessions that the address of a message leads to now. */
 function candidatesFor(host: Host, entry: Entry): readonly Session[] {
-  const { account, copies, position, resource, traits, isArchived } = entry;
-  const admits = host.ports.filterOf?.(entry);
-  const open = [...account.resources.values()].filter((route) => !route.isDraining && admits?.(route) !== false);
+  const { copies, position, resource, traits, isArchived } = entry;
+  const open = openFor(host, entry);
   const named = open.find(({ resourcepart }) => resourcepart === resource);
   if (named?.isAway === false) return [named];
   // Other messages would go to no other session if theirs ended (RFC 6121 §8.5.3.2.1).

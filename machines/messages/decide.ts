@@ -28,6 +28,10 @@ export function decide<Work>(host: Host<Work>, entry: Entry, message: unknown, t
   // Who is about to say that it is available may be the one to get it, or say that it wants none.
   if (isForAnybody && ports.isAnyComing?.(account) === true) return wait(host, entry, message);
   const routes = chosenIn(entry.traits.routingType, reach);
+  if (!entry.traits.isStorable)
+    entry.fallbacks = isForAnybody
+      ? reach.routes.filter((each) => !routes.includes(each)).map((each) => each.resourcepart)
+      : NONE;
   return deliverTo(host, entry, message, routes, isForAnybody, text);
 }
 

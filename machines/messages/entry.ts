@@ -121,6 +121,8 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
   name: string | undefined;
   /** It is for the moment, and has gone to chosen sessions because its full JID had no route. */
   isRedirected = false;
+  /** Of a message that is never stored: the resourceparts of the sessions that only presence has kept it from. */
+  fallbacks: readonly string[] = NONE;
   protected readonly shared: SharedMessageOf<this> | undefined;
   /** Its neighbours, which only the inbox sets. A `Set` would keep entries alive in its outgrown tables. */
   previous: this | undefined;

@@ -41,11 +41,11 @@ export function addMessages(record: AccountRecord, account: Account, awaited: Aw
   inbox.counts = [coming === undefined ? last : coming.position - 1, ...counts];
   const entries = new Map<Entry, MessageEntry>();
   const entryOf = (entry: Entry): MessageEntry => {
-    const { position, resource, senders, traits, receivers, isRedirected } = entry;
+    const { position, resource, senders, traits, receivers, isRedirected, fallbacks } = entry;
     const own =
       entries.get(entry) ?? new MessageEntry(record, position, position, { resource, senders, traits, receivers });
     own.restore(entry.state, []);
-    entries.set(entry, Object.assign(own, { isRedirected }));
+    entries.set(entry, Object.assign(own, { isRedirected, fallbacks }));
     return own;
   };
   const sessionOf = (resource: Resource) => record.sessions.get(idOf(resource)) as SessionRecord;

@@ -32,6 +32,7 @@ export interface MovedMessage {
   readonly at: number;
   readonly isForAside: boolean;
   readonly isRedirected?: true;
+  readonly fallbacks?: readonly string[];
   /** The resourceparts of the clients without available presence that have received it. */
   readonly seenBy?: readonly string[];
   /** The index of the first message, where several are one shared message. */
@@ -51,7 +52,7 @@ export class StanzaPacker {
     const entries = inbox.entries().filter(({ copies, neededBy }) => neededBy !== 'nobody' && copies.some(isQueued));
     const places = (this.#places = new Map(entries.map((entry, place) => [entry, place])));
     this.#positions = entries.map(({ position }) => position);
-    this.messages = entries.map(({ xml, to, at, copies, receivers, siblings, isRedirected }) => {
+    this.messages = entries.map(({ xml, to, at, copies, receivers, siblings, isRedirected, fallbacks }) => {
       const [sharedWith] = siblings.flatMap((sibling) => places.get(sibling) ?? []);
       return {
         xml,
@@ -59,6 +60,7 @@ export class StanzaPacker {
         at,
         isForAside: copies.some(isWithoutPresence),
         ...(isRedirected && { isRedirected }),
+        ...(fallbacks.length > 0 && { fallbacks }),
         ...(receivers.length > 0 && { seenBy: receivers }),
         ...(sharedWith !== undefined && { sharedWith }),
       };
@@ -127,6 +129,7 @@ export class StanzaUnpacker {
       invariant(entry !== undefined, 'an account is loaded before its sessions');
       entry.xml = xml;
       entry.isRedirected = message.isRedirected === true;
+      entry.fallbacks = message.fallbacks ?? [];
       entry.about = aboutOf(kernel, element, to);
       for (const [resource, parcel] of copies) {
         const copy = addCopy(kernel, entry, resource, parcel, isForAside) as Copy;
