@@ -30,6 +30,8 @@ export interface Session extends Recipient, Eligibility, PresenceView {
   readonly isReachable: boolean;
   /** Its client has enabled carbons (XEP-0280). */
   readonly hasCarbons?: boolean;
+  /** Where its client fetches stored messages (XEP-0013): those that its requests have counted, listed or sent. */
+  readonly retrieval?: { readonly shown?: Ranges | undefined } | undefined;
   /** Present while messages wait for presence that it has sent, and that is not processed yet. */
   readonly awaited?: unknown;
 }

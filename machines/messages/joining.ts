@@ -2,8 +2,10 @@
  *  DESIGN D19. Not here: the states (receiver.ts). @module */
 import { stepReceiver } from './receiver.ts';
 import type { ReceiverEvent } from './receiver.ts';
+import type { StoredMessage } from './cursor.ts';
 import { isAvailableForStored } from './entry.ts';
 import type { Entry, Host, Session } from './host.ts';
+import { includes, NO_RANGES } from './ranges.ts';
 
 /** Advances a session by one event. The caller makes the offer that becomes due, behind the stored messages. */
 export function advanceReceiver(host: Host, session: Session, event: ReceiverEvent): void {
@@ -49,9 +51,16 @@ export function passesOver(session: Session, { account, receivers, position }: E
 }
 
 /** Whether stored messages stay where they are, because a client fetches them. One that is away decides only for
- *  itself, or a sleeping phone would keep them from all others. */
+ *  itself, or a sleeping phone would keep them from all others. One that is available reads the store for what
+ *  {@link isLeftToFetch} lets through. */
 export function awaitsFetch(session: Session): boolean {
+  if (session.receiver.hasTag('fetching')) return !isAvailableForStored(session);
   for (const each of session.account.resources.values())
-    if (each.receiver.hasTag('fetching') && (each === session || !(each.isAway || each.isDraining))) return true;
+    if (each.receiver.hasTag('fetching') && !each.isAway && !each.isDraining) return true;
   return false;
 }
+
+/** Whether a session gets a stored message only by asking. Requests before its presence don't show all kept messages,
+ *  and its client has no reason to ask again, so it gets the others unasked (DESIGN D10). */
+export const isLeftToFetch = ({ receiver, retrieval }: Session, { aside, sequence }: StoredMessage): boolean =>
+  receiver.hasTag('fetching') && (aside === undefined || includes(retrieval?.shown ?? NO_RANGES, sequence));

@@ -5,7 +5,7 @@ import { wasAvailable } from './entry.ts';
 import type { Host, Read, Session } from './host.ts';
 import { includes, lastOf, prefixEndOf } from './ranges.ts';
 import type { SequenceRange } from './ranges.ts';
-import { awaitsFetch, hasJoined, passesOverKept } from './joining.ts';
+import { awaitsFetch, hasJoined, isLeftToFetch, passesOverKept } from './joining.ts';
 import { coverOf } from './removals.ts';
 import { advanceDelivery, canFlush, endReading, readLater } from './stored.ts';
 
@@ -85,6 +85,7 @@ function findLastHad(host: Host, resource: Session, { messages, lastHad }: Page)
 function send(host: Host, resource: Session, message: StoredMessage, mark: number): boolean {
   const { cursor } = resource;
   if (includes(cursor.had, message.sequence) || isNamedIn(message, resource)) return true;
+  if (isLeftToFetch(resource, message)) return false;
   if (!isOwedWithoutPresence(message, cursor.lastHad) && passesOverKept(resource)) return false;
   // Only now, so that it makes no difference whether the store has skipped a message that the archive has shown.
   if (cursor.hasHad(message)) return true;

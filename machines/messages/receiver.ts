@@ -85,7 +85,7 @@ export const receiverMachine = setup({
     },
     fetching: {
       tags: ['fetching', 'joined'],
-      description: 'Its client asks for stored messages. While it is connected, no session gets them unasked.',
+      description: 'Its client asks for stored messages. Its presence brings only kept ones that it was not shown.',
       meta: fetched,
       on: { 'client.available': { meta: fetched, actions: takeOver } },
     },

@@ -21,6 +21,8 @@ class Scene extends Stage {
   stored: Stored[] = [];
   /** At the present login, the messages behind the last that its name had had. */
   behindOwn: readonly Stored[] = [];
+  /** Those that the requests of the present login have shown. */
+  shown: readonly Stored[] = [];
 
   visibleTo({ jid, priority }: Session): Stored[] {
     const isOwed = (each: Stored): boolean => each.had.length === 0 || priority === 0 || this.behindOwn.includes(each);
@@ -71,7 +73,9 @@ class Scene extends Stage {
   async show(session: Session): Promise<void> {
     this.broadcast(session, 0);
     await this.settle();
-    this.noteRemoved(session, []);
+    const hidden = this.visibleTo(session).filter((each) => !this.shown.includes(each));
+    this.run.expect(`${session.name} reads at its presence`, this.messages(session), labelsOf(hidden));
+    this.noteRemoved(session, hidden);
   }
 }
 
@@ -79,8 +83,9 @@ export const fetchedMessages: Model = {
   number: 'T3',
   name: 'a client fetches and removes exactly what it asks for',
   statement:
-    'A client that has asked for stored messages gets none unasked, and reading removes none. What it removes comes '
-    + 'to its name no more. Unless it has become available, the next available client still gets that.',
+    'A client that has asked for stored messages gets unasked only the kept ones that it was not shown, at its '
+    + 'presence. Reading removes none. What it removes comes to its name no more. Unless it has become available, '
+    + 'the next available client still gets that.',
   spec: ['XEP-0013 §2.2', 'XEP-0013 §2.5', 'DESIGN D10', 'DESIGN D19'],
   histories: 20,
   async play(run) {
@@ -98,6 +103,7 @@ export const fetchedMessages: Model = {
       const session = await scene.logIn(`${JULIET}/${name}`, { presence: null, management });
       const last = scene.stored.findLastIndex(({ had }) => had.includes(session.jid));
       scene.behindOwn = last === -1 ? [] : scene.stored.slice(last + 1);
+      scene.shown = scene.visibleTo(session);
       await (random.chance(0.5) ? scene.fetch(session, random) : scene.pick(session, random));
       if (random.chance(0.2)) await scene.show(session);
       await run.rest(5_000);

@@ -58,7 +58,7 @@ export interface MovedSession extends Plain, SavedCursor, SavedMachines {
   readonly deferred: readonly string[];
   /** Where its device has a push service. */
   readonly push?: { readonly isOverflowed: boolean } | undefined;
-  readonly retrieval?: Pick<Retrieval, 'listed' | 'lastHad'> | undefined;
+  readonly retrieval?: Pick<Retrieval, 'listed' | 'shown' | 'lastHad'> | undefined;
   readonly requests: readonly string[];
   readonly unanswered: readonly string[] | undefined;
   readonly lastPresence: Packed | undefined;
@@ -131,7 +131,7 @@ export function packSession(resource: Resource, stanzas: StanzaPacker): MovedSes
     },
     deferred: deferred.map(({ xml }) => xml),
     push: resource.push?.state.context,
-    ...(retrieval && { retrieval: { listed: retrieval.listed, lastHad: retrieval.lastHad } }),
+    ...(retrieval && { retrieval: { listed: retrieval.listed, shown: retrieval.shown, lastHad: retrieval.lastHad } }),
     requests: [...resource.requests.keys()],
     unanswered: unanswered && [...unanswered],
     lastPresence: lastPresence && pack(lastPresence),

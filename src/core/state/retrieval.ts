@@ -1,5 +1,5 @@
-/** What is kept of a session that fetches its stored messages itself: data. Spec: XEP-0013 §2. Not here: that nothing
- *  is pushed to it (machines/messages/receiver.ts), its requests (features/retrieval). @module */
+/** What is kept of a session that fetches its stored messages itself: data. Spec: XEP-0013 §2. Not here: what
+ *  is pushed to it (machines/messages/joining.ts), its requests (features/retrieval). @module */
 import type { Ranges } from '../../../machines/messages/ranges.ts';
 
 export interface Retrieval {
@@ -7,10 +7,10 @@ export interface Retrieval {
   lastHad?: number | undefined;
   /** The messages of its last count, headers or fetch, until it purges them. */
   listed?: Ranges | undefined;
+  /** The messages of all its requests so far. Its presence brings none of these. */
+  shown?: Ranges | undefined;
   /** For each unanswered request, the function that begins it. The first request is at work. */
   readonly requests: (() => void)[];
   /** While that one waits for its client to read, this makes it fail. */
   interrupt?: (() => void) | undefined;
-  /** At its last presence, so that a mere change of status doesn't have the store read. */
-  wasAvailable?: boolean;
 }

@@ -224,3 +224,75 @@ test('a core has the extension only if its store removes ranges', () => {
   expect(namesOf({})).not.toContain('retrieval');
   expect(namesOf({ offlineRanges: true })).toContain('retrieval');
 });
+
+/** A script has had the first two messages, and a person's client has just logged in. */
+async function startBehindScript(options: Options = {}) {
+  const scene = await start(options);
+  const { stage, bot, ask, nodes } = scene;
+  await ask(retrieval.remove((await nodes()).slice(0, 2)));
+  await stage.leave(bot);
+  const device = stage.device(`${JULIET}/desk`, { presence: null, management: options.management ?? 'none' });
+  return { ...scene, device, desk: await stage.logIn(device) };
+}
+
+test.each([
+  ['fetch purge presence', [2, 0, 1], []],
+  ['fetch presence purge', [2, 0, 1], []],
+  ['fetch presence', [2, 0, 1], [2]],
+  ['count presence', [0, 1], [2]],
+  ['headers presence', [0, 1], [2]],
+  ['count presence fetch purge', [0, 1, 2], []],
+  ['fetch purge opt-out', [2], [0, 1, 2]],
+  ['fetch purge presence opt-out presence', [2, 0, 1], []],
+])('behind a script, "%s" reads the messages %j and leaves %j', async (steps, read, left) => {
+  const { run, stage, desk, all } = await startBehindScript();
+  for (const step of steps.split(' ')) {
+    if (step in retrieval) stage.request(desk, retrieval[step as 'fetch']);
+    else stage.broadcast(desk, step === 'presence' ? 0 : -1);
+  }
+  await run.rest(5_000);
+  expect(stage.messages(desk)).toEqual(read.map((index) => all[index]));
+  await stage.leave(desk);
+  const phone = await stage.logIn(`${JULIET}/phone`, { presence: 0 });
+  await run.rest();
+  expect(stage.messages(phone)).toEqual(left.map((index) => all[index]));
+});
+
+test('presence in the middle of a long fetch brings each message once', async () => {
+  const { run, stage, desk, all } = await startBehindScript({ count: 40, length: 20_000, management: 'acks' });
+  stage.stall(desk);
+  stage.request(desk, retrieval.fetch);
+  stage.broadcast(desk, 0);
+  await stage.settle();
+  stage.readOn(desk);
+  await run.rest();
+  expect(stage.messages(desk).toSorted()).toEqual(all.toSorted());
+});
+
+test('kept messages that presence has brought stay stored until they are received', async () => {
+  const { run, stage, desk, all } = await startBehindScript({ management: 'acks' });
+  stage.stall(desk);
+  stage.request(desk, retrieval.count);
+  stage.broadcast(desk, 0);
+  await stage.settle();
+  await stage.leave(desk, 'cut');
+  const phone = await stage.logIn(`${JULIET}/phone`, { presence: 0 });
+  await run.rest();
+  expect(stage.messages(phone)).toEqual(all);
+});
+
+test('presence after a restart does not repeat a kept message that the session has fetched', async () => {
+  const config = { 'resumption.acrossRestarts': true };
+  const { run, stage, device, desk, all } = await startBehindScript({ management: 'resumption', config });
+  stage.request(desk, retrieval.fetch);
+  const script = await stage.logIn(`${JULIET}/script`, { presence: null });
+  for (const iq of [retrieval.fetch, retrieval.purge]) stage.request(script, iq);
+  await run.rest();
+  await stage.leave(desk, 'cut');
+  stage.site.restart('SIGTERM', () => {});
+  await run.rest();
+  await stage.logIn(device);
+  stage.broadcast(desk, 0);
+  await run.rest();
+  expect(stage.messages(desk)).toEqual([all[2], all[0], all[1]]);
+});

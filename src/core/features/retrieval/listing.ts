@@ -3,7 +3,7 @@
 import { parse } from 'ltx';
 import { isAvailableForStored } from '../../../../machines/messages/entry.ts';
 import { isNamedIn, isOwedWithoutPresence } from '../../../../machines/messages/pages.ts';
-import { lastOf } from '../../../../machines/messages/ranges.ts';
+import { lastOf, union } from '../../../../machines/messages/ranges.ts';
 import type { Ranges } from '../../../../machines/messages/ranges.ts';
 import { pageLengthOf } from '../../config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -13,6 +13,7 @@ import type { Resource } from '../../state/resources.ts';
 import type { OfflineMessage } from '../../store/store.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
+import { retrievalOf } from './pacing.ts';
 
 type Filter = (message: OfflineMessage) => boolean;
 
@@ -43,6 +44,9 @@ export class Listing {
     const maxBytes = wanted?.length === 1 ? 1 : pageLengthOf(this.#kernel.config);
     const page = yield* ask({ op: 'offline.read', account: this.#resource.account.jid, after: this.#after, maxBytes });
     const messages = page.messages.filter((message) => this.#take(message));
+    // Noted page by page, since presence may come in the middle of a long fetch.
+    const state = retrievalOf(this.#resource);
+    state.shown = union([...(state.shown ?? []), ...this.ranges]);
     while ((wanted?.at(-1) ?? Infinity) <= this.#after) wanted?.pop();
     this.hasMore = page.more && wanted?.length !== 0;
     return messages;
@@ -112,11 +116,4 @@ export function* remove(kernel: Kernel, resource: Resource, ranges: Ranges): Tas
   const aside = isAvailableForStored(resource) ? undefined : asideOfStored(kernel, resource);
   yield* ask({ op: 'offline.remove', account, upTo, ranges, ...(aside && { aside }) });
   kernel.missed.chats.receivedStored(account);
-}
-
-/** A session has become available, so what its name has received or removed need not be kept for another client. */
-export function* forgetKept(kernel: Kernel, resource: Resource): Task {
-  const { ranges } = yield* listHad(kernel, resource).finish();
-  const upTo = ranges.at(-1)?.upTo;
-  if (upTo !== undefined) yield* ask({ op: 'offline.remove', account: resource.account.jid, upTo, ranges });
 }

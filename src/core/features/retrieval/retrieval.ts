@@ -1,13 +1,12 @@
 /** A client counts, reads and removes its stored messages itself, without presence and without a wait. Spec: XEP-0013
  *  §2.1, §2.2, §2.3, §2.4, §2.5, §2.6, §2.7, §4. Not here: which messages it sees (listing.ts), slow readers
- *  (pacing.ts), that nothing is pushed to it (machines/messages/receiver.ts). @module */
+ *  (pacing.ts), what is pushed to it (machines/messages/joining.ts). @module */
 import { Element, parse } from 'ltx';
 import { changeAccount } from '../../../../machines/account/advance.ts';
-import { isAvailableForStored } from '../../../../machines/messages/entry.ts';
 import { beginFetching } from '../../../../machines/messages/sessions.ts';
 import { textOf } from '../../archive/marked.ts';
 import { archivesAccounts } from '../../config.ts';
-import type { Discovery, Feature, Host, IqAnswer, IqRequest, PassedPresence } from '../../kernel/feature.ts';
+import type { Discovery, Feature, Host, IqAnswer, IqRequest } from '../../kernel/feature.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { write } from '../../kernel/write.ts';
 import { followUp } from '../../messages/report.ts';
@@ -25,7 +24,7 @@ import { detached } from '../../xml/detached.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
-import { findLastHad, forgetKept, listAll, listSome, remove } from './listing.ts';
+import { findLastHad, listAll, listSome, remove } from './listing.ts';
 import type { Listing } from './listing.ts';
 import { inTurn, retrievalOf, untilRead } from './pacing.ts';
 
@@ -36,7 +35,6 @@ export const retrieval: Feature = {
   iq: [{ name: 'offline', xmlns: NS.retrieval, types: ['get', 'set'], to: ['own', 'server', 'contact'], answer }],
   discover: (host, request) =>
     request.node === NS.retrieval ? serve(host, request, request.about === 'info' ? count : headers) : undefined,
-  passed,
 };
 
 type Action = (kernel: Kernel, resource: Resource) => Task<IqAnswer>;
@@ -178,13 +176,4 @@ function* purge(kernel: Kernel, resource: Resource): Task<IqAnswer> {
   yield* remove(kernel, resource, state.listed ?? (yield* listAll(kernel, resource, isMeant).finish()).ranges);
   state.listed = undefined;
   return null;
-}
-
-function passed(host: Host, { resource: view }: PassedPresence): void {
-  const resource = view && resourceOf(view);
-  if (resource?.receiver.hasTag('fetching') !== true) return;
-  const state = retrievalOf(resource);
-  const { wasAvailable = false } = state;
-  state.wasAvailable = isAvailableForStored(resource);
-  if (state.wasAvailable && !wasAvailable) kernelOf(host).run(forgetKept(kernelOf(host), resource));
 }
