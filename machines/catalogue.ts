@@ -11,6 +11,7 @@ import { homeExamples, stepHome } from './server/home.ts';
 import { stepInbox } from './messages/inbox.ts';
 import { stepIq } from './resource/iq.ts';
 import { linkExamples, stepLink } from './streams/link.ts';
+import { loginExamples, stepLogin } from './messages/login.ts';
 import { missedExamples, stepMissed } from './account/missed.ts';
 import { notificationExamples, stepNotification } from './account/notification.ts';
 import { peerExamples, stepPeer } from './streams/peer.ts';
@@ -103,6 +104,11 @@ export const catalogue: readonly CatalogueEntry[] = [
     examples: deliveryExamples,
   }),
   entry({
+    name: 'login', about: 'Whether a client that has just bound its resource hears its messages yet.',
+    spec: 'RFC 3921 §3, XEP-0198 §4, DESIGN D22', step: stepLogin,
+    examples: loginExamples,
+  }),
+  entry({
     name: 'receiver', about: 'Which of its user\'s earlier messages one session is to get.',
     spec: 'RFC 6121 §8.5, XEP-0013 §2.2, DESIGN D10, D19', step: stepReceiver,
   }),
@@ -180,7 +186,7 @@ export const catalogue: readonly CatalogueEntry[] = [
 /** The machines of each folder. The three lifecycles are at the top. */
 const folders = Object.entries({
   'resource/': ['acknowledged', 'directed-presence', 'iq', 'roster', 'visit'],
-  'messages/': ['delivery', 'inbox', 'receiver', 'stall'],
+  'messages/': ['delivery', 'inbox', 'login', 'receiver', 'stall'],
   'account/': ['missed', 'notification', 'removal', 'subscription'],
   'streams/': ['bosh', 'component', 'link', 'peer', 'stream', 'transport'],
   'rooms/': ['occupant', 'residence', 'room'],

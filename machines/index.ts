@@ -40,6 +40,8 @@ export { inboxMachine, stepInbox } from './messages/inbox.ts';
 export type { AnyInboxEvent, InboxContext, InboxEvent } from './messages/inbox.ts';
 export { deliveryMachine, stepDelivery } from './messages/delivery.ts';
 export type { AnyDeliveryEvent, DeliveryContext, DeliveryEvent } from './messages/delivery.ts';
+export { loginMachine, stepLogin } from './messages/login.ts';
+export type { LoginEvent } from './messages/login.ts';
 export { receiverMachine, stepReceiver } from './messages/receiver.ts';
 export type { ReceiverEvent } from './messages/receiver.ts';
 export type { SequenceRange } from './messages/ranges.ts';

@@ -1,6 +1,7 @@
 /** The steps of an account, which change it in place. The core calls these, and `stepAccount` is their pure form. Each
  *  runs to its end, and one that arises meanwhile waits. Spec: DESIGN D8, D11, D18, D21. @module */
 import { decide } from '../messages/decide.ts';
+import { advanceLogin, beginLogin, confirmEarly, expireLogin, isLoginTimer } from '../messages/early.ts';
 import { advanceEntry } from '../messages/entries.ts';
 import type { Account, Entry, Host, Read, Removal } from '../messages/host.ts';
 import { takePage } from '../messages/pages.ts';
@@ -15,7 +16,12 @@ import type { AccountHost, BoundSession, TimerKind } from './lifecycle.ts';
 /** What happens to one session. */
 export type SessionStepEvent =
   | LifecycleEvent
-  | { readonly type: 'resource.bound'; readonly former: BoundSession | undefined }
+  | {
+      readonly type: 'resource.bound';
+      readonly former: BoundSession | undefined;
+      readonly roundTripMs?: number | undefined;
+    }
+  | { readonly type: 'session.requested' | 'element.received' | 'close.received' }
   | { readonly type: 'request.received' }
   /** `conclude` gives each stanza that the client has acknowledged its receipt. */
   | { readonly type: 'messages.received'; readonly conclude: () => void }
@@ -44,11 +50,17 @@ export function advanceSession<Given>(
 function take<Given>(host: AccountHost<unknown, Given>, session: BoundSession, event: SessionStepEvent, given?: Given) {
   switch (event.type) {
     case 'resource.bound':
-      return bind(host, session, event.former);
+      bind(host, session, event.former);
+      return event.roundTripMs === undefined || beginLogin(host, session, event.roundTripMs);
+    case 'session.requested':
+    case 'element.received':
+    case 'close.received':
+      return advanceLogin(host, session, { type: event.type });
     case 'request.received':
       return postponeWait(host, session);
     case 'messages.received':
-      return event.conclude();
+      event.conclude();
+      return confirmEarly(host, session);
     case 'store.loaded':
       return takePage(host, session, event.read, event.page);
     case 'store.removed':
@@ -62,6 +74,7 @@ function take<Given>(host: AccountHost<unknown, Given>, session: BoundSession, e
 
 function takeTimer(host: AccountHost, session: BoundSession, timer: TimerKind): void {
   if (timer === 'storeRetry' || timer === 'offlineWait' || timer === 'offlineWaitLimit') expire(host, session, timer);
+  else if (isLoginTimer(timer)) expireLogin(host, session, timer);
   else if (timer !== 'formerTimeout') takeLifecycleEvent(host, session, { type: 'timer.expired', timer });
   else if (!host.table.restartsWait) takeLifecycleEvent(host, session, { type: 'former.expired' });
   // A session that has ended has the whole time of its own drain.

@@ -69,7 +69,17 @@ type RoomAnswer = Extract<ResourceEvent, { type: `room.${string}` }>;
 export type AccountEvent<Message = unknown> =
   /** A client has bound a resource. `session` is an id that no other login of the user has had, such as a UUID. A
    *  session with the same `resource` is replaced. */
-  | { readonly type: 'resource.bound'; readonly session: string; readonly resource: string }
+  | {
+      readonly type: 'resource.bound';
+      readonly session: string;
+      readonly resource: string;
+      /** For a binding by iq: the milliseconds from your last stream features to its request. Messages then wait for
+       *  the client's next element, twice that long and 3 seconds at most, since a library may be deaf until then. */
+      readonly roundTripMs?: number | undefined;
+    }
+  /** A client with a `roundTripMs` has sent `<session/>`, another first-level element, or its closing tag. Only the
+   *  first of each counts. Available presence and `<enable/>` need only their own events. */
+  | { readonly type: 'session.requested' | 'element.received' | 'close.received'; readonly session: string }
   /** What a client does, or what happens to its stream. */
   | (Exclude<ResourceEvent, RoomAnswer | { type: 'timer.expired' }> & { readonly session: string })
   /** A room's answer. It names a full JID, and may be late for the session that has caused it. */

@@ -29,8 +29,9 @@ export class AccountDraft extends EffectCollector {
     account.at += 1;
     if (!this.#take(event)) return void (account.at -= 1);
     settleAccount(this, account);
-    for (const { id: session, isDraining, isDetached, received, written } of unasked)
-      if (!isDraining && !isDetached && received < written) effects.push({ type: 'requestAck', session });
+    for (const { id: session, isDraining, isDetached, received, written, login } of unasked)
+      if (!isDraining && !isDetached && (received < written || login.hasTag('awaitsAck')))
+        effects.push({ type: 'requestAck', session });
     unasked.clear();
     for (const session of account.sessions.values()) if (!this.#isKept(session)) account.sessions.delete(session.id);
     return effects.splice(0);
@@ -76,14 +77,14 @@ export class AccountDraft extends EffectCollector {
     return [...this.account.sessions.values()].findLast(({ resourcepart }) => resourcepart === resource);
   }
 
-  #bind({ session: id, resource }: EventOf<'resource.bound'>): boolean {
+  #bind({ session: id, resource, roundTripMs }: EventOf<'resource.bound'>): boolean {
     const { account } = this;
     if (account.sessions.has(id))
       throw new TypeError(`The user has a session '${id}' already. Give each login its own id.`);
     const former = this.#latest(resource);
     const session = new SessionRecord(account, id, resource);
     account.sessions.set(id, session);
-    return this.#advance(session, { type: 'resource.bound', former });
+    return this.#advance(session, { type: 'resource.bound', former, roundTripMs });
   }
 
   #accept(event: EventOf<'message.accepted'>): true {
@@ -102,10 +103,12 @@ export class AccountDraft extends EffectCollector {
 
   #receive({ session: id, upTo }: EventOf<'messages.received'>): boolean {
     const session = this.account.sessions.get(id);
-    if (session === undefined || session.isDraining || upTo <= session.received) return false;
+    if (session === undefined || session.isDraining) return false;
+    if (upTo <= session.received && !session.login.hasTag('awaitsAck')) return false;
     if (upTo > session.written)
       throw new TypeError(`Only ${session.written} messages were written to '${id}', not ${upTo}.`);
-    return this.#advance(session, { type: 'messages.received', conclude: () => this.acknowledge(session, upTo) });
+    const conclude = (): void => this.acknowledge(session, Math.max(upTo, session.received));
+    return this.#advance(session, { type: 'messages.received', conclude });
   }
 
   #takeReply(event: EventOf<`store.${string}`>): boolean {

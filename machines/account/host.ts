@@ -3,9 +3,10 @@
 import { StepQueue } from '../engine/queue.ts';
 import { settleCopy } from '../messages/copies.ts';
 import type { StoredMessage } from '../messages/cursor.ts';
+import { isLoginTimer, loginDelayOf, recordEarly } from '../messages/early.ts';
 import { advanceEntry, noteRefused } from '../messages/entries.ts';
 import { Schedule } from '../messages/host.ts';
-import type { Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
+import type { EarlyMessage, Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
 import { settleStored, takeReceipt } from '../messages/removals.ts';
 import { resumeWriting } from '../messages/sessions.ts';
 import { advanceDelivery, delayOf, offerStored } from '../messages/stored.ts';
@@ -18,12 +19,15 @@ import { whetherToBare, whetherToFull } from '../whether.ts';
 import { advanceSession, changeAccount } from './advance.ts';
 import type { AccountEffect, AccountState } from './api.ts';
 import type { AccountHost, Performer, TimerKind } from './lifecycle.ts';
-import { retryTimerOf, timerOf } from './records.ts';
-import type { AccountRecord, AsideRequest, MessageCopy, MessageEntry, Request, SessionRecord } from './records.ts';
+import { MessageEntry, retryTimerOf, timerOf } from './records.ts';
+import type { AccountRecord, AsideRequest, MessageCopy, Request, SessionRecord, WrittenMessage } from './records.ts';
 import { load } from './saved.ts';
 
 /** Gives the observer of a session's machines, by its id. */
 export type ObserverOf = (session: string) => ResourceObserver | undefined;
+
+/** The store doesn't say who has sent a message, so those that come back from it share one order. */
+const fromStore = { senders: [''], traits: { isStorable: true, isForTheMoment: false, routingType: 'chat' } } as const;
 
 export class EffectCollector implements AccountHost<undefined>, Ports<undefined> {
   readonly steps = new StepQueue();
@@ -161,15 +165,31 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
 
   write(session: SessionRecord, copy: MessageCopy): void {
     if (session.isDraining) return settleCopy(this, copy, false);
-    const number = this.#write(session, copy.entry.message, copy.isDelayed);
+    const { message, resource, senders, traits } = copy.entry;
+    if (session.early !== undefined)
+      recordEarly(session, { message, arrival: { senders, traits, ...(resource !== undefined && { resource }) } }, 1);
+    const number = this.#write(session, message, copy.isDelayed);
     if (session.acknowledges) session.queue.push({ number, copy });
     else settleCopy(this, copy, true);
   }
 
   writeStored(session: SessionRecord, stored: StoredMessage & { readonly message: unknown }, mark: number): 'written' {
+    recordEarly(session, { message: stored.message }, 1);
     const number = this.#write(session, stored.message, true);
     if (session.acknowledges) session.queue.push({ number, stored: { sequence: stored.sequence, mark } });
     return 'written';
+  }
+
+  writeAgain(session: SessionRecord, written: WrittenMessage): number {
+    recordEarly(session, written, 1);
+    const number = this.#write(session, written.message, true);
+    return session.acknowledges ? number : 0;
+  }
+
+  requeueEarly({ account }: SessionRecord, { position, message: written }: EarlyMessage<WrittenMessage>): void {
+    const { message, arrival = fromStore } = written;
+    const entry = new MessageEntry(account, position, message, { resource: undefined, ...arrival });
+    advanceEntry(this, account.inbox.add(entry), { type: 'copy.lost' });
   }
 
   #write(session: SessionRecord, message: unknown, isDelayed: boolean): number {
@@ -258,6 +278,7 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
   }
 
   startTimer(session: SessionRecord, kind: TimerKind): void {
+    if (isLoginTimer(kind)) return this.beginTimer(timerOf(session, kind), loginDelayOf(session, kind));
     const { settings } = this.account;
     const name = kind === 'formerTimeout' ? 'drainTimeout' : kind;
     const delayMs =

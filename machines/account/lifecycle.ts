@@ -3,7 +3,8 @@
  *  @module */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { Snapshot } from '../engine/interpreter.ts';
-import type { Host, Session, SessionTimer } from '../messages/host.ts';
+import { advanceLogin, confirmEarly } from '../messages/early.ts';
+import type { Host, LoginTimer, Session, SessionTimer } from '../messages/host.ts';
 import { followRank, followSessions, noteClosed, noteDraining, takeOver } from '../messages/sessions.ts';
 import { beginWait } from '../messages/stored.ts';
 import type { ResourceEffect, ResourceTimer } from '../resource/api.ts';
@@ -24,7 +25,7 @@ import type { Wiring } from '../wires.ts';
 export type BoundSession = Session & ResourceRecord;
 
 /** `formerTimeout` is how long the rooms' late answers to a closed route are awaited. */
-export type TimerKind = ResourceTimer | 'formerTimeout' | SessionTimer;
+export type TimerKind = ResourceTimer | 'formerTimeout' | SessionTimer | LoginTimer;
 
 export type SessionEffect = Exclude<ResourceEffect, { type: 'deliverOffline' | 'startTimer' | 'cancelTimer' }>;
 
@@ -67,13 +68,21 @@ export function takeLifecycleEvent<Given>(
 ): boolean {
   const { isDetached, hasEnded, route } = session;
   const run = new SessionRun(host, session, host.ports.performerOf(session, event, given));
+  const endsLogin = session.early !== undefined && isPresence(event);
+  const hasEndedLogin = endsLogin && advanceLogin(host, session, { type: 'presence.received' });
   run.take(event);
+  if (event.type === 'session.resumed') confirmEarly(host, session);
+  if (session.early !== undefined && (event.type === 'acks.enabled' || event.type === 'resumption.enabled'))
+    advanceLogin(host, session, { type: 'acks.enabled', hasEarly: session.early.messages.length > 0 });
   // A wrong wiring has closed the route while the session went on; the rest of that is due now.
   if (session.hasEnded && !hasEnded && route.hasTag('closed')) dispatch(run, { to: 'route', event }, closing);
   // A session that another stream has claimed keeps its messages.
   if (!isDetached && session.session.hasTag('detached')) followSessions(host, session.account);
-  return !run.ignored;
+  return !run.ignored || hasEndedLogin;
 }
+
+const isPresence = ({ type }: LifecycleEvent): boolean =>
+  type === 'presence.available' || type === 'directed.available';
 
 /** Gives a new session its route.
  *  @param former the session that has its resourcepart, or had it last */

@@ -4,7 +4,9 @@ import { stepDelivery } from '../messages/delivery.ts';
 import { StoreCursor } from '../messages/cursor.ts';
 import { EntryOf } from '../messages/entry.ts';
 import type { Arrival } from '../messages/entry.ts';
-import type { Account, Copy, HeldMessage, HeldStanza, Read, Removal, Session, StoredCopy } from '../messages/host.ts';
+import type { Account, Copy, EarlyMessages, HeldMessage, HeldStanza } from '../messages/host.ts';
+import type { Read, Removal, Session, StoredCopy } from '../messages/host.ts';
+import { stepLogin } from '../messages/login.ts';
 import { InboxOf } from '../messages/account-inbox.ts';
 import { holdsBack } from '../messages/stored.ts';
 import { stepReceiver } from '../messages/receiver.ts';
@@ -41,6 +43,12 @@ export type Unacknowledged = { readonly number: number } & (
   { readonly copy: MessageCopy } | { readonly stored: StoredCopy } | { readonly removal: Removal }
 );
 
+/** What is remembered of an early message. A stored one has no `arrival`. */
+export interface WrittenMessage {
+  readonly message: unknown;
+  readonly arrival?: Pick<Arrival, 'senders' | 'traits'> & { readonly resource?: string };
+}
+
 export class SessionRecord extends ResourceRecord implements Session {
   readonly id: string;
   readonly resourcepart: string;
@@ -50,6 +58,8 @@ export class SessionRecord extends ResourceRecord implements Session {
   readonly presumesReceipt = false;
   delivery = stepDelivery.initial;
   receiver = stepReceiver.initial;
+  login = stepLogin.initial;
+  early: EarlyMessages<WrittenMessage> | undefined;
   /** The numbers of the last `write`, and of the last that is received. */
   written = 0;
   received = 0;
@@ -68,7 +78,7 @@ export class SessionRecord extends ResourceRecord implements Session {
   }
 
   get isHeldBack(): boolean {
-    return holdsBack(this.delivery);
+    return holdsBack(this);
   }
 
   get isDetached(): boolean {

@@ -1,5 +1,6 @@
 /** An account whose state was restored in another process, which has none of its streams, timers and requests. In doubt
  *  a message is repeated. Spec: XEP-0198 §5, DESIGN D7, D11. @module */
+import { advanceLogin } from '../messages/early.ts';
 import { takeHeld } from '../messages/held.ts';
 import { followSessions } from '../messages/sessions.ts';
 import { advanceSession, changeAccount } from './advance.ts';
@@ -20,6 +21,7 @@ export function restart(host: EffectCollector, resumable: readonly string[]): vo
     for (const session of ending) {
       host.conclude(session, Infinity, false);
       for (const { receipt } of takeHeld(host, session, () => true)) receipt?.(false);
+      advanceLogin(host, session, { type: 'session.ended' });
     }
   });
   for (const session of sessions) {

@@ -7,6 +7,7 @@ import type { MessageTraits } from '../messages/entry.ts';
 import type { HeldMessage, HeldStanza, Read, Removal, StoredCopy } from '../messages/host.ts';
 import type { InboxCounts } from '../messages/account-inbox.ts';
 import { formerStateOf } from '../messages/joining.ts';
+import { stepLogin } from '../messages/login.ts';
 import { stepReceiver } from '../messages/receiver.ts';
 import { loadResource, plain, resolve, saveResource } from '../resource/saved.ts';
 import type { AnyPlainState } from '../resource/saved.ts';
@@ -27,6 +28,8 @@ interface SavedCopy {
 interface SavedSession extends AccountSession {
   readonly delivery: AnyPlainState;
   readonly receiver?: SessionRecord['receiver']['value'];
+  /** Present while its login is under way. */
+  readonly login?: NonNullable<SessionRecord['early']> & { readonly value: SessionRecord['login']['value'] };
   readonly cursor: CursorState;
   readonly written: number;
   readonly received: number;
@@ -96,13 +99,14 @@ function saveRequest(request: number, each: Request): SavedRequest {
 }
 
 function saveSession(session: SessionRecord): SavedSession {
-  const { id, resourcepart, delivery, cursor, written, received, queue, account } = session;
+  const { id, resourcepart, delivery, cursor, written, received, queue, account, login, early } = session;
   return {
     session: id,
     resource: resourcepart,
     state: saveResource(session, account.table),
     delivery: plain(delivery),
     receiver: session.receiver.value,
+    ...(early && { login: { value: login.value, ...early, messages: [...early.messages] } }),
     cursor: cursor.state,
     written,
     received,
@@ -186,6 +190,11 @@ function loadSession(
   session.delivery = resolve(stepDelivery, saved.delivery);
   const receiver = saved.receiver ?? formerStateOf(saved.cursor.since, saved.cursor.takeovers > 0);
   session.receiver = resolve(stepReceiver, { value: receiver, context: {} });
+  if (saved.login !== undefined) {
+    const { value, ...early } = saved.login;
+    session.login = resolve(stepLogin, { value, context: {} });
+    session.early = { ...early, messages: [...early.messages] };
+  }
   session.cursor.state = saved.cursor;
   [session.written, session.received] = [saved.written, saved.received];
   session.queue = saved.queue.map((each) =>

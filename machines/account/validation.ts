@@ -4,6 +4,7 @@ import type { Table } from '../resource/rules.ts';
 import type { AccountEvent, AccountStoredMessage } from './api.ts';
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
+const isDuration = (value: unknown): boolean => Number.isFinite(value) && (value as number) >= 0;
 const isText = (value: unknown): boolean => typeof value === 'string';
 const isOptionalText = (value: unknown): boolean => value === undefined || isText(value);
 
@@ -30,10 +31,14 @@ const fields: Readonly<Partial<Record<AccountEvent['type'], Readonly<Record<stri
   'resource.bound': {
     session: text,
     resource: [(value) => isText(value) && value !== '', 'a string that is not empty'],
+    roundTripMs: [(value) => value === undefined || isDuration(value), 'a number from 0 on, or nothing,'],
   },
   'directed.available': { session: text, room: text },
   'directed.unavailable': { session: text, room: text },
   'request.received': ofClient,
+  'session.requested': ofClient,
+  'element.received': ofClient,
+  'close.received': ofClient,
   'room.entered': ofRoom,
   'room.refused': ofRoom,
   'room.left': ofRoom,

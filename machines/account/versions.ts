@@ -64,7 +64,8 @@ const savedOf = (version: Version) => (): AccountState =>
 
 function sizeOf({ inbox, requests, sessions }: AccountRecord): number {
   let size = inbox.size + inbox.waiting.length + requests.size;
-  for (const { queue, visits } of sessions.values()) size += queue.length + (visits?.size ?? 0);
+  for (const { queue, visits, early } of sessions.values())
+    size += queue.length + (visits?.size ?? 0) + (early?.messages.length ?? 0);
   return size;
 }
 
@@ -90,7 +91,8 @@ function sessionOf(record: SessionRecord, saved: () => AccountSession): AccountS
     (visits?.size ?? 0) <= SMALL
       ? saveResource(record, account.table)
       : withGetters(lifecycles, ['visits', 'rooms'], () => saved().state);
-  const rest = ['delivery', 'receiver', 'cursor', 'written', 'received', 'queue', 'held'];
+  const login = record.early === undefined ? [] : ['login'];
+  const rest = ['delivery', 'receiver', ...login, 'cursor', 'written', 'received', 'queue', 'held'];
   return withGetters({ session: id, resource: resourcepart, state }, rest, saved);
 }
 

@@ -3,6 +3,7 @@
  *  answers by a later call. Spec: DESIGN D8, D10, D11, D17, D18. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { stepDelivery } from './delivery.ts';
+import type { stepLogin } from './login.ts';
 import type { StepQueue } from '../engine/queue.ts';
 import type { stepReceiver } from './receiver.ts';
 import type { Step, Stepper, TimerEvent } from '../engine/step.ts';
@@ -22,7 +23,12 @@ export interface Session extends Recipient, Eligibility, PresenceView {
   readonly cursor: StoreCursor;
   delivery: typeof stepDelivery.initial;
   receiver: typeof stepReceiver.initial;
-  /** Its delivery machine holds stanzas back. */
+  login: typeof stepLogin.initial;
+  /** Present while its login is under way. */
+  early: EarlyMessages | undefined;
+  /** The count that its client has acknowledged last. */
+  readonly received: number;
+  /** Its delivery machine or its login machine holds stanzas back. */
   readonly isHeldBack: boolean;
   readonly isDetached: boolean;
   /** Its client seems to read nothing: it is detached, or its socket is stalled. */
@@ -34,6 +40,22 @@ export interface Session extends Recipient, Eligibility, PresenceView {
   readonly retrieval?: { readonly shown?: Ranges | undefined } | undefined;
   /** Present while messages wait for presence that it has sent, and that is not processed yet. */
   readonly awaited?: unknown;
+}
+
+/** A message that was written during a login (DESIGN D22), in its host's form. */
+export interface EarlyMessage<Message = unknown> {
+  readonly position: number;
+  readonly message: Message;
+}
+
+export interface EarlyMessages<Message = unknown> {
+  /** From the server's last features to the client's request to bind. */
+  readonly roundTripMs: number;
+  messages: EarlyMessage<Message>[];
+  /** The size that further ones may have together. */
+  room: number;
+  /** The least count that covers those that were written again. */
+  awaitedCount: number;
 }
 
 export interface Account {
@@ -61,6 +83,9 @@ export type HeldStanza = HeldStanzaOf<Session, Parcel>;
 /** `offlineWait` is the wait of DESIGN D17, `offlineWaitLimit` ends it where requests keep postponing it, and
  *  `storeRetry` is the pause after a failure of the store. */
 export type SessionTimer = 'offlineWait' | 'offlineWaitLimit' | 'storeRetry';
+
+/** The delays of the login machine. */
+export type LoginTimer = 'loginWait' | 'loginTimeout';
 
 /** A request for the stored messages that a session has not read. */
 export interface Read {
@@ -160,9 +185,15 @@ export interface Ports<Work = unknown> {
    *  @returns the resources that are not to get it, and the function that stores it */
   asideOf(entry: Entry): { readonly denied: readonly string[]; store(had: readonly string[]): void } | undefined;
 
-  /** Answered by `expire`. */
-  startTimer(session: Session, timer: SessionTimer): void;
-  cancelTimer(session: Session, timer: SessionTimer): void;
+  /** Writes a message that was given to `recordEarly`.
+   *  @returns the count that acknowledges it; 0 if the client does not count it */
+  writeAgain(session: Session, message: unknown): number;
+  /** Has such a message enter the inbox at its position, with the event `copy.lost`. */
+  requeueEarly(session: Session, early: EarlyMessage): void;
+
+  /** Answered by `expire` or `expireLogin`. */
+  startTimer(session: Session, timer: SessionTimer | LoginTimer): void;
+  cancelTimer(session: Session, timer: SessionTimer | LoginTimer): void;
 
   decided?(entry: Entry, message: unknown, reach: Reach<Session>): void;
   /** A message has left its inbox. */

@@ -25,7 +25,8 @@ export function takePage(host: Host, resource: Session, read: Read, page: Page |
   // After a failure the held messages go out without another attempt, or each would wait for the store again.
   if (page === undefined) resource.cursor.backOff(host.at + 1);
   if (page === undefined && canFlush(resource)) readLater(host, resource);
-  if (page === undefined || !canFlush(resource) || awaitsFetch(resource)) endReading(host, resource);
+  const takesPage = canFlush(resource) && !awaitsFetch(resource) && !resource.login.hasTag('holdsBack');
+  if (page === undefined || !takesPage) endReading(host, resource);
   else if (beginsLate(resource, read, page)) advanceDelivery(host, resource, { type: 'page.outdated' });
   else sendPage(host, resource, page, read);
 }

@@ -1,5 +1,6 @@
 /** What the life of a session means for the messages of its account. Spec: XEP-0198 §5, DESIGN D10, D11, D17.
  *  Not here: that life (machines/resource/). @module */
+import { advanceLogin } from './early.ts';
 import { advanceEntry } from './entries.ts';
 import type { Parcel } from './entry.ts';
 import { releaseBeforeStored, takeHeld } from './held.ts';
@@ -75,13 +76,14 @@ function giveBackHeld(host: Host, session: Session): void {
 /** A session's full socket or window takes more. What was held goes out, in order with what was stored meanwhile. */
 export function resumeWriting(host: Host, session: Session): void {
   const isDue = !session.hasOptedOut && !session.isDraining && isBehindStore(host, session);
-  if (isDue) releaseBeforeStored(host, session);
+  if (isDue && !session.login.hasTag('holdsBack')) releaseBeforeStored(host, session);
   advanceDelivery(host, session, { type: 'socket.drained', isBehind: isDue });
   beginWait(host, session);
 }
 
 /** A route takes no more messages. Those in its socket go to other sessions before any later one does. */
 export function noteDraining(host: Host, session: Session): void {
+  advanceLogin(host, session, { type: 'session.ended' });
   for (const entry of session.account.inbox.noteEnded(session)) noteTakers(host, entry);
 }
 

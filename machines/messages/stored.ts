@@ -13,8 +13,9 @@ import { schedule } from './held.ts';
 import type { Entry, Host, Limits, Read, Session, SessionTimer } from './host.ts';
 import { awaitsFetch, hasJoined, passesOverKept } from './joining.ts';
 
-/** Whether a delivery machine holds stanzas back. */
-export const holdsBack = (delivery: Session['delivery']): boolean => delivery.hasTag('holdsBack');
+/** Whether a session's machines hold stanzas back. */
+export const holdsBack = ({ delivery, early, login }: Session): boolean =>
+  delivery.hasTag('holdsBack') || (early !== undefined && login.hasTag('holdsBack'));
 
 /** Whether a session is in the wait of DESIGN D17. */
 export const isWaiting = ({ delivery }: Session): boolean => delivery.hasTag('waiting');

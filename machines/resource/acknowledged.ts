@@ -32,7 +32,9 @@ export type AnyAcknowledgedEvent =
   | AcknowledgedEvent
   /** What was written last comes again unless it is acknowledged before the stream ends. The other end is asked at
    *  once, or as soon as it has answered the open request. */
-  | { readonly type: 'receipt.awaited' };
+  | { readonly type: 'receipt.awaited' }
+  /** The same, but the other end is asked beside an open request too, since it may leave before it reads again. */
+  | { readonly type: 'receipt.due' };
 
 /** The events with data, as the checks send them: one for each answer that a guard can give. */
 export const acknowledgedExamples: readonly AnyAcknowledgedEvent[] = [
@@ -211,6 +213,7 @@ export const acknowledgedMachine = setup({
           { meta: { spec: 'XEP-0198 §4' }, actions: [{ type: 'forget', params: forgotten }, 'noteAcked'] },
         ],
         'ack.wanted': { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
+        'receipt.due': { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
         'receipt.awaited': { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
         'stream.lost': { target: 'waiting', meta: { spec: 'XEP-0198 §5' } },
         'queue.released': { target: 'released', meta: { spec: 'XEP-0198 §5' }, actions: 'dealOut' },
@@ -218,7 +221,7 @@ export const acknowledgedMachine = setup({
     },
     asking: {
       tags: 'asking',
-      description: 'The other end was asked and has not answered; it is not asked twice.',
+      description: 'The other end was asked and has not answered; it is asked again only for a receipt that is due.',
       meta: { spec: 'XEP-0198 §4' },
       on: {
         'stanza.written': { meta: { spec: 'XEP-0198 §4' }, actions: 'noteWritten' },
@@ -252,6 +255,7 @@ export const acknowledgedMachine = setup({
             actions: [{ type: 'forget', params: forgotten }, 'noteAcked'],
           },
         ],
+        'receipt.due': { meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
         'receipt.awaited': { meta: { spec: 'XEP-0198 §4' }, actions: 'noteAwaited' },
         'stream.lost': { target: 'waiting', meta: { spec: 'XEP-0198 §5' } },
         'queue.released': { target: 'released', meta: { spec: 'XEP-0198 §5' }, actions: 'dealOut' },

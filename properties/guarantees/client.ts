@@ -25,12 +25,14 @@ const profiles = {
   carbons: { carbons: true },
   sasl2: { login: 'sasl2' },
   unnamed: { isUnnamed: true },
+  deaf: { asksForSession: true, bindPauseMs: SLOW_ACT_MS },
   websocket: { transport: 'websocket' },
 } satisfies Record<string, Partial<Profile>>;
 
 /** How a client differs from one that has TLS, PLAIN and no extension. A `slow` one reads 10 kB a second, and
  *  waits before each act. One that `halfCloses` shuts down its side of the socket behind its closing tag. An
- *  `unnamed` one gets a new resourcepart from the server at each login. */
+ *  `unnamed` one gets a new resourcepart from the server at each login. A `deaf` one asks for a session some time
+ *  after its binding, and reads nothing before the answer, like Strophe.js. */
 export type Trait = keyof typeof profiles;
 
 /** What one session has brought. A resumption continues it. */
@@ -196,7 +198,7 @@ export class Client {
 
   #hear(session: Session, heard: Heard): void {
     const stream = this.#streams.get(session);
-    if (stream === undefined) return;
+    if (stream === undefined || (session.isEstablishing && typeof heard !== 'string')) return;
     if (heard !== 'disconnected' && !stream.hasEnded)
       this.#narrator?.read(this.jid, heard === 'closing tag' ? CLOSING_TAG : heard.toString());
     if (heard === 'closing tag') stream.hasClosingTag = stream.hasEnded = true;

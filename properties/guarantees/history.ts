@@ -63,7 +63,7 @@ const traits = fc
   .tuple(
     fc.constantFrom<Trait[]>([], ['acknowledges'], ['resumes'], ['resumes']),
     fc.constantFrom<Trait[]>([], ['slow']),
-    fc.constantFrom<Trait[]>([], ['unnamed'], ['sasl2']),
+    fc.constantFrom<Trait[]>([], ['unnamed'], ['sasl2'], ['deaf']),
     ...(['carbons', 'websocket', 'halfCloses'] as const).map((trait) => fc.constantFrom([], [], [trait])),
   )
   .map((lists) => lists.flat());

@@ -87,6 +87,8 @@ export type Item =
   | { readonly is: 'notification'; readonly node: string; readonly isTelling: boolean }
   /** A client asks for its stored messages (XEP-0013). */
   | { readonly is: 'retrieval' }
+  /** A client asks for a session (RFC 3921 §3), or says how many stanzas it has (XEP-0198 §4). */
+  | { readonly is: 'session request' | 'count' }
   | { readonly is: 'visibility'; readonly isInvisible: boolean }
   | { readonly is: 'client state'; readonly isActive: boolean }
   | { readonly is: 'carbons'; readonly hasCarbons: boolean }

@@ -14,12 +14,20 @@ const MAX_REVERSED = 4;
 
 const liveReadingsOf = ({ readings }: Custody): Copy[] => readings.filter(({ item }) => item.form === 'itself');
 
+/** Whether a copy was written during a login that has then cast doubt on it: by a request for a session, or by ending
+ *  between `<enabled/>` and the first count (DESIGN D22). */
+const isEarly = ({ session: { established, counting, hasCounted, latest }, written, isCounted }: Copy): boolean =>
+  written.step < (established?.step ?? 0)
+  || (!isCounted && counting !== undefined && !hasCounted && latest.route !== 'connected');
+
 /** Why a server can't have known that a client has a copy. */
 function doubtOf(context: Context, tracked: Tracked, copy: Copy): Failure | undefined {
   const { itself, error } = tracked;
+  const early = [...itself.copies, ...error.copies].find(isEarly);
   return (
     resendingOf(context.premises, tracked)
     ?? (copy.isInDoubt === true ? endOf(copy.session) : undefined)
+    ?? (early && endOf(early.session))
     ?? abandonmentOf(context, tracked)
     ?? itself.failureOf('crash', 'store')
     ?? error.failureOf('crash', 'store')

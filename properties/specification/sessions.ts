@@ -61,6 +61,9 @@ export class Session {
   /** The rests at which it was responsive. */
   readonly rests: Moment[] = [];
   isFetching = false;
+  /** When its client has asked for a session, and whether it has sent a count in time. */
+  established: Moment | undefined;
+  hasCounted = false;
   /** The state that it will have once all of its input has taken effect. */
   latest: State = { ...ENDED, route: 'connected' };
 
@@ -293,6 +296,8 @@ export class Sessions {
     if (item.is === 'closing tag' || item.is === 'invalid from') session.change({ route: 'ended' }, now.step);
     else if (item.is === 'stream error') this.#interrupt(session, now.step);
     else if (item.is === 'client state') session.change({ isActive: item.isActive }, now.step);
+    else if (item.is === 'session request') session.established ??= now;
+    else if (item.is === 'count') session.hasCounted = true;
     else if (item.is === 'retrieval') session.isFetching = true;
     else if (item.is === 'carbons') session.change({ hasCarbons: item.hasCarbons }, now.step);
     else if (item.is === 'presence') this.#announce(session, item.priority, now);

@@ -150,6 +150,11 @@ class Host implements Shared {
     return tracking(event, number, text, () => (release?.(), onSafe?.()));
   }
 
+  track(event: Acceptance): Tracked {
+    const number = (this.#lastNumber += 1);
+    return tracking(event, number, textOf({ number, event })).message as Tracked;
+  }
+
   #userOf(name: string): User {
     const user = this.users.get(name) ?? new User(this, name);
     this.users.set(name, user);

@@ -3,12 +3,13 @@
 import type { AccountEffect, AccountEvent, AccountState } from '../../machines/account/api.ts';
 import { AccountDraft } from '../../machines/account/draft.ts';
 import type { Performer } from '../../machines/account/lifecycle.ts';
-import type { MessageEntry, SessionRecord } from '../../machines/account/records.ts';
+import type { MessageEntry, SessionRecord, WrittenMessage } from '../../machines/account/records.ts';
 import type { StepQueue } from '../../machines/engine/queue.ts';
+import type { EarlyMessage } from '../../machines/messages/host.ts';
 import type { LifecycleEvent } from '../../machines/resource/rules.ts';
 import type { AccountsOptions } from './api.ts';
 import { Journal } from './journal.ts';
-import type { Seen } from './journal.ts';
+import type { Acceptance, Seen } from './journal.ts';
 import { StoreQueue, isPromise } from './store-queue.ts';
 import type { Surroundings } from './store-queue.ts';
 
@@ -33,6 +34,8 @@ export interface Shared extends Surroundings {
   readonly events: StepQueue;
   /** While a `return` is carried out: keeps its message until the function that it gives is called. */
   retainReturned: (() => () => void) | undefined;
+  /** Gives a message its number and its record. */
+  track(event: Acceptance): Tracked;
   /** The store has no call of a user left. */
   rested(user: User): void;
 }
@@ -84,6 +87,19 @@ export class User extends AccountDraft {
   /** The port that is told when a message has left the inbox. */
   left({ message }: MessageEntry): void {
     this.#left.push(message as Tracked);
+  }
+
+  /** The message has lost its record when it left the inbox, and gets a new one. */
+  override requeueEarly(session: SessionRecord, { position, message: written }: EarlyMessage<WrittenMessage>): void {
+    const { senders: [from = ''] = [], resource, traits } = written.arrival ?? {};
+    const known = { from, resource, messageType: traits?.routingType, isStorable: traits?.isStorable };
+    const tracked = this.#shared.track({
+      type: 'message.accepted',
+      message: (written.message as Tracked).message,
+      ...known,
+    });
+    this.journal.set(tracked.key, { text: () => tracked.text, onSaved: () => this.#noteSafe(tracked) });
+    super.requeueEarly(session, { position, message: { ...written, message: tracked } });
   }
 
   override performerOf(session: SessionRecord, event: LifecycleEvent | undefined): Performer {

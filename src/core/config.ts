@@ -160,6 +160,12 @@ export interface CoreConfig extends AccountLimits {
   /** Whether a client is asked for an acknowledgement (XEP-0198 §4) together with each message that would otherwise
    *  come again at its next login. A whole server sets it. Without it the request waits for `delays.ackDelay`. */
   readonly promptAcks?: boolean;
+  /** With `promptAcks`: whether such a message has its request also while an earlier one is unanswered. The package's
+   *  connections keep only the last request of each write. A whole server sets it. False unless given. */
+  readonly pipelinesAcks?: boolean;
+  /** Whether messages wait for the end of a login after a binding by iq, and come again if the client can't have heard
+   *  them (DESIGN D22). A whole server sets it. False unless given. */
+  readonly awaitsLogin?: boolean;
   /** What is archived. Nothing without it; with it the core needs `secret`, and the store has to be an `ArchivingStore`. */
   readonly archive?: ArchiveConfig;
   /** The bare JIDs of accounts for which an archived message that finds no client doesn't wait (decision 0050). */

@@ -26,7 +26,6 @@ import type { Observer, Place } from './kernel/observer.ts';
 import { forgetParted } from './presence/directed.ts';
 import { editGroups, regroupLater } from './presence/groups.ts';
 import { changePrivacy } from './presence/privacy-change.ts';
-import { takeWaitingAcks } from './streams/acknowledgements.ts';
 import { enqueue, whenIdle } from './streams/queue.ts';
 import { askPeer } from './streams/silence.ts';
 import { Stream } from './state/resources.ts';
@@ -158,7 +157,6 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     observe: observing(of),
     stream: (stream, event, schedule) => advanceStream(of, stream, event, schedule),
     whenIdle: (stream) => whenIdle(of, stream),
-    takeWaitingAcks: (resource) => takeWaitingAcks(of, resource),
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),
     expel: (account) => expel(of, account),
     arrive: (stanza, to) => arrive(of, stanza, to),

@@ -5,7 +5,7 @@ import { AccountDraft } from '../../machines/account/draft.ts';
 import { initialAccount, stepAccount } from '../../machines/index.ts';
 import type { AccountEffect, AccountEvent, AccountSettings } from '../../machines/index.ts';
 import type { Host } from '../../machines/messages/host.ts';
-import { accountVectors, randomAccountTraces } from '../../src/machine-formats/joined/account.ts';
+import { accountVectors, loginVectors, randomAccountTraces } from '../../src/machine-formats/joined/account.ts';
 import type { AccountTrace } from '../../src/machine-formats/joined/account.ts';
 import { Coverage } from './coverage.ts';
 
@@ -68,6 +68,9 @@ const events: Record<AccountEvent['type'], true> = {
   'message.accepted': true,
   'messages.received': true,
   'request.received': true,
+  'session.requested': true,
+  'element.received': true,
+  'close.received': true,
   'store.loaded': true,
   'store.done': true,
   'store.failed': true,
@@ -102,7 +105,7 @@ const effects: Record<AccountEffect['type'], true> = {
 
 describe('export: the vectors of an account', () => {
   const text = accountVectors(true);
-  const [header, ...lines] = text
+  const [header, ...lines] = (text + loginVectors().replace(/.*\n/, ''))
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line) as unknown);
@@ -122,10 +125,10 @@ describe('export: the vectors of an account', () => {
       const draft = new Watched(initialAccount(settings));
       for (const { event } of steps) draft.step(event);
     }
-    return coverage.missing(['inbox', 'delivery']);
+    return coverage.missing(['inbox', 'delivery', 'login']);
   }
 
-  test('the scenarios take every transition of inbox and delivery, except those that are listed with a reason', () => {
+  test('the scenarios take every transition of inbox, delivery and login, except those listed with a reason', () => {
     expect(missedBy(scenarios)).toEqual(Object.values(outOfReach).flat().sort());
   });
 

@@ -3,6 +3,7 @@
 import type { AccountEffect, AccountEvent, AccountStep } from '../../../machines/index.ts';
 import { Judge } from './judge.ts';
 import type { Verdict } from './judge.ts';
+import { followLogin, loseUnconfirmed } from './login.ts';
 import { actions } from './scope.ts';
 import type { AccountScope, Action, Login, Message } from './scope.ts';
 import { stepStore } from './store.ts';
@@ -70,11 +71,12 @@ export class Host {
     this.#take({ type: 'message.accepted', message, from, messageType: type, resource: to, isStorable: !isChatState });
   }
 
-  logIn({ resource, begins = [] }: Login): void {
+  logIn({ resource, bindsByIq, begins = [] }: Login): void {
     const { world } = this;
     const session = sessionOf(world, resource);
     world.isOrderly &&= !world.clients.some(isLive);
     for (const former of world.clients) if (former.resource === resource) former.phase = 'ended';
+    loseUnconfirmed(world);
     const isSettled = (message: number): boolean => {
       const receivers = world.clients.filter((client) => hasReceived(client, message));
       const isTaken = world.taken.includes(message) && !receivers.some(isLive);
@@ -94,9 +96,10 @@ export class Host {
       unstored: [],
       overtaken: [],
       settled: upTo(world.accepted).filter(isSettled),
+      ...(bindsByIq && { login: 'silent' }),
     };
     world.clients = [...world.clients, client];
-    this.#take({ type: 'resource.bound', session, resource });
+    this.#take({ type: 'resource.bound', session, resource, ...(bindsByIq && { roundTripMs: 1 }) });
     for (const action of begins) this.act(session, action);
   }
 
@@ -117,6 +120,7 @@ export class Host {
     const { type } = event;
     if (type.startsWith('presence.') || type === 'stream.lost' || (type === 'stream.ended' && owesAck(client)))
       this.world.isOrderly = false;
+    if (client.login !== undefined) followLogin(client, type);
     if (type === 'presence.available') client.priority = event.priority;
     else if (type === 'presence.unavailable') client.priority = null;
     else if (type === 'acks.enabled') client.management = 'acks';
@@ -128,8 +132,11 @@ export class Host {
   }
 
   acknowledge(session: string, count: number): void {
-    this.#receive(this.#client(session), count);
-    this.#take({ type: 'messages.received', session, upTo: count });
+    const client = this.#client(session);
+    const unheard = client.unheard?.length ?? 0;
+    if (count >= unheard) delete client.login;
+    this.#receive(client, count);
+    this.#take({ type: 'messages.received', session, upTo: unheard + count });
   }
 
   /** The store carries out its oldest request. */
@@ -156,6 +163,7 @@ export class Host {
     const { world } = this;
     world.timers = world.timers.filter((each) => each !== timer);
     for (const client of world.clients) if (timer === `resumptionTimeout ${client.session}`) client.phase = 'ended';
+    for (const client of world.clients) if (timer === `loginTimeout ${client.session}`) delete client.login;
     this.#take({ type: 'timer.expired', timer });
   }
 
@@ -176,6 +184,7 @@ export class Host {
   /** @param unstored the message that the store has just refused */
   #take(event: AccountEvent<number>, unstored?: number): void {
     const { world } = this;
+    loseUnconfirmed(world);
     for (const client of world.clients.filter(isEligible)) {
       client.eligibleUpTo = world.accepted;
       if (isAvailable(client)) client.availableUpTo = world.accepted;
@@ -197,9 +206,13 @@ export class Host {
     } else if (effect.type === 'write') {
       const client = this.#client(effect.session);
       shown.push(`${client.session} is sent m${effect.message}`);
+      // What is written again goes before the presence that ends the wait, as it did the first time.
+      const { priority, unheard = [], written } = client;
+      if (written.length < unheard.length) client.priority = null;
       judge.write(client, effect.message, effect.isDelayed);
       client.written = [...client.written, effect.message];
       if (client.management === 'none') this.#receive(client, client.written.length);
+      client.priority = priority;
     } else if (effect.type === 'return' || effect.type === 'drop') {
       shown.push(`m${effect.message} is ${effect.type === 'drop' ? 'dropped' : 'returned'}`);
       if (effect.type === 'drop' || effect.message !== unstored) judge.withhold(effect.message, effect.type, event);

@@ -2,7 +2,7 @@
  *  of delivery. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0198 §4, DESIGN D10, D17, D19, D20. @module */
 import type { AccountEvent } from '../../../machines/index.ts';
 import type { AccountScope, Message } from './scope.ts';
-import { hasReceived, isAvailable, isEligible, isLive, isOpen, union, upTo } from './world.ts';
+import { hasReceived, isAvailable, isEligible, isLive, isOpen, isRequeued, union, upTo } from './world.ts';
 import type { Client, World } from './world.ts';
 
 /** What holds with any store. */
@@ -25,11 +25,11 @@ export const commonStatements = {
     + 'names its receiver, or the store has refused it (DESIGN D10).',
   'T3 true receipts':
     'The store deletes only what an available client or the named one has received, and notes only resources that have '
-    + 'received a message (DESIGN D20).',
+    + 'received a message, or were sent it during their login (DESIGN D20, D22).',
   'T3 receipts last':
     'What a session has received goes to no later login of its name; if it was available, to no later login at all. '
     + 'A failure of the store may repeat it (DESIGN D20).',
-  'T3 once in a session': 'No session is sent a message twice (DESIGN D10).',
+  'T3 once in a session': 'No session hears a message twice, unless a login has ended without it (DESIGN D10, D22).',
   'T4 order':
     'A session gets the messages of one sender in their order. One may come late, with a delay stamp, only if a later '
     + 'one passed it while another session had it, if the later one named a session that had opted out, or after a '
@@ -93,6 +93,7 @@ export class Judge {
     const message = this.#message(number);
     const isAddressed = message.to === client.resource || (isForUser(message) && number <= client.eligibleUpTo);
     this.#verdict('T1.a address', isLive(client) && isAddressed);
+    if (isRequeued(this.#world, number)) return;
     if (client.written.length > 0) {
       this.#verdict('T3 once in a session', !client.written.includes(number));
       const isLate = client.written.some((other) => other > number && shareOrder(message, this.#message(other)));
@@ -167,7 +168,8 @@ export class Judge {
       if (!rows.some((row) => row.sequence === sequence)) this.#verdict('T3 true receipts', this.#isUsedUp(message));
     for (const { message, had } of rows) {
       if (had === undefined) continue;
-      const names = this.#receiversOf(message).map(({ resource }) => resource);
+      const deaf = this.#world.clients.filter(({ unheard }) => unheard?.includes(message));
+      const names = [...this.#receiversOf(message), ...deaf].map(({ resource }) => resource);
       this.#verdict('T3 true receipts', had.length > 0 && had.every((name) => names.includes(name)));
     }
   }

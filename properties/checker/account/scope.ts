@@ -13,6 +13,8 @@ export const actions = {
   'is unavailable': { type: 'presence.unavailable' },
   'joins a silent room': { type: 'directed.available', room: 'room' },
   'sends a request': { type: 'request.received' },
+  'asks for a session': { type: 'session.requested' },
+  'sends a ping': { type: 'element.received' },
   'logs out': { type: 'stream.ended' },
   'loses its stream': { type: 'stream.lost' },
   resumes: { type: 'session.resumed' },
@@ -25,6 +27,8 @@ export interface Login {
   readonly resource: string;
   /** `first`: before the search begins. `alone`: when the others have ended. Otherwise at any moment. */
   readonly comes?: 'first' | 'alone';
+  /** It binds by an iq. If it then asks for a session, it has heard nothing before that (DESIGN D22). */
+  readonly bindsByIq?: true;
   /** What it does as it logs in, with nothing in between. */
   readonly begins?: readonly Action[];
   /** What it does later, in this order. */
@@ -65,9 +69,9 @@ export interface AccountScope {
 export const wordsOfMessage = ({ type, to = 'the bare JID', from, isChatState = false }: Message): string =>
   `${isChatState ? 'chat state' : type} to ${to}${from === undefined ? '' : ` from ${from}`}`;
 
-function wordsOfLogin({ resource, comes, begins = [], does = [], may = [] }: Login): string {
+function wordsOfLogin({ resource, comes, bindsByIq, begins = [], does = [], may = [] }: Login): string {
   const arrival = { first: 'is there', alone: 'logs in afterwards', any: 'logs in' }[comes ?? 'any'];
-  const script = [[arrival, ...begins].join(' and '), ...does].join(', then ');
+  const script = [[bindsByIq ? `${arrival} by an iq` : arrival, ...begins].join(' and '), ...does].join(', then ');
   return `${resource} ${script}${may.length === 0 ? '' : ` (choices: ${may.join(', ')})`}`;
 }
 

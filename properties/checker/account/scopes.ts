@@ -210,6 +210,43 @@ export const accountScopes: readonly AccountScope[] = [
     failures: 1,
     retries: true,
   },
+  {
+    name: 'a client that is deaf during its login',
+    run: 'test',
+    logins: [
+      {
+        resource: 'phone',
+        bindsByIq: true,
+        does: ['asks for a session'],
+        may: ['is available', 'opts out', 'sends a ping', 'enables acks', 'loses its stream'],
+      },
+    ],
+    messages: [chat, chat, toPhone],
+    stored: 2,
+    choices: 2,
+    settings: { pageSize: 1 },
+  },
+  {
+    name: 'a line that breaks before the first acknowledgement',
+    run: 'test',
+    logins: [
+      { resource: 'phone', bindsByIq: true, does: ['enables resumption', 'loses its stream', 'resumes'] },
+      { resource: 'phone' },
+    ],
+    messages: [chat, toPhone],
+    stored: 1,
+  },
+  {
+    name: 'a deaf client beside a script',
+    run: 'pull request',
+    logins: [
+      { resource: 'script', comes: 'first', begins: acks, may: ['loses its stream'] },
+      { resource: 'phone', bindsByIq: true, does: ['asks for a session', 'is available'], may: ['loses its stream'] },
+    ],
+    messages: [chat, chat],
+    stored: 1,
+    choices: 1,
+  },
 
   {
     name: 'two clients that may do anything',

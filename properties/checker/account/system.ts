@@ -170,6 +170,8 @@ function* optionsOfClient(client: Client, { does = [], may = [] }: Login, mayCho
   for (const action of mayChoose ? may : [])
     if (action !== next && canDo(client, action))
       yield [`${session} ${action}`, (host) => host.choose(session, action)];
+  if (isOpen(client) && client.login === 'unconfirmed' && received === written.length)
+    yield [`${session} acknowledges for the first time`, (host) => host.acknowledge(session, received)];
   for (let count = received + 1; isOpen(client) && count <= written.length; count += 1)
     yield [`${session} acknowledges up to m${written[count - 1]}`, (host) => host.acknowledge(session, count)];
 }

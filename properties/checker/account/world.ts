@@ -12,6 +12,10 @@ export interface Client {
   /** How many actions of its script it has done. */
   done: number;
   written: readonly number[];
+  /** While its login by an iq is under way: whether it has sent an element, or has yet to confirm early messages. */
+  login?: 'silent' | 'speaking' | 'unconfirmed' | undefined;
+  /** The messages that were written during its login, and that it has not heard. They are not among `written`. */
+  unheard?: readonly number[];
   /** How many of `written` it has received. */
   received: number;
   /** The newest message at the last moment at which it was available, and at which it had not opted out. */
@@ -65,10 +69,15 @@ export const isLive = ({ phase }: Client): boolean => phase !== 'ended';
 export const isOpen = ({ phase }: Client): boolean => phase === 'open';
 export const isEligible = (client: Client): boolean => isLive(client) && (client.priority ?? 0) >= 0;
 export const isAvailable = (client: Client): boolean => isEligible(client) && client.priority !== null;
-export const owesAck = (client: Client): boolean => isOpen(client) && client.received < client.written.length;
+export const owesAck = (client: Client): boolean =>
+  isOpen(client) && (client.received < client.written.length || client.login === 'unconfirmed');
 
 export const hasReceived = ({ written, received }: Client, message: number): boolean =>
   written.includes(message) && written.indexOf(message) < received;
+
+/** Whether a session has ended during its login without a message. That may come late, and twice (DESIGN D22). */
+export const isRequeued = ({ clients }: World, message: number): boolean =>
+  clients.some((client) => !isLive(client) && client.login !== undefined && client.unheard?.includes(message) === true);
 
 /** A timer of seconds, unlike the minutes for which a session awaits its client. */
 export const isShort = (timer: string): boolean => !timer.startsWith('resumptionTimeout');

@@ -26,8 +26,10 @@ const statements = {
     'Whoever asks is told how many of its stanzas were handled, over whatever streams they came (XEP-0198 §4, §5).',
   'one question':
     'The other end is asked when a few stanzas have come together, after a moment, '
-    + 'or when somebody wants to know, and never twice without an answer (XEP-0198 §4).',
-  'at once': 'A receipt that is awaited is asked for at once, or with the answer to the open question (XEP-0198 §4).',
+    + 'or when somebody wants to know, and for none of these twice without an answer (XEP-0198 §4).',
+  'at once':
+    'A receipt that is due is asked for at once. So is one that is awaited, '
+    + 'or else with the answer to the open question (XEP-0198 §4).',
   'a moment':
     'The moment before it is asked runs exactly while something new was written and nobody has asked (XEP-0198 §4).',
   'what the core reads':
@@ -49,6 +51,8 @@ const hOf = ({ event }: Occurrence<Field>): number => ('h' in event ? Number(eve
 function counting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<keyof typeof statements> {
   const h = hOf(occurrence);
   switch (occurrence.event.type) {
+    case 'receipt.due':
+      return before.isNew + before.isAsked > 0 ? due('at once', 'requestAck') : due('at once');
     case 'receipt.awaited':
       return before.isNew === 1 && before.isAsked === 0 ? due('at once', 'requestAck') : due('at once');
     case 'ack.received':
@@ -125,6 +129,7 @@ export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
       may: ({ left, isLost }) => isLost === 0 && left < MODULUS - 1,
     },
     { label: 'a receipt is awaited', event: { type: 'receipt.awaited' } },
+    { label: 'a receipt is due', event: { type: 'receipt.due' } },
     { label: 'a stanza is handled', event: { type: 'stanza.handled' } },
     { label: 'the other end asks', event: { type: 'ack.requested' } },
     { label: 'somebody wants to know', event: { type: 'ack.wanted' } },

@@ -15,6 +15,7 @@ import { notificationCheck } from './notification.ts';
 import { occupantCheck } from './occupant.ts';
 import { peerCheck } from './peer.ts';
 import { presenceCheck } from './presence.ts';
+import { loginCheck } from './login.ts';
 import { receiverCheck } from './receiver.ts';
 import { removalCheck } from './removal.ts';
 import { residenceCheck } from './residence.ts';
@@ -32,7 +33,7 @@ import { wellFormedChecks } from './well-formed.ts';
 /** The machines that are checked alone; the order is that of the catalogue. */
 export const aloneChecks: readonly Check[] = [
   streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, visitCheck, farewellCheck, routeCheck,
-  deliveryCheck, receiverCheck, inboxCheck, acknowledgedCheck, stallCheck, notificationCheck,
+  deliveryCheck, loginCheck, receiverCheck, inboxCheck, acknowledgedCheck, stallCheck, notificationCheck,
   linkCheck, peerCheck, componentCheck,
   transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, missedCheck, removalCheck, homeCheck,
   shutdownCheck,

@@ -147,6 +147,7 @@ export class Device {
     const session = new Session(jid, number, stream, new View(this.sessions.at(-1)?.view), this.#host);
     this.sessions.push(session);
     this.#host.loginEnded(login, session);
+    if (bound === undefined && profile.asksForSession === true) session.establish();
     const enable = bound === undefined ? offersManagement && enableOf(profile) : bound.getChild('enabled');
     if (enable) session.manage(enable);
     session.hasCarbons = profile.carbons;

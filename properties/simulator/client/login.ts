@@ -112,6 +112,8 @@ async function bySasl(stream: ClientStream, request: LoginRequest): Promise<Logi
   stream.send(`<iq type="set" id="bind"><bind xmlns="${NS.bind}">${resource}</bind></iq>`);
   const jid = (await stream.next()).getChild('bind')?.getChildText('jid');
   if (jid == null) throw new StreamEnded();
+  const { bindPauseMs } = request.profile;
+  if (bindPauseMs !== undefined) await new Promise<void>((done) => stream.line.loop.io(bindPauseMs, done, true));
   return { ...outcome, resumption, jid };
 }
 

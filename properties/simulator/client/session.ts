@@ -69,6 +69,8 @@ export class Session {
   presenceAt: number | undefined;
   /** When it sent the presence that has its priority. A change of visibility does not send that again. */
   priorityAt: number | undefined;
+  /** It awaits the answer to `<session/>`. */
+  isEstablishing = false;
   isInvisible = false;
   wasInvisible = false;
   isActive = true;
@@ -120,6 +122,12 @@ export class Session {
   /** Begins to read what the present stream brings behind the login. */
   listen(): void {
     this.stream.listen((heard) => this.#hear(heard));
+  }
+
+  /** Asks for a session (RFC 3921 §3). */
+  establish(): void {
+    this.isEstablishing = true;
+    this.request(['set', `<session xmlns="${NS.session}"/>`], () => (this.isEstablishing = false));
   }
 
   /** Sends `<enable/>`, or takes the answer that Bind 2 has brought. */

@@ -46,6 +46,8 @@ export function requestIn(element: Element, messages: Messages, jid: string | un
   if (wish !== undefined) return { is: 'carbons', hasCarbons: wish.name === 'enable' };
   if (payload?.is('enable', NS.push) === true) return { is: 'registration', node: payload.attrs.node ?? '' };
   if (payload?.attrs.xmlns === NS.retrieval || payload?.attrs.node === NS.retrieval) return { is: 'retrieval' };
+  if (payload?.is('session', NS.session) === true) return { is: 'session request' };
+  if (name === 'a') return { is: 'count' };
   if (payload?.attrs.xmlns === NS.invisible) return { is: 'visibility', isInvisible: payload.name === 'invisible' };
   if (!isAvailability(element)) return OTHER;
   if (to === undefined) return { is: 'presence', priority: priorityOf(element) };

@@ -150,6 +150,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
     .map(withSavedSessions)
     .map(withFewPages)
     .map(withBosh)
+    .map(withSlowLogins)
     .map(withUnloading)
     .map(withWebhooks)
     .map(({ settings: drawn, acts }) => withUnconfirmedWrites(drawn, acts))
@@ -263,6 +264,16 @@ function withBosh({ settings: drawn, acts }: History): History {
     const fails = acts.some((act) => (act.do === 'read' || (act.do === 'cut' && hasBacklog)) && act.by === device);
     if (profile.transport !== 'websocket' || (fails && !counts)) return profile;
     return { ...profile, transport: 'bosh', bosh: { usesAcks: counts && device % 2 === 0, mishaps: 0.2, retryMs: 1 } };
+  });
+  return { settings: { ...drawn, profiles }, acts };
+}
+
+/** In five histories of 23, clients take their time after a binding by iq, and half of them ask for a session. */
+function withSlowLogins({ settings: drawn, acts }: History): History {
+  const turn = drawn.seed % 23;
+  if (turn > 4) return { settings: drawn, acts };
+  const profiles = drawn.profiles.map((profile, device): Profile => {
+    return { ...profile, bindPauseMs: device % 3 === 2 ? 1 : 150, asksForSession: (turn + device) % 2 === 0 };
   });
   return { settings: { ...drawn, profiles }, acts };
 }

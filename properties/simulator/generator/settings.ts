@@ -23,6 +23,9 @@ export interface Profile {
   readonly login: 'plain' | 'scram' | 'sasl2' | 'token';
   /** It asks for no resourcepart, so the server names each of its sessions (RFC 6120 §7.6). Not with Bind 2. */
   readonly isUnnamed?: boolean;
+  /** After a binding by iq it says nothing for so long, and then perhaps asks for a session (RFC 3921 §3). */
+  readonly bindPauseMs?: number;
+  readonly asksForSession?: boolean;
   /** It has JWTs that last so long in place of the password; that needs `Settings.hasJwt`. */
   readonly jwtSeconds?: number;
   /** Stream management (XEP-0198). */

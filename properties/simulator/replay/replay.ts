@@ -24,7 +24,7 @@ type Recorded = SessionStepEvent | { readonly type: 'message.accepted' };
 /** A state is copied for each step, so the messages of a flood are not compared. */
 const MOST_MESSAGES = 100;
 
-const ofMessages = /^(write|store|aside|load|remove|startTimer (offlineWait|storeRetry))/;
+const ofMessages = /^(write|store|aside|load|remove|startTimer (offlineWait|storeRetry|login))/;
 
 export class AccountReplay {
   readonly differences: string[] = [];
@@ -173,7 +173,7 @@ function eventOf(record: AccountRecord, resource: Resource, event: Recorded, par
   const [session, request] = [record.sessions.get(named.session) as SessionRecord, 0];
   switch (event.type) {
     case 'resource.bound':
-      return { type: event.type, ...named };
+      return { type: event.type, ...named, roundTripMs: event.roundTripMs };
     case 'messages.received': {
       const left = new Set(unacknowledgedOf(resource));
       return { type: event.type, ...named, upTo: parcels.filter((each) => !left.has(each)).length };

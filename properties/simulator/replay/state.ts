@@ -59,15 +59,15 @@ export function addMessages(record: AccountRecord, account: Account, awaited: Aw
       inbox.hold({ ...held, resource: sessionOf(held.resource), parcel: copyOf(held.parcel) });
   }
   for (const resource of account.resources.values()) {
-    const { delivery, receiver, cursor } = resource;
+    const { delivery, receiver, login, early, cursor } = resource;
     const parcels = unacknowledgedOf(resource);
     const queue = parcels.flatMap((parcel, index): Unacknowledged[] =>
       [...(isCopy(parcel) ? [{ copy: copyOf(parcel) }] : []), ...(awaited.get(parcel) ?? [])].map((each) => {
         return { number: index + 1, ...each };
       }),
     );
-    Object.assign(sessionOf(resource), { delivery, receiver, queue, written: parcels.length }).cursor.state =
-      cursor.state;
+    const machines = { delivery, receiver, login, early: early && { ...early, messages: [] } };
+    Object.assign(sessionOf(resource), { ...machines, queue, written: parcels.length }).cursor.state = cursor.state;
   }
 }
 
@@ -94,6 +94,7 @@ export function extensionIn(kernel: Kernel, account: Account, awaited: Awaited, 
     'error or private message': entries.some(
       ({ traits, siblings }) => traits.routingType === 'error' || siblings.length > 0,
     ),
+    'early messages': sessions.some(({ early, login }) => !login.hasTag('records') && early?.messages[0] !== undefined),
     'inactive client': sessions.some(({ deferred }) => [...(deferred?.values() ?? [])].some(isCopy)),
     'other waiting work':
       kernel.inboxes.due.has(account) || inbox.awaitsSlice || held.some(({ type }) => type === 'probe'),

@@ -8,6 +8,7 @@ import { stepDelivery } from '../../../machines/messages/delivery.ts';
 import { stepDirectedPresence } from '../../../machines/resource/directed-presence.ts';
 import { stepIq } from '../../../machines/resource/iq.ts';
 import { formerStateOf } from '../../../machines/messages/joining.ts';
+import { stepLogin } from '../../../machines/messages/login.ts';
 import { stepReceiver } from '../../../machines/messages/receiver.ts';
 import { stepRoster } from '../../../machines/resource/roster.ts';
 import { stepStream } from '../../../machines/streams/stream.ts';
@@ -68,6 +69,9 @@ export interface MovedSession extends Plain, SavedCursor, SavedMachines {
   /** The state of the delivery machine. */
   readonly flush?: Resource['flush'];
   readonly receiver?: Resource['receiver']['value'];
+  /** Both are present while early messages await the first acknowledgement. */
+  readonly login?: MovedState;
+  readonly early?: Resource['early'];
 }
 
 type WorkedOut =
@@ -76,6 +80,7 @@ type WorkedOut =
   | 'generation'
   | 'nextRequestId'
   | 'priority'
+  | 'received'
   | 'hearsPresence'
   | 'hasOptedOut'
   | 'hasEnded'
@@ -140,6 +145,7 @@ export function packSession(resource: Resource, stanzas: StanzaPacker): MovedSes
     neighbours: neighbours && [...neighbours],
     flush: resource.flush,
     receiver: resource.receiver.value,
+    ...(resource.early && { login: packState(resource.login), early: resource.early }),
     ...resource.cursor.save(resource, (position) => stanzas.packPosition(position)),
   };
 }
@@ -156,6 +162,7 @@ export function unpackSession(
   restoreMachines(resource, moved);
   const receiver = moved.receiver ?? formerStateOf(moved.since, resource.isAvailable);
   resource.receiver = unpackState(stepReceiver, { value: receiver, context: {} });
+  if (moved.login !== undefined) resource.login = unpackState(stepLogin, moved.login);
   const outbox = (resource.outbox = outboxOf(resource, moved.outbox, stanzas));
   const {
     expiresAt,
@@ -164,6 +171,11 @@ export function unpackSession(
   const admit = (): void => {
     outbox.written = outbox.written.map((parcel) => stanzas.restored(parcel));
     outbox.waiting = outbox.waiting.map((parcel) => stanzas.restored(parcel));
+    const { early } = moved;
+    resource.early = early && {
+      ...early,
+      messages: early.messages.map((each) => ({ ...each, position: account.inbox.nextPosition() })),
+    };
     account.resources.set(resource.resourcepart, resource);
     kernel.resumable.set(id, resource);
     kernel.detached.add(resource);

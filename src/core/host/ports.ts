@@ -3,18 +3,19 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { changeAccount } from '../../../machines/account/advance.ts';
 import type { TimerKind } from '../../../machines/account/lifecycle.ts';
-import type { Limits } from '../../../machines/messages/host.ts';
+import type { EarlyMessage, Limits } from '../../../machines/messages/host.ts';
 import { nextSlice } from '../../../machines/messages/turns.ts';
 import type { Reach } from '../../../machines/whether.ts';
 import { letGo } from '../accounts/account.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { advanceOutbox, write } from '../kernel/write.ts';
 import { admits } from '../privacy/filter.ts';
-import { parcelOf } from '../state/parcel.ts';
-import type { Parcel } from '../state/parcel.ts';
+import { parcelAs, parcelOf } from '../state/parcel.ts';
+import type { Parcel, WrittenMessage } from '../state/parcel.ts';
 import type { Account, Entry, Resource } from '../state/resources.ts';
 import type { OfflineMessage } from '../store/store.ts';
 import { isAnyComing } from '../messages/coming.ts';
+import { requeueEarly } from '../messages/congested.ts';
 import { passesBy } from '../messages/content.ts';
 import { decisionOf } from '../messages/decision.ts';
 import { carbonsOf, contentOf, heldOf, prepareRepeat, reachOrRefuse, store } from '../messages/deliver.ts';
@@ -69,6 +70,12 @@ export const portsOf = (host: Kernel): Kernel['ports'] => ({
   awaitReceipt: (resource: Resource, removal) => awaitReceipt(host, resource, removal),
   removeStored: (resource: Resource, removal) => removeStored(host, resource, removal),
   asideOf: (entry: Entry) => prepareAside(host, entry),
+
+  writeAgain(resource: Resource, { kind, xml }: WrittenMessage) {
+    write(host, resource, parcelAs(kind, xml));
+    return resource.outbox?.state.context.sent ?? 0;
+  },
+  requeueEarly: (resource: Resource, early: EarlyMessage<WrittenMessage>) => requeueEarly(host, resource, early),
 
   startTimer: (resource: Resource, timer: TimerKind) => startTimer(host, resource, timer),
   cancelTimer: (resource: Resource, timer: TimerKind) => cancelTimer(host, resource, timer),

@@ -1,5 +1,6 @@
 /** The timers of a session's machines, as the core's own. @module */
 import type { TimerKind } from '../../../machines/account/lifecycle.ts';
+import { loginDelayOf } from '../../../machines/messages/early.ts';
 import { delayOf } from '../../../machines/messages/stored.ts';
 import { fixedTimers } from '../../../machines/resource/timers.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -33,6 +34,9 @@ export function startTimer(kernel: Kernel, resource: Resource, timer: TimerKind)
     case 'formerTimeout':
       kernel.former.set(resource.jid, resource);
       return kernel.steps.defer(() => awaitLateAnswers(kernel, resource));
+    case 'loginWait':
+    case 'loginTimeout':
+      return start(kernel, resource, timer, loginDelayOf(resource, timer));
     default:
       return start(kernel, resource, timer, fixedTimers.get(timer)?.delayMs ?? delayOf(timer, kernel.ports.limits));
   }

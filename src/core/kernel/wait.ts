@@ -20,6 +20,8 @@ export type Wait =
   | { readonly code: 'earlier-message' }
   /** A session, to receive its stored messages first. */
   | { readonly code: 'stored-first'; readonly session: string }
+  /** A client that has just bound its resource, to end its login (DESIGN D22). */
+  | { readonly code: 'login'; readonly session: string }
   /** The full socket of a session, to drain. */
   | { readonly code: 'slow-reader'; readonly session: string }
   /** The first presence of a session, which has arrived and is not processed yet. */

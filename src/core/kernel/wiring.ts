@@ -30,8 +30,6 @@ export interface Wiring {
   stream(stream: Stream, event: StreamEvent | TimerEvent, schedule?: (perform: () => void) => void): boolean;
   /** The stanza at hand is done with: the next one of the stream may be processed. */
   whenIdle(stream: Stream): void;
-  /** Processes the acknowledgements in a session's queue ahead of its stanzas. */
-  takeWaitingAcks(resource: Resource): void;
   /** Changes what the filter depends on, and tells those for whom that makes a difference
    *  (presence/privacy-change.ts). */
   changePrivacy(account: Account, change: () => void, concerned: Concerned): void;

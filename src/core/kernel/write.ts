@@ -6,6 +6,7 @@
 import { stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
 import type { AnyAcknowledgedEvent } from '../../../machines/resource/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/engine/step.ts';
+import { recordEarly } from '../../../machines/messages/early.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import type { Outbox } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
@@ -60,6 +61,9 @@ function writeToSocket(host: WriteHost, resource: Resource, parcel: Parcel): voi
   if (parcel.kind.name !== 'message' || outbox !== undefined || stream.isEnded) return host.send(stream, parcel.xml);
   const socket = socketOf(resource);
   socket.push(parcel);
+  const { xml, kind, sequence } = parcel;
+  if (resource.early !== undefined && kind.source !== 'archive')
+    recordEarly(resource, { xml: detached(xml), kind, sequence, at: host.at }, xml.length);
   host.send(stream, parcel.xml, socket.confirms ? parcel.sequence : undefined);
   if (!socket.confirms && (socket.parcels.length >= host.sizes.socketCopies || socket.length >= MOST_UNASKED))
     host.inboxes.add('toAsk', resource);
@@ -101,7 +105,8 @@ function countWritten(host: WriteHost, resource: Resource, { kind, entry }: Parc
 
 /** Asks for the acknowledgement of all that was written, since many clients send none when they log out. */
 export function requestReceipt(host: WriteHost, resource: Resource): void {
-  if (host.config.promptAcks === true) advanceOutbox(host, resource, { type: 'receipt.awaited' });
+  const { promptAcks = false, pipelinesAcks = false } = host.config;
+  if (promptAcks) advanceOutbox(host, resource, { type: pipelinesAcks ? 'receipt.due' : 'receipt.awaited' });
 }
 
 /** Whether more waits than may. Much may be on its way at once, to who has just come; it is too much if none of it
@@ -185,8 +190,12 @@ export function advanceOutbox(host: WriteHost, resource: Resource, event: AnyAck
  *  message, and `@xmpp/client` throws at a request while it closes. */
 function checkShortCountLater(host: WriteHost, resource: Resource, outbox: Outbox): void {
   if (host.hasTimer(checkTimerOf(resource))) return;
+  const { asked } = outbox;
   host.startTimer(checkTimerOf(resource), 'ackDelay', () => {
-    if (outbox.asked !== undefined && !outbox.isDetached) checkShortCount(host, resource, outbox, outbox.asked);
+    if (outbox.asked === undefined || outbox.isDetached) return;
+    // The count may have answered an earlier request, so the last one gets its time too.
+    if (host.config.pipelinesAcks === true && outbox.asked !== asked) checkShortCountLater(host, resource, outbox);
+    else checkShortCount(host, resource, outbox, outbox.asked);
   });
 }
 

@@ -73,8 +73,8 @@ function deliverToAbsent(kernel: Kernel, message: Element, to: Jid): Task | unde
 
 /** Takes a message that no client has received, and that has never been in this inbox.
  *  @param at when it was accepted, in milliseconds since the epoch */
-export function admitLost(kernel: Kernel, message: Element, to: Jid, at: number): void {
-  const entry = admit(kernel, message, to, { at });
+export function admitLost(kernel: Kernel, message: Element, to: Jid, at: number, position?: number): void {
+  const entry = admit(kernel, message, to, { at, position });
   if (entry !== undefined) {
     entry.xml = serialize(message);
     noteMessage(kernel, entry, 'copy.lost');

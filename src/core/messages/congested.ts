@@ -6,12 +6,14 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { changeAccount } from '../../../machines/account/advance.ts';
 import { settleCopy } from '../../../machines/messages/copies.ts';
+import type { EarlyMessage } from '../../../machines/messages/host.ts';
 import { followSessions, resumeWriting } from '../../../machines/messages/sessions.ts';
 import { advanceDelivery } from '../../../machines/messages/stored.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { WrittenMessage } from '../state/parcel.ts';
 import type { Resource } from '../state/resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { restoredKindOf } from '../stanzas/kind.ts';
@@ -75,8 +77,9 @@ export function forgetSocket(kernel: InboxHost, stream: StreamId): void {
 
 /** A stored message is still in the store, and a carbon or a result of the archive has had its own fate. */
 function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
-  const { account, socket } = resource;
+  const { account, socket, early } = resource;
   if (socket !== undefined) socket.isLost = true;
+  if (early !== undefined) early.messages = early.messages.filter(({ message }) => hasLeftSocket(resource, message));
   exemptNext(kernel, resource);
   if (!resource.route.hasTag('closed') && resource.outbox === undefined) kernel.missed.losing(resource);
   const lost = takeWritten(kernel, resource, Infinity).filter(
@@ -102,6 +105,15 @@ function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
   });
 }
 
+const hasLeftSocket = ({ socket }: Resource, { sequence = 0 }: WrittenMessage): boolean =>
+  sequence < (socket?.parcels[0]?.sequence ?? Infinity);
+
+/** A message that was written during a login has not been received after all (DESIGN D22). */
+export function requeueEarly(kernel: Kernel, { account }: Resource, early: EarlyMessage<WrittenMessage>): void {
+  const { xml, kind, at } = early.message;
+  if (kind.source !== 'carbon') admitUnsent(kernel, account.jid, parse(xml), at, early.position);
+}
+
 /** Takes what the socket of a former home's client gives back. The parcels are gone with that home, so a message comes
  *  again even if another client has got it. */
 export function takeBackOrphaned(kernel: Kernel, account: BareJid, stanzas: readonly string[]): void {
@@ -112,8 +124,8 @@ export function takeBackOrphaned(kernel: Kernel, account: BareJid, stanzas: read
 }
 
 /** For a message that was written without entering this inbox, such as a room's, or the error for a refused stanza. */
-function admitUnsent(kernel: Kernel, account: BareJid, message: Element): void {
+function admitUnsent(kernel: Kernel, account: BareJid, message: Element, at = kernel.at, position?: number): void {
   const to = parseJid(message.attrs.to ?? account);
   if (isSigned(kernel, message)) ensureSender(kernel, message);
-  if (to !== undefined) admitLost(kernel, message, to, kernel.at);
+  if (to !== undefined) admitLost(kernel, message, to, at, position);
 }

@@ -54,7 +54,7 @@ export function boundXml(kernel: Kernel, { request, archive }: Login, resource: 
   const bound = new Element('bound', { xmlns: NS.bind2 });
   const bind = inlineBindOf(request) ?? bound;
   const wanted = childIn(bind, 'enable', NS.streamManagement);
-  if (wanted !== undefined) bound.cnode(enable(kernel, resource, wanted)); // XEP-0198 §9.1
+  if (wanted !== undefined) enable(kernel, resource, wanted, (enabled) => bound.cnode(enabled)); // XEP-0198 §9.1
   if (childIn(bind, 'inactive', NS.clientState) !== undefined) resource.deferred = new DeferredStanzas(); // XEP-0352
   if (childIn(bind, 'enable', NS.carbons) !== undefined) resource.hasCarbons = true; // XEP-0280 §4
   if (archive !== undefined) bound.cnode(parse(archive));

@@ -37,6 +37,7 @@ export function bindResource(kernel: Kernel, stream: Stream): void {
   // What is still on its way to the full JID of an account that was removed finds nobody: its successor gets another (§7.7.1).
   const resourcepart = requested === '' || kernel.departures.has(jid) ? stream.entropy.slice(16, 32) : prepareResourcepart(requested);
   if (resourcepart === undefined) return fail(kernel, stream, 'bad-request'); // §7.7.2.1
+  if (kernel.config.awaitsLogin === true) stream.roundTripMs = Math.max(0, kernel.at - stream.featuresAt);
   bindAs(kernel, stream, jid, resourcepart);
 }
 
@@ -117,8 +118,6 @@ const isFullFor = ({ config }: Kernel, account: Account, resourcepart: string): 
 const silentOf = (account: Account): Resource | undefined => connectedOf(account).find(({ stream }) => stream.isSilent);
 
 function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: string): void {
-  // The new session would otherwise get again what the others have confirmed.
-  for (const other of connectedOf(account)) kernel.wiring.takeWaitingAcks(other);
   if (stream.login !== undefined) endFormer(kernel, stream, account);
   const isFull = isFullFor(kernel, account, resourcepart);
   // Who is probably dead gives its place to who is there.
@@ -132,7 +131,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   kernel.inboxes.sockets.set(stream.id, resource);
   const former = kernel.former.get(resource.jid);
   kernel.former.delete(resource.jid);
-  kernel.advance(resource, { type: 'resource.bound', former });
+  kernel.advance(resource, { type: 'resource.bound', former, roundTripMs: stream.roundTripMs });
   // The program around the core may have made the account without a word.
   if (account.exists === true && kernel.groups.lacks(account.jid)) regroupAll(kernel);
   if (kernel.config.admins !== undefined) kernel.lastLogin.set(account.jid, kernel.at);

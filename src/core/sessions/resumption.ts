@@ -21,8 +21,13 @@ const repeatingMs = 60_000;
 
 /** Enables stream management for a client, and gives it a resumption id if it asks for one.
  *  @param wanted its `<enable/>`
- *  @returns the answer; the counts begin behind it (XEP-0198 §4) */
-export function enable(kernel: Kernel, resource: Resource, { attrs }: Element): Element {
+ *  @param answer takes `<enabled/>`, before anything is written that has waited for it */
+export function enable(
+  kernel: Kernel,
+  resource: Resource,
+  { attrs }: Element,
+  answer: (enabled: Element) => void,
+): void {
   const outbox = new Outbox();
   const time = timeFor(kernel, attrs['max']);
   const isWanted = isTrue(attrs['resume']);
@@ -33,10 +38,9 @@ export function enable(kernel: Kernel, resource: Resource, { attrs }: Element): 
     outbox.resumption = { id, time };
     kernel.resumable.set(id, resource);
   }
-  kernel.advance(resource, { type: outbox.resumption === undefined ? 'acks.enabled' : 'resumption.enabled' });
   resource.outbox = outbox;
   const { resumption } = outbox;
-  return new Element('enabled', {
+  const enabled = new Element('enabled', {
     xmlns: NS.streamManagement,
     ...(resumption && {
       id: resumption.id,
@@ -44,6 +48,8 @@ export function enable(kernel: Kernel, resource: Resource, { attrs }: Element): 
       max: String(Math.floor(resumptionTimeOf(kernel, resource) / 1000)),
     }),
   });
+  answer(enabled);
+  kernel.advance(resource, { type: resumption === undefined ? 'acks.enabled' : 'resumption.enabled' });
 }
 
 /** Begins to count, once the client has been told so. */

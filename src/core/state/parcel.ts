@@ -75,6 +75,12 @@ export interface Parcel {
   isRead?: true;
 }
 
+/** What is remembered of a message that was written during a login. */
+export interface WrittenMessage extends Pick<Parcel, 'xml' | 'kind' | 'sequence'> {
+  /** In milliseconds since the epoch. */
+  readonly at: number;
+}
+
 /** The parcel of an element. */
 export const parcelOf = (stanza: Element, receipt?: Receipt): Parcel =>
   parcelAs(kindOf(stanza), serialize(stanza), receipt);

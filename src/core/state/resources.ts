@@ -10,6 +10,8 @@ import type { stepIq } from '../../../machines/resource/iq.ts';
 import type { HeldMessageOf, HeldStanzaOf } from '../../../machines/messages/backlog.ts';
 import type { SharedMessageOf } from '../../../machines/messages/entry.ts';
 import { InboxOf } from '../../../machines/messages/account-inbox.ts';
+import type { EarlyMessages } from '../../../machines/messages/host.ts';
+import { stepLogin } from '../../../machines/messages/login.ts';
 import { holdsBack } from '../../../machines/messages/stored.ts';
 import { stepReceiver } from '../../../machines/messages/receiver.ts';
 import { stepRoster } from '../../../machines/resource/roster.ts';
@@ -31,7 +33,7 @@ import type { Login } from './login.ts';
 import type { AwaitedPresence, Belief, OpenProbe, Parting, Roster } from './presence-records.ts';
 import type { StanzaCopy, StanzaEntry } from './entry.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Parcel } from './parcel.ts';
+import type { Parcel, WrittenMessage } from './parcel.ts';
 import type { Retrieval } from './retrieval.ts';
 import type { SocketQueue } from './socket-queue.ts';
 
@@ -70,6 +72,9 @@ export class Stream {
   client: string | undefined;
   /** What the client calls its software and device, for administrators (XEP-0388 §2.3). */
   clientName: string | undefined;
+  /** When it was last sent features, in milliseconds since the epoch, and how much later it asked to bind by an iq. */
+  featuresAt = 0;
+  roundTripMs: number | undefined;
   /** The last request to bind, to be answered. */
   bindRequest: Element | undefined;
   /** The language of the peer's header (RFC 6120 §4.7.4). */
@@ -242,6 +247,8 @@ export class Resource extends ResourceRecord implements ResourceView {
   roster = stepRoster.initial;
   delivery = stepDelivery.initial;
   receiver = stepReceiver.initial;
+  login = stepLogin.initial;
+  early: EarlyMessages<WrittenMessage> | undefined;
   /** Only the inbox's own modules use it (messages/). */
   readonly cursor: SessionCursor;
   /** What the server has asked the client, by the request's `id`. */
@@ -286,9 +293,14 @@ export class Resource extends ResourceRecord implements ResourceView {
     return this.jid.slice(this.account.jid.length + 1);
   }
 
+  /** The count that its client has acknowledged last. */
+  get received(): number {
+    return this.outbox?.state.context.acked ?? 0;
+  }
+
   /** Stanzas for it are held back (machines/messages/held.ts). */
   get isHeldBack(): boolean {
-    return holdsBack(this.delivery);
+    return holdsBack(this);
   }
 
   /** The delivery machine knows that its socket takes no more. */

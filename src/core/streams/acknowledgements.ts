@@ -7,7 +7,7 @@ import { reportAckDelay } from '../messages/stored.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { ackXml, countIn, failedXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox } from '../kernel/write.ts';
-import type { Resource, Stream } from '../state/resources.ts';
+import type { Queued, Resource, Stream } from '../state/resources.ts';
 import { beginCounting, enable } from '../sessions/resumption.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
@@ -20,8 +20,10 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
   const { outbox } = resource;
   if (outbox === undefined) {
     if (element.name !== 'enable') return kernel.send(stream, failedXml('unexpected-request'));
-    kernel.send(stream, serialize(enable(kernel, resource, element)));
-    return beginCounting(kernel, resource);
+    return enable(kernel, resource, element, (enabled) => {
+      kernel.send(stream, serialize(enabled));
+      beginCounting(kernel, resource);
+    });
   }
   switch (element.name) {
     case 'r':
@@ -31,7 +33,7 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
       const h = countIn(element);
       if (h === undefined)
         return kernel.dismiss(resource, { condition: 'undefined-condition', text: 'An acknowledgement has a count' });
-      const count = kernel.config.promptAcks === true ? correctedCount(outbox, h, resource.uncounted) : h;
+      const count = correctedCount(kernel, outbox, h, resource.uncounted);
       resource.uncounted = 0;
       const conclude = (): void => advanceOutbox(kernel, resource, { type: 'ack.received', h: count });
       kernel.advance(resource, { type: 'messages.received', conclude });
@@ -47,8 +49,8 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
  *  prompt request can fall into that moment. Its first count then includes earlier stanzas, and the next ones go back.
  *  Such a count acknowledges nothing new, so the ping after a short count finds out what was read.
  *  @param uncounted how many earlier stanzas the count may include */
-const correctedCount = ({ state: { context } }: Outbox, h: number, uncounted: number): number =>
-  !isWithin(context, h) && h <= context.sent + uncounted ? context.acked : h;
+const correctedCount = ({ config }: Kernel, { state: { context } }: Outbox, h: number, uncounted: number): number =>
+  config.promptAcks === true && !isWithin(context, h) && h <= context.sent + uncounted ? context.acked : h;
 
 /** The server stops, and what has arrived matters still; stanzas are not handled any more, and the client will send
  *  them again. */
@@ -57,18 +59,17 @@ export function receiveLastWord(kernel: Kernel, stream: Stream, element: Element
     receiveAcknowledgement(kernel, stream, stream.resource, element);
 }
 
-/** Takes the acknowledgements that wait behind a stanza that the store holds up. They are no stanzas, so RFC 6120 §10.1
- *  lets them go first. One with a wrong count waits for its turn, since it ends the stream. */
-export function takeWaitingAcks(kernel: Kernel, resource: Resource): void {
-  const { stream, outbox } = resource;
-  if (outbox === undefined) return;
-  for (const input of [...stream.queue]) {
-    if (input.type !== 'stream.element' || !input.element.is('a', NS.streamManagement)) continue;
-    const [h, index] = [countIn(input.element), stream.queue.indexOf(input)];
-    if (!stream.isBound || index < 0 || h === undefined || !isWithin(outbox.state.context, h)) return;
-    stream.queue.splice(index, 1);
-    receiveAcknowledgement(kernel, stream, resource, input.element);
-  }
+const isAck = (input: Queued): input is Extract<Queued, { type: 'stream.element' }> =>
+  input.type === 'stream.element' && input.element.name === 'a' && input.element.attrs.xmlns === NS.streamManagement;
+
+/** Whether an input is an acknowledgement that goes before the stanzas that wait. It is no stanza, so RFC 6120 §10.1
+ *  allows that. One with a wrong count waits for its turn, since it ends the stream, and so do those behind it. */
+export function mayOvertake(kernel: Kernel, { resource, isBound, queue }: Stream, input: Queued): boolean {
+  if (!isBound || resource?.outbox === undefined || !isAck(input)) return false;
+  const { outbox, uncounted } = resource;
+  const h = countIn(input.element);
+  if (h === undefined || queue.some(isAck)) return false;
+  return isWithin(outbox.state.context, correctedCount(kernel, outbox, h, uncounted));
 }
 
 /** A request waits behind a stanza that the store holds up: after a while it is answered with what is done. */

@@ -184,6 +184,7 @@ function perform(kernel: Kernel, stream: Stream, effect: StreamEffect): void {
       open(kernel, stream);
       break;
     case 'offerFeatures':
+      stream.featuresAt = kernel.at;
       kernel.send(stream, featuresXml(kernel, stream));
       break;
     case 'proceedTls':

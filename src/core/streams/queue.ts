@@ -9,7 +9,7 @@ import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import { isWrite } from '../routing/iq.ts';
-import { answerInTime } from './acknowledgements.ts';
+import { answerInTime, mayOvertake } from './acknowledgements.ts';
 import { receive } from './receive.ts';
 import { takeNextStep } from './sasl2.ts';
 import type { Queued, Stream } from '../state/resources.ts';
@@ -35,6 +35,7 @@ export function enqueue(kernel: Kernel, stream: Stream, input: Queued): void {
     stream.queue = [];
     return receive(kernel, stream, input);
   }
+  if (mayOvertake(kernel, stream, input)) return receive(kernel, stream, input);
   const isWaiting = inputs.add(kernel, stream, input);
   if (isWaiting && input.type === 'stream.element') answerInTime(kernel, stream, input.element);
 }

@@ -6,6 +6,7 @@ import { availableEventOf } from '../stanzas/presence-event.ts';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import { exists, release, rosterOf } from '../accounts/account.ts';
 import { bindRequestOf } from '../sessions/binding.ts';
+import { receiveDuringLogin } from '../sessions/login.ts';
 import { proceed } from '../sessions/resumption.ts';
 import { isShowing } from '../messages/coming.ts';
 import { accept } from '../messages/accept.ts';
@@ -41,13 +42,17 @@ import type { Task } from '../store/task.ts';
 
 /** Processes one input of a stream. */
 export function receive(kernel: Kernel, stream: Stream, input: Queued): void {
+  const loggingIn = stream.resource?.early !== undefined && stream.isBound ? stream.resource : undefined;
   switch (input.type) {
     case 'stream.element':
-      if (stream.isBound) receiveBound(kernel, stream, input.element);
+      if (loggingIn !== undefined)
+        receiveDuringLogin(kernel, loggingIn, input.element, () => receiveBound(kernel, stream, input.element));
+      else if (stream.isBound) receiveBound(kernel, stream, input.element);
       else if (stream.state.hasTag('negotiating')) receiveUnbound(kernel, stream, input.element);
       else if (stream.state.hasTag('suspended')) receiveLastWord(kernel, stream, input.element);
       break;
     case 'stream.ended':
+      if (loggingIn?.login.hasTag('awaitsAck')) kernel.advance(loggingIn, { type: 'close.received' });
       advanceStream(kernel, stream, { type: 'stream.ended' });
       break;
     case 'stream.broken':

@@ -47,11 +47,12 @@ const most = 32;
 
 /** Where one stream stands. */
 export function standingOf({ id, state, resource, openedAt }: Stream): Standing {
-  const { jid, session, presence, roster, route, delivery, outbox, socket, receiver } = resource ?? {};
+  const { jid, session, presence, roster, route, delivery, outbox, socket, receiver, login } = resource ?? {};
   const ofResource = {
     session: session?.value, presence: presence?.value, roster: roster?.value, route: route?.value,
     delivery: delivery?.value, ...(outbox !== undefined && { acknowledged: outbox.state.value }),
     ...(receiver !== undefined && !receiver.hasTag('bound') && { receiver: receiver.value }),
+    ...(login !== undefined && !login.hasTag('complete') && { login: login.value }),
     ...(socket !== undefined && !socket.stall.hasTag('reading') && { stall: socket.stall.value }),
   };
   const states = { stream: state.value, ...(resource !== undefined && ofResource) };

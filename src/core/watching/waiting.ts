@@ -106,7 +106,8 @@ function* heldFor(account: Account): Generator<WaitingMessage> {
   }
 }
 
-function waitFor({ jid: session, isHeldBack, isCongested }: Resource): Wait {
+function waitFor({ jid: session, isHeldBack, isCongested, login }: Resource): Wait {
+  if (login.hasTag('holdsBack')) return { code: 'login', session };
   if (!isHeldBack) return { code: 'first-presence', session };
   return { code: isCongested ? 'slow-reader' : 'stored-first', session };
 }

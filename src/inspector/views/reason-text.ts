@@ -202,6 +202,11 @@ const waits: Table<Wait, undefined> = {
     `${session} gets its stored messages first.`,
     'RFC 6120 §10.1',
   ],
+  login: ({ session }) => [
+    'for the end of a login',
+    `${session} has just been bound, and its client may not listen before it sends its next element.`,
+    'DESIGN D22',
+  ],
   'slow-reader': ({ session }) => [
     `for ${session} to read`,
     `The socket of ${session} is full. If the session ends before it drains, it is decided about again.`,

@@ -29,7 +29,7 @@ export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   session: 'orange', notification: 'orange', missed: 'orange', removal: 'orange',
   presence: 'green', 'directed-presence': 'green',
   subscription: 'purple', roster: 'purple',
-  route: 'violet', delivery: 'violet', inbox: 'violet', receiver: 'violet',
+  route: 'violet', delivery: 'violet', inbox: 'violet', receiver: 'violet', login: 'violet',
   room: 'sky', occupant: 'sky', residence: 'sky', visit: 'sky', farewell: 'sky',
   iq: 'grey', home: 'grey', shutdown: 'grey',
 };

@@ -34,6 +34,9 @@ const ofSession = {
   'is replaced': { type: 'resource.replaced' },
   resumes: { type: 'session.resumed' },
   asks: { type: 'request.received' },
+  'sends <session/>': { type: 'session.requested' },
+  'sends an element': { type: 'element.received' },
+  'sends its closing tag': { type: 'close.received' },
 } as const;
 const ofRoom = { 'is welcomed': 'room.entered', 'is refused': 'room.refused', 'is let go': 'room.left' } as const;
 const messages = {
@@ -52,10 +55,12 @@ const timers = [
   'resumptionTimeout',
   'formerTimeout',
   'offlineWaitLimit',
+  'loginWait',
+  'loginTimeout',
 ] as const;
 const devices = ['phone', 'desk', 'tablet'] as const;
 
-type OfDevice = keyof typeof ofSession | keyof typeof ofRoom | 'binds' | 'acks' | 'acks all but one';
+type OfDevice = keyof typeof ofSession | keyof typeof ofRoom | 'binds' | 'binds by iq' | 'acks' | 'acks all but one';
 
 export type Action =
   | `${(typeof devices)[number]} ${OfDevice}`
@@ -77,8 +82,11 @@ function ofDevice(resource: string): (readonly [string, EventOf])[] {
     };
   const acks = (spared: number): EventOf =>
     inSession((session, written) => ({ type: 'messages.received', session, upTo: Math.max(0, written - spared) }));
+  const bound = ({ count }: World) =>
+    ({ type: 'resource.bound', session: `${resource}${count + 1}`, resource }) as const;
   const own: (readonly [string, EventOf])[] = [
-    ['binds', ({ count }) => ({ type: 'resource.bound', session: `${resource}${count + 1}`, resource })],
+    ['binds', bound],
+    ['binds by iq', (world) => ({ ...bound(world), roundTripMs: 300 })],
     ['acks', acks(0)],
     ['acks all but one', acks(1)],
     ...Object.entries(ofSession).map(

@@ -112,3 +112,30 @@ export const rangeScenarios: Readonly<Record<string, readonly Action[]>> = {
   'a device opts out of a postponed wait': [...postponed, 'phone opts out'],
   'a device leaves a postponed wait': [...postponed, 'phone closes'],
 };
+
+const bound: Action[] = [...stored(1), 'phone binds by iq', 'chat'];
+const silent: Action[] = [...bound, 'loginWait ends', answer, answer, answer];
+const loginStages: readonly (readonly [string, readonly Action[], Action])[] = [
+  ['bound', bound, 'loginWait ends'],
+  ['silent', silent, 'loginTimeout ends'],
+  ['silent without a message', ['phone binds by iq', 'loginWait ends'], 'chat'],
+  ['establishing', [...silent, 'phone sends <session/>'], 'loginWait ends'],
+  ['establishing without a message', [...bound, 'phone sends <session/>'], 'loginWait ends'],
+  ['listening', [...silent, 'phone sends an element'], 'loginTimeout ends'],
+  ['listening without a message', [...bound, 'phone sends an element'], answer],
+];
+const duringLogin = ['sends <session/>', 'sends an element', 'is available', 'enables acks', 'is lost'] as const;
+
+/** Those with a binding by iq: each stage of a login, and each way out of it. */
+export const loginScenarios: Readonly<Record<string, readonly Action[]>> = Object.fromEntries([
+  ...loginStages.flatMap(([stage, before, own]) =>
+    [own, ...duringLogin.map((each): Action => `phone ${each}`)].map((next) => [
+      `${stage}: ${next}`,
+      [...before, next],
+    ]),
+  ),
+  ...['phone acks', 'phone sends its closing tag', 'phone is lost'].map((next) => [
+    `unacknowledged: ${next}`,
+    [...silent, 'phone enables acks', next],
+  ]),
+]);

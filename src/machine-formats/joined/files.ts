@@ -1,5 +1,5 @@
 /** The files of the export that concern several machines together, by format and name. @module */
-import { accountVectors } from './account.ts';
+import { accountVectors, loginVectors } from './account.ts';
 import { compositionOf } from './composition.ts';
 import { recipientVectors } from './recipients.ts';
 import { resourceVectors } from './resource.ts';
@@ -11,5 +11,6 @@ export const joinedFiles: Readonly<Partial<Record<string, Readonly<Record<string
     'recipients.golden.jsonl': recipientVectors,
     'account.golden.jsonl': () => accountVectors(),
     'account-ranges.golden.jsonl': () => accountVectors(true),
+    'account-logins.golden.jsonl': loginVectors,
   },
 };

@@ -32,6 +32,7 @@ const hostDelays: Readonly<Partial<Record<string, readonly string[]>>> = {
   notification: ['pushDelay', 'resumptionTimeout'],
   acknowledged: ['ackDelay'],
   delivery: ['offlineWait'],
+  login: ['loginWait', 'loginTimeout'],
   iq: ['requestTimeout'],
 };
 

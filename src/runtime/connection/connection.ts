@@ -49,7 +49,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   /** Until when the peer may close its stream and hang up, the two together. */
   #closeBy: number | undefined;
   #pulse: Pulse | undefined;
-  /** An `<r/>` has been sent and no `<a/>` has come since. The core doesn't ask twice (XEP-0198 §4). */
+  /** An `<r/>` has been sent and no `<a/>` has come since, so the core asks for no sign of life (XEP-0198 §4). */
   #owesAck = false;
 
   constructor(surroundings: Surroundings, framing: Framing, security: Security) {
@@ -113,7 +113,11 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     if (xml === requestXml) this.#owesAck = true;
     if (isProbe) this.#pulse?.asked();
     // What comes when the socket is gone is queued all the same, to be given back.
-    if (this.#lifecycle.isSending || this.#lifecycle.isGone) this.#push(this.framing.element(xml), xml, sequence);
+    if (!this.#lifecycle.isSending && !this.#lifecycle.isGone) return;
+    const frame = this.framing.element(xml);
+    // The answer to the last request of a write covers the earlier ones.
+    if (xml === requestXml) this.writer.output.remove(frame, xml);
+    this.#push(frame, xml, sequence);
   }
 
   close(): void {

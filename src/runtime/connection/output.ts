@@ -81,6 +81,17 @@ export class Output {
     this.#length += frame.length;
   }
 
+  /** Takes an element out of the newest batch, if that waits and has it. */
+  remove(frame: string, stanza: string): void {
+    const batch = this.waiting > 0 ? this.#batches.at(-1) : undefined;
+    const index = batch?.stanzas.lastIndexOf(stanza) ?? -1;
+    if (batch === undefined || index < 0) return;
+    batch.stanzas.splice(index, 1);
+    batch.frames.splice(batch.frames.lastIndexOf(frame), 1);
+    batch.length -= frame.length;
+    this.#length -= frame.length;
+  }
+
   /** Hands over the oldest batch that waits, to be written in one go. */
   take(): readonly string[] {
     const batch = this.#batches[this.#writing];

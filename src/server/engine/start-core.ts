@@ -74,6 +74,8 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     keepsStored: !(offline.expireStored ?? offline.asideDays * 86_400_000 !== defaultConfig.asideTime),
     postponesWait: true,
     promptAcks: true,
+    pipelinesAcks: true,
+    awaitsLogin: true,
     ...(offline.waitMs !== undefined && { offlineWait: offline.waitMs === false ? undefined : offline.waitMs }),
     ...(archive !== undefined && {
       archive: { accounts: archive.accounts, rooms: archive.rooms, time: retentionMs(archive.days) },

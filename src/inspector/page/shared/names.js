@@ -46,6 +46,7 @@ export const ruleNames = {
   D19: 'once without presence',
   D20: 'receipts are exact',
   D21: 'a machine has one source',
+  D22: 'a library may be deaf during its login',
 };
 
 /** The number of the theorem that a statement is a part of: `T3` for `T3 queue`.
