@@ -195,9 +195,9 @@ export class BoshConnection extends Connection {
   override write(frames: readonly string[], written: () => void): void {
     const elements = frames.filter((frame) => {
       if (frame === boshFraming.close) this.#end = 'closing tag';
-      else if (frame.startsWith('<stream:error')) this.#streamError = frame;
+      else if (isStreamError(frame)) this.#streamError = frame;
       else return frame !== '';
-      return false;
+      return isStreamError(frame) && this.session.needsEmptyEnd;
     });
     this.#waiting.push({ frames: elements, length: frames.reduce((sum, { length }) => sum + length, 1), written });
     this.askFlush();
@@ -232,7 +232,8 @@ export class BoshConnection extends Connection {
 
   /** Messages must, and so must the goodbyes: a server that stops would not be there to repeat them. */
   #mustArrive(frames: readonly string[]): boolean {
-    return frames.some((frame) => isMessage(frame) || (this.#isClosed && elementNameOf(frame) === 'presence'));
+    const isGoodbye = (frame: string): boolean => elementNameOf(frame) === 'presence' || isStreamError(frame);
+    return frames.some((frame) => isMessage(frame) || (this.#isClosed && isGoodbye(frame)));
   }
 
   /** No request can acknowledge these answers, so they carry no message. Their batches are never released, and the
@@ -244,7 +245,8 @@ export class BoshConnection extends Connection {
   }
 
   #lastAnswer(elements: readonly string[]): string {
-    if (this.#streamError !== undefined) return terminalOf('remote-stream-error', [...elements, this.#streamError]);
+    if (this.#streamError !== undefined)
+      return terminalOf('remote-stream-error', this.session.needsEmptyEnd ? [] : [...elements, this.#streamError]);
     return terminalOf(this.#end === 'closing tag' ? undefined : 'remote-connection-failed', elements);
   }
 
@@ -291,6 +293,7 @@ export class BoshConnection extends Connection {
   }
 }
 
+const isStreamError = (frame: string): boolean => frame.startsWith('<stream:error');
 const isMessage = (frame: string): boolean => elementNameOf(frame) === 'message';
 
 const isGoodbye = (frame: string): boolean =>

@@ -39,13 +39,18 @@ export interface Carried {
 
 type BoshMachine = typeof stepBosh.machine;
 
+const isPoll = ({ head, payload }: BoshRequest): boolean => payload.length === 0 && !head.isTerminate;
+
 export class BoshSession {
   readonly #carried: Carried;
   readonly #lifecycle: MachineRunner<BoshMachine>;
   readonly #usesAcks: boolean;
-  /** The client has asked for `hold` above 1, as StanzaJS does. It throws on any element in an answer that terminates,
-   *  and polls until it gets such an answer. */
-  readonly #needsEmptyEnd: boolean;
+  /** The client has asked for `hold` above 1, as StanzaJS does. It reads answers as they come, and throws on any
+   *  element in or after one that terminates. Once it has logged in, it polls until it gets such an answer. */
+  readonly #asksToHoldMore: boolean;
+  #hasRestarted = false;
+  /** Only a poll gets the answer that terminates, since a client that polls has read all other answers. */
+  #endsAtPoll = false;
   /** The requests without an answer, each with those of its copies whose HTTP connections are open. */
   readonly #open = new Map<number, { readonly request: BoshRequest; readonly copies: Set<BoshRequest['respond']> }>();
   /** The answers that were not empty. */
@@ -69,7 +74,7 @@ export class BoshSession {
   constructor(carried: Carried, first: Head, greeting: Attributes, clock: Clock) {
     this.#carried = carried;
     this.#usesAcks = first.ack === 1;
-    this.#needsEmptyEnd = (first.hold ?? 1) > 1;
+    this.#asksToHoldMore = (first.hold ?? 1) > 1;
     this.#received = this.#answered = this.#dropped = first.rid - 1;
     this.#greeting = greeting;
     this.#lifecycle = new MachineRunner(
@@ -91,12 +96,18 @@ export class BoshSession {
     return this.state.hasTag('ended');
   }
 
+  /** Whether the answer that terminates must have no element, and must not overtake one. */
+  get needsEmptyEnd(): boolean {
+    return this.#asksToHoldMore && this.#hasRestarted;
+  }
+
   receive(request: BoshRequest): void {
-    const { rid, isTerminate } = request.head;
+    const { rid, isTerminate, isRestart } = request.head;
+    this.#hasRestarted ||= isRestart;
     // The session goes on: this may be a late copy of a request whose answer the client has long had.
     if (rid <= this.#dropped) return request.respond(terminalOf('item-not-found'));
     if (rid <= this.#answered) return this.#answerAgain(request);
-    if (this.hasEnded) return request.respond(this.#last);
+    if (this.hasEnded) return request.respond(this.#endsAtPoll && !isPoll(request) ? bodyOf() : this.#last);
     if (this.#open.has(rid)) return this.#repeat(request);
     this.#open.set(rid, { request, copies: new Set([request.respond]) });
     if (rid > this.#received + maxRequests + Number(isTerminate)) return this.fail(terminalOf('item-not-found'));
@@ -149,7 +160,8 @@ export class BoshSession {
     lastOf: (elements: readonly string[]) => string,
     remainder: readonly string[],
   ): void {
-    const isApart = this.#isHeldAwaited || this.#needsEmptyEnd;
+    this.#endsAtPoll = this.needsEmptyEnd;
+    const isApart = this.#isHeldAwaited || this.needsEmptyEnd;
     if (isApart) this.#goodbyes = goodbyes;
     this.close(lastOf(isApart ? [] : goodbyes), remainder);
   }
@@ -236,7 +248,7 @@ export class BoshSession {
     const isKept = this.#open.has(this.#received - 1) && this.#open.get(this.#received)?.request.head.isTerminate;
     if (isKept === true && !(hasGoodbyes && this.#isHeldAwaited)) this.#answer([]);
     if (hasGoodbyes) this.#answer(this.#goodbyes);
-    for (const rid of [...this.#open.keys()]) this.#respond(rid, this.#last);
+    for (const rid of [...this.#open.keys()]) this.#respond(rid, this.#endsAtPoll ? bodyOf() : this.#last);
   }
 
   #forward(): void {

@@ -404,6 +404,27 @@ describe('the two guarantees', () => {
     expect([goodbye.attrs['type'], last.attrs['type'], last.children]).toEqual([undefined, 'terminate', []]);
   });
 
+  test.each(['<presence/>', ''])('no answer that terminates can overtake another of such a client: %s', async (xml) => {
+    const juliet = await (await start()).web('juliet', "wait='30' hold='2'");
+    await juliet.until('settled', `${xml}${ping('settled')}`);
+    const requests = [juliet.next(), juliet.next('', "type='terminate'"), juliet.next(ping('late'))];
+    const answers = await Promise.all(requests.slice(0, 2).map((body) => juliet.post(body)));
+    for (const body of requests.slice(1)) answers.push(await juliet.post(body));
+    expect(answers.filter(({ attrs }) => 'type' in attrs)).toEqual([]);
+    expect(String(answers).includes('unavailable')).toBe(xml !== '');
+    const last = await juliet.send();
+    expect([last.attrs['type'], last.children]).toEqual(['terminate', []]);
+  });
+
+  test('such a client gets a stream error before the answer that terminates', async () => {
+    const { server, web } = await start({ limits: patient });
+    const juliet = await web('juliet', "wait='30' hold='2'");
+    await server.accounts.setPassword('juliet', 'another');
+    const [error, last] = [await juliet.send(), await juliet.send()];
+    expect([error.attrs['type'], error.getChild('error')?.name]).toEqual([undefined, 'stream:error']);
+    expect(last).toMatchObject({ attrs: terminal('remote-stream-error'), children: [] });
+  });
+
   test('where none is held, the answer to terminate carries the goodbye, also when it is asked for again', async () => {
     const juliet = await (await start()).web('juliet');
     await juliet.until('<subject', joining('hall', 'Juliet'));
