@@ -62,6 +62,8 @@ export type Effect =
       readonly agent?: UserAgent;
       /** The tasks of `Channel.upgrades` that the client asks for. */
       readonly upgrades?: readonly string[];
+      /** The account that the stream's header names under TLS. The core refuses a success of any other. */
+      readonly from?: string;
     }
   /** Go on with the SASL exchange; `data` is the text of `<response/>`. */
   | { readonly type: 'respond'; readonly stream: StreamId; readonly data?: string }

@@ -9,8 +9,9 @@ import { StreamClient } from '../hostile/raw-client.ts';
 import { readStream } from './stream.ts';
 import { DOMAIN } from './world.ts';
 
-const headerTo = (domain: string): string =>
-  `<?xml version="1.0"?><stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="${domain}" version="1.0">`;
+const headerTo = (domain: string, from?: string): string =>
+  `<?xml version="1.0"?><stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams"`
+  + ` to="${domain}"${from === undefined ? '' : ` from="${from}"`} version="1.0">`;
 
 /** One end of a connection: what has come, and who waits for it. */
 export class Connection extends StreamClient {
@@ -37,9 +38,9 @@ export class Connection extends StreamClient {
   }
 
   /** Opens the stream, or opens it anew, and waits for the features. */
-  openStream(): Promise<Element> {
+  openStream(from?: string): Promise<Element> {
     this.#parse = readStream((item) => this.#received.push(item));
-    return this.ask(headerTo(this.#domain));
+    return this.ask(headerTo(this.#domain, from));
   }
 
   /** Asks for an account before authentication (XEP-0077 §3.1). */

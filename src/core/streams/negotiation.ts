@@ -27,7 +27,7 @@ import { entropyAfterRestart } from './entropy.ts';
 import { streamErrorXml } from './error.ts';
 import { featuresXml } from './features.ts';
 import { extendLogin } from './login-time.ts';
-import { beginSasl, challengeXml, failureXml, isSasl, saslEvent, successXml } from './sasl.ts';
+import { accountInHeader, beginSasl, challengeXml, failureXml, isSasl, saslEvent, successXml } from './sasl.ts';
 import { answer, clientNameOf, complete, sendOutcome } from './sasl2.ts';
 import { answerTo, isServed, OUR_VERSION } from './version.ts';
 import { serialize } from '../xml/writer.ts';
@@ -111,7 +111,7 @@ export function successFault(kernel: Kernel, stream: Stream, account: BareJid): 
   return isBarred(kernel, stream, account) ? { type: 'sasl.failed', condition: 'not-authorized' } : undefined;
 }
 
-const isFrom = ({ peer }: Stream, account: BareJid): boolean => peer === undefined || parseJid(peer)?.bare === account;
+const isFrom = (stream: Stream, account: BareJid): boolean => (accountInHeader(stream) ?? account) === account;
 
 /** A first-level element of a stream that is not bound. */
 export function receiveUnbound(kernel: Kernel, stream: Stream, element: Element): void {

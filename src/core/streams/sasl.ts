@@ -6,6 +6,7 @@ import type { StreamEvent } from '../../../machines/streams/stream.ts';
 import type { SaslFailureCondition } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Stream } from '../state/resources.ts';
+import { parseJid } from '../stanzas/jid.ts';
 import { requestedUpgrades, upgradeAnswer, upgradeStepXml } from '../stanzas/sasl-tasks.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -66,6 +67,8 @@ export function beginSasl(
   const agent = stream.login && userAgentOf(kernel, stream.login);
   const { upgrades: offered } = stream.channel;
   const upgrades = stream.login && offered && { upgrades: requestedUpgrades(stream.login.request, offered) };
+  const from = stream.channel.secure ? accountInHeader(stream) : undefined;
+  const facts = { ...(agent && { agent }), ...upgrades, ...(from !== undefined && { from }) };
   stream.barred = undefined;
   if (agent === null)
     kernel.wiring.stream(stream, {
@@ -73,9 +76,13 @@ export function beginSasl(
       condition: 'malformed-request',
       text: 'The id of a user agent is a UUID.',
     });
-  else
-    kernel.effects.push({ type: 'authenticate', stream: stream.id, ...exchange, ...(agent && { agent }), ...upgrades });
+  else kernel.effects.push({ type: 'authenticate', stream: stream.id, ...exchange, ...facts });
 }
+
+/** The account that the `from` of a client's header names, as it stands if it is malformed. One without a localpart
+ *  names none: Perl's Net::XMPP puts its host's name there, and a server may go on (RFC 6120 §6.4.6). */
+export const accountInHeader = ({ peer }: Stream): string | undefined =>
+  peer?.includes('@') === true ? (parseJid(peer)?.bare ?? peer) : undefined;
 
 const namespaceOf = ({ login }: Stream): string => (login === undefined ? NS.sasl : NS.sasl2);
 

@@ -246,14 +246,14 @@ export class Performer {
   }
 
   #authenticate(stream: StreamId, attached: Attached, request: Extract<Effect, { type: 'authenticate' }>): void {
-    const { mechanism, data, agent, upgrades = [] } = request;
+    const { mechanism, data, agent, upgrades = [], from } = request;
     const { authenticator, feed, logins, mapAddress } = this.#options;
     const { origin, address = origin } = attached.transport;
     const saslChannel = { ...attached.transport.saslChannel, ...(mapAddress && { mapAddress }) };
     const inTurn: InTurn = (task) => this.#hashing.run(origin, () => attached.exchange === exchange, task);
     const begun = authenticator.begin(saslChannel, mechanism, inTurn, agent);
     const usesToken = agent?.fast !== undefined && attached.transport.channel.tokenMechanisms?.includes(mechanism);
-    const login = { address, domain: saslChannel.domain, mechanism, usesToken: usesToken === true, mapAddress };
+    const login = { address, domain: saslChannel.domain, mechanism, usesToken: usesToken === true, mapAddress, from };
     const guarded: SaslExchange | undefined = begun && (logins?.guard(begun, login) ?? begun);
     const exchange = guarded && upgrades.length > 0 ? withUpgrades(guarded, upgrades) : guarded;
     attached.exchange = exchange;

@@ -30,6 +30,8 @@ export interface LoginAttempt extends Realm {
   readonly mechanism: string;
   /** A token can't be guessed, so such a login is neither delayed nor counted. */
   readonly usesToken: boolean;
+  /** The only account that the core will let in on this stream, if the stream's header names one. */
+  readonly from?: string | undefined;
 }
 
 type Verdict = Exclude<SaslOutcome, { type: 'challenge' }>;
@@ -92,7 +94,8 @@ export class LoginGuard {
     return { ...attempt, account, standing: await this.#known.standingOf(account, networkOf(attempt.address)) };
   }
 
-  async #conclude(verdict: Verdict, { address, mechanism, account: claimed, standing }: Claim): Promise<Verdict> {
+  async #conclude(verdict: Verdict, claim: Claim): Promise<Verdict> {
+    const { address, mechanism, account: claimed, standing, from } = claim;
     if (verdict.type === 'failure') {
       const facts = { address, account: claimed, mechanism, condition: verdict.condition };
       // Installed filters of fail2ban match the whole line of a failure, so its reason has a line of its own.
@@ -105,6 +108,11 @@ export class LoginGuard {
     if (isDisabledMark(await this.#store.perform(readDisabled(account)))) {
       this.#log.info({ address, account, mechanism }, 'login refused: the account is disabled');
       return { type: 'failure', condition: 'account-disabled' };
+    }
+    if (from !== undefined && from !== account) {
+      this.#log.info({ address, account, mechanism }, 'login refused: the stream header names another account');
+      // The core refuses it, since the form of that error depends on the stream.
+      return verdict;
     }
     this.#log.info({ address, account, mechanism }, 'login succeeded');
     // Most logins come from a recent network, whose list need not be read again.

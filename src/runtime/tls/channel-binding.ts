@@ -1,6 +1,6 @@
 /** What a SASL exchange can bind to, so that it can't be relayed over another TLS connection.
  *  Spec: RFC 9266 (`tls-exporter`), RFC 5929 §4 (`tls-server-end-point`).
- *  `tls-unique` is never offered: it isn't defined for TLS 1.3 and isn't safe before it (RFC 7677 §4). @module */
+ *  `tls-unique` is never offered: it isn't defined for TLS 1.3 nor safe in a resumed session (RFC 7677 §4). @module */
 import { X509Certificate, hash } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { pssHashOf, signatureAlgorithmOf } from './signature-algorithm.ts';
@@ -25,14 +25,13 @@ export function channelBindings(socket: TLSSocket, certificateDer: Buffer | unde
 }
 
 /** What is accepted of a client without being offered, by type. Some libraries know no channel binding but
- *  `tls-unique`, and under TLS 1.3 take for it what it was before: the client's Finished (slixmpp 1.8, and so
- *  what Debian 12 has of it). Refusing them would shut them out, since the flag `y`, which they try next,
- *  means an attack (RFC 5802 §6). Accepting costs nothing: in TLS 1.3 Finished covers the whole handshake with
- *  its certificate (RFC 8446 §4.4.4), so it differs on the two connections of somebody in between.
- *  @param socket The server's end of the connection.
+ *  `tls-unique`, the client's Finished: gloox under TLS 1.2, and slixmpp 1.8 also under TLS 1.3. After a full handshake
+ *  Finished covers the certificate and both key shares, so it differs on the two connections of somebody in between.
+ *  A resumed handshake covers neither, and gets no such binding (RFC 7677 §4).
+ *  @param socket The server's end of the connection, on which renegotiation is disabled.
  *  @spec RFC 9266 §1 */
 export function toleratedBindings(socket: TLSSocket): Map<string, Uint8Array> {
-  const finished = socket.getProtocol() === 'TLSv1.3' && !socket.isSessionReused() ? socket.getPeerFinished() : undefined;
+  const finished = socket.isSessionReused() ? undefined : socket.getPeerFinished();
   return new Map(finished && [['tls-unique', finished]]);
 }
 

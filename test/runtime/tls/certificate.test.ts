@@ -223,7 +223,7 @@ describe('channelBindings', () => {
     expect(server).toEqual(client);
   });
 
-  test.each<[SecureVersion, boolean]>([['TLSv1.3', true], ['TLSv1.2', false]])('channel binding: %s, the client\'s Finished is accepted as tls-unique: %s (RFC 9266 §1)', async (version, accepted) => {
+  test.each<[SecureVersion, boolean]>([['TLSv1.3', true], ['TLSv1.2', true]])('channel binding: %s, the client\'s Finished is accepted as tls-unique: %s (RFC 9266 §1)', async (version, accepted) => {
     const made = await selfSignedCertificate({ directory, domain: 'im.example.com' });
     const [server, client] = await overTls(made, version, (server, client) => [toleratedBindings(server), client.getFinished()]);
     expect(server).toEqual(new Map(accepted ? [['tls-unique', client]] : []));
