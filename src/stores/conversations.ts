@@ -5,8 +5,9 @@ import type { NodeOperations } from '../core/store/node-operations.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { timeOfSql } from './archive.ts';
 
-/** A read position has some 200 characters. No limit on items bounds the rows, so a much longer one is not kept. */
-const longestPosition = 4_096;
+/** A read position has some 200 characters. No limit on items bounds the rows, so a much longer one is not kept.
+ *  @internal */
+export const longestPosition = 4_096;
 
 /** The conversation in which an item is the read position (XEP-0490 §4.1); undefined for any other item.
  *  @internal */

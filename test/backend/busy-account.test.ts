@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { jid } from '../stores/fixtures.ts';
 import { memoryStore, sqliteStore } from '../../src/index.ts';
-import { temporaryFolder, until } from '../embedded/embedded.ts';
-import { say, withBackend } from './backend.ts';
+import { joining, temporaryFolder, until } from '../embedded/embedded.ts';
+import { display, say, withBackend } from './backend.ts';
 import { expectSameLists } from './rows.ts';
 
 test('the rows in memory give the lists that the archives give', () => expectSameLists(memoryStore(), 1));
@@ -36,6 +36,19 @@ test('a read position holds, and only moves forward, when its node is too small 
   }
   await call('conversations.markRead', { account: 'shop', ...earlier[0] });
   expect((await list({ account: 'shop' })).items.map(({ unread }) => unread)).toEqual([0, 0, 0, 0]);
+});
+
+test('a read position counts that was published before its room was stored', async () => {
+  const { server, online, send, lines } = await withBackend();
+  const [juliet, room] = [await online('juliet'), 'square@rooms.localhost'];
+  juliet.send(joining('square', 'J'));
+  await until(juliet, '<subject');
+  await server.rooms.configure(room, { persistent: false });
+  await display(juliet, room, (await send({ from: 'romeo', to: room, body: 'one' })).archiveId);
+  expect(await lines('juliet')).toEqual([]);
+  await server.rooms.configure(room, { persistent: true });
+  await send({ from: 'romeo', to: room, body: 'two' });
+  expect(await lines('juliet')).toEqual(['square 1 two']);
 });
 
 test('the next write of a large room has the change that the store has refused', async () => {

@@ -101,6 +101,17 @@ export function conversationContract(perform: NodeStore['perform']): void {
     expect((await perform({ op: 'missed.read', account, limit: 9 })).rows).toEqual([]);
   });
 
+  test('rows: a list saves a read position, but not over one that is published meanwhile', async () => {
+    await begin();
+    const unlisted = { rank: null, summary: null, since: null, state: 'current', position: '<old/>' } as const;
+    const rows = (await find(romeo, room)).map(({ address, version }) => ({ address, version, ...unlisted }));
+    await publish(romeo, '<new/>');
+    await perform({ op: 'conversation.save', account, rows });
+    await append(room, `${room}/R`);
+    await renew();
+    expect((await find(romeo, room)).map(({ position }) => position)).toEqual(['<new/>', '<old/>']);
+  });
+
   test('rows: a read position outlasts its item, if the conversation exists', async () => {
     await begin();
     const addresses = [romeo, room, jid('nobody@capulet.example')];

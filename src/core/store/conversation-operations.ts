@@ -36,6 +36,8 @@ export interface ConversationRow {
   readonly summary: string | null;
   /** The time of the oldest entry that the summary depends on, in milliseconds since the epoch. */
   readonly since: number | null;
+  /** A read position that only her node had. It replaces that of the facts, unless they have changed since. */
+  readonly position?: string;
   /** `stale` if the row also depends on something that the store doesn't know; `gone` removes it. */
   readonly state: 'current' | 'stale' | 'gone';
 }

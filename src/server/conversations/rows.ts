@@ -3,9 +3,11 @@
 import type { FullStore } from '../../core/store/operations.ts';
 import { hasCapability } from '../../core/store/capabilities.ts';
 import { timeOf } from '../../stores/archive.ts';
+import { longestPosition } from '../../stores/conversations.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { askConversationStore } from '../../core/store/conversation-operations.ts';
-import type { ConversationFacts, ConversationRow } from '../../core/store/conversation-operations.ts';
+import type { ConversationFacts, ConversationPage, ConversationRow } from '../../core/store/conversation-operations.ts';
+import { parseBare } from '../../core/stanzas/jid.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { cutPage, type Page } from '../calls/page.ts';
@@ -17,6 +19,10 @@ import type { Summary } from './summary.ts';
 /** So many renewed rows are saved with one request. */
 const batchRows = 128;
 
+/** Part of a list's terms, so each account's rows are renewed once when it is raised. Those of 0.6.0, which had no
+ *  revision, may have been counted without her read position. */
+const revision = 1;
+
 /** The JSON in a row. */
 type Saved = Omit<Listed, 'address'>;
 
@@ -27,9 +33,16 @@ interface Reader {
   /** The rooms in which she has a session, and these with her bookmarks. */
   readonly joined: ReadonlySet<string>;
   readonly followed: ReadonlySet<string>;
-  /** At her first list: the summaries and the read positions from before the rows. */
+  /** At her first list: the summaries from before the rows. */
   readonly cached?: ReadonlyMap<BareJid, Summary>;
-  readonly positions?: ReadonlyMap<string, string>;
+}
+
+/** The conversations to renew. Her node is read after the facts, so a position that she publishes meanwhile leaves its
+ *  row stale, and is not overwritten. */
+interface Due {
+  readonly found: readonly ConversationFacts[];
+  /** Payloads from her node of read positions (XEP-0490), which take the place of those in the facts. */
+  readonly positions: ReadonlyMap<string, string>;
 }
 
 /** The rows have what the rooms in the store say, so they don't hold for a wrapper that keeps rooms of its own. */
@@ -43,7 +56,7 @@ export async function recordFor(
   room: BareJid,
 ): Promise<ConversationFacts['record']> {
   if (!hasRows(store)) return store.perform({ op: 'room.read', room });
-  const [facts] = await runTask(store, askConversationStore({ op: 'conversation.find', account, addresses: [room] }));
+  const [facts] = await factsOf(store, account, [room]);
   return facts?.record ?? null;
 }
 
@@ -56,19 +69,15 @@ export async function pageFromRows(
   { after, limit }: { readonly after: string; readonly limit: number },
 ): Promise<Page<Listed> | undefined> {
   const [{ store, log }, config] = [server, server.config()];
-  const terms = JSON.stringify([config.domain, config.rooms.domain, config.archive?.rooms]);
+  const terms = JSON.stringify([config.domain, config.rooms.domain, config.archive?.rooms, revision]);
   const known = await readerOf(server, account, joined);
   const also = [...known.followed].filter((address) => isRoom(config, address as BareJid));
   const request = { op: 'conversation.page', account, terms, also, after, limit: limit + 1 } as const;
   const page = await runTask(store, askConversationStore(request));
   if (page === null) return undefined;
   const cache = page.isFirst ? await readCache(store, account) : undefined;
-  const earlier = cache && {
-    cached: summariesIn(cache),
-    positions: await itemsOf(store, account, NS.displayed),
-  };
-  const reader = { ...known, ...earlier };
-  const { rows, changed } = await renewAll(reader, page.due);
+  const reader = { ...known, ...(cache && { cached: summariesIn(cache) }) };
+  const { rows, changed } = await renewAll(reader, await dueOf(reader, page));
   // The list is right without the rows, so it waits for no commit, unless the next one would repeat much work.
   const saving = saveAll(reader, changed, { terms, upTo: page.upTo })
     .then((isSaved) => (isSaved && cache ? writeCache(store, emptyCache(account), cache) : undefined))
@@ -91,12 +100,13 @@ export async function listedFromRow(
   address: BareJid,
 ): Promise<readonly Listed[]> {
   const { store, log } = server;
-  const [known, cache, positions] = await Promise.all([
+  const [known, cache, found] = await Promise.all([
     readerOf(server, account, joined),
     readCache(store, account),
-    itemsOf(store, account, NS.displayed, [address]),
+    factsOf(store, account, [address]),
   ]);
-  const renewed = await renewAll({ ...known, cached: summariesIn(cache), positions }, [address]);
+  const positions = await itemsOf(store, account, NS.displayed, [address]);
+  const renewed = await renewAll({ ...known, cached: summariesIn(cache) }, { found, positions });
   const rows = renewed.rows.filter(({ rank }) => rank !== null);
   runTask(store, askConversationStore({ op: 'conversation.save', account, rows })).catch((err: unknown) =>
     log.warn({ err, account }, 'conversations are not cached'),
@@ -111,20 +121,40 @@ async function readerOf(server: ArchiveServer, account: BareJid, joined: readonl
 
 const summariesIn = ({ chats, rooms }: Cache): ReadonlyMap<BareJid, Summary> => new Map([...chats, ...rooms]);
 
-async function renewAll(reader: Reader, due: readonly BareJid[]) {
-  const { server, account } = reader;
+async function factsOf(store: FullStore, account: BareJid, all: readonly BareJid[]): Promise<ConversationFacts[]> {
+  const found = [];
+  for (let from = 0; from < all.length; from += concurrency) {
+    const addresses = all.slice(from, from + concurrency);
+    found.push(...(await runTask(store, askConversationStore({ op: 'conversation.find', account, addresses }))));
+  }
+  return found;
+}
+
+/** A row lacks a position that was published through 0.5.0 or earlier, or before its room was stored. Her first list
+ *  takes over all of them, also for rooms that it doesn't show, since the node keeps only the latest. */
+async function dueOf({ server, account }: Reader, { isFirst, due }: ConversationPage): Promise<Due> {
+  const read = (ids?: readonly string[]) => itemsOf(server.store, account, NS.displayed, ids);
+  const named = isFirst ? [...(await read()).keys()].flatMap((id) => parseBare(id) ?? []) : [];
+  const rooms = named.filter((address) => isRoom(server.config(), address));
+  const found = await factsOf(server.store, account, [...new Set([...due, ...rooms])]);
+  if (isFirst) return { found, positions: await read() };
+  const lacking = found.flatMap(({ address, position, last }) => (position === null && last !== null ? address : []));
+  return { found, positions: lacking.length === 0 ? new Map() : await read(lacking) };
+}
+
+async function renewAll(reader: Reader, { found, positions }: Due) {
   const [rows, changed]: [ConversationRow[], ConversationRow[]] = [[], []];
   async function take(facts: ConversationFacts): Promise<void> {
-    const row = await renew(reader, facts);
+    const position = positions.get(facts.address) ?? facts.position;
+    const isNew = position !== null && position !== facts.position && position.length <= longestPosition;
+    const row = { ...(await renew(reader, { ...facts, position })), ...(isNew && { position }) };
     rows.push(row);
     // A room that she only follows is due at each list, and mostly unchanged.
-    if (row.state !== 'stale' || row.summary !== facts.summary || reader.cached !== undefined) changed.push(row);
+    const isSame = row.state === 'stale' && row.summary === facts.summary && !isNew;
+    if (!isSame || reader.cached !== undefined) changed.push(row);
   }
-  for (let from = 0; from < due.length; from += concurrency) {
-    const addresses = due.slice(from, from + concurrency);
-    const found = await runTask(server.store, askConversationStore({ op: 'conversation.find', account, addresses }));
-    await Promise.all(found.map(take));
-  }
+  for (let from = 0; from < found.length; from += concurrency)
+    await Promise.all(found.slice(from, from + concurrency).map(take));
   return { rows, changed };
 }
 
@@ -146,14 +176,13 @@ function standingOf(reader: Reader, facts: ConversationFacts) {
 }
 
 async function renew(reader: Reader, facts: ConversationFacts): Promise<ConversationRow> {
-  const [{ server, account, cached, positions }, { address, record, first, last, version }] = [reader, facts];
+  const [{ server, account, cached }, { address, record, first, last, version }] = [reader, facts];
   const { name, isShown, state } = standingOf(reader, facts);
   const row = { address, version, state };
   if (!isShown || first === null || last === null) return { ...row, rank: null, summary: null, since: null };
   const conversation = record ? { owner: address } : { owner: account, with: address };
   const kept = facts.summary === null ? cached?.get(address) : (JSON.parse(facts.summary) as Saved).summary;
-  const position = positions?.get(address) ?? facts.position ?? undefined;
-  const summary = await refreshed(server, account, { conversation, first, last }, kept, position);
+  const summary = await refreshed(server, account, { conversation, first, last }, kept, facts.position ?? undefined);
   const saved: Saved = { type: record ? 'room' : 'chat', name, summary };
   const rank = summary.last ? rankOf(summary.last) : null;
   return { ...row, rank, summary: JSON.stringify(saved), since: summary.since ?? timeOf(summary.oldest) };

@@ -98,6 +98,8 @@ export function conversationOperations(memory: Memory): OperationsOf<'conversati
       for (const row of rows) {
         const { version, record } = factsOf(memory, account, row.address);
         const state = version === row.version ? row.state : 'stale';
+        if (version === row.version && row.position !== undefined)
+          (own.positions ??= new Map()).set(row.address, row.position);
         if (state === 'gone') [own.rows, own.positions].forEach((each) => each?.delete(row.address));
         else (own.rows ??= new Map()).set(row.address, { ...row, state, isChat: record === null });
       }

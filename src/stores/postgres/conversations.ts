@@ -83,11 +83,15 @@ export const conversationFunctions: readonly string[] = [
         END IF;
         IF NOT FOUND THEN _state := 'stale'; END IF;
       END IF;
-      IF conversation_facts(_account, _jid, _address)->'version' <> r->'version' THEN _state := 'stale'; END IF;
+      IF conversation_facts(_account, _jid, _address)->'version' <> r->'version' THEN
+        _state := 'stale';
+        r := r - 'position';
+      END IF;
       IF _state = 'gone' THEN DELETE ${ofRow};
       ELSE
         UPDATE conversation SET is_current = (_state = 'current')::integer, rank = r->>'rank',
-          since = (r->>'since')::bigint, summary = r->>'summary' WHERE account = _account AND address = _address;
+          since = (r->>'since')::bigint, summary = r->>'summary', position = coalesce(r->>'position', position)
+        WHERE account = _account AND address = _address;
       END IF;
       RETURN (r->>'rank' IS NOT NULL)::integer - (_rank IS NOT NULL)::integer;
     END`,

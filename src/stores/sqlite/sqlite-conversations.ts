@@ -95,6 +95,7 @@ function saving(database: DatabaseSync, find: Find): Operations['conversation.sa
     INSERT INTO conversation (account, address, is_current, rank, since, summary) VALUES (?, ?, ?, ?, ?, ?)
     ON CONFLICT DO UPDATE
     SET is_current = excluded.is_current, rank = excluded.rank, since = excluded.since, summary = excluded.summary`);
+  const setPosition = database.prepare('UPDATE conversation SET position = ? WHERE account = ? AND address = ?');
   const count = database.prepare(`
     INSERT INTO conversation_list (account, total) VALUES (?, ?)
     ON CONFLICT DO UPDATE SET total = total + excluded.total`);
@@ -103,11 +104,13 @@ function saving(database: DatabaseSync, find: Find): Operations['conversation.sa
     const id = findAccount.get(account)?.['id'];
     if (id === undefined) return false;
     let added = 0;
-    for (const { address, version, rank, since, summary, state: wanted } of rows) {
-      const state = find(account, address).version === version ? wanted : 'stale';
+    for (const { address, version, rank, since, summary, position, state: wanted } of rows) {
+      const isUnchanged = find(account, address).version === version;
+      const state = isUnchanged ? wanted : 'stale';
       added += Number(rank !== null) - Number(typeof readRank.get(id, address)?.['rank'] === 'string');
       if (state === 'gone') remove.run(id, address);
       else write.run(id, address, Number(state === 'current'), rank, since, summary);
+      if (isUnchanged && position !== undefined) setPosition.run(position, id, address);
     }
     count.run(id, added);
     if (list !== undefined) complete.run(list.terms, list.upTo, id);
