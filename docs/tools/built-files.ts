@@ -1,11 +1,12 @@
-/** Writes the generated files that are not committed: the inspector's data, and the page of the requirements. It needs
- *  no development dependency. Not here: when it runs (src/build/generated.js). @module */
+/** Writes the generated files that are not committed: the inspector's data, the large golden matrices, and the page of
+ *  the requirements. It needs no development dependency. Not here: when it runs (src/build/generated.js). @module */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { catalogue } from '../../machines/catalogue.ts';
 import { matrixOf } from '../../src/inspector/data/matrix.ts';
 import { styleSheet } from '../../src/machine-formats/diagram/style.ts';
 import { examples } from './examples.ts';
+import { isLarge, matrixPathOf, matrixText } from './matrices.ts';
 import { pages as requirementFiles, requirements } from './requirements.ts';
 import { designFile } from './sections/files.ts';
 import { pages as theoremFiles } from './theorems.ts';
@@ -22,6 +23,7 @@ function write(path: string, text: string): void {
 write(join(page, 'machines', 'machines.css'), styleSheet());
 for (const entry of catalogue)
   write(join(page, 'machines', `${entry.name}.json`), `${JSON.stringify(matrixOf(entry))}\n`);
+for (const entry of catalogue.filter(isLarge)) write(matrixPathOf(entry), matrixText(entry));
 for (const [name, text] of await examples()) write(join(page, 'traces', name), text);
 write(join(page, 'sections', 'design.json'), designFile());
 // The requirements name theorems, so those come first.

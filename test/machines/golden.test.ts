@@ -1,7 +1,8 @@
 /** The golden state × event matrix of each machine: every cell says whether the event moves the
  *  machine, leaves it where it is, is ignored, or is refused (answered with an error). @module */
+import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { matrixText } from '../../docs/tools/matrices.ts';
+import { goldenFileOf } from '../../docs/tools/matrices.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 import { nodesOf } from '../../machines/engine/interpreter.ts';
 import { reachedBy } from '../../src/inspector/data/matrix.ts';
@@ -9,7 +10,9 @@ import { reachedBy } from '../../src/inspector/data/matrix.ts';
 describe('golden state × event matrix; after an intended change, run npm run generate', () => {
   for (const entry of catalogue) {
     test(`${entry.name}: every cell has its answer (${entry.spec})`, async () => {
-      await expect(matrixText(entry)).toMatchFileSnapshot(`golden/${entry.name}.txt`);
+      const { path, text } = goldenFileOf(entry);
+      expect(existsSync(path), path).toBe(true);
+      await expect(text).toMatchFileSnapshot(path);
     });
   }
 });

@@ -5,6 +5,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { isLarge, matrixText } from '../../docs/tools/matrices.ts';
+import { catalogue } from '../../machines/catalogue.ts';
 import { sampleOf } from '../effort.ts';
 import { entryPoints, programNamed } from './installed.ts';
 import { doJob, wellDone } from './job.ts';
@@ -101,6 +103,10 @@ for (const [index, { from, lacks, make }] of sampleOf(sources).entries()) {
         await doJob({ words: [join(project, 'node_modules/.bin/waystate')], folder: project, node: process.execPath }),
       ).toEqual(wellDone);
       await expectOneXState(project, run);
+      for (const entry of catalogue.filter(isLarge)) {
+        const file = join(project, 'node_modules/waystate/test/machines/golden', `${entry.name}.txt`);
+        expect(readFileSync(file, 'utf8') === matrixText(entry), file).toBe(true);
+      }
     },
   );
 }
