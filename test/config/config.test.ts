@@ -29,7 +29,7 @@ const isOffByDefault = (name: string): boolean => {
 };
 const ofSchema = Object.fromEntries(Object.entries(defaults).filter(([name]) => !isOffByDefault(name)));
 
-/** The whole configuration by default: the schema's defaults, whose values test/released/configuration.test.ts holds,
+/** The whole configuration by default: the schema's defaults, whose values the tests in test/released hold,
  *  what follows from them, and those that the core and the runtime have too. */
 const byDefault = {
   ...(ofSchema as unknown as Config),

@@ -12,6 +12,7 @@ import { goldenOf, goldenText } from '../../src/machine-formats/golden.ts';
 import { branchOf, tableOf } from '../../src/machine-formats/table.ts';
 import type { Branch } from '../../src/machine-formats/table.ts';
 import { eventsOf, reachedBy } from './reached.ts';
+import { textAt, withHistory } from '../released/history.ts';
 
 const suites = new Map(catalogue.map((entry) => [entry.name, goldenOf(entry)]));
 const suiteOf = ({ name }: (typeof catalogue)[number]) => suites.get(name)!;
@@ -117,13 +118,20 @@ describe.skipIf(!hasPython)(`export: an interpreter in Python${hasPython ? '' : 
     expect([...text.matchAll(/^(?:import|from) (\w+)/gm)].map(([, name]) => name)).toEqual(['json', 'sys', 'pathlib']);
   });
 
-  test.each([
-    ['today', program],
-    ['the releases', join(import.meta.dirname, '../released/programs/examples/table.py')],
-  ])('it takes every golden trace of every machine as XState does: that of %s', (_edition, file) => {
+  function expectAllTraces(file: string): void {
     const { stdout, stderr, status } = run(file);
     expect([stderr, status]).toEqual(['', 0]);
     expect(stdout.match(/^pass /gm)).toHaveLength(catalogue.length);
+  }
+
+  test('it takes every golden trace of every machine as XState does', () => expectAllTraces(program));
+
+  withHistory('that of the releases', () => {
+    test('it takes every golden trace too', () => {
+      const file = join(directory, 'released.py');
+      writeFileSync(file, textAt('d809cb6', 'docs/examples/table.py'));
+      expectAllTraces(file);
+    });
   });
 
   test.each([

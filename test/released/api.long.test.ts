@@ -3,21 +3,13 @@
  *  programs of then. README.md says what to do about a fault. @module */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import packageFile from '../../package.json' with { type: 'json' };
 import type { Project } from '../package/installed.ts';
-import {
-  fifthRelease,
-  fourthRelease,
-  released,
-  releasedModule,
-  secondRelease,
-  sixthRelease,
-  thirdRelease,
-} from './declarations.ts';
+import { releaseOf } from './declarations.ts';
 import { judge } from './judge.ts';
 import { addExamples, projectOfThen } from './project.ts';
-import { commits, hasHistory, historyNote } from './suites/commits.ts';
+import { commits, withHistory } from './history.ts';
 
 /** What the release had wrong and is right today: the fault as it is found, and a reason. */
 const corrected: Readonly<Record<string, string>> = {};
@@ -100,7 +92,7 @@ function changed(changes: readonly (readonly [before: string, after: string])[])
   return changes.reduce((text, [before, after]) => {
     if (!text.includes(before)) throw new Error(`there is no ${before}`);
     return text.replaceAll(before, after);
-  }, releasedModule);
+  }, releaseOf('d809cb6').module);
 }
 
 let project: Project;
@@ -108,7 +100,8 @@ let programs: readonly string[];
 let faults: ReadonlyMap<string, readonly string[]>;
 beforeAll(() => {
   project = projectOfThen();
-  if (hasHistory) addExamples(project);
+  addExamples(project);
+  const released = releaseOf('d809cb6').exports;
   programs = readdirSync(join(project.folder, 'programs'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))
     .map((name) => join(project.folder, 'programs', name));
@@ -116,11 +109,10 @@ beforeAll(() => {
     project.folder,
     [
       { name: 'today', exports: released },
-      { name: 'second', exports: secondRelease.exports, against: secondRelease.module },
-      { name: 'third', exports: thirdRelease.exports, against: thirdRelease.module },
-      { name: 'fourth', exports: fourthRelease.exports, against: fourthRelease.module },
-      { name: 'fifth', exports: fifthRelease.exports, against: fifthRelease.module },
-      { name: 'sixth', exports: sixthRelease.exports, against: sixthRelease.module },
+      ...commits.slice(1).map((commit) => {
+        const { exports, module } = releaseOf(commit);
+        return { name: commit, exports, against: module };
+      }),
       { name: 'broken', exports: released, module: changed(breaks.map(([, before, after]) => [before, after])) },
       { name: 'grown', exports: released, module: changed(growth) },
     ],
@@ -129,7 +121,7 @@ beforeAll(() => {
 }, 300_000);
 afterAll(() => project.remove());
 
-describe('api', () => {
+withHistory('api', () => {
   test('the package has the entry points and the command of the release', () => {
     expect(Object.keys(packageFile.exports)).toEqual(
       expect.arrayContaining([
@@ -155,31 +147,22 @@ describe('api', () => {
   });
 
   test('every export of 0.2.0 is there, and can stand where it stood', () => {
-    expect(secondRelease.exports).toHaveLength(371);
-    expect(faults.get('second')?.filter((fault) => !(fault in corrected))).toEqual([]);
+    expect(releaseOf('86051ed').exports).toHaveLength(371);
+    expect(faults.get('86051ed')?.filter((fault) => !(fault in corrected))).toEqual([]);
   });
 
   test('every export of 0.3.0 is there, and can stand where it stood, but for the names of theorems', () => {
-    expect(thirdRelease.exports).toHaveLength(495);
-    expect(faults.get('third')?.filter((fault) => !(fault in corrected))).toEqual([brokenSinceThird]);
+    expect(releaseOf('46862e80').exports).toHaveLength(495);
+    expect(faults.get('46862e80')?.filter((fault) => !(fault in corrected))).toEqual([brokenSinceThird]);
   });
 
-  test('every export of 741f7705 is there, and can stand where it stood', () => {
-    expect(fourthRelease.exports.length).toBeGreaterThan(thirdRelease.exports.length);
-    expect(faults.get('fourth')).toEqual([]);
+  test.each(commits.slice(3))('every export of %s is there, and can stand where it stood', (commit) => {
+    const before = releaseOf(commits[commits.indexOf(commit) - 1]!);
+    expect(releaseOf(commit).exports.length).toBeGreaterThan(before.exports.length);
+    expect(faults.get(commit)).toEqual([]);
   });
 
-  test('every export of 0.4.0 is there, and can stand where it stood', () => {
-    expect(fifthRelease.exports.length).toBeGreaterThan(fourthRelease.exports.length);
-    expect(faults.get('fifth')).toEqual([]);
-  });
-
-  test('every export of 0.5.0 is there, and can stand where it stood', () => {
-    expect(sixthRelease.exports.length).toBeGreaterThan(fifthRelease.exports.length);
-    expect(faults.get('sixth')).toEqual([]);
-  });
-
-  test.skipIf(!hasHistory)(`the examples of the releases are among the programs${historyNote}`, () => {
+  test('the examples of the releases are among the programs', () => {
     expect(programs.filter((file) => file.endsWith('/in-process.ts'))).toHaveLength(commits.length);
   });
 

@@ -5,9 +5,10 @@ import { once } from 'node:events';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { selfSignedCertificate } from '../../src/server.ts';
 import type { Project } from '../package/installed.ts';
+import { withHistory } from './history.ts';
 import { projectOfThen } from './project.ts';
 import { serve } from './serving.ts';
 import { Visitor } from './visitor.ts';
@@ -41,7 +42,7 @@ async function waystate(
   return { code, stdout, stderr };
 }
 
-describe('command line of the release', () => {
+withHistory('command line of the release', () => {
   test('a server runs with every key in its file: people have accounts, log in and write, and it is recorded', async () => {
     const configured = ['--config', 'everything.jsonc'];
     const env = { WAYSTATE_PASSWORD: 'secret' };

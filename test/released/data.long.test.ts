@@ -16,6 +16,7 @@ import { inventory as inventoryOf741f7705 } from './data-741f7705/inventory.ts';
 import { inventory as inventoryOfB6b4fd04 } from './data-b6b4fd04/inventory.ts';
 import { backlogOf } from './data-b6b4fd04/webhooks.ts';
 import { eventsOf, inventory as inventoryOfBb8e8f81 } from './data-bb8e8f81/inventory.ts';
+import { inventory as inventoryOfFe710d23 } from './data-fe710d23/inventory.ts';
 import { inventory as inventoryOfSchema6, serveStored } from './data-schema-6/inventory.ts';
 import type { Server } from './data-schema-6/inventory.ts';
 import { inventory as inventoryOfSchema9, sessionsIn } from './data-schema-9/inventory.ts';
@@ -78,7 +79,15 @@ const sixth: Release = {
   tables: [...fifth.tables, 'account_count', 'room_count', 'room_listing', 'room_member'],
   inventory: inventoryOfBb8e8f81,
 };
-const releases = [second, third, fourth, fifth, sixth];
+const seventh: Release = {
+  ...third,
+  version: '0.6.0',
+  folder: 'data-fe710d23',
+  schema: 16,
+  tables: [...sixth.tables, 'conversation', 'conversation_list', 'missed', 'offline_exempt', 'room_affiliation'],
+  inventory: inventoryOfFe710d23,
+};
+const releases = [second, third, fourth, fifth, sixth, seventh];
 
 const pathOf = ({ folder }: Release, ...names: readonly string[]): string =>
   join(import.meta.dirname, folder, ...names);
@@ -145,10 +154,10 @@ test('data: the LDAP snapshot of 741f7705 gives its names and groups', () => exp
 
 test('data: the events that wait in 0.4.0 reach the webhook', () => expectBacklog('sqlite'));
 
-test('data: a conversation that 0.5.0 has reported as missed is not reported again', async () => {
-  const folder = pathOf(sixth, 'sqlite');
+test.each([sixth, seventh])('data: what $version has reported as missed is not reported again', async (release) => {
+  const folder = pathOf(release, 'sqlite');
   setClockOfChildren(sessionsIn(folder).stoppedAt + 1_000);
-  const events = await eventsOf(folder, copyOf(sixth, 'sqlite'));
+  const events = await eventsOf(folder, copyOf(release, 'sqlite'));
   const missed = events.flatMap(({ type, data }) => (type === 'message.missed' ? data.user : []));
   expect(missed).toEqual(['sampson@localhost', 'abram@localhost']);
 });
@@ -168,7 +177,7 @@ test('data: the rooms that 0.5.0 has indexed open through a wrapper, which has n
   expect((await server.admin.conversations.list({ account: 'abram' })).items).toMatchObject([{ name: 'Order 18' }]);
 });
 
-test.each([third, fourth, fifth, sixth])(
+test.each([third, fourth, fifth, sixth, seventh])(
   'data: the backup of $version is restored, and all of it is there',
   async (release) => {
     const [main, data] = [join(import.meta.dirname, '../../src/cli/main.ts'), emptyFolder()];

@@ -1,9 +1,10 @@
-/** What the release exported: the report of then (api-report.md) as a module, and for each export the statements that a
- *  program can make of today's when it could make them of that. Not here: the compiler, who judges them (judge.ts).
- *  @module */
+/** What the release exported: the report of then (docs/reference/api-report.md) as a module, and for each export the
+ *  statements that a program can make of today's when it could make them of that. Not here: the compiler, who judges
+ *  them (judge.ts). @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
+import { textAt, type Commit } from './history.ts';
 
 const { factory, SyntaxKind } = ts;
 
@@ -26,9 +27,9 @@ export interface Release {
 
 /** @param unnamed what this report speaks of beside unnamed.d.ts
  *  @param clarify rewrites the passages of the report in which a name means something else than elsewhere */
-function releaseOf(file: string, unnamed = '', clarify = (report: string) => report): Release {
-  const read = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
-  const sections = [...clarify(read(file)).matchAll(/^## (\S+)\n[\s\S]*?^```text\n([\s\S]*?)^```/gm)].map(
+function readReport(commit: Commit, unnamed = '', clarify = (report: string) => report): Release {
+  const report = clarify(textAt(commit, 'docs/reference/api-report.md'));
+  const sections = [...report.matchAll(/^## (\S+)\n[\s\S]*?^```text\n([\s\S]*?)^```/gm)].map(
     ([, from = '', text = '']) => ({ from, text }),
   );
   const exports = sections.flatMap(({ from, text }) =>
@@ -42,28 +43,23 @@ function releaseOf(file: string, unnamed = '', clarify = (report: string) => rep
     .map(({ from, name }) => `import { ${name} } from '${from}';\nexport { ${name} };`);
   const declarations = sections.map(({ text }) =>
     text
-      .replaceAll(/import\("\.\/step\.[jt]s"\)\./g, '')
+      .replaceAll(/import\("\.\.?\/(?:engine\/)?step\.[jt]s"\)\./g, '')
       .replaceAll(/(?<=implements |actors\?: )Source\b/g, 'ActorSource')
       .replace(/^class (\w+)/gm, 'class $1Then')
       .replace(/^(?=\w)/gm, 'export declare '),
   );
   // The inspector's `Source` makes way for that of a stanza, which is exported.
-  const common = read('unnamed.d.ts').replaceAll(/\bSource\b/g, 'ActorSource');
+  const common = readFileSync(join(import.meta.dirname, 'unnamed.d.ts'), 'utf8').replaceAll(
+    /\bSource\b/g,
+    'ActorSource',
+  );
   const texts = [common, unnamed, 'declare const brand: unique symbol;', ...classes, ...declarations];
   return { exports, module: withoutIdentity(texts.join('\n')) };
 }
 
-export const { exports: released, module: releasedModule } = releaseOf('api-report.md');
-
-/** Release 0.2.0. */
-export const secondRelease = releaseOf(
-  'api-report-0.2.0.md',
-  "import type { ActorOptions, ActorRefFrom, AnyActorLogic, AnyActorRef } from 'xstate';",
-);
-
-const laterReleaseOf = (file: string): Release =>
-  releaseOf(
-    file,
+const laterReleaseOf = (commit: Commit): Release =>
+  readReport(
+    commit,
     `import type { Server } from 'node:http';
 import type { ActorOptions, ActorRefFrom, AnyActorLogic, AnyActorRef, EventObject } from 'xstate';
 import type { ActorLogic, ActorRef, ContextFrom, Snapshot, StateValueFrom } from 'xstate';
@@ -97,17 +93,13 @@ type LinkCauseCode =
         .replaceAll(/typeof (step\w+\.initial)/g, "typeof import('waystate/machines').$1"),
   );
 
-/** Release 0.3.0. */
-export const thirdRelease = laterReleaseOf('api-report-0.3.0.md');
-
-/** Commit 741f7705. */
-export const fourthRelease = laterReleaseOf('api-report-741f7705.md');
-
-/** Release 0.4.0. */
-export const fifthRelease = laterReleaseOf('api-report-b6b4fd04.md');
-
-/** Release 0.5.0. */
-export const sixthRelease = laterReleaseOf('api-report-bb8e8f81.md');
+/** Reads what a release exported from the history. */
+export function releaseOf(commit: Commit): Release {
+  if (commit === 'd809cb6') return readReport(commit);
+  if (commit === '86051ed')
+    return readReport(commit, "import type { ActorOptions, ActorRefFrom, AnyActorLogic, AnyActorRef } from 'xstate';");
+  return laterReleaseOf(commit);
+}
 
 /** Declarations without what makes two of one class, or of one brand, differ. */
 export function withoutIdentity(text: string): string {
@@ -166,6 +158,7 @@ const made: readonly string[] = [
   // The releases of these two said that later ones may add events.
   'AccountEvent',
   'AnyDeliveryEvent',
+  'AccountsEvent',
   'BoshEvent',
   'ComponentEvent',
   'DirectedPresenceEvent',
@@ -209,6 +202,7 @@ const made: readonly string[] = [
 ];
 /** Types of what the package alone makes: these may have more than they had. */
 const given: readonly string[] = [
+  'Accounts',
   'ChatVerdict',
   'EmbeddedServer',
   'EmbeddedStore',
@@ -229,6 +223,11 @@ const given: readonly string[] = [
 const calls = '<{ count(text: string): number; now(): Date }>';
 /** What generic types are looked at with. */
 const instances: Readonly<Record<string, string>> = {
+  Accounts: '<string>',
+  AccountsEffect: '<string>',
+  AccountsEvent: '<string>',
+  AccountsOptions: '<string>',
+  AccountsStore: '<string>',
   Awaitable: '<string>',
   NonEmpty: '<string>',
   Reach: '<string>',

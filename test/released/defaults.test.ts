@@ -1,13 +1,13 @@
 /** Whoever has left a setting out gets the value that each release gave. docs/reference/compatibility.md explains the
- *  exceptions. Not here: the defaults that the schema states (configuration.test.ts). @module */
+ *  exceptions. Not here: the defaults that the schema states (configuration.long.test.ts). @module */
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { createHub, createMemoryHubStore } from '../../machines/index.ts';
-import { Network } from '../hub/network.ts';
 import { defaultsOf, type Defaults } from './defaults.ts';
+import { defaultsOfHub } from './hub-defaults.ts';
 import { previous, withOwners, withWrappers } from './hub.ts';
-import { commits, root, type Commit } from './suites/commits.ts';
+import { commits, root, type Commit } from './history.ts';
 
 /** The store decides, and a store of these releases gives false (decision 0040). */
 const leftToStore = { 'config.strangersMayAsk': undefined, 'createServer.strangersMayAsk': undefined };
@@ -32,21 +32,6 @@ test.each(commits)('the defaults of %s differ from today only as listed', async 
   expect(Object.keys(then).length).toBeGreaterThan(100);
   expect(Object.fromEntries(different.map((path) => [path, today[path]]))).toStrictEqual(changed[commit] ?? {});
 });
-
-/** A hub exports no defaults, so this observes them. */
-async function defaultsOfHub(release: Pick<typeof previous, 'createHub' | 'createMemoryHubStore'>) {
-  const store = release.createMemoryHubStore();
-  const net = new Network({ store, persistent: () => true }, { createHub: release.createHub });
-  await net.hub.join('nurse', 'ball');
-  await net.hub.send({ room: 'ball' }, 'music');
-  const roomLogs = (await store.load('nurse')).messages.length === 0;
-  const sends = await Promise.allSettled(Array.from({ length: 1_100 }, () => net.hub.send({ user: 'paris' }, 'news')));
-  await net.cut((await net.connect('romeo'))[0]);
-  let resumptionSeconds = 0;
-  for (; net.hub.connectionsOf('romeo').length > 0; resumptionSeconds += 1) await net.advance(1_000);
-  await net.hub.stop();
-  return { roomLogs, resumptionSeconds, queueLimit: sends.filter(({ status }) => status === 'fulfilled').length };
-}
 
 test("a hub has the releases' defaults, but for the logs of 0.4.0", async () => {
   const today = await defaultsOfHub({ createHub, createMemoryHubStore });

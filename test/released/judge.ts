@@ -3,7 +3,7 @@
  *  (api.long.test.ts). @module */
 import { join } from 'node:path';
 import ts from 'typescript';
-import { comparable, parts, releasedModule, statementsOf, withoutIdentity } from './declarations.ts';
+import { comparable, parts, releaseOf, statementsOf, withoutIdentity } from './declarations.ts';
 import type { Released } from './declarations.ts';
 
 /** What is held against the release. */
@@ -63,7 +63,7 @@ export function judge(
     file: join(folder, `${candidate.name}.ts`),
   }));
   const release = join(folder, 'released.ts');
-  const releases = new Map([[release, comparable(releasedModule)]]);
+  const releases = new Map([[release, comparable(releaseOf('d809cb6').module)]]);
   for (const { name, against } of candidates) {
     if (against !== undefined) releases.set(join(folder, `${name}-released.ts`), comparable(against));
   }

@@ -3,8 +3,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Project } from '../package/installed.ts';
+import { withHistory } from './history.ts';
 import { projectOfThen } from './project.ts';
 
 let project: Project;
@@ -13,7 +14,7 @@ beforeAll(() => {
 }, 300_000);
 afterAll(() => project.remove());
 
-describe('programs of the release', () => {
+withHistory('programs of the release', () => {
   test.each([
     [
       "a loop and a store of one's own, which know every effect and operation of then and fail on any other, "

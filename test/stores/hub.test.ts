@@ -3,19 +3,16 @@ import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { createHub, createMemoryHubStore } from '../../machines/index.ts';
+import { createMemoryHubStore } from '../../machines/index.ts';
 import type { HubOwnership, HubRoomLogs, HubStore } from '../../machines/index.ts';
 import { checkHubStore } from '../../properties/index.ts';
 import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
-import { released } from '../released/hub.ts';
-import { sqliteStore } from '../released/programs/examples/hub-sqlite.ts';
 import { checkOddNames } from './hub-names.ts';
 
 test.each<[string, () => HubStore]>([
   ['memory', createMemoryHubStore],
   ['SQLite', () => sqliteHubStore(':memory:')],
-  ['the example of 0.3.0', () => sqliteStore(':memory:')],
 ])('%s keeps the contract', async (_, create) => {
   expect(await checkHubStore(create)).toEqual([]);
 });
@@ -46,22 +43,6 @@ test.each<[string, (store: HubStore) => Partial<HubStore & HubRoomLogs & HubOwne
 });
 
 test('SQLite keeps names that are no valid text', () => checkOddNames(sqliteHubStore(':memory:')));
-
-test('a file of 0.3.0 opens with its messages and statuses', async () => {
-  const file = join(temporaryFolder(), 'chat.db');
-  const old = released.createHub({ store: sqliteStore(file) });
-  await Promise.all([old.send({ user: 'romeo' }, 'kept'), old.setStatus('romeo', 'away')]);
-  const store = sqliteHubStore(file);
-  const hub = createHub({ store, restore: await old.stop() });
-  const frames: string[] = [];
-  hub
-    .accept('romeo', { send: (text) => frames.push(text), close() {} })
-    .receive('{"type":"hello","client":"a","attempt":1}');
-  await hub.settled();
-  expect([hub.statusOf('romeo'), frames[1]]).toEqual(['away', expect.stringContaining('"kept"')]);
-  await hub.stop();
-  store.close();
-});
 
 test('a new file is private, keeps what is open at its close, and another kind of file gets a clear error', async () => {
   const file = join(temporaryFolder(), 'hub.db');

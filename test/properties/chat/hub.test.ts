@@ -6,8 +6,7 @@ import { createHub, createMemoryHubStore } from '../../../machines/index.ts';
 import type { HubStore } from '../../../machines/index.ts';
 import { checkChat } from '../../../properties/index.ts';
 import type { ChatHost, TestedChat } from '../../../properties/index.ts';
-import { previous, released } from '../../released/hub.ts';
-import { adapter as previousAdapter } from '../../released/programs/examples/check-hub-adapter.ts';
+import { released } from '../../released/hub.ts';
 
 type Tested = Partial<example.Tested>;
 
@@ -51,12 +50,6 @@ describe('the hub', () => {
     const { failures, premises, report } = await checkChat((host) => adapter(host, tested), { runs: 60, burst });
     expect(failures, report).toEqual([]);
     expect(Object.keys(premises).filter((name) => premises[name as never] < 20)).toEqual([]);
-  });
-
-  test('holds with the client, the store and the adapter of 741f7705', { timeout: 120_000 }, async () => {
-    const check = (host: ChatHost) => previousAdapter(host, { ...previous, createHub });
-    const { failures, report } = await checkChat(check, { runs: 30, burst: 40 });
-    expect(failures, report).toEqual([]);
   });
 
   test('holds with the client of 0.3.0', async () => {

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { JsonTestResults } from 'vitest/reporters';
-import { root } from './commits.ts';
+import { root } from '../history.ts';
 
 export interface Outcome {
   readonly file: string;

@@ -1,16 +1,25 @@
 /** Which test files of each released commit run. One that several releases have runs once, as the oldest has it.
- *  @module */
+ *  All paths of tests are those in the releases. @module */
 import { createHash } from 'node:crypto';
 import { globSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { root } from './commits.ts';
+import { root } from '../history.ts';
 import { ImportGraph } from './imports.ts';
 import type { ReleasedTree } from './tree.ts';
 
 const of = (...paths: readonly string[]): RegExp => new RegExp(`^test/(${paths.join('|')})`);
 
 /** What programs call: the machines, the hub, `createServer`, the operations, the stores and `checkChat`. */
-const ofApi = of('machines/', 'embedded/', 'operations/', 'backend/', 'stores/', 'properties/chat/');
+const ofApi = of(
+  'machines/',
+  'hub/',
+  'account-host/',
+  'embedded/',
+  'operations/',
+  'backend/',
+  'stores/',
+  'properties/chat/',
+);
 
 /** Here a file runs although some of its tests use internal names. Those are left out as they fail. */
 const ofServer = of('embedded/', 'operations/', 'backend/');
@@ -46,19 +55,13 @@ function contentOf(graph: ImportGraph, test: string): readonly string[] {
   return [test, ...scenarios, ...examplesOf(graph, test)].map((file) => withoutImports(graph.textOf(file)));
 }
 
-/** The same with its helpers, since a helper can hide a break by passing a new option. */
-const wholeOf = (graph: ImportGraph, test: string): readonly string[] => [
-  ...contentOf(graph, test),
-  ...graph.reachedFrom(test).files.map((file) => withoutImports(graph.textOf(file))),
-];
-
 /** Chooses the files of one release after the other, the oldest first. */
 export class Selection {
   readonly #isWhole: boolean;
   readonly #today = new ImportGraph(root);
   readonly #chosen = new Set<string>();
 
-  /** @param isWhole false leaves out the tests of the protocol, the costly ones, and those that run today */
+  /** @param isWhole false leaves out the tests of the protocol, the costly ones, and those of today's examples */
   constructor(isWhole: boolean) {
     this.#isWhole = isWhole;
   }
@@ -77,10 +80,8 @@ export class Selection {
   }
 
   #runsToday(graph: ImportGraph, test: string): boolean {
-    const today = this.#today;
-    if (ofExamples.test(test))
-      return examplesOf(graph, test).every((file) => graph.textOf(file) === today.textOf(file));
-    return digestOf(wholeOf(graph, test)) === digestOf(wholeOf(today, test));
+    const isUnchanged = (file: string): boolean => graph.textOf(file) === this.#today.textOf(file);
+    return ofExamples.test(test) && examplesOf(graph, test).every(isUnchanged);
   }
 
   #isNew(digest: string): boolean {

@@ -4,7 +4,7 @@
  *  @module */
 import { cpSync, globSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { extract, root, type Commit } from './commits.ts';
+import { extract, root, type Commit } from '../history.ts';
 import { ImportGraph, isOfTests, type Import, type PublicName } from './imports.ts';
 
 /** Internal names with which tests make their input or read a result. They come from the release's own sources, as if
