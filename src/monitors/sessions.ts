@@ -10,7 +10,7 @@ import type { Core } from '../core/server.ts';
 import { priorityOf } from '../core/stanzas/stanza.ts';
 import { GoodbyeJudge } from '../judges/goodbye.ts';
 import { bareOf } from '../judges/presence.ts';
-import { isRoute, isSession } from './tags.ts';
+import { isLogin, isRoute, isSession } from './tags.ts';
 import { attributeIn, isOfOneAccount, unescaped } from './written.ts';
 
 /** One session, from resource binding until its route closes. Times are numbers of steps. */
@@ -28,6 +28,8 @@ export class Session {
   /** The last broadcast presence that its client sent has a negative priority. */
   isOptingOut = false;
   isCongested = false;
+  /** Stanzas wait for the end of its login (DESIGN D22). */
+  isLoggingIn = false;
   /** When its transport was last blocked or congested; Infinity while it is blocked. */
   blockedUntil = -1;
   isAcknowledging = false;
@@ -52,7 +54,11 @@ export class Session {
   /** Whether the core may rightly hold stanzas until this session's client does something, or a timer fires. */
   get isAwaited(): boolean {
     return (
-      this.connectedAt === Infinity || this.isCongested || this.isAdopted || this.unacknowledged + this.requests > 0
+      this.connectedAt === Infinity
+      || this.isCongested
+      || this.isLoggingIn
+      || this.isAdopted
+      || this.unacknowledged + this.requests > 0
     );
   }
 }
@@ -150,6 +156,7 @@ export class Sessions {
     else if (from === to) return;
     // The session that asks for its account's removal stays for the answer, and is owed no message.
     else if (machine === 'removal') for (const session of this.of(of)) this.#leave(session);
+    else if (machine === 'login') this.#noteLogin(this.#byJid.get(of), to);
     else if (machine === 'session' && !isSession(to, 'connected', 'resumable')) this.#leave(this.#byJid.get(of));
     else if (machine === 'route' && isRoute(to, 'closed')) this.#remove(this.#byJid.get(of));
   }
@@ -242,7 +249,7 @@ export class Sessions {
   }
 
   #begin(stream: string, event: 'bind.succeeded' | 'resume.succeeded'): void {
-    const jid = this.#core.standing(stream)[0]?.jid;
+    const { jid, states } = this.#core.standing(stream)[0] ?? {};
     if (jid === undefined) return;
     const resumed = event === 'resume.succeeded' ? this.#byJid.get(jid) : undefined;
     const session = resumed ?? this.#add(jid);
@@ -252,6 +259,12 @@ export class Sessions {
     session.isCongested = false;
     session.sequence = undefined;
     this.#byStream.set(stream, session);
+    this.#noteLogin(session, states?.['login']);
+  }
+
+  #noteLogin(session: Session | undefined, state: unknown): void {
+    if (session === undefined) return;
+    session.isLoggingIn = state !== undefined && isLogin(state, 'holdsBack');
     this.#changing.push(session);
   }
 

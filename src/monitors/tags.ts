@@ -3,6 +3,7 @@ import type { AnyStateMachine, TagsFrom } from 'xstate';
 import { nodesOf } from '../../machines/engine/interpreter.ts';
 import { deliveryMachine } from '../../machines/messages/delivery.ts';
 import { hasTag, pathOf } from '../../machines/engine/states.ts';
+import { loginMachine } from '../../machines/messages/login.ts';
 import { receiverMachine } from '../../machines/messages/receiver.ts';
 import { routeMachine } from '../../machines/route.ts';
 import { sessionMachine } from '../../machines/session.ts';
@@ -18,4 +19,5 @@ function tagsOf<M extends AnyStateMachine>(machine: M) {
 export const isSession = tagsOf(sessionMachine);
 export const isRoute = tagsOf(routeMachine);
 export const isDelivery = tagsOf(deliveryMachine);
+export const isLogin = tagsOf(loginMachine);
 export const isReceiver = tagsOf(receiverMachine);

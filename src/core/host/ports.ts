@@ -26,6 +26,7 @@ import { mayBeReturn } from '../messages/returned.ts';
 import { noteArrival } from '../messages/stall.ts';
 import { awaitReceipt, readStored, removeStored, retaining, writeStored } from '../messages/stored.ts';
 import { noteLeft } from '../messages/unreceived.ts';
+import { serialize } from '../xml/writer.ts';
 import { Effects } from './effects.ts';
 import { cancelTimer, startTimer } from './timers.ts';
 
@@ -71,8 +72,10 @@ export const portsOf = (host: Kernel): Kernel['ports'] => ({
   removeStored: (resource: Resource, removal) => removeStored(host, resource, removal),
   asideOf: (entry: Entry) => prepareAside(host, entry),
 
-  writeAgain(resource: Resource, { kind, xml }: WrittenMessage) {
-    write(host, resource, parcelAs(kind, xml));
+  writeAgain(resource: Resource, { kind, xml, at }: WrittenMessage) {
+    const message = parse(xml);
+    stamp(host, message, at);
+    write(host, resource, parcelAs({ ...kind, isDelayed: true }, serialize(message)));
     return resource.outbox?.state.context.sent ?? 0;
   },
   requeueEarly: (resource: Resource, early: EarlyMessage<WrittenMessage>) => requeueEarly(host, resource, early),
