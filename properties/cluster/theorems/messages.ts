@@ -53,7 +53,9 @@ export const durableFirst: ClusterTheorem = {
     return {
       see(event) {
         if (event.type !== 'acknowledged') return;
-        const { id = '', to = '' } = event.element.attrs;
+        const { id = '', to = '', type } = event.element.attrs;
+        // The answer to a ping of the server changes no roster.
+        if (type === 'result') return;
         const isKept = (): boolean =>
           event.element.name === 'iq'
             ? world.database.contents.roster(accountOf(event.who)).some(({ jid }) => jid === accountOf(id))
