@@ -159,6 +159,7 @@ const made: readonly string[] = [
   'AccountEvent',
   'AnyDeliveryEvent',
   'AccountsEvent',
+  'AnyAcknowledgedEvent',
   'BoshEvent',
   'ComponentEvent',
   'DirectedPresenceEvent',

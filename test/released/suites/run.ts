@@ -21,6 +21,8 @@ export async function runTests(folder: string, files: readonly string[]): Promis
   const test = {
     include: files,
     setupFiles: ['causes.js'],
+    // From 0.6.0 on, tests make their projects in this folder.
+    provide: { built: `${folder}-projects` },
     // One worker loads the package once.
     isolate: false,
     maxWorkers: 1,
