@@ -7,6 +7,7 @@
  *  @module */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { TraceError, decodeTrace, encodeTrace } from '../src/core/traces/trace.ts';
+import { listAllowances } from './allowances.ts';
 import { accountChecks } from './checker/account/check.ts';
 import { AccountSystem } from './checker/account/system.ts';
 import type { Check, CheckScope } from './checker/check.ts';
@@ -112,6 +113,7 @@ function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckS
   const isAccount = system instanceof AccountSystem;
   const seen = system instanceof Composed ? [...system.seen()] : isAccount ? [...system.witnesses].sort() : [];
   if (seen.length > 0) console.log(`  seen: ${seen.map(([what, times]) => `${what} ${times}`).join(', ')}`);
+  if (isAccount) console.log(`  allowances: ${listAllowances(system.allowances)}`);
   const counted = [found.states, found.transitions, found.depth] as const;
   for (const [broken, way] of found.broken) {
     const story = dialogue(isAccount ? storyOf(check, name, way, broken) : way);

@@ -1,13 +1,14 @@
 /** The two guarantees of Waystate. Four clients act at once, on two real servers and in three rooms. fast-check chooses
  *  what they are like and do (guarantees/history.ts) and the order of all packets and store requests, and shrinks what
- *  fails. Only what clients read is judged, each time that everything has come to rest. The exceptions are a
- *  negative priority (`hasOptedOut`), a dead connection (`detached`, `lost`), and filters, which no client here has.
+ *  fails. Only what clients read is judged, each time that everything has come to rest. Where less is demanded,
+ *  `allow` counts the case under a name of allowances.ts. No client here filters or fetches its messages.
  *
  *      npm run guarantees                  # both hold
  *      npm run guarantees -- --openfire    # both fail, where a route lasts only as long as presence
  *  @module */
 import fc from 'fast-check';
 import { test } from 'vitest';
+import type { Allowance } from './allowances.ts';
 import { Obligations, check } from './guarantees/check.ts';
 import { ROOMS, histories } from './guarantees/history.ts';
 import type { History } from './guarantees/history.ts';
@@ -35,16 +36,14 @@ export const first = (options?: ServersOptions) =>
     const one = await deliver(history, { ...options, scheduler });
     delivery.beginPlay('without presence');
     const other = await deliver(withoutPresence(history), { ...options, scheduler });
-    // Timing decides about a message that is not stored, if it races with a login, a logout or an opt-out.
-    for (const message of one.messages.filter((each) => isStored(each) || !each.hasRaced))
-      delivery
-        .expect(
-          'independent',
-          { id: message.id, to: message.user, taker: message.willing[0] },
-          usersWith(message, other),
-        )
-        .toEqual(usersWith(message, one));
-    fc.pre(delivery.hasAny); // A history that owes nothing doesn't count.
+    for (const message of one.messages) {
+      const subject = { id: message.id, to: message.user, taker: message.willing[0] };
+      // Timing decides about a message that is not stored, if it races with a login, a logout or an opt-out.
+      if (message.hasRaced && !isStored(message)) delivery.allow('raced', message.id);
+      else delivery.expect('independent', subject, usersWith(message, other)).toEqual(usersWith(message, one));
+    }
+    if (!delivery.hasAny) delivery.allow('empty-history');
+    fc.pre(delivery.hasAny);
   });
 
 /** At the end, whoever is away or has opted out by a negative priority logs in again, and sends no presence. */
@@ -55,7 +54,7 @@ const deliver = (history: History, options: ServersOptions): Promise<Rest> =>
     atRest(rest) {
       for (const message of rest.messages) arrives(message, rest);
       for (const session of rest.sessions) readsWhatWasSent(session, rest);
-      for (const session of rest.sessions.filter(isReachable)) readsCopies(session, rest);
+      for (const session of rest.sessions) readsCopies(session, rest);
     },
   });
 
@@ -67,17 +66,23 @@ const isStored = ({ type, to, user, content }: Message): boolean =>
 
 /** A message reaches the client that it names. Otherwise it reaches its user, as soon as a client can take it. */
 function arrives(message: Message, rest: Rest): void {
-  const { id, to, user, type, steady, willing } = message;
+  const { id, to, user, type, steady, willing, willingNicks } = message;
   const sessions = rest.sessions.filter((session) => session.user === user);
-  // A session that has lost its connection keeps what is for it alone, and what is not stored, until it resumes.
-  if (sessions.some(({ state, client }) => state === 'detached' && (client === to || !isStored(message)))) return;
-  const taker = isStored(message)
-    ? sessions.find(({ state, hasOptedOut }) => state === 'connected' && !hasOptedOut)?.client
-    : willing[0];
-  const isOwed = taker && (type === 'chat' || (to === user && (type === 'normal' || type === 'headline')));
+  const detached = sessions.filter(({ state }) => state === 'detached').map(({ client }) => client);
   const clients = readersOf(message, rest).map(({ client }) => client);
-  if (steady.includes(to)) delivery.expect('arrivals', { id, to }, clients).toContain(to);
-  else if (isOwed) delivery.expect('arrivals', { id, to: user, taker }, usersWith(message, rest)).toContain(user);
+  const allow = (name: Allowance): void => (clients.length > 0 ? undefined : delivery.allow(name, id));
+  if (detached.includes(to)) return allow('named-session');
+  if (steady.includes(to)) return delivery.expect('arrivals', { id, to }, clients).toContain(to);
+  if (type !== 'chat' && (to !== user || type === 'groupchat' || type === 'error')) return allow('no-recipient');
+  const connected = sessions.filter(({ state }) => state === 'connected');
+  const eligible = connected.filter(({ hasOptedOut }) => !hasOptedOut);
+  // A message that is not stored is owed to the sessions that were there when it came, also after their end.
+  const taker =
+    eligible.find(({ nick }) => isStored(message) || willingNicks.includes(nick))?.client
+    ?? (isStored(message) || detached.length > 0 ? undefined : willing[0]);
+  if (taker) delivery.expect('arrivals', { id, to: user, taker }, usersWith(message, rest)).toContain(user);
+  else if (eligible.length > 0) allow('later-login');
+  else allow(connected.length > 0 ? 'negative-priority' : detached.length > 0 ? 'connection-lost' : 'no-recipient');
 }
 
 /** Each message that a session reads was sent to its user just so, comes once, and comes in its sender's order. */
@@ -90,25 +95,32 @@ function readsWhatWasSent(session: Session, rest: Rest): void {
     const sent = rest.messages.find((each) => each.id === id && each.user === session.user);
     delivery.expect('unchanged', subject, contentOf(stanza)).toEqual(sent && contentOf(sent.stanza));
     delivery.expect('once', subject, read.filter(({ attrs }) => attrs.id === id).length).toBe(1);
-    if (sent === undefined || sent.type === 'error') continue;
+    if (sent === undefined) continue; // That has failed as `unchanged`.
     // A message comes late, and says so, if an opt-out has held it back or another session has had it first.
-    if (isDelayed(stanza) && (session.hasEverOptedOut || wasWithAnother(sent, session, rest))) continue;
+    const mayBeLate = isDelayed(stanza) && (session.hasEverOptedOut || wasWithAnother(sent, session, rest));
+    if (mayBeLate || sent.type === 'error') {
+      delivery.allow('out-of-order', sent.id, session.nick);
+      continue;
+    }
     const last = lastOf.get(sent.sender);
     if (last !== undefined) delivery.expect('in order', subject, sent.number).toBeGreaterThan(last);
     lastOf.set(sent.sender, sent.number);
   }
   // Without presence, a client gets nothing again at its next login, under the same name or a new one (T1.f).
-  for (const id of session.hasBeenAvailable ? [] : receivedBefore(session, rest))
-    delivery.expect('not again', { id, to: session }, knows(session, id)).toBe(false);
+  for (const id of receivedBefore(session, rest))
+    if (session.hasBeenAvailable) delivery.allow('kept-for-presence', id, session.nick);
+    else delivery.expect('not again', { id, to: session }, knows(session, id)).toBe(false);
 }
 
 /** A session reads what is said in its rooms. With carbons, it reads the chats of its user's other clients. */
 function readsCopies(session: Session, { messages, speeches }: Rest): void {
+  if (!isReachable(session)) return delivery.allow('connection-lost', session.nick);
   for (const { id } of speeches.filter(({ listeners }) => listeners.includes(session.nick)))
     delivery.expect('said in rooms', { id, to: session }, timesHeard(session, id)).toBe(1);
-  for (const { id, type, user, willing, withCarbons } of messages)
-    if (type === 'chat' && withCarbons.includes(session.nick) && (user !== session.user || willing.length > 0))
-      delivery.expect('carbons', { id, to: session }, knows(session, id)).toBe(true);
+  const chats = messages.filter(({ type, withCarbons }) => type === 'chat' && withCarbons.includes(session.nick));
+  for (const { id, user, willing } of chats)
+    if (user === session.user && willing.length === 0) delivery.allow('any-session', id, session.nick);
+    else delivery.expect('carbons', { id, to: session }, knows(session, id)).toBe(true);
 }
 
 export const farewell = new Obligations('welcomes', 'goodbyes of rooms', 'echoes', 'own goodbyes', 'closing tags');
@@ -120,7 +132,8 @@ export const second = (options?: ServersOptions, judge = isToldAll) =>
       ...options,
       scheduler,
       lastStep: (session) => (isOver(session) ? undefined : 'close'),
-      atRest: ({ sessions }) => sessions.filter(isReachable).forEach(judge),
+      atRest: ({ sessions }) =>
+        sessions.forEach((each) => (isReachable(each) ? judge(each) : farewell.allow('connection-lost', each.nick))),
     });
   });
 
@@ -129,8 +142,8 @@ function isToldAll(session: Session): void {
   for (const room of ROOMS) isTold(session, `${room}/${session.nick}`, answersOf(room, session));
   if (session.state === 'connected') return;
   // Only what comes before the closing tag counts as read. A stop sends none to a client that may resume.
-  if (session.state !== 'stopped' || !session.traits.includes('resumes'))
-    farewell.expect('closing tags', { to: session }, session.hasClosingTag).toBe(true);
+  if (session.state === 'stopped' && session.traits.includes('resumes')) farewell.allow('may-resume', session.nick);
+  else farewell.expect('closing tags', { to: session }, session.hasClosingTag).toBe(true);
   hasLeftAllRooms(session);
 }
 
@@ -163,6 +176,7 @@ function answersOf(room: string, session: Session): Answer[] {
   }
   if (session.state !== 'replaced' || owed.length === 0) return owed;
   // A replaced session waits for no room: one goodbye stands for all the answers that are still under way.
+  farewell.allow('replaced', session.nick, room);
   const answered = Math.max(0, presenceFrom(session, `${room}/${session.nick}`).length - 1);
   return [...owed.slice(0, -1).slice(0, answered), 'goodbyes of rooms'];
 }

@@ -75,6 +75,7 @@ async function playOne(history: History, name: string): Promise<[number, number]
   const counts = new Counts();
   const cited = new Set<string>();
   const found = await check(history, {
+    onAllowance: counts.onOutcome,
     onOutcome(theorem, outcome, excuse) {
       counts.onOutcome(theorem, outcome);
       if (excuse) cited.add(`  ${theorem.number} ${theorem.name}: ${outcome} (${describeFailure(excuse.failure)})`);

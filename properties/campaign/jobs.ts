@@ -126,7 +126,11 @@ function playGuarantees({ seed, runs }: GuaranteesJob): Finding[] {
 
 async function playServer(job: ServerJob, counts: Counts): Promise<Finding[]> {
   const { wrapCore, onOutcome, onTransition, onInterruption } = counts;
-  const options = { onOutcome, ...(job.isCounted === true && { wrapCore, onTransition, onInterruption }) };
+  const options = {
+    onOutcome,
+    onAllowance: onOutcome,
+    ...(job.isCounted === true && { wrapCore, onTransition, onInterruption }),
+  };
   const findings: Finding[] = [];
   for (let seed = job.seed; seed < job.seed + job.runs; seed += 1) {
     const history = drawnHistory(seed, job);

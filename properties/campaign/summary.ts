@@ -6,7 +6,7 @@ import { statements } from '../simulator/check.ts';
 import type { Counts } from '../simulator/coverage/counts.ts';
 import { allTheorems } from '../theorems.ts';
 import type { Campaign } from './campaign.ts';
-import { columns, outcomesOf, shareOf } from './tables.ts';
+import { columns, outcomesOf, reasonsOf, shareOf } from './tables.ts';
 
 /** The subject of each theorem of docs/reference/theorems.md. */
 const titles: Readonly<Record<string, string>> = {
@@ -53,6 +53,13 @@ function rowOf(number: string, parts: readonly Judged[]): string {
   return `  ${number.padEnd(5)}${columns([sum(cells), ...cells, share, compared])}  ${titles[number] ?? ''}`;
 }
 
+/** What the judges of a guarantee have excused, skipped and allowed, in lines of at most 120 columns (DESIGN D23). */
+function leftOutOf(counts: Counts, guarantee: string): string[] {
+  const parts = statements.filter(({ number }) => number.split('.')[0] === guarantee);
+  const text = `Left out of ${guarantee}: ${reasonsOf(counts, parts).join(', ') || 'nothing'}`;
+  return (text.match(/\S.{0,114}(,|$)/g) ?? []).map((line, index) => `${index === 0 ? '  ' : '    '}${line}`);
+}
+
 /** One row for each theorem, the numbers of histories, and the coverage. */
 export function summaryOf({ counts, played }: Campaign): string {
   const judged = judgedIn(counts);
@@ -66,6 +73,7 @@ export function summaryOf({ counts, played }: Campaign): string {
   return [
     '            owed  =  met + excused + skipped   judged   models  (obligations, and comparisons with models)',
     ...rows,
+    ...['T1', 'T2'].flatMap((number) => leftOutOf(counts, number)),
     `\nHistories: ${played.server} of the whole server, ${played.model} of models, ${played.core} of the core alone, `
       + `${played.cluster} of a cluster.`,
     `They have judged ${countOf(verdicts)} statements, and taken `

@@ -1,5 +1,7 @@
 /** What a campaign has judged, as the commands print it. Not here: what it has covered (../simulator/coverage).
  *  @module */
+import { allowanceNames } from '../allowances.ts';
+import type { Allowance } from '../allowances.ts';
 import type { Model } from '../models/model.ts';
 import type { Counts } from '../simulator/coverage/counts.ts';
 import { excuses } from '../simulator/excuses.ts';
@@ -29,9 +31,9 @@ export function outcomesOf(counts: Counts, theorem: Pick<Statement, 'name'>): [n
 /** For each theorem: what was owed, and how much of that was met, excused and skipped, each with its reasons. */
 export function obligationsOf(counts: Counts, theorems: readonly Pick<Statement, 'number' | 'name'>[]): string {
   const rows = theorems.flatMap((theorem) => {
-    const countOf = (name: Outcome): number => counts.outcomesOf(theorem, name);
+    const countOf = (name: Outcome | Allowance): number => counts.outcomesOf(theorem, name);
     const [met, excused, skipped] = outcomesOf(counts, theorem);
-    const listOf = (title: string, names: readonly Outcome[]): string[] => {
+    const listOf = (title: string, names: readonly (Outcome | Allowance)[]): string[] => {
       const reasons = names.flatMap((name) => (countOf(name) > 0 ? `${countOf(name)} ${name}` : []));
       return reasons.length > 0 ? [`${INDENT}${title}: ${reasons.join(', ')}`] : [];
     };
@@ -42,14 +44,23 @@ export function obligationsOf(counts: Counts, theorems: readonly Pick<Statement,
       ...(dead > 0 ? [`${INDENT}judged: ${alive} without dead connections, ${running} without crashes too`] : []),
       ...listOf('excused', excuseNames),
       ...listOf('skipped', skipNames),
+      ...listOf('allowances', allowanceNames),
     ];
   });
   return [
     '            owed  =  met + excused + skipped   judged',
     ...rows,
     '\n  docs/explanation/failure-model.md explains the excuses, and `npm run report -- --show skips` the skips.',
+    '  Allowances are counted beside the obligations, and properties/allowances.ts explains them.',
   ].join('\n');
 }
+
+/** The excuses, skips and allowances of some theorems together, such as `3 block`. */
+export const reasonsOf = (counts: Counts, theorems: readonly Pick<Statement, 'name'>[]): string[] =>
+  [...excuseNames, ...skipNames, ...allowanceNames].flatMap((name) => {
+    const count = theorems.reduce((total, theorem) => total + counts.outcomesOf(theorem, name), 0);
+    return count > 0 ? `${count} ${name}` : [];
+  });
 
 /** For each model: how often the server was compared with it. */
 export function modelsOf(counts: Counts, models: readonly Model[]): string {

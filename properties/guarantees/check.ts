@@ -4,6 +4,8 @@ import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Assertion } from 'vitest';
 import { bareOf } from '../../src/judges/presence.ts';
+import { listAllowances } from '../allowances.ts';
+import type { Allowance } from '../allowances.ts';
 import type { Ending } from '../story/narrator.ts';
 import { describe } from './history.ts';
 import type { History } from './history.ts';
@@ -21,6 +23,8 @@ export type Property = fc.IAsyncPropertyWithHooks<[History, fc.Scheduler]>;
 /** The obligations of one property, counted by kind. One that is judged at several rests counts once. */
 export class Obligations<Counted extends Kind> {
   readonly counts: Map<Counted, number>;
+  readonly allowances = new Map<Allowance, number>();
+  readonly #allowed = new Set<string>();
   readonly #judged = new Set<string>();
   #how = '';
   #last: Owed | undefined;
@@ -35,6 +39,14 @@ export class Obligations<Counted extends Kind> {
     if (!this.#judged.has(name)) this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
     this.#judged.add(name);
     return this.#assertion(kind, subject, actual);
+  }
+
+  /** Counts a case in which the judge demands nothing, or less than usual.
+   *  @param about the ids and nicks that tell it from the others of its play */
+  allow(allowance: Allowance, ...about: string[]): void {
+    const name = [allowance, ...about].join(' ');
+    if (!this.#allowed.has(name)) this.allowances.set(allowance, (this.allowances.get(allowance) ?? 0) + 1);
+    this.#allowed.add(name);
   }
 
   /** Asserts that a list of faults is empty. That doesn't count, since a server that does nothing has none. */
@@ -64,6 +76,7 @@ export class Obligations<Counted extends Kind> {
     this.#how = how;
     this.#last = undefined;
     this.#judged.clear();
+    this.#allowed.clear();
   }
 }
 
@@ -97,7 +110,8 @@ export async function check(
   plainer?: Property,
   runs = Number(WAYSTATE_RUNS),
 ): Promise<void> {
-  const { counts } = obligations;
+  const { counts, allowances } = obligations;
+  allowances.clear();
   for (const kind of counts.keys()) counts.set(kind, 0);
   print(`${expect.getState().currentTestName}\n  `);
   for (const each of [whole, plainer]) each?.beforeEach(() => obligations.beginPlay()).afterEach(() => print('.'));
@@ -120,7 +134,8 @@ export async function check(
     const untold = [...describe(history), error.message].map((line) => `  ${line}`).join('\n');
     throw new Error(`${titleOf(details)}\n${story ?? untold}`);
   }
-  print(`  obligations judged: ${[...counts].map(([kind, count]) => `${count} ${kind}`).join(', ')}\n\n`);
+  print(`  obligations judged: ${[...counts].map(([kind, count]) => `${count} ${kind}`).join(', ')}\n`);
+  print(`  allowances (properties/allowances.ts): ${listAllowances(allowances)}\n\n`);
   const unjudged = [...counts.keys()].filter((kind) => counts.get(kind) === 0);
   if (unjudged.length === counts.size || (unjudged.length > 0 && runs >= HISTORIES_FOR_ALL_KINDS))
     throw new Error(`No obligation was judged of: ${unjudged.join(', ')}`);

@@ -99,6 +99,15 @@ const exitAfterBurst = fc
     { by: PHONE, does },
   ]);
 
+/** A message that is not stored must cross the loss of the connection that presence has chosen. */
+const alertAmidLoss = fc
+  .constantFrom({ type: 'headline', content: 'text' } as const, { type: 'chat', content: 'no-store' } as const)
+  .map((kind): Step[] => [
+    { by: PHONE, does: 'available', priority: 1 },
+    { by: PHONE, does: 'disconnect' },
+    ...CLIENTS.slice(1).map((sender): Step => ({ by: sender, does: 'message', to: bareOf(PHONE), ...kind })),
+  ]);
+
 /** Two steps that are nearly always drawn together, and that shrinking can part. */
 function separable(pair: fc.Arbitrary<Step[]>): fc.Arbitrary<Step[]> {
   const isKept = fc.option(fc.constant(true), { freq: 100, nil: false });
@@ -122,6 +131,7 @@ export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> 
   const round = fc.oneof(
     { weight: 7, arbitrary: fc.array(steps, { maxLength: 12 }).map((lists) => lists.flat()) },
     fc.tuple(stop),
+    { weight: mostly === 'messages' ? 2 : 0, arbitrary: alertAmidLoss },
   );
   return fc
     .record({

@@ -34,6 +34,8 @@ export interface Message extends MessageStep, Sent {
   /** The user's clients that had one session throughout the message's round, and those of them without an opt-out. */
   readonly steady: readonly string[];
   readonly willing: readonly string[];
+  /** The sessions of the willing clients, by their nicks. */
+  readonly willingNicks: readonly string[];
   /** The other sessions of its sender and its recipient that had carbons throughout that round, by their nicks. */
   readonly withCarbons: readonly string[];
   /** In that round a session of the user began, ended or was detached, or changed its opt-out. */
@@ -110,9 +112,11 @@ function circumstancesOf({ by, to }: MessageStep, before: Rest, round: readonly 
   });
   const own = all.filter(({ user }) => user === bareOf(to));
   const others = all.filter(({ client, user }) => client !== by && (user === bareOf(to) || user === bareOf(by)));
+  const willing = own.filter(({ isSame, hasOptedOut }) => isSame && !hasOptedOut);
   return {
     steady: own.filter(({ isSteady }) => isSteady).map(({ client }) => client),
-    willing: own.filter(({ isSame, hasOptedOut }) => isSame && !hasOptedOut).map(({ client }) => client),
+    willing: willing.map(({ client }) => client),
+    willingNicks: willing.map(({ nick }) => nick),
     withCarbons: others
       .filter(({ isSteady, traits }) => isSteady && traits.includes('carbons'))
       .map(({ nick }) => nick),

@@ -1,6 +1,7 @@
 /** The ledger of one theorem in one history. What clients send and read creates obligations and discharges them. One
  *  that is unmet at its deadline is a violation, unless an excuse of its theorem cites a failure that has touched it.
  *  @module */
+import type { Allowance } from '../allowances.ts';
 import { excuses } from './excuses.ts';
 import type { Excuse, ExcuseName } from './excuses.ts';
 import type { FailureKind, Failures } from './failures.ts';
@@ -37,6 +38,7 @@ export type Outcome = 'judged' | ExcuseName | Skip;
 export interface LedgerListener {
   settled(outcome: Outcome, excuse?: Excuse): void;
   violated(fault: string): void;
+  allowed?(allowance: Allowance): void;
 }
 
 /** What a ledger needs to know of its theorem. */
@@ -46,7 +48,7 @@ interface Terms {
 }
 
 /** Where the verdicts of one statement go. Each obligation is met, excused, skipped or violated. */
-export type Ledger = Pick<Obligations, 'check' | 'expect' | 'skip'>;
+export type Ledger = Pick<Obligations, 'check' | 'expect' | 'skip' | 'allow'>;
 
 export class Obligations {
   readonly #theorem: Terms;
@@ -71,6 +73,11 @@ export class Obligations {
   /** Counts an obligation that gets no verdict. */
   skip(reason: Skip): void {
     this.#listener.settled(reason);
+  }
+
+  /** Counts a case in which nothing is owed, or not yet, or less than usual. It settles no obligation. */
+  allow(allowance: Allowance): void {
+    this.#listener.allowed?.(allowance);
   }
 
   /** Skips an obligation for the first of these reasons that holds.

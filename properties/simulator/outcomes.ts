@@ -4,7 +4,7 @@ import { bareOf } from '../../src/judges/presence.ts';
 import type { Context } from '../specification/context.ts';
 import { outageOf } from '../specification/custody.ts';
 import type { Tracked } from '../specification/custody.ts';
-import { mayFindNobody, mayFindSomebody } from '../specification/reach.ts';
+import { hasFallback, mayBeUnread, mayFindNobody, mayFindSomebody } from '../specification/reach.ts';
 import type { Session } from '../specification/sessions.ts';
 import type { Message } from './client/session.ts';
 import { DISTURBING } from './failures.ts';
@@ -79,16 +79,17 @@ function obstacleOf(world: World, context: Context, tracked: Tracked): Skip | un
   });
 }
 
-/** The same for a message that doesn't wait: it is lost with the session that presence has chosen. */
+/** The same for a message that doesn't wait: it is lost with its sessions, unless another has stayed. */
 function raceOf(context: Context, tracked: Tracked): Skip | undefined {
   const { sessions } = context;
   const { message, account, itself } = tracked;
   const statesOf = (session: Session) => session.statesIn((itself.arrived ?? sessions.rest).step, Infinity);
   const own = sessions.of(account).filter((session) => statesOf(session).some(({ route }) => route !== 'ended'));
   if (!mayFindSomebody(context, tracked) && !own.some((session) => !sessions.isResponsive(session))) return undefined;
+  const mayBeLost = !hasFallback(context, tracked) || mayBeUnread(context, tracked);
   return firstOf({
-    'session-ended': own.some(({ latest }) => latest.route === 'ended'),
-    'not-reading': own.some((session) => !sessions.isResponsive(session)),
+    'session-ended': mayBeLost && own.some(({ latest }) => latest.route === 'ended'),
+    'not-reading': mayBeLost && own.some((session) => !sessions.isResponsive(session)),
     inactive: message.isChatState && own.flatMap(statesOf).some(({ isActive }) => !isActive),
     race: mayFindNobody(context, tracked),
   });

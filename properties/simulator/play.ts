@@ -1,5 +1,6 @@
 /** Plays one history and judges it: the acts; then healing, as in the liveness mode of TigerBeetle's simulator; a last
  *  login of every account; and everybody's leaving. @module */
+import type { Allowance } from '../allowances.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { readRemoval } from '../../src/core/accounts/stored-removal.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
@@ -53,6 +54,7 @@ export interface PlayOptions extends Wrappers {
   readonly theorems: readonly Theorem[];
   /** Told of each obligation that is met, excused or skipped. */
   readonly onOutcome?: (theorem: Statement, outcome: Outcome, excuse?: Excuse) => void;
+  readonly onAllowance?: (theorem: Statement, allowance: Allowance) => void;
   readonly watch?: (world: World, context: Context) => Watcher;
 }
 
@@ -85,6 +87,7 @@ class Run {
     const ledgerOf = (theorem: Theorem): Obligations =>
       new Obligations(theorem, world.failures, {
         settled: (outcome, excuse) => options.onOutcome?.(theorem, outcome, excuse),
+        allowed: (allowance) => options.onAllowance?.(theorem, allowance),
         violated: (fault) => {
           const after = world.failures.all.findLast(({ kind }) => kind !== 'connection')?.kind;
           this.violation ??= { theorem, fault, after };

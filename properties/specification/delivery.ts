@@ -1,5 +1,6 @@
 /** Liveness of messages: an accepted one is read or returned, soon, and at the latest after healing. Spec: RFC 6121
  *  §8.5, XEP-0160, XEP-0198 §4. Not here: which losses are permitted (custody.ts). @module */
+import type { Allowance } from '../allowances.ts';
 import { citing, lostIn } from '../simulator/excuses.ts';
 import type { Excuse } from '../simulator/excuses.ts';
 import type { Skip } from '../simulator/skips.ts';
@@ -71,7 +72,8 @@ function judge(context: Context, ledger: Ledger, tracked: Tracked, fault: string
 function mayKeep(context: Context, tracked: Tracked, keeper: Session, reader: Session): boolean {
   const { message, account, itself, number, sender } = tracked;
   const isStalled = context.sessions.isStalled(keeper);
-  if (!isStalled && keeper.latest.route !== 'detached') return false;
+  // A detached session keeps only what names it. Any other message it has because of its presence.
+  if (!isStalled && (keeper.latest.route !== 'detached' || keeper.jid !== message.to)) return false;
   // Only a client that comes later takes a message over, and only one that would not be bounced (decision 0036).
   const isArchived = message.isLasting && context.premises.hasArchive && itself.failureOf('store') === undefined;
   const isForAny = message.to === account || message.type === 'chat' || isArchived;
@@ -114,21 +116,30 @@ function hasWaited({ premises, sessions }: Context, { message, itself }: Tracked
   );
 }
 
-/** Whether a client is there for a message, or its sender for the error, and nothing may hold it up. */
-function isDue(context: Context, tracked: Tracked, isOwed: (session: Session) => boolean): boolean {
+/** Why a message may still wait; undefined if a client is there for it, or its sender for the error. */
+function waitOf(context: Context, tracked: Tracked, isOwed: (session: Session) => boolean): Allowance | undefined {
   const { premises, sessions, custodies } = context;
   const { message, account, itself, sender, isAccepted } = tracked;
-  if (isAccepted !== true || !premises.failures.isHealed([message.from, message.to], sessions.rest.at)) return false;
-  if (itself.copies.some((copy) => copy.isFlushed === true && custodies.isInSocket(copy))) return false;
+  if (isAccepted !== true || !premises.failures.isHealed([message.from, message.to], sessions.rest.at))
+    return 'under-way';
+  if (itself.copies.some((copy) => copy.isFlushed === true && custodies.isInSocket(copy))) return 'connection-lost';
   const own = sessions.of(account);
-  // Stored messages are pushed to nobody while a client fetches them (XEP-0013 §2.2).
-  if (itself.isStored && own.some(({ isFetching, latest }) => isFetching && latest.route === 'connected')) return false;
+  // Unreceived stored messages are pushed to nobody while a client fetches them (XEP-0013 §2.2).
+  if (itself.isStored && own.some(({ isFetching, latest }) => isFetching && latest.route === 'connected'))
+    return 'fetching';
+  const isAnyAway = own.some((session) => sessions.isStalled(session) || session.latest.route === 'detached');
   if (mayBeReturned(context, tracked)) {
-    const mayHold = (session: Session): boolean => sessions.isStalled(session) || session.latest.route === 'detached';
-    return sender !== undefined && sessions.isResponsive(sender) && !own.some(mayHold);
+    if (sender === undefined || !sessions.isResponsive(sender)) return 'sender-away';
+    return isAnyAway ? 'connection-lost' : undefined;
   }
   const isKeptFrom = (reader: Session): boolean => own.some((keeper) => mayKeep(context, tracked, keeper, reader));
-  return own.some((session) => sessions.isResponsive(session) && isOwed(session) && !isKeptFrom(session));
+  const readers = own.filter((session) => sessions.isResponsive(session));
+  const free = readers.filter((session) => !isKeptFrom(session));
+  if (free.some(isOwed)) return undefined;
+  if (free.some(({ latest }) => isEligible(latest))) return 'login-wait';
+  if (own.some(({ jid, latest }) => jid === message.to && latest.route === 'detached')) return 'named-session';
+  if (isAnyAway) return 'connection-lost';
+  return readers.length > 0 ? 'negative-priority' : 'no-recipient';
 }
 
 /** Whether a stored message was written to a session that had no available presence. */
@@ -141,14 +152,15 @@ function isStoredReadWithoutPresence({ itself }: Tracked, { session, written }: 
 export function judgePromptness(context: Context, tracked: Tracked, isLast: boolean): boolean {
   const { ledgers } = context;
   const [first] = tracked.itself.readings;
-  if (isSettled(tracked) || isLast || isDue(context, tracked, (session) => isThere(tracked, session))) {
+  if (isSettled(tracked) || isLast || !waitOf(context, tracked, (session) => isThere(tracked, session))) {
     judge(context, ledgers.promptness, tracked, 'waits, though a client is there for it');
     if (first !== undefined && isStoredReadWithoutPresence(tracked, first)) ledgers.stored.check(false);
     return true;
   }
-  if (!isDue(context, tracked, (session) => hasWaited(context, tracked, session))) return false;
-  judge(context, ledgers.stored, tracked, 'waits for the presence of a client that is there for it');
-  return true;
+  const wait = waitOf(context, tracked, (session) => hasWaited(context, tracked, session));
+  if (wait !== undefined) ledgers.stored.allow(wait);
+  else judge(context, ledgers.stored, tracked, 'waits for the presence of a client that is there for it');
+  return wait === undefined;
 }
 
 /** Judges a message once all failures have healed, and each account has had an available client. */
@@ -177,7 +189,8 @@ function judgeAside(context: Context, tracked: Tracked): void {
   const { message, account, itself } = tracked;
   const hadPresence = ({ spans }: Session): boolean => spans.some(({ state }) => state.priority !== undefined);
   const [first] = itself.readings;
-  if (message.to !== account || message.from === account || first === undefined || hadPresence(first.session)) return;
+  if (first === undefined || hadPresence(first.session)) return;
+  if (message.to !== account || message.from === account) return ledgers.aside.allow('not-kept');
   const isForUser = ({ session }: Copy): boolean =>
     sessions.of(account).some((each) => each.jid === session.jid && hadPresence(each));
   if (itself.readings.some(isForUser)) return ledgers.aside.check(false);

@@ -75,9 +75,10 @@ export function judgeLaterLogins(context: Context, tracked: Tracked): void {
     );
     if (first === undefined) continue;
     const again = readings.find(({ session }) => session === later);
-    if (later.statesIn(0, again?.written.step ?? Infinity).some(isAvailable)) continue;
+    const wasAvailable = later.statesIn(0, again?.written.step ?? Infinity).some(isAvailable);
     const fault = again && `${message.name} is read by ${first.session.name}, and again by ${later.name}`;
-    context.ledgers.laterLogins.check(fault, () => citing('repeated', doubtOf(context, tracked, first)));
+    if (wasAvailable) context.ledgers.laterLogins.allow('kept-for-presence');
+    else context.ledgers.laterLogins.check(fault, () => citing('repeated', doubtOf(context, tracked, first)));
   }
 }
 

@@ -1,6 +1,7 @@
 /** The first guarantee. A server decides about a message at some step after its arrival, by the states that the
  *  recipient's sessions have then. Each decision that is right for a possible state is allowed, and no other. Spec: RFC
  *  6121 §8.5. Not here: which of several sessions is chosen (choice.ts). @module */
+import type { Allowance } from '../allowances.ts';
 import { lostIn } from '../simulator/excuses.ts';
 import type { Excuse } from '../simulator/excuses.ts';
 import { firstOf } from '../simulator/skips.ts';
@@ -83,24 +84,35 @@ function isRead({ sessions }: Context, { message, account, itself }: Tracked): b
 
 /** Whether a session that may get a message has been eligible since it arrived. The message then outlasts the session
  *  that was chosen first, whatever its type (DESIGN D20). A chat state for one session was never a matter of choice. */
-const hasFallback = ({ sessions }: Context, { message, account, itself }: Tracked): boolean =>
+export const hasFallback = ({ sessions }: Context, { message, account, itself }: Tracked): boolean =>
   isForAnySession(message)
-  && !(message.isChatState && message.to !== account)
+  && !(message.isChatState && sessions.of(account).some(({ jid }) => jid === message.to))
   && sessions.of(account).some((session) => session.statesIn(itself.arrived?.step ?? 0, Infinity).every(isEligible));
 
-/** Whether the server may have yet to decide about a message, or a client to read it. */
-function isUnderWay(context: Context, tracked: Tracked): boolean {
-  const { premises, sessions, custodies } = context;
-  const { message, account, itself, isAccepted } = tracked;
-  if (isRead(context, tracked) || itself.diverted !== undefined) return false;
-  if (itself.arrived !== undefined && mayFindNobody(context, tracked)) return false;
-  return (
-    isAccepted !== true
-    || !premises.failures.isHealed([message.from, message.to], sessions.rest.at)
-    || sessions.of(account).some((session) => sessions.isStalled(session))
-    || itself.copies.some((copy) => custodies.isInSocket(copy))
-    || (!message.isDurable && sessions.of(account).some(({ latest }) => latest.route === 'detached'))
-  );
+/** Whether a client that has stopped reading may have a message, while its server still has the connection. */
+export const mayBeUnread = ({ sessions, custodies }: Context, { account, itself }: Tracked): boolean =>
+  sessions.of(account).some((session) => sessions.isStalled(session))
+  || itself.copies.some((copy) => custodies.isInSocket(copy));
+
+/** Why the server may have yet to decide about a message, or a client to read it. */
+function postponementOf(context: Context, tracked: Tracked): Allowance | undefined {
+  const { premises, sessions } = context;
+  const { message, itself, isAccepted } = tracked;
+  if (isRead(context, tracked) || itself.diverted !== undefined) return undefined;
+  if (itself.arrived !== undefined && mayFindNobody(context, tracked)) return undefined;
+  if (isAccepted !== true || !premises.failures.isHealed([message.from, message.to], sessions.rest.at))
+    return 'under-way';
+  return mayBeUnread(context, tracked) ? 'connection-lost' : undefined;
+}
+
+/** Why a message can't have found a recipient. */
+function absenceOf({ sessions }: Context, { message, account, itself }: Tracked): Allowance {
+  const own = sessions.of(account).filter(({ jid }) => jid === message.to || isForAnySession(message));
+  const withRoute = (route: State['route']): Session[] =>
+    own.filter((each) => each.statesIn((itself.arrived ?? sessions.rest).step).some((state) => state.route === route));
+  if (withRoute('detached').some(({ jid }) => jid === message.to)) return 'named-session';
+  if (withRoute('detached').length > 0) return 'connection-lost';
+  return withRoute('connected').length > 0 ? 'negative-priority' : 'no-recipient';
 }
 
 /** Why a message that has not reached its recipient gets no verdict. */
@@ -132,12 +144,16 @@ function skipOf(context: Context, tracked: Tracked): Skip | undefined {
 export function judgeReach(context: Context, tracked: Tracked, isLast: boolean): boolean {
   const { premises, ledgers } = context;
   const { message, itself, error } = tracked;
-  if (!isLast && isUnderWay(context, tracked)) return false;
-  if (itself.holder === undefined || !mayFindSomebody(context, tracked)) return true;
+  const postponement = isLast ? undefined : postponementOf(context, tracked);
+  if (postponement !== undefined || itself.holder === undefined || !mayFindSomebody(context, tracked)) {
+    ledgers.reach.allow(postponement ?? (itself.holder === undefined ? 'under-way' : absenceOf(context, tracked)));
+    return postponement === undefined;
+  }
   const isDelivered =
     isRead(context, tracked)
     && itself.copies.some(({ written }) => written.step <= (itself.diverted?.step ?? Infinity));
   const isAllowed = isDelivered || (itself.arrived !== undefined && mayFindNobody(context, tracked));
+  if (isAllowed && !isDelivered) ledgers.reach.allow('raced');
   const skip = isAllowed ? undefined : skipOf(context, tracked);
   const outcome = itself.isStored ? 'is stored' : error.holder === undefined ? 'is not read' : 'is bounced';
   const outage = itself.isHandedOver ? undefined : outageOf(premises, message);
@@ -152,7 +168,7 @@ export function judgeReach(context: Context, tracked: Tracked, isLast: boolean):
  *  presence waits for the store. */
 function judgeFirstPresence({ premises, sessions, ledgers }: Context, tracked: Tracked, arrival: number): void {
   const { message, account, itself } = tracked;
-  if (message.to !== account || !message.isDurable) return;
+  if (message.to !== account) return;
   const own = sessions.of(account);
   for (const session of own) {
     const { latest, presence, name } = session;
@@ -163,10 +179,11 @@ function judgeFirstPresence({ premises, sessions, ledgers }: Context, tracked: T
     );
     const isHigher = ({ route, priority = -1 }: State): boolean =>
       route !== 'ended' && priority > (latest.priority ?? 0);
-    if (!isPending || !isOnly || !isAvailable(latest)) continue;
+    if (!isPending || !isAvailable(latest)) continue;
     if (own.some((other) => other.statesIn(arrival, Infinity).some(isHigher))) continue;
     const hasRead = itself.readings.some((copy) => copy.session === session && copy.item.form !== 'carbon');
-    if (hasRead) ledgers.firstPresence.check(false);
+    if (!message.isDurable || !isOnly) ledgers.firstPresence.allow('any-session');
+    else if (hasRead) ledgers.firstPresence.check(false);
     else if (sessions.isStalled(session)) ledgers.firstPresence.skip('not-reading');
     else if (session.isPresenceRefused || itself.failureOf('store') !== undefined)
       ledgers.firstPresence.skip('failure');

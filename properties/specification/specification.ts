@@ -62,8 +62,9 @@ export class Specification {
       if (fault !== false) context.ledgers.reach.check(fault);
     }
     for (const tracked of isLast ? context.custodies.all.values() : []) {
-      if (!tracked.message.isFromProgram && context.premises.accounts.includes(tracked.account))
-        judgeChoice(context, tracked);
+      if (!context.premises.accounts.includes(tracked.account)) continue;
+      if (tracked.message.isFromProgram) context.ledgers.choice.allow('any-session');
+      else judgeChoice(context, tracked);
     }
   }
 }

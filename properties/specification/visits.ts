@@ -95,7 +95,8 @@ export class Visits {
     const isResumable = counting?.token !== undefined;
     const isSuspended = isResumable && session.stopped?.connection === connection;
     const goesOn = isSuspended ? premises.savesSessions : isResumable && visitor.closed === undefined;
-    if (visitor.hasClosingTag || goesOn) return;
+    if (visitor.hasClosingTag) return;
+    if (goesOn) return ledgers.goodbye.allow('may-resume');
     const pace = sessions.paceOf(connection);
     if (now.isCut === true) return ledgers.goodbye.skip('dead-connection');
     if (pace === 'stopped') return ledgers.goodbye.skip('not-reading');
@@ -106,6 +107,7 @@ export class Visits {
       ? citing('slow-reader', { kind: 'connection', at: name, from: sessions.rest.at, until: releasedAt })
       : citing('in-memory', premises.failures.find(['crash'], [jid], releasedAt, now.at + 1));
     // At a stop a client that may resume gets no closing tag, at which it would forget its session.
+    if (isSuspended) ledgers.goodbye.allow('may-resume');
     if (isSuspended) this.#judgeGoodbyes(session, visitor, excuse);
     else ledgers.goodbye.check(`${name} keeps reading, and its connection ends without the closing tag`, () => excuse);
   }
@@ -125,7 +127,8 @@ export class Visits {
     const { name, jid, latest, presence, isPresenceRefused } = session;
     if (visitor.closed !== undefined || session.isDismissed) visitor.drainingSince ??= now.at;
     this.#judgeDrain(session, visitor, now, session.released !== undefined);
-    if (!sessions.isResponsive(session)) return;
+    if (latest.route === 'ended') return;
+    if (!sessions.isResponsive(session)) return ledgers.echo.allow('connection-lost');
     const state = latest.priority === undefined ? 'unavailable' : 'available';
     if (presence !== undefined && visitor.wasInvisible) ledgers.echo.skip('invisible');
     else if (presence !== undefined) {

@@ -94,6 +94,7 @@ export class Host {
       availableUpTo: 0,
       eligibleUpTo: 0,
       unstored: [],
+      unstoredForUser: [],
       overtaken: [],
       settled: upTo(world.accepted).filter(isSettled),
       ...(bindsByIq && { login: 'silent' }),
@@ -189,6 +190,7 @@ export class Host {
       client.eligibleUpTo = world.accepted;
       if (isAvailable(client)) client.availableUpTo = world.accepted;
     }
+    for (const client of world.clients) if (!isEligible(client)) client.unstoredForUser = [];
     const { effects, ignored, isIdle } = this.#step(event);
     for (const effect of effects) this.#perform(effect, event, unstored);
     for (const effect of effects) if (effect.type === 'closeRoute') this.judge.closed(effect.session);
@@ -216,6 +218,7 @@ export class Host {
     } else if (effect.type === 'return' || effect.type === 'drop') {
       shown.push(`m${effect.message} is ${effect.type === 'drop' ? 'dropped' : 'returned'}`);
       if (effect.type === 'drop' || effect.message !== unstored) judge.withhold(effect.message, effect.type, event);
+      else this.#verdict('T1.a reach', 'store-failed');
       world.refused = union(world.refused, [effect.message]);
     } else if (effect.type === 'reportOverflow') {
       shown.push(`${effect.session} is ended, since too much waits for it`);

@@ -1,6 +1,7 @@
 /** What must hold of an account, judged by what its clients read and its store holds. It shares no code with the rules
  *  of delivery. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0198 §4, DESIGN D10, D17, D19, D20. @module */
 import type { AccountEvent } from '../../../machines/index.ts';
+import type { Allowance } from '../../allowances.ts';
 import type { AccountScope, Message } from './scope.ts';
 import { hasReceived, isAvailable, isEligible, isLive, isOpen, isRequeued, union, upTo } from './world.ts';
 import type { Client, World } from './world.ts';
@@ -16,7 +17,8 @@ export const commonStatements = {
     + 'opted out ever since it came. A session that has ended gets none (RFC 6121 §8.5).',
   'T1.e no wait for presence':
     'Once the store has answered and the waits are over, some client has received each message that a connected client '
-    + 'can take. One that names a detached session may wait for it, and so may one that is never stored (DESIGN D17).',
+    + 'can take. One that names a detached session may wait for it. One that is never stored is not owed to a '
+    + 'client that logs in or opts in later (DESIGN D17, D23).',
   'T3 nothing lost':
     'When all sessions have ended, each message is received, stored, returned or dropped, and the account is idle. '
     + 'A message that can be stored is never dropped (DESIGN D7).',
@@ -53,8 +55,8 @@ export const exactStatements = {
 
 export type Statement = keyof typeof commonStatements | keyof typeof exactStatements;
 
-/** Told whenever the premise of a statement occurs. */
-export type Verdict = (statement: Statement, holds: boolean) => void;
+/** Told whenever the premise of a statement occurs: whether it holds, or why it need not. */
+export type Verdict = (statement: Statement, holds: boolean | Allowance) => void;
 
 const isStorable = ({ type, isChatState = false }: Message): boolean =>
   !isChatState && (type === 'chat' || type === 'normal');
@@ -65,6 +67,12 @@ const isForUser = ({ type, to }: Message): boolean =>
 
 const canTake = (client: Client, message: Message): boolean =>
   (isLive(client) && client.resource === message.to) || (isEligible(client) && isForUser(message));
+
+/** Why no connected client can take a message for the user. */
+function absenceOf(clients: readonly Client[]): Allowance {
+  if (clients.some(isEligible)) return 'connection-lost';
+  return clients.some(isLive) ? 'negative-priority' : 'no-recipient';
+}
 
 const shareOrder = (one: Message, other: Message): boolean =>
   one.from === other.from && (one.type === 'error') === (other.type === 'error');
@@ -85,6 +93,9 @@ export class Judge {
     const message = this.#message(number);
     const named = this.#world.clients.find((client) => isLive(client) && client.resource === message.to);
     if (named !== undefined && !isStorable(message)) named.unstored = [...named.unstored, number];
+    if (named === undefined && !isStorable(message) && isForUser(message))
+      for (const client of this.#world.clients.filter(isEligible))
+        client.unstoredForUser = [...client.unstoredForUser, number];
   }
 
   /** A message is about to be written. */
@@ -97,7 +108,7 @@ export class Judge {
     if (client.written.length > 0) {
       this.#verdict('T3 once in a session', !client.written.includes(number));
       const isLate = client.written.some((other) => other > number && shareOrder(message, this.#message(other)));
-      this.#verdict('T4 order', !isLate || (isDelayed && !client.overtaken.includes(number)));
+      this.#verdict('T4 order', !isLate || (isDelayed && !client.overtaken.includes(number) && 'out-of-order'));
     }
     const isOvertaken = (earlier: number): boolean =>
       !client.written.includes(earlier) && !this.#mayOvertake(client, message, earlier);
@@ -107,7 +118,7 @@ export class Judge {
         (other) => other !== client && other.resource === this.#message(earlier).to && this.#holds(other, earlier),
       );
     this.#world.bypassed = union(this.#world.bypassed, upTo(number - 1).filter(awaitsNamed));
-    if (failures > 0) return;
+    if (failures > 0) return this.#verdict('T3 receipts last', 'store-failed');
     if (client.settled.length > 0) this.#verdict('T3 receipts last', !client.settled.includes(number));
     const names = new Set(clients.map(({ resource }) => resource)).size;
     const before = clients.flatMap(({ written }) => written);
@@ -120,15 +131,15 @@ export class Judge {
     const earlier = this.#message(number);
     if (!shareOrder(earlier, later) || failures > 0) return true;
     if (bypassed.includes(number) || (later.to === client.resource && !isEligible(client))) return true;
-    if (clients.some((other) => other !== client && this.#keepsUnstored(other, number))) return true;
+    if (this.#cameTooLate(client, number)) return true;
     if (isAvailable(client) && store.rows.some(({ message }) => message === number)) return false;
     return clients.some((other) => other !== client && (hasReceived(other, number) || this.#holds(other, number)));
   }
 
-  /** A message that is never stored stays with a detached session that was chosen for it, written or not. */
-  #keepsUnstored({ phase, eligibleUpTo }: Client, number: number): boolean {
-    const message = this.#message(number);
-    return phase === 'detached' && !isStorable(message) && isForUser(message) && number <= eligibleUpTo;
+  /** A message that is never stored doesn't leave a detached session for a client that was not there when it came. */
+  #cameTooLate({ unstored, unstoredForUser }: Client, number: number): boolean {
+    if (isStorable(this.#message(number)) || [...unstored, ...unstoredForUser].includes(number)) return false;
+    return this.#world.clients.some(({ phase, eligibleUpTo }) => phase === 'detached' && number <= eligibleUpTo);
   }
 
   #holds(client: Client, number: number): boolean {
@@ -150,7 +161,9 @@ export class Judge {
     const present = cause.type === 'resource.bound' ? clients.slice(0, -1) : clients;
     // A message that ends with the session that it names may be dropped only in its turn, after the next login.
     const isOutdated = clients.some((client) => !isLive(client) && client.unstored.includes(number));
-    this.#verdict('T1.a reach', isOutdated || !present.some((client) => canTake(client, message)));
+    const takers = clients.filter((client) => canTake(client, message));
+    const allowance = isOutdated ? 'named-session' : !takers.some((each) => present.includes(each)) && 'replaced';
+    this.#verdict('T1.a reach', takers.length === 0 || allowance);
     if (isStorable(message) && (how === 'drop' || isForUser(message)))
       this.#verdict('T3 nothing lost', how === 'store');
   }
@@ -179,16 +192,19 @@ export class Judge {
     const { clients, accepted, refused, store } = this.#world;
     const [open, detached] = [clients.filter(isOpen), clients.filter(({ phase }) => phase === 'detached')];
     if (this.#world.failures === 0) for (const client of open.filter(isEligible)) this.#goesOn(client);
+    else this.#verdict('T3 a name goes on', 'store-failed');
     for (const number of upTo(accepted).filter((each) => !refused.includes(each))) {
       const message = this.#message(number);
       const isReceived = this.#receiversOf(number).length > 0;
       const isStored = store.rows.some((row) => row.message === number);
       if (!clients.some(isLive)) this.#verdict('T3 nothing lost', isReceived || isStored);
-      if (detached.some((each) => each.resource === message.to || this.#keepsUnstored(each, number))) continue;
-      if (open.some((client) => (isStored ? isEligible(client) : canTake(client, message))))
-        this.#verdict('T1.e no wait for presence', isReceived);
+      const awaitsNamed = detached.some(({ resource }) => resource === message.to) && 'named-session';
+      const takers = open.filter((client) => (isStored ? isEligible(client) : canTake(client, message)));
+      const areLate = takers.every((client) => this.#cameTooLate(client, number)) && 'later-login';
+      if (takers.length > 0) this.#verdict('T1.e no wait for presence', isReceived || awaitsNamed || areLate);
+      else if (!isReceived) this.#verdict('T1.e no wait for presence', awaitsNamed || absenceOf(clients));
       if (isReceived && isStorable(message) && open.some(isAvailable))
-        this.#verdict('T3 kept for presence', this.#isUsedUp(number));
+        this.#verdict('T3 kept for presence', this.#isUsedUp(number) || awaitsNamed);
     }
   }
 

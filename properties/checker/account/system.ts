@@ -2,6 +2,7 @@
  *  if their JSON is equal, apart from two counters (counters.ts). Not here: what a move does (host.ts). @module */
 import { initialAccount, stepAccount } from '../../../machines/account/step.ts';
 import type { AccountOptions, AccountState } from '../../../machines/index.ts';
+import type { Allowance } from '../../allowances.ts';
 import type { Move, System } from '../explore.ts';
 import { Numbering } from '../numbering.ts';
 import { resetCounters } from './counters.ts';
@@ -51,6 +52,8 @@ export class AccountSystem implements System {
   readonly initial: Uint8Array;
   /** How often the premise of each statement has occurred. */
   readonly witnesses = new Map<string, number>();
+  /** How often the judge has demanded less. */
+  readonly allowances = new Map<Allowance, number>();
   readonly #scope: AccountScope;
   readonly #kind: HostKind;
   readonly #step: typeof stepAccount;
@@ -94,7 +97,8 @@ export class AccountSystem implements System {
     const broken = new Set<Statement>();
     const verdict: Verdict = (statement, holds) => {
       if (!(statement in this.#kind.statements)) return;
-      if (holds) this.witnesses.set(statement, (this.witnesses.get(statement) ?? 0) + 1);
+      if (typeof holds === 'string') this.allowances.set(holds, (this.allowances.get(holds) ?? 0) + 1);
+      else if (holds) this.witnesses.set(statement, (this.witnesses.get(statement) ?? 0) + 1);
       else broken.add(statement);
     };
     const step: Step = (event) => {

@@ -23,6 +23,8 @@ export interface Client {
   eligibleUpTo: number;
   /** The messages that are never stored, and have named it before its end. */
   unstored: readonly number[];
+  /** Those that are never stored, and were for the user while it was eligible, as it has been since. */
+  unstoredForUser: readonly number[];
   /** The messages that would be out of order if they came now. */
   overtaken: readonly number[];
   /** Those whose receipt, by a session that had ended before this one began, counts for this one too. */

@@ -40,6 +40,15 @@ export const accountFaults: readonly AccountFault[] = [
     new: 'entry.traits.isForTheMoment',
   },
   {
+    name: 'account-leaves-an-alert-with-a-lost-phone',
+    theorem: 'T1.e no wait for presence',
+    scope: 'chat states',
+    harm: 'A message that is never stored waits for a detached session, while a client without presence is connected.',
+    file: 'choose.ts',
+    old: 'return fallbacksFor(host, entry)',
+    new: 'return []',
+  },
+  {
     name: 'account-writes-after-an-opt-out',
     theorem: 'T1.a address',
     scope: 'two clients that change their presence',

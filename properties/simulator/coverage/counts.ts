@@ -10,6 +10,7 @@ import { EMBEDDING_ONLY, embeddingOf } from '../../../src/machine-formats/model.
 import type { CoreWrapper } from '../environment/server.ts';
 import { interruptions } from '../environment/unconfirmed.ts';
 import type { Interruption } from '../environment/unconfirmed.ts';
+import type { Allowance } from '../../allowances.ts';
 import type { Outcome } from '../obligations.ts';
 import type { Statement } from '../theorem.ts';
 
@@ -53,7 +54,7 @@ export interface Tallies {
   readonly inputs: Tally;
   /** The failures between a write and its confirmation. */
   readonly interruptions: Tally;
-  /** By theorem of the simulation, and outcome. */
+  /** By theorem of the simulation, and outcome or allowance. */
   readonly outcomes: Tally;
   /** By theorem of the core or of a cluster. */
   readonly premises: Tally;
@@ -74,7 +75,7 @@ export class Counts {
   /** The steps of the present history. */
   readonly #present = new Set<string>();
 
-  readonly onOutcome = ({ name }: Pick<Statement, 'name'>, outcome: Outcome): void =>
+  readonly onOutcome = ({ name }: Pick<Statement, 'name'>, outcome: Outcome | Allowance): void =>
     bump(this.tallies.outcomes, `${name}: ${outcome}`);
 
   readonly onPremises = (name: string, times: number): void => bump(this.tallies.premises, name, times);
@@ -106,7 +107,7 @@ export class Counts {
       for (const [key, count] of tally) bump(this.tallies[name], key, count);
   }
 
-  outcomesOf({ name }: Pick<Statement, 'name'>, outcome: Outcome): number {
+  outcomesOf({ name }: Pick<Statement, 'name'>, outcome: Outcome | Allowance): number {
     return this.tallies.outcomes.get(`${name}: ${outcome}`) ?? 0;
   }
 

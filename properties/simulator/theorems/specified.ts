@@ -15,7 +15,7 @@ import { adminOf, type World } from '../world.ts';
 import { asRouted, describe } from './messages.ts';
 import { hasCause } from './sessions.ts';
 
-const unjudged: Ledger = { check() {}, expect() {}, skip() {} };
+const unjudged: Ledger = { check() {}, expect() {}, skip() {}, allow() {} };
 
 /** They need no judges of their own. */
 export const specified: readonly Theorem[] = Object.values(statements);

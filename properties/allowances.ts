@@ -1,0 +1,39 @@
+/** The cases in which a judge of the two guarantees demands nothing, or less than usual. Each run counts them by these
+ *  names. Spec: DESIGN D23. Not here: the simulation's obligations that get no verdict (simulator/skips.ts), and what a
+ *  failure excuses (simulator/excuses.ts). @module */
+
+/** The README's exceptions. Only the simulation has filters, and counts them as the skips `block` and `inactive`. */
+const exceptions = {
+  'negative-priority': 'the clients that could get the message have opted out',
+  'connection-lost': 'the client that is owed something has lost its connection, or has stopped reading',
+  fetching: 'a connected client has chosen to fetch the stored messages (XEP-0013)',
+} as const;
+
+/** In none of these does presence decide whether the user gets a message. */
+const others = {
+  'no-recipient': 'no session can take the message, given its address and type (RFC 6121 §8.5)',
+  'named-session': 'the message waits for the detached session that it names, or ends with it',
+  'later-login': 'the message is never stored, and the client has logged in or opted in since it came',
+  raced: 'the message crosses a login, a logout, a stop or an opt-out, so timing decides',
+  'login-wait': 'the wait for stored messages is not over',
+  'under-way': 'the message is not accepted yet, or a failure on its way has yet to heal',
+  'store-failed': 'the store has refused a request',
+  'sender-away': 'the message may have been returned, and its sender cannot read the error yet',
+  'not-kept': 'a client has read the message, which was for a full JID or from the same account',
+  'kept-for-presence': 'the user has read the message, and a session that becomes available may get it again',
+  'out-of-order': 'the message is read, and may be late: it is an error, or was held up and has a delay stamp',
+  'any-session': 'the message must reach its user, but the choice of the session is not judged',
+  'may-resume': 'the stream ends without a closing tag, since its client may resume',
+  replaced: 'a session is replaced, so it ends before its successor begins, and waits for no room',
+  'empty-history': 'the history owes nothing, and another is drawn in its place',
+} as const;
+
+export const allowances = { ...exceptions, ...others };
+
+export type Allowance = keyof typeof allowances;
+
+export const allowanceNames = Object.keys(allowances) as Allowance[];
+
+/** The allowances that have occurred, as in `3 raced, 1 replaced`. */
+export const listAllowances = (counts: ReadonlyMap<Allowance, number>): string =>
+  allowanceNames.flatMap((name) => (counts.has(name) ? `${counts.get(name)} ${name}` : [])).join(', ') || 'none';
