@@ -128,7 +128,7 @@ console.log(`seed ${seed}
 
 T1  Presence may choose which of your clients gets a message. It never decides whether you get it.
 T2  A route closes only after the user has been told that they left.
-    The exceptions are a negative priority, the client's own filters, and a dead connection.`);
+    The exceptions are a negative priority, the client's own filters, a dead connection, and a client that fetches.`);
 await campaign.play(
   (function* untilFailure() {
     for (const job of jobs) if (campaign.failed === 0) yield job;

@@ -108,10 +108,10 @@ const alertAmidLoss = fc
     ...CLIENTS.slice(1).map((sender): Step => ({ by: sender, does: 'message', to: bareOf(PHONE), ...kind })),
   ]);
 
-/** Two steps that are nearly always drawn together, and that shrinking can part. */
-function separable(pair: fc.Arbitrary<Step[]>): fc.Arbitrary<Step[]> {
-  const isKept = fc.option(fc.constant(true), { freq: 100, nil: false });
-  return fc.tuple(isKept, isKept, pair).map(([one, two, steps]) => steps.filter((_, index) => [one, two][index]));
+/** So many steps that are nearly always drawn together, and that shrinking can part. */
+function separable(steps: fc.Arbitrary<Step[]>, length = 2): fc.Arbitrary<Step[]> {
+  const areKept = fc.tuple(...Array.from({ length }, () => fc.option(fc.constant(true), { freq: 100, nil: false })));
+  return fc.tuple(areKept, steps).map(([kept, all]) => all.filter((_, index) => kept[index]));
 }
 
 /** Histories with all kinds of steps, and most of one kind. */
@@ -131,7 +131,7 @@ export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> 
   const round = fc.oneof(
     { weight: 7, arbitrary: fc.array(steps, { maxLength: 12 }).map((lists) => lists.flat()) },
     fc.tuple(stop),
-    { weight: mostly === 'messages' ? 2 : 0, arbitrary: alertAmidLoss },
+    { weight: mostly === 'messages' ? 2 : 0, arbitrary: separable(alertAmidLoss, 5) },
   );
   return fc
     .record({

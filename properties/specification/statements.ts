@@ -126,7 +126,7 @@ export const statements = {
       'An accepted chat or normal message is read or bounced by the first rest at which the failures on its way have '
       + 'healed, and its recipient has a client that is available, or that was connected when it arrived and has not '
       + 'opted out; any other client has T1.e. That holds for stored messages too. '
-      + 'A client that does not read may hold it until its session '
+      + 'A detached session holds only what names it. A client that does not read may hold it until its session '
       + 'ends; from a client that logs in later, only while the server has its connection, and then only if it would '
       + 'be chosen for this message or an earlier one of the sender, or if the later client has newer messages. '
       + 'Without acknowledgements, it holds no message for the bare JID that was written before that login and is '

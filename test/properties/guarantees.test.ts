@@ -176,6 +176,22 @@ test.for([
   await expect(checked).rejects.toThrow(new RegExp(`times:\\n  round 0: \\n  ${fault.source}$`));
 });
 
+test('an alert is owed to a desk without presence while the phone is detached, and its wait is counted', async () => {
+  const rounds: Step[][] = [
+    [{ by, does: 'available', priority: 0 }],
+    [by, desk].map((client) => ({ by: client, does: 'disconnect' })),
+    [{ by: romeo, does: 'message', to: 'juliet@verona.test', type: 'headline', content: 'text' }],
+    [{ by: desk, does: 'logIn' }],
+  ];
+  const traits = { [by]: ['resumes'], [desk]: ['resumes'] } as const;
+  delivery.allowances.clear();
+  expect(await faultOf(first(), rounds, traits)).toBeUndefined();
+  // In each of the two plays: the two sessions, and the alert.
+  expect(delivery.allowances.get('connection-lost')).toBe(6);
+  const tamper = where(isFromUser, (xml) => [xml.includes('<delay') ? '<presence/>' : xml]);
+  expect(await faultOf(first({ tamper }), rounds, traits)).toMatch(/^arrivals: m1 at juliet@verona.test with presence/);
+});
+
 test('a property that judges nothing fails', async () => {
   const idle = fc.asyncProperty<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async () => {});
   await expect(check(idle, new Obligations('welcomes'))).rejects.toThrow('No obligation was judged of: welcomes');

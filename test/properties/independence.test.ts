@@ -4,6 +4,7 @@ import { check } from '../../properties/simulator/check.ts';
 import type { CheckOptions } from '../../properties/simulator/check.ts';
 import { openfireWires } from '../../machines/openfire-wires.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
+import { DESK } from '../../properties/simulator/generator/openings.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import { independence } from '../../properties/simulator/independence.ts';
 import { noteOutcomes } from '../../properties/simulator/outcomes.ts';
@@ -47,6 +48,24 @@ test.each<[string, CheckOptions, number, Act[], string]>([
 ])('a server that %s is refuted', async (_about, wrong, seed, acts, when) => {
   expect((await verdictOf(seed, acts, wrong)).fault).toContain(`with other presence it is not read ${when}`);
   expect(await verdictOf(seed, acts)).toEqual({ fault: undefined, outcomes: ['judged', 'judged'] });
+});
+
+test('an alert is compared although the phone that presence has chosen loses its connection', async () => {
+  const profiles = Array.from({ length: DEVICES }, () => ({ ...plainProfile, management: 'resumption' }) as const);
+  const acts: Act[] = [
+    available,
+    ...[DESK, ROMEO].map((by): Act => ({ do: 'login', by, then: 'rest' })),
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'none' },
+    { ...message, type: 'headline', then: 'moment' },
+    { do: 'cut', by: JULIET, how: 'reset', then: 'rest' },
+  ];
+  const outcomes = new Set<string>();
+  const onOutcome = (_theorem: unknown, outcome: string): void => void outcomes.add(outcome);
+  const found = await check(
+    { settings: { ...plainSettings, seed: 2, profiles }, acts },
+    { only: [independence], onOutcome },
+  );
+  expect([found?.fault, [...outcomes]]).toEqual([undefined, ['judged']]);
 });
 
 test('messages for a client that has stopped reading are compared in the end', async () => {

@@ -89,6 +89,24 @@ describe('the first guarantee', () => {
   ])('%s', (_what, log, verdicts) => expect(verdictsOf('reach', log)).toEqual(verdicts));
 });
 
+describe('a message for the user that a detached session has', () => {
+  const chosen = [written(phone, { is: 'enabled', token: 't' }), consumed(phone, presence(0)), rest()];
+  const login = [written(desk, { is: 'bound', jid: `${JULIET}/b` }), rest()];
+  const lost = (['released', 'disconnected'] as const).map((type): Event => ({ type, connection: phone }));
+
+  test.each([
+    ['reach', messageOf(false, { type: 'headline', isDurable: false })],
+    ['promptness', messageOf()],
+  ] as const)('is owed at once to a client without presence (%s)', (statement, message) => {
+    const [log, reading] = [
+      [chosen, login, message.sent, written(phone, message.item), lost],
+      told(desk, message.item),
+    ];
+    expect(verdictsOf(statement, [...log, reading, rest()])).toEqual(['judged']);
+    expect(verdictsOf(statement, [...log, rest(), reading])).toEqual(['violated']);
+  });
+});
+
 describe('what an account knows', () => {
   const plain = {
     jid: `${JULIET}/a`,

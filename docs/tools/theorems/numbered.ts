@@ -20,8 +20,8 @@ export const numbered: readonly Numbered[] = [
     number: 'T1',
     statement:
       'Presence may choose which of your clients gets a message. It never decides whether you get it. '
-      + 'The exceptions are a negative priority, the client’s own filters, and a dead connection. A stored message '
-      + 'waits only until a client has been quiet for `offline.waitMs`. '
+      + 'The exceptions are a negative priority, the client’s own filters, a dead connection, and a client that '
+      + 'fetches (XEP-0013). A stored message waits only until a client has been quiet for `offline.waitMs`. '
       + 'A client without presence gets each message once, under the conditions of '
       + '[T1.f](../explanation/what-is-proved.md#every-order-of-an-accounts-events).',
     bounds: 'two users with two resources each in every order; three users and two servers at random',

@@ -75,7 +75,7 @@ function screenOf(code, sheets, signal) {
     'p.hint',
     {},
     'Two real servers run on this page. Step with ← and →, or take over with the users’ buttons. ',
-    'The guarantees have three exceptions: a negative priority, the client’s own filters, and a dead connection.',
+    'The exceptions are a negative priority, the client’s own filters, a dead connection, and a client that fetches.',
   );
   users.element.append(hint);
   return { open, parts: [cases.element, steps.element, limit, rules.element, stage] };
