@@ -297,8 +297,8 @@ function acknowledge({ id, user, acks }: Session, { attrs: { h = '' } }: Element
   if (!/^\d{1,10}$/.test(h) || count > acks.queue.length)
     throw new Error(`h must be from ${acks.acknowledged} to ${acks.acknowledged + acks.queue.length}`);
   acks.acknowledged = Number(h);
-  const upTo = acks.queue.splice(0, count).findLast(({ number }) => number !== undefined)?.number;
-  if (upTo !== undefined) accounts.send(user, { type: 'messages.received', session: id, upTo });
+  const upTo = acks.queue.splice(0, count).findLast(({ number }) => number !== undefined)?.number ?? 0;
+  accounts.send(user, { type: 'messages.received', session: id, upTo });
 }
 
 function resume(socket: WebSocket, user: string, request: Element): Session | undefined {
@@ -351,7 +351,7 @@ function occupantPresence(from: string, type?: string, ...codes: string[]): Elem
 
 // Sockets and logins (RFC 6120).
 
-function bind(socket: WebSocket, user: string, request: Element, inspect?: Inspect): Session {
+function bind(socket: WebSocket, user: string, request: Element, roundTripMs: number, inspect?: Inspect): Session {
   const id = crypto.randomUUID();
   const resource = request.getChild('bind')?.getChildText('resource') || crypto.randomUUID();
   const jid = `${user}/${resource}`;
@@ -361,7 +361,7 @@ function bind(socket: WebSocket, user: string, request: Element, inspect?: Inspe
   users.get(user)?.set(id, session);
   const result = new Element('iq', { type: 'result', id: request.attrs.id });
   write(session, result.c('bind', `${NS}-bind`).c('jid').t(jid).root());
-  accounts.send(user, { type: 'resource.bound', session: id, resource });
+  accounts.send(user, { type: 'resource.bound', session: id, resource, roundTripMs });
   return session;
 }
 
@@ -383,27 +383,35 @@ function close(socket: WebSocket, error?: StreamError): void {
 function accept(socket: WebSocket, inspect?: Inspect): void {
   let account: string | undefined;
   let session: Session | undefined;
+  let featuresAt = Date.now();
   const negotiate = (element: Element): void => {
     if (element.is('open')) {
       const plain = `<mechanisms xmlns="${NS}-sasl"><mechanism>PLAIN</mechanism></mechanisms>`;
       const features = account === undefined ? plain : `<bind xmlns="${NS}-bind"/><sm xmlns="${SM}"/>`;
       socket.send(`<open xmlns="${NS}-framing" from="localhost" id="${crypto.randomUUID()}" version="1.0"/>`);
       socket.send(`<stream:features xmlns:stream="${STREAMS}">${features}</stream:features>`);
+      featuresAt = Date.now();
     } else if (element.is('auth') && account === undefined) {
       const [, name, password] = atob(element.getText()).split('\0');
       if (users.has(`${name}@localhost`) && password === 'secret') account = `${name}@localhost`;
       const failure = `<failure xmlns="${NS}-sasl"><not-authorized/></failure>`;
       socket.send(account ? `<success xmlns="${NS}-sasl"/>` : failure);
-    } else if (account && element.getChild('bind')) session = bind(socket, account, element, inspect);
+    } else if (account && element.getChild('bind'))
+      session = bind(socket, account, element, Math.max(0, Date.now() - featuresAt), inspect);
     else if (account && element.is('resume', SM)) session = resume(socket, account, element);
     else close(socket, element.is('close') ? undefined : ['not-authorized', 'Log in and bind a resource first']);
   };
-  const take = (session: Session, element: Element): unknown => {
-    if (element.is('close')) return end(session);
-    if (element.attrs.xmlns === SM) return manage(session, element);
-    if (!['message', 'presence', 'iq'].includes(element.name))
-      return end(session, ['unsupported-stanza-type', `<${element.name}/> is not a stanza`]);
-    return receive(session, copy(element, { from: session.jid }));
+  const take = (session: Session, element: Element): void => {
+    if (element.is('close')) {
+      accounts.send(session.user, { type: 'close.received', session: session.id });
+      return end(session);
+    }
+    if (element.attrs.xmlns === SM) manage(session, element);
+    else if (/^(message|presence|iq)$/.test(element.name)) receive(session, copy(element, { from: session.jid }));
+    else return end(session, ['unsupported-stanza-type', `<${element.name}/> is not a stanza`]);
+    // A library may be deaf until its login is over, so the account must know how far that is.
+    const type = element.getChild('session', `${NS}-session`) ? 'session.requested' : 'element.received';
+    accounts.send(session.user, { type, session: session.id });
   };
   socket.on('message', (data) => {
     // The session may have ended, or have gone on over another socket.

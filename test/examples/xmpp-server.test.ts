@@ -49,6 +49,7 @@ test('a stored message comes before a live one, and only it says since when it h
   advance(60_000);
   const phone = juliet('phone');
   write(2);
+  advance(1);
   expect(phone.bodies()).toBe('12');
   const stamps = phone.heard.slice(-2).map((xml) => parse(xml).getChild('delay', 'urn:xmpp:delay')?.attrs['stamp']);
   expect(stamps).toEqual(['1970-01-01T00:00:01.000Z', undefined]);
