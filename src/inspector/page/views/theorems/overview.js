@@ -34,7 +34,8 @@ export function overviewPage(sheet, open) {
     h(
       'p.hint',
       {},
-      'The exceptions are a negative priority, the client’s own filters, a dead connection, and a client that fetches. ',
+      'The exceptions are a negative priority, the client’s own filters, a dead connection, ',
+      'and a client that fetches. ',
       h('a', { href: '#/guarantees' }, 'Watch the guarantees hold'),
       ', or test them with ',
       h('code', {}, 'npm run guarantees'),
