@@ -152,6 +152,9 @@ export class Client {
     this.#simulation.tell({ type: 'heard', who: this.person.name, element: heard });
     if (heard.name === 'enabled') this.#begin(session);
     else if (heard.attrs['h'] !== undefined) this.#takeCount(session, heard);
+    // The session answers a ping by itself, and that answer awaits its acknowledgement like any stanza.
+    else if (heard.attrs.type === 'get')
+      this.#simulation.after(requestMs, () => this.isReady && this.#stream?.send(requestXml));
     else if (heard.name === 'presence' && session === this.session) this.#believe(heard);
   }
 

@@ -13,6 +13,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { parcelAs } from '../state/parcel.ts';
 import type { WrittenMessage } from '../state/parcel.ts';
 import type { Resource } from '../state/resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -109,9 +110,11 @@ const hasLeftSocket = ({ socket }: Resource, { sequence = 0 }: WrittenMessage): 
   sequence < (socket?.parcels[0]?.sequence ?? Infinity);
 
 /** A message that was written during a login has not been received after all (DESIGN D22). */
-export function requeueEarly(kernel: Kernel, { account }: Resource, early: EarlyMessage<WrittenMessage>): void {
+export function requeueEarly(kernel: Kernel, resource: Resource, early: EarlyMessage<WrittenMessage>): void {
   const { xml, kind, at } = early.message;
-  if (kind.source !== 'carbon') admitUnsent(kernel, account.jid, parse(xml), at, early.position);
+  if (kind.source === 'carbon') return;
+  reportReturn(kernel, resource, parcelAs(kind, xml));
+  admitUnsent(kernel, resource.account.jid, parse(xml), at, early.position);
 }
 
 /** Takes what the socket of a former home's client gives back. The parcels are gone with that home, so a message comes

@@ -150,6 +150,19 @@ describe('what was written before', () => {
     expect(await nextLogin()).toEqual([]);
   });
 
+  test('a broken line loses its fate, and observers learn the new one', async () => {
+    const phone = await silent();
+    const reports: unknown[] = [];
+    world.core.observe({
+      onFollowUp: ({ id, event }) => id === 'named' && event.code === 'returned' && reports.push(event.isFateWithdrawn),
+      onFate: ({ id, fate }) => id === 'named' && reports.push(fate),
+    });
+    await answers(phone, SESSION);
+    phone.drop();
+    await world.settle();
+    expect(reports).toEqual([true, 'stored']);
+  });
+
   test('the end of a silent session is received', async () => {
     (await silent()).drop();
     expect(await nextLogin()).toEqual([]);
