@@ -191,6 +191,11 @@ const ofLogins: readonly Difference[] = [
     commits: ['86051ed', '46862e80'],
     tests: { 'features/commands': ['a step that was never begun'] },
   },
+  {
+    reason: 'The goodbye of a blocked room lacked the status code 110, by which a client knows that it has left.',
+    commits: ['d809cb6'],
+    tests: { farewells: ['the room is blocked while its goodbye is awaited', 'a room that is blocked meanwhile'] },
+  },
 ];
 
 export const corrected = [...ofPrograms, ...ofDelivery, ...ofOtherServers, ...ofRooms, ...ofLogins];
