@@ -91,6 +91,11 @@ export const unpromised: readonly Difference[] = [
     commits: ['d809cb6', '86051ed'],
     tests: { 'stores/sqlite': ['the built store starts its built thread'] },
   },
+  {
+    reason: 'The test counts instances of `farewell` inside the core. Since 0.5.0, `visit` waits for these goodbyes.',
+    commits: ['86051ed', '46862e80'],
+    tests: { 'presence/long-sessions': ['one that never says so is spoken for'] },
+  },
 ];
 
 /** These may pass or fail. */
