@@ -148,7 +148,7 @@ export class Messages {
     const { ledger, order } = this.#memory;
     const id = attributeIn(xml, ' id="');
     if (id === undefined) return this.#noteCopied(stream, xml);
-    if (attributeIn(xml, ' type="') === 'error') return this.#noteBounced(stream, id, attributeIn(xml, ' to="') ?? '');
+    if (attributeIn(xml, ' type="') === 'error') return this.#noteBounced(stream, id, xml);
     const from = attributeIn(xml, ' from="') ?? '';
     const message = this.#find(id, from);
     const name = message?.name ?? nameOf(id, from);
@@ -201,13 +201,15 @@ export class Messages {
     if (message?.account === account) message.isExcused = true;
   }
 
-  #noteBounced(stream: string, id: string, to: string): void {
+  #noteBounced(stream: string, id: string, xml: string): void {
     const { ledger, messages } = this.#memory;
+    const to = attributeIn(xml, ' to="') ?? '';
     const name = nameOf(id, to);
     const message = messages.get(name);
     if (message === undefined) return;
-    // A resumed stream gets again the errors that its client had not acknowledged (XEP-0198 §5).
-    const isResent = message.bouncedOn !== undefined && message.bouncedOn !== stream;
+    // A resumed stream gets again the errors that its client had not acknowledged (XEP-0198 §5), and a login those
+    // that it can't have heard, with a stamp (DESIGN D22).
+    const isResent = message.bouncedOn !== undefined && (message.bouncedOn !== stream || hasDelay(xml));
     message.bouncedOn = stream;
     // What has waited for a link may be a repetition, or the error for an earlier attempt that came in unseen.
     const hasWaited = stream === this.#origin && this.#sessions.on(stream) === undefined;

@@ -39,6 +39,8 @@ export class Receipts {
   readonly #isAway = (holder: Holder): boolean => this.#superseded.has(holder) && this.#blocked.has(holder);
   /** The index of the newest text that was decided for each session. */
   readonly #lastText = new Map<Holder, number>();
+  /** Those that presence has kept a message from. One that is never stored goes on only to them. */
+  readonly #fallbacks = new Map<Message, readonly Holder[]>();
 
   send(id: string, kind: Message['kind'], to: string): void {
     const message = { id, kind, to, receivers: new Set<Holder>(), open: new Set<Holder>(), reports: [] };
@@ -95,8 +97,14 @@ export class Receipts {
     const keepers = [...receivers, ...open];
     const isUnread = ({ isStalled, unread }: Holder): boolean =>
       (isAtOnce || isStalled) && unread.some((each) => each.message === message);
-    if (kind !== 'text' || keepers.length === 0 || !keepers.every(isUnread)) return;
+    if (keepers.length === 0 || !keepers.every(isUnread)) return;
     const isStranded = keepers.every((keeper) => this.#isAway(keeper) || !this.holders.has(keeper));
+    if (kind !== 'text') {
+      const left = this.#fallbacks.get(message)?.filter((each) => this.holders.has(each) && !keepers.includes(each));
+      for (const holder of isStranded ? this.#chosen(kind, left ?? []) : [])
+        this.#give(message, holder, `${id} delayed`);
+      return;
+    }
     const named = [...this.holders].filter((holder) => holder.jid === to);
     const others = named.every(this.#isAway) ? this.#chosen(kind) : [];
     for (const holder of named.length > 0 ? [...named, ...others.filter((each) => !this.#isAway(each))] : others) {
@@ -105,9 +113,9 @@ export class Receipts {
     }
   }
 
-  #chosen(kind: Message['kind']): readonly Holder[] {
-    const best = chosenOf([...this.holders], kind);
-    const present = [...this.holders].filter((holder) => !this.#isAway(holder));
+  #chosen(kind: Message['kind'], among = [...this.holders]): readonly Holder[] {
+    const best = chosenOf(among, kind);
+    const present = among.filter((holder) => !this.#isAway(holder));
     return best.every(this.#isAway) ? [...best, ...chosenOf(present, kind)] : best;
   }
 
@@ -138,8 +146,7 @@ export class Receipts {
       if (isBack && receivers.delete(holder))
         reports.push(`returned by ${holder.jid}${receivers.size > 0 ? '' : ', withdrawn'}`);
       if (!isBack || receivers.size + open.size > 0) this.#offer(message);
-      else if (message.kind === 'headline' && this.holders.size === 0)
-        reports.push('dropped session-ended');
+      else if (message.kind === 'headline' && this.holders.size === 0) reports.push('dropped session-ended');
       else this.#decide(message, ' delayed');
     }
   }
@@ -149,6 +156,7 @@ export class Receipts {
     const all = [...this.holders];
     const named = all.filter(({ jid }) => jid === to);
     const chosen = named.length > 0 ? named : this.#chosen(kind);
+    this.#fallbacks.set(message, named.length > 0 ? [] : all.filter((holder) => !chosen.includes(holder)));
     if (chosen.length === 0) {
       if (kind === 'text') this.#stored.push(message);
       return void reports.push(kind === 'text' ? 'stored offline' : 'dropped not-storable');

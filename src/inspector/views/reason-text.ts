@@ -252,7 +252,7 @@ const followUps: Table<FollowUpEvent, undefined> = {
   'blocked-in-store': ({ session, item }) => ['later', `Kept from ${session}: ${itemText(item)}.`, itemSpec(item)],
   returned: ({ session, isFateWithdrawn }) => [
     isFateWithdrawn ? 'earlier' : 'later',
-    `The connection of ${session} broke before it had left the server.`,
+    `The connection of ${session} broke before it had left the server, or during its login.`,
     '',
   ],
 };
