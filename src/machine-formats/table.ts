@@ -7,6 +7,7 @@ import { delaysIn } from '../../machines/engine/delays.ts';
 import { ALWAYS, flatten } from '../../machines/engine/flat.ts';
 import type { FlatMachine } from '../../machines/engine/flat.ts';
 import { pathOf, snapshotAt, valueOf } from '../../machines/engine/states.ts';
+import { loginMachine } from '../../machines/messages/login.ts';
 import { fixedTimers } from '../../machines/resource/timers.ts';
 import { lingerDelays } from '../../machines/streams/transport.ts';
 import { defaultConfig, defaultDelays } from '../core/config.ts';
@@ -137,7 +138,8 @@ function deedOf(effect: unknown): Deed {
 /** How long a machine's timers run, by name. */
 export function delaysOf({ step }: CatalogueEntry): Readonly<Record<string, number>> {
   const { offlineWait = 0 } = defaultConfig;
-  const defaults: Record<string, number> = { ...defaultDelays, offlineWait, ...lingerDelays, ...boshDelays };
+  const ofLogin = Object.fromEntries(delaysIn(loginMachine).map(({ name, delayMs }) => [name, delayMs]));
+  const defaults: Record<string, number> = { ...defaultDelays, offlineWait, ...ofLogin, ...lingerDelays, ...boshDelays };
   return Object.fromEntries(
     delaysIn(step.machine).map(({ name, event }) => [
       name,

@@ -42,7 +42,10 @@ export async function play(run: ModelRun, script: Script): Promise<void> {
   if (scene.server.state !== 'running' || scene.server.core.census().peers > 0 || scene.link.state !== 'idle') return;
   if (scene.link.outbox.hasJoined || scene.link.outbox.hasDeferred || scene.link.outbox.kept.size > 0) return;
   await run.rest();
-  run.expect('timers without a link', scene.server.core.census().timers, 0);
+  const { core } = scene.server;
+  // The clients send no presence, so each of their logins has a timer for its first half minute.
+  const logins = core.standing().filter(({ states }) => 'login' in states);
+  run.expect('timers without a link', core.census().timers, logins.length);
 }
 
 export class Scene extends Stage {

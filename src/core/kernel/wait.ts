@@ -20,12 +20,11 @@ export type Wait =
   | { readonly code: 'earlier-message' }
   /** A session, to receive its stored messages first. */
   | { readonly code: 'stored-first'; readonly session: string }
-  /** A client that has just bound its resource, to end its login (DESIGN D22). */
-  | { readonly code: 'login'; readonly session: string }
   /** The full socket of a session, to drain. */
   | { readonly code: 'slow-reader'; readonly session: string }
-  /** The first presence of a session, which has arrived and is not processed yet. */
-  | { readonly code: 'first-presence'; readonly session: string }
+  /** The first presence of a session, which has arrived and is not processed yet. With `isLoggingIn` the session has
+   *  just been bound, and any other element or a short time ends the wait too (DESIGN D22). */
+  | { readonly code: 'first-presence'; readonly session: string; readonly isLoggingIn?: true }
   /** An inactive client, to become active (XEP-0352). Only chat states wait for that. */
   | { readonly code: 'inactive-client'; readonly session: string }
   /** A client, to acknowledge it (XEP-0198). */

@@ -107,7 +107,7 @@ function* heldFor(account: Account): Generator<WaitingMessage> {
 }
 
 function waitFor({ jid: session, isHeldBack, isCongested, login }: Resource): Wait {
-  if (login.hasTag('holdsBack')) return { code: 'login', session };
+  if (login.hasTag('holdsBack')) return { code: 'first-presence', session, isLoggingIn: true };
   if (!isHeldBack) return { code: 'first-presence', session };
   return { code: isCongested ? 'slow-reader' : 'stored-first', session };
 }

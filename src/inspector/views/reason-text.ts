@@ -202,21 +202,23 @@ const waits: Table<Wait, undefined> = {
     `${session} gets its stored messages first.`,
     'RFC 6120 §10.1',
   ],
-  login: ({ session }) => [
-    'for the end of a login',
-    `${session} has just been bound, and its client may not listen before it sends its next element.`,
-    'DESIGN D22',
-  ],
   'slow-reader': ({ session }) => [
     `for ${session} to read`,
     `The socket of ${session} is full. If the session ends before it drains, it is decided about again.`,
     '',
   ],
-  'first-presence': ({ session }) => [
-    'for a first presence',
-    `The first presence of ${session} has arrived, and is processed before it.`,
-    'RFC 6121 §8.5.2.1.1',
-  ],
+  'first-presence': ({ session, isLoggingIn }) =>
+    isLoggingIn
+      ? [
+          'for the end of a login',
+          `${session} has just been bound, and its client may not listen before it sends its next element.`,
+          'DESIGN D22',
+        ]
+      : [
+          'for a first presence',
+          `The first presence of ${session} has arrived, and is processed before it.`,
+          'RFC 6121 §8.5.2.1.1',
+        ],
   'inactive-client': ({ session }) => [
     'for an inactive client',
     `${session} is inactive, and gets chat states when it becomes active.`,

@@ -104,7 +104,8 @@ describe('the wait', () => {
 
   test('is named as what the messages wait for, and a client that leaves in it takes none', async () => {
     const phone = await crossed();
-    expect([...(world.core.waitingMessages?.() ?? [])].map(({ wait }) => wait.code)).toEqual(['login', 'login']);
+    const waiting = { wait: { session: 'juliet@localhost/phone', isLoggingIn: true } };
+    expect([...(world.core.waitingMessages?.() ?? [])]).toMatchObject([waiting, waiting]);
     phone.close();
     expect(await nextLogin()).toEqual(all);
   });
