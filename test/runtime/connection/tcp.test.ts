@@ -30,6 +30,19 @@ describe('tcp: writing', () => {
     expect(idsIn(peer.text)).toEqual(upTo(500));
   });
 
+  it('tcp: a write keeps only its last request for an acknowledgement (XEP-0198 §4)', async () => {
+    const request = '<r xmlns="urn:xmpp:sm:3"/>';
+    const { port } = await running((input) => {
+      if (input.type !== 'stream.element') return trusting(input);
+      return [send(input.stream, `<message id="${input.element.attrs.id}"/>`), send(input.stream, request)];
+    });
+    const peer = await Peer.connect(port('c2s'));
+    await peer.send(header).hears('<stream:stream');
+    await peer.send(numbered(3)).hears(`id="2"/>${request}`);
+    await peer.send('<message id="3"/>').hears(`id="3"/>${request}`);
+    expect(peer.text.split(request).map(idsIn)).toEqual([[0, 1, 2], [3], []]);
+  });
+
   it('tcp: a batch for many connections is one write to each (DESIGN §4)', async () => {
     const streams: string[] = [];
     const { port } = await running((input) => {
