@@ -163,6 +163,9 @@ export interface CoreConfig extends AccountLimits {
   /** With `promptAcks`: whether such a message has its request also while an earlier one is unanswered. The package's
    *  connections keep only the last request of each write. A whole server sets it. False unless given. */
   readonly pipelinesAcks?: boolean;
+  /** With `promptAcks`: whether a client whose count is a little short gets empty iq results instead of a ping, so that
+   *  its count covers its last message. A whole server sets it. False unless given. */
+  readonly padsShortCounts?: boolean;
   /** Whether messages wait for the end of a login after a binding by iq, and come again if the client can't have heard
    *  them (DESIGN D22). A whole server sets it. False unless given. */
   readonly awaitsLogin?: boolean;

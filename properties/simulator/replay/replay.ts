@@ -11,6 +11,7 @@ import type { ResourceState } from '../../../machines/resource/api.ts';
 import { saveResource } from '../../../machines/resource/saved.ts';
 import type { Kernel } from '../../../src/core/kernel/kernel.ts';
 import { kernelIn } from '../../../src/core/server.ts';
+import { endOfPage } from '../../../src/core/messages/stored.ts';
 import type { Core } from '../../../src/core/server.ts';
 import type { Parcel } from '../../../src/core/state/parcel.ts';
 import { Resource } from '../../../src/core/state/resources.ts';
@@ -88,8 +89,8 @@ export class AccountReplay {
   #recordEffects({ ports }: Kernel): void {
     const note = (...words: unknown[]): unknown => this.#effects.push(words.join(' ').trim());
     const exclude = (reason: string) => (isSo: unknown) => isSo && (this.#extension ??= reason);
-    const awaitLast = (resource: Resource, what: NonNullable<ReturnType<Awaited['get']>>[number]): void => {
-      const last = unacknowledgedOf(resource).at(-1);
+    const lastOf = (resource: Resource): Parcel | undefined => unacknowledgedOf(resource).at(-1);
+    const awaitAt = (last: Parcel | undefined, what: NonNullable<ReturnType<Awaited['get']>>[number]): void => {
       if (last !== undefined) this.#awaited.set(last, [...(this.#awaited.get(last) ?? []), what]);
     };
     spy(ports, {
@@ -108,10 +109,15 @@ export class AccountReplay {
         entry && note('write', idOf(resource), entry.position),
       writeStored: (outcome: string, resource: Resource, { sequence }: OfflineMessage, mark: number) => {
         exclude('expiry')(outcome !== 'written');
-        if (outcome === 'written') awaitLast(resource, { stored: { sequence, mark } });
+        if (outcome === 'written') awaitAt(lastOf(resource), { stored: { sequence, mark } });
         note('write', idOf(resource), -sequence);
       },
-      awaitReceipt: (_: unknown, resource: Resource, removal: Removal) => awaitLast(resource, { removal }),
+      awaitReceipt: (_: unknown, resource: Resource, removal: Removal) => {
+        const end = resource.outbox === undefined ? lastOf(resource) : endOfPage(resource);
+        // `stepAccount` numbers only messages, and lets a page wait for all of them.
+        exclude('page received already')(end === undefined && lastOf(resource));
+        awaitAt(end, { removal });
+      },
       readStored: (_: unknown, resource: Resource) => note('load', idOf(resource), resource.cursor.seen),
       removeStored: (_: unknown, resource: Resource, { upTo, isAside, ranges }: Removal) =>
         note('remove', idOf(resource), isAside, upTo, JSON.stringify(ranges)),

@@ -92,10 +92,12 @@ export type ResourceFields = NoneUndecided<
   Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>
 >;
 type OfOneStream = 'asked' | 'check' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
+/** Without these a short count is padded after a pause, and not at once. */
+type OfPadding = 'iqs' | 'padded';
 export type OutboxFields = NoneUndecided<
   Exclude<
     keyof Outbox,
-    keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached' | 'hasArchiveResult'
+    keyof MovedOutbox | OfOneStream | OfPadding | 'length' | 'counted' | 'handled' | 'isDetached' | 'hasArchiveResult'
   >
 >;
 

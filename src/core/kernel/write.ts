@@ -10,7 +10,7 @@ import { recordEarly } from '../../../machines/messages/early.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import type { Outbox } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
-import { ackXml, requestXml, tooHighXml } from '../stanzas/acknowledgements.ts';
+import { ackXml, paddingXml, requestXml, tooHighXml } from '../stanzas/acknowledgements.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { pingXml } from '../stanzas/ping.ts';
 import type { Parcel, Receipt } from '../state/parcel.ts';
@@ -21,6 +21,8 @@ import type { WriteHost } from './delivery-hosts.ts';
 
 /** So many characters gather in a socket that doesn't confirm by itself before the core asks for its count. */
 const MOST_UNASKED = 262_144;
+/** The largest shortfall of a count that padding makes up for, in stanzas. */
+const MOST_PADDING = 32;
 
 /** Sends a stanza to a client. */
 export function write(host: WriteHost, resource: Resource, parcel: Parcel): void {
@@ -89,6 +91,7 @@ function writeNow(host: WriteHost, resource: Resource, parcel: Parcel): void {
     parcel.xml = flat(xml);
     outbox.written.push(parcel);
     host.send(resource.stream, xml);
+    if (parcel.kind.name === 'iq') outbox.iqs += 1;
     countWritten(host, resource, parcel);
   }
   if (host.waitingLength > host.resumptionLimits.waiting) host.steps.defer(() => makeRoom(host));
@@ -123,9 +126,18 @@ function makeRoom(host: WriteHost): void {
     host.dismiss(oldest, { condition: 'resource-constraint', text: 'Too much waits for all who are away' });
 }
 
+/** The last stanza that is not acknowledged, of those that fit. */
+export const lastUnacknowledged = (
+  { outbox }: Resource,
+  fits: (parcel: Parcel) => boolean = () => true,
+): Parcel | undefined => outbox?.waiting.findLast(fits) ?? outbox?.written.findLast(fits);
+
 /** Tells whether all that was written so far has been received; at once where nothing is on its way. */
-export function whenReceived(resource: Resource, receipt: Receipt): void {
-  const last = resource.outbox?.waiting.at(-1) ?? resource.outbox?.written.at(-1);
+export const whenReceived = (resource: Resource, receipt: Receipt): void =>
+  whenReceivedUpTo(lastUnacknowledged(resource), receipt);
+
+/** The same for all up to one stanza of an outbox. */
+export function whenReceivedUpTo(last: Parcel | undefined, receipt: Receipt): void {
   if (last === undefined) return receipt(true);
   (last.waiters ??= []).push(receipt);
 }
@@ -147,16 +159,19 @@ export function advanceOutbox(host: WriteHost, resource: Resource, event: AnyAck
   const answered = outbox.state.hasTag('asking') && event.type === 'ack.received' ? outbox.asked : undefined;
   const { state, effects } = host.transit('acknowledged', resource.jid, stepAcknowledged, outbox.state, event);
   outbox.state = state;
+  let lastCounted: Parcel | undefined;
   for (const effect of effects) {
     switch (effect.type) {
       case 'requestAck':
         outbox.asked = outbox.written.at(-1);
+        if (outbox.asked !== undefined) outbox.asked.isAsked = true;
         host.send(resource.stream, requestXml);
         break;
       case 'sendAck':
         host.send(resource.stream, ackXml(effect.params.h));
         break;
       case 'forget':
+        lastCounted = outbox.written[effect.params.count - 1];
         forget(host, outbox, effect.params.count);
         break;
       case 'refuseCount': {
@@ -182,8 +197,30 @@ export function advanceOutbox(host: WriteHost, resource: Resource, event: AnyAck
     }
   }
   if (answered === undefined) return;
-  if (host.config.promptAcks !== true) checkShortCount(host, resource, outbox, answered);
-  else if (outbox.written.includes(answered)) checkShortCountLater(host, resource, outbox);
+  if (host.config.promptAcks !== true) return checkShortCount(host, resource, outbox, answered);
+  const shortfall = outbox.written.indexOf(answered) + 1;
+  if (shortfall === 0) return;
+  // The count is no right answer to an earlier request, and lacks just what `@xmpp/client` leaves out.
+  if (lastCounted?.isAsked !== true && shortfall === outbox.iqs) pad(host, resource, outbox, shortfall);
+  checkShortCountLater(host, resource, outbox);
+}
+
+const awaitsReceipt = ({ receipt, waiters, isRead }: Parcel): boolean => !isRead && (receipt ?? waiters) !== undefined;
+
+/** Writes so many stanzas that a count with this shortfall covers all that awaits a receipt. They are results of no
+ *  request, which a client counts and never answers (RFC 6120 §8.2.3), so they may cross its logout. Nothing is assumed
+ *  about the client: only its count is a receipt.
+ *  @returns false if that takes too many, or has been tried */
+function pad(host: WriteHost, resource: Resource, outbox: Outbox, shortfall: number): boolean {
+  const { written, padded } = outbox;
+  if (host.config.padsShortCounts !== true || !resource.isReachable || resource.isDraining) return false;
+  const index = written.findLastIndex(awaitsReceipt);
+  if (index < 0 || shortfall > MOST_PADDING || written[index] === padded) return false;
+  outbox.padded = written[index];
+  for (let behind = written.length - 1 - index; behind < shortfall; behind += 1)
+    writeNow(host, resource, parcelAs(kinds.iq, paddingXml(host.config.domain, resource.jid)));
+  requestReceipt(host, resource);
+  return true;
 }
 
 /** A prompt request must not bring a prompt ping. That would reach a program which logs out as soon as it has its
@@ -201,13 +238,13 @@ function checkShortCountLater(host: WriteHost, resource: Resource, outbox: Outbo
 
 /** A count falls short of the request that it follows. Either the client miscounts, as some do that forget the answers
  *  to their own requests, or it has sent the count unasked and has not read the rest (XEP-0198 §4). Only a question
- *  with an `id` can tell, so it is pinged. */
+ *  with an `id` can tell, so it is pinged unless padding helps. */
 function checkShortCount(host: WriteHost, resource: Resource, outbox: Outbox, asked: Parcel): void {
   const { written, check } = outbox;
   if (check !== undefined || !resource.isReachable) return;
   const short = written.slice(0, written.indexOf(asked) + 1);
   const last = written.at(-1);
-  if (last === undefined || short.every(({ receipt, waiters, isRead }) => isRead ?? !(receipt ?? waiters))) return;
+  if (last === undefined || !short.some(awaitsReceipt) || pad(host, resource, outbox, short.length)) return;
   outbox.check = { id: resource.nextRequestId(), last };
   writeNow(host, resource, parcelAs(kinds.iq, pingXml(host.config.domain, resource.jid, outbox.check.id)));
 }

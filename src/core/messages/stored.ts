@@ -12,7 +12,7 @@ import type { Fetched } from '../archive/fetched.ts';
 import { textOf } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import { requestReceipt, whenReceived, write } from '../kernel/write.ts';
+import { lastUnacknowledged, requestReceipt, whenReceivedUpTo, write } from '../kernel/write.ts';
 import { admits, itemAgainst } from '../privacy/filter.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
@@ -89,11 +89,18 @@ export function awaitAcknowledgement(host: InboxHost, resource: Resource, parcel
   parcel.waiters = [(isReceived) => settleStored(host, resource, copy, isReceived)];
 }
 
+/** The stanza whose acknowledgement is a page's receipt: the last that may carry a stored message. A later one, such as
+ *  the echo of presence, may cross the logout, and would bring back all that the client has acknowledged. What came
+ *  before `<enabled/>` has no number, so there any stanza has to do. */
+export const endOfPage = (resource: Resource): Parcel | undefined =>
+  lastUnacknowledged(resource, ({ kind, waiters }) => kind.source !== 'live' || waiters !== undefined)
+  ?? (resource.uncounted > 0 ? lastUnacknowledged(resource) : undefined);
+
 /** A client that acknowledges has a page when it says so; of others no more is known than that it was written. */
 export function awaitReceipt(host: InboxHost, resource: Resource, removal: Removal): void {
   const receipt = (isReceived: boolean): void =>
     changeAccount(host, resource.account, 'page.settled', () => takeReceipt(host, resource, removal, isReceived));
-  whenReceived(resource, retaining(host, resource.account, receipt));
+  whenReceivedUpTo(endOfPage(resource), retaining(host, resource.account, receipt));
   requestReceipt(host, resource);
 }
 

@@ -14,6 +14,10 @@ export const requestXml = `<r xmlns="${NS.streamManagement}"/>`;
 /** `<a/>`: so many stanzas are handled. */
 export const ackXml = (h: number): string => `<a xmlns="${NS.streamManagement}" h="${h}"/>`;
 
+/** A stanza that only raises a client's count: the result of no request. */
+export const paddingXml = (from: string, to: string): string =>
+  serialize(new Element('iq', { type: 'result', from, to, id: 'waystate-padding' }));
+
 /** `<failed/>`, which leaves the stream as it is (XEP-0198 §6).
  *  @param h how many stanzas of a stream that can't be resumed were handled, where that is known (§5) */
 export function failedXml(condition: StanzaErrorCondition, h?: number): string {

@@ -18,6 +18,10 @@ export class Outbox {
   movedAt = 0;
   /** What was written last when the client was asked. */
   asked: Parcel | undefined;
+  /** How many iq stanzas were written. */
+  iqs = 0;
+  /** The last stanza behind which padding was written for a short count. */
+  padded: Parcel | undefined;
   /** The ping that is to show whether the client has read more than it counts, and what was written last before it. */
   check: { readonly id: string; readonly last: Parcel } | undefined;
   /** The client has closed its stream in order. */

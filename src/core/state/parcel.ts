@@ -71,6 +71,8 @@ export interface Parcel {
   stored?: number;
   /** Those who wait for the acknowledgement of all that was written up to it. */
   waiters?: Receipt[];
+  /** A request for an acknowledgement came right behind it. */
+  isAsked?: true;
   /** The client has answered a ping that came behind it. */
   isRead?: true;
 }

@@ -75,6 +75,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     postponesWait: true,
     promptAcks: true,
     pipelinesAcks: true,
+    padsShortCounts: true,
     awaitsLogin: true,
     ...(offline.waitMs !== undefined && { offlineWait: offline.waitMs === false ? undefined : offline.waitMs }),
     ...(archive !== undefined && {
