@@ -18,11 +18,19 @@ export interface Login {
   readonly password: string;
   /** The server names it unless it is given. */
   readonly resource?: string;
-  /** Leaves the library at its default settings, and says whether the login ends with presence. `acknowledges` adds
-   *  XEP-0198 where that is a plugin. */
-  readonly defaults?: { readonly presence: boolean; readonly acknowledges?: boolean };
+  /** Leaves the library at its default settings. */
+  readonly defaults?: Defaults;
   /** Whether it is to come back to its session when its transport is lost, where the library leaves the choice (XEP-0198). */
   readonly resumes?: boolean;
+}
+
+/** What a program adds to a library's default login. */
+export interface Defaults {
+  /** Fetches the roster before any presence, if the library doesn't do so by itself. */
+  readonly roster?: boolean;
+  readonly presence: boolean;
+  /** Adds XEP-0198 where that is a plugin. */
+  readonly acknowledges?: boolean;
 }
 
 /** What a client says of itself once its resource is bound. */
@@ -145,7 +153,7 @@ export interface Client
   extends Commands, HistoryCommands, FileCommands, AdHocCommands, PersonalCommands, RetrievalCommands {
   /** Waits for something that fits; what has been waited for once is not found again.
    *  @throws after a while, with all that was seen instead. */
-  see(wanted: Partial<Sight>): Promise<Sight>;
+  see(wanted: Partial<Sight>, patienceMs?: number): Promise<Sight>;
   /** How often it has seen something that fits, whether or not that was waited for. */
   count(wanted: Partial<Sight>): number;
   /** Ends the program. */
@@ -172,7 +180,7 @@ export function startClient(command: readonly string[], env: Readonly<Record<str
     canRetrieve: ask('canRetrieve'), countStored: ask('countStored'), listStored: ask('listStored'),
     readStored: ask('readStored'), removeStored: ask('removeStored'),
     count: (wanted) => clientProcess.sights.filter((sight) => fits(sight, wanted)).length,
-    see: (wanted) => clientProcess.see(wanted),
+    see: (wanted, waitMs) => clientProcess.see(wanted, waitMs),
     end: () => clientProcess.end(),
   };
 }
@@ -196,13 +204,14 @@ class ClientProcess {
   }
 
   async ask(name: string, given: readonly unknown[]): Promise<unknown> {
+    if (this.#child.exitCode !== null) throw new Error(`The program has ended. ${this.#errors}`);
     const answer = Promise.withResolvers<unknown>();
     this.#waiting.set((this.#commands += 1), answer);
     this.#child.stdin.write(`${JSON.stringify({ command: this.#commands, name, given })}\n`);
     return await bounded(answer.promise, this.#patienceMs, () => `${name} isn't done. ${this.#errors}`);
   }
 
-  async see(wanted: Partial<Sight>): Promise<Sight> {
+  async see(wanted: Partial<Sight>, patienceMs = this.#patienceMs): Promise<Sight> {
     const found = Promise.withResolvers<Sight>();
     const look = (): void => {
       const at = this.#seen.findIndex((sight) => fits(sight, wanted));
@@ -213,7 +222,7 @@ class ClientProcess {
     this.#looks.add(look);
     look();
     const complaint = () => `Nothing fits ${JSON.stringify(wanted)} in ${JSON.stringify(this.#seen)}. ${this.#errors}`;
-    return await bounded(found.promise, this.#patienceMs, complaint).finally(() => this.#looks.delete(look));
+    return await bounded(found.promise, patienceMs, complaint).finally(() => this.#looks.delete(look));
   }
 
   async end(): Promise<void> {

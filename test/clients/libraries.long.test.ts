@@ -1,56 +1,41 @@
-/** Small programs (bots.ts) on the common libraries (libraries.ts) lose and repeat nothing, as the table of
- *  docs/reference/libraries.md says. All rows of a server run at once, since they mostly wait. @module */
+/** Small programs on the common libraries (libraries/) lose nothing, and repeat only where docs/reference/libraries.md
+ *  gives a reason. All rows of a server run at once, since they mostly wait. @module */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster, isInstalled } from '../stores/postgres/cluster.ts';
-import { echoBot, sender, tenLogins } from './bots.ts';
-import type { Counts, Program } from './bots.ts';
-import { reasonOf, referenceProgram, transports } from './claims.ts';
-import { startClient } from './client.ts';
+import { reasonOf, transports } from './claims.ts';
 import type { Client } from './client.ts';
-import { libraries, startLibrary } from './libraries.ts';
-import type { Library } from './libraries.ts';
-import { password, startServer } from './server.ts';
-import type { Services, TestServer } from './server.ts';
-
-interface Row {
-  readonly library: Library;
-  readonly over: keyof Services;
-}
-
-/** A program, and how many messages its two ends read together. */
-type Column = readonly [program: Program, received: number];
-
-const withoutPresence: Column = [tenLogins({ presence: false }), 20];
-const allColumns: readonly Column[] = [
-  [sender, 10],
-  [echoBot, 20],
-  [tenLogins({ presence: true }), 20],
+import { libraries } from './libraries/libraries.ts';
+import {
+  accountsOf,
+  allColumns,
+  allRows,
+  canRun,
+  playRow,
+  startManager,
+  startWaystate,
+  titleOf,
   withoutPresence,
-];
-const allRows = libraries.flatMap((library) => library.transports.map((over): Row => ({ library, over })));
-const firstRows = allRows.filter(({ library, over }) => over === library.transports[0] && !library.acknowledges);
+} from './libraries/table.ts';
+import type { Column, Row } from './libraries/table.ts';
+import type { TestServer } from './server.ts';
 
-/** Each cell has an account of its own. */
-const accountOf = (row: Row, column: Column): string => `bot-${allRows.indexOf(row)}-${allColumns.indexOf(column)}`;
+const effort = { logins: 3, patienceMs: 90_000 };
+const firstRows = allRows.filter(
+  ({ library, over }) => over === library.transports[0] && !library.acknowledges && !library.onlySends,
+);
 
-async function play(server: TestServer, manager: Client, row: Row, columns: readonly Column[]): Promise<Counts[]> {
-  const { library, over } = row;
-  const bot = startLibrary(library, server);
-  const counts: Counts[] = [];
-  try {
-    for (const column of columns) {
-      const [program] = column;
-      const login = { service: server.services[over], username: accountOf(row, column), password };
-      const logIn = ({ presence }: { readonly presence: boolean }): Promise<unknown> =>
-        bot.connect({ ...login, defaults: { presence, acknowledges: library.acknowledges === true } });
-      const botJid = `${login.username}@localhost`;
-      counts.push(await program({ bot, botJid, logIn, manager, managerJid: 'manager@localhost' }));
-    }
-    return counts;
-  } finally {
-    await bot.end();
-  }
+/** The cells in which a library's last count may lack a message that it has read. How often depends on timing, so
+ *  miscount.test.ts and test/core/sessions/short-counts.test.ts check what the server does about it. */
+const mayRepeat = (row: Row, { title }: Column): boolean =>
+  row.library.name.includes('@xmpp/client')
+    ? title === 'Logins with roster' || title === 'Slow logins'
+    : titleOf(row) === 'StanzaJS 12 over BOSH' && title === 'Slow logins';
+
+function expectedOf(row: Row, column: Column): object | undefined {
+  if (!canRun(row, column)) return undefined;
+  const received: unknown = expect.toSatisfy((count: number) => count >= effort.logins);
+  return { received, lost: 0, repeated: mayRepeat(row, column) ? (expect.any(Number) as unknown) : 0 };
 }
 
 /** Declares the tests of a server. */
@@ -61,13 +46,10 @@ function table(rows: readonly Row[], columns: readonly Column[], settingsOf: () 
 
   // eslint-disable-next-line no-empty-pattern -- Vitest reads the fixtures from this pattern.
   beforeAll(async ({}, { tasks }) => {
-    const accounts = ['manager', ...rows.flatMap((row) => columns.map((column) => accountOf(row, column)))];
-    server = await startServer(accounts, { domain: 'localhost', host: '127.0.0.1', port: 0, settings: settingsOf() });
-    manager = startClient(referenceProgram, server.trust);
-    await manager.connect({ service: server.services.starttls, username: 'manager', password, resource: 'desk' });
-    await manager.presence();
+    server = await startWaystate(accountsOf(rows, columns), settingsOf());
+    manager = await startManager(server);
     for (const row of rows.filter((_, index) => tasks[index]?.mode === 'run'))
-      results.set(row, play(server, manager, row, columns).catch(String));
+      results.set(row, playRow({ server, manager, columns, ...effort }, row).catch(String));
   });
   afterAll(async () => {
     await Promise.all(results.values());
@@ -76,15 +58,15 @@ function table(rows: readonly Row[], columns: readonly Column[], settingsOf: () 
   });
 
   for (const row of rows) {
-    const { name, lacks } = row.library;
-    test.skipIf(lacks)(`${name} over ${transports[row.over]}${reasonOf(lacks)}`, { timeout: 400_000 }, async () => {
-      expect(await results.get(row)).toEqual(columns.map(([, received]) => ({ received, lost: 0, repeated: 0 })));
+    const { lacks } = row.library;
+    test.skipIf(lacks)(`${titleOf(row)}${reasonOf(lacks)}`, { timeout: 400_000 }, async () => {
+      expect(await results.get(row)).toEqual(columns.map((column) => expectedOf(row, column)));
     });
   }
 }
 
 describe('the default server, with BOSH switched on', () => {
-  table(allRows, allColumns, () => ({ bosh: { enabled: true } }));
+  table(allRows, allColumns, () => ({}));
 });
 
 describe('two workers', () => {
@@ -104,9 +86,12 @@ test.runIf(process.env['WAYSTATE_REQUIRE_ALL'])('everything is installed (WAYSTA
 
 test('the manual shows these rows', () => {
   const page = readFileSync(new URL('../../docs/reference/libraries.md', import.meta.url), 'utf8');
-  expect(page.split('\n').filter((line) => line.endsWith('0 / 0 |'))).toEqual(
-    allRows.map(
-      ({ library, over }) => `| ${library.name} | ${transports[over]} |${' 0 / 0 |'.repeat(allColumns.length)}`,
-    ),
-  );
+  const section = page.split('\n## ').find((text) => text.startsWith('Waystate')) ?? '';
+  const lines = section.split('\n').filter((line) => line.startsWith('| '));
+  const shownOf = (row: Row, column: Column): unknown =>
+    canRun(row, column) ? expect.stringMatching(mayRepeat(row, column) ? /^0 \/ \d+$/ : /^0 \/ 0$/) : '–';
+  expect(lines.map((line) => line.slice(2, -2).split(' | '))).toEqual([
+    ['Library', 'Transport', ...allColumns.map(({ title }) => title)],
+    ...allRows.map((row) => [row.library.name, transports[row.over], ...allColumns.map((each) => shownOf(row, each))]),
+  ]);
 });

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { reasonOf, referenceProgram } from './claims.ts';
 import { startClient } from './client.ts';
 import type { Client, Session } from './client.ts';
-import { smack, startLibrary } from './libraries.ts';
+import { smack, startLibrary } from './libraries/libraries.ts';
 import { password, startServer } from './server.ts';
 import type { TestServer } from './server.ts';
 

@@ -75,7 +75,7 @@ export async function startServer(
     get services() {
       return running.services;
     },
-    trust: { NODE_EXTRA_CA_CERTS: certificate, SSL_CERT_FILE: certificate },
+    trust: trustIn(certificate),
     async restart() {
       await running.end();
       running = await run(data, place, log);
@@ -99,15 +99,19 @@ async function run(data: string, { domain, host, port, settings = {} }: Place, l
   const { c2s, c2sTls, http, https } = await server.addresses;
   // By its name, since that is what the certificate is for; other domains than this are in no DNS.
   const name = domain === 'localhost' ? domain : host;
-  return {
-    services: {
-      starttls: `xmpp://${name}:${portOf(c2s)}`, tls: `xmpps://${name}:${portOf(c2sTls)}`,
-      ws: `ws://${name}:${portOf(http)}/xmpp-websocket`, wss: `wss://${name}:${portOf(https)}/xmpp-websocket`,
-      bosh: `https://${name}:${portOf(https)}/http-bind`,
-    },
-    end: server.stop,
-  };
+  const ports = { c2s: portOf(c2s), c2sTls: portOf(c2sTls), http: portOf(http), https: portOf(https) };
+  return { services: servicesAt(name, ports), end: server.stop };
 }
+
+export type Ports = Readonly<Record<'c2s' | 'c2sTls' | 'http' | 'https', number | string>>;
+
+export const servicesAt = (host: string, { c2s, c2sTls, http, https }: Ports): Services => ({
+  starttls: `xmpp://${host}:${c2s}`, tls: `xmpps://${host}:${c2sTls}`,
+  ws: `ws://${host}:${http}/xmpp-websocket`, wss: `wss://${host}:${https}/xmpp-websocket`,
+  bosh: `https://${host}:${https}/http-bind`,
+});
+
+export const trustIn = (file: string): TestServer['trust'] => ({ NODE_EXTRA_CA_CERTS: file, SSL_CERT_FILE: file });
 
 /** As `account add` does it, without a process for each.
  *  @param url of PostgreSQL, where the store is not in the directory */

@@ -21,6 +21,8 @@ declare module 'strophe.js' {
     readonly jid: string;
     /** The transport, and in it the WebSocket while there is one. */
     readonly _proto: { readonly socket: { terminate(): void } | null };
+    /** The stanzas that wait for the next request. */
+    readonly _data: readonly unknown[];
     /** Drops the open requests of BOSH, and tells the server nothing. */
     _onDisconnectTimeout(): void;
     xmlOutput: (sent: DomElement) => void;

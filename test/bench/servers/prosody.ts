@@ -30,6 +30,11 @@ c2s_direct_tls_interfaces = { "127.0.0.1" }
 ssl = { key = ${lua(keyFile)}; certificate = ${lua(certFile)} }`;
 }
 
+/** The modules for clients in Debian's configuration, without the shaper and TLS. */
+export const clientModules = `
+  "disco"; "roster"; "saslauth"; "blocklist"; "bookmarks"; "carbons"; "pep"; "private"; "smacks";
+  "vcard4"; "vcard_legacy"; "csi_simple"; "ping"; "register"; "time"; "uptime"; "version"; "posix";`;
+
 // The two caches hold all users and rooms of the realistic scenario.
 // `run_as_root`: Prosody otherwise gives up the rights to this folder when root runs the benchmark.
 const configuration = (directory: string, data: string, ports: string, archive: boolean): string => `
@@ -51,9 +56,7 @@ storage = "internal"
 storage_archive_item_limit_cache_size = 10000
 muc_room_cache_size = 1000
 allow_registration = true
-modules_enabled = {
-  "disco"; "roster"; "saslauth"; "blocklist"; "bookmarks"; "carbons"; "pep"; "private"; "smacks";
-  "vcard4"; "vcard_legacy"; "csi_simple"; "ping"; "register"; "time"; "uptime"; "version"; "posix";${archive ? ' "mam";' : ''}
+modules_enabled = {${clientModules}${archive ? ' "mam";' : ''}
 }
 modules_disabled = { "s2s"; "tls" }
 VirtualHost "localhost"

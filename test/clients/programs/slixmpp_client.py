@@ -42,8 +42,6 @@ class Client(ClientXMPP):
                 self.register_plugin(plugin)
         if defaults.get("acknowledges"):
             self.register_plugin("xep_0198")
-        if defaults.get("presence"):
-            self.add_event_handler("session_start", lambda _: self.send_presence())
         self.here = asyncio.Event()
         self.resumes = login.get("resumes", False)
         # What it can come back to begins a little after the session.
@@ -119,7 +117,13 @@ class Commands:
 
     async def connect(self, login):
         self.client = Client(login)
-        return await self.client.enter()
+        session = await self.client.enter()
+        defaults = login.get("defaults", {})
+        if defaults.get("roster"):
+            await self.client.get_roster()
+        if defaults.get("presence"):
+            self.client.send_presence()
+        return session
 
     async def relapse(self):
         gone = self.until_disconnected()

@@ -9,6 +9,7 @@ interface Agent extends EventEmitter {
   readonly jid: string;
   connect(): Promise<void>;
   disconnect(): Promise<void>;
+  getRoster(): Promise<unknown>;
   sendPresence(): string;
   send(kind: 'message', message: object): Promise<void>;
 }
@@ -33,6 +34,7 @@ obey({
     );
     const refused = until('auth:failed').then(() => Promise.reject(new Error('The login was refused.')));
     await Promise.all([Promise.race([until('session:started'), refused]), agent.connect()]);
+    if (defaults?.roster === true) await agent.getRoster();
     if (defaults?.presence === true) agent.sendPresence();
     return { jid: agent.jid, mechanism };
   },

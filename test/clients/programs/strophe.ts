@@ -1,6 +1,7 @@
 /** `strophe.js`, the library of most web clients, as a program: WebSocket or BOSH. It has no reconnection of
  *  its own; like the clients that are built on it, it resets and connects again. Where it comes back to its session, the library
  *  keeps what was sent. @module */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { $iq, $msg, $pres, Strophe } from 'strophe.js';
 import type { Builder, Connection, DomElement } from 'strophe.js';
 import type { Commands, Contact, Login, Session } from '../client.ts';
@@ -17,13 +18,20 @@ let lost = (): void => {};
 /** Fulfilled while it is connected. */
 let here: PromiseWithResolvers<Session>;
 
-function connect(): Promise<Session> {
-  const { promise, resolve, reject } = Promise.withResolvers<Session>();
-  // Handlers end with the connection they were added to.
+/** Handlers end with the connection they were added to. */
+function addHandlers(): void {
   connection.addHandler(tellMessage, '', 'message', '');
   connection.addHandler(tellPresence, '', 'presence', '');
   connection.addHandler(tellPush, rosterNs, 'iq', 'set');
-  connection.connect(`${login.username}@${new URL(login.service).hostname}/${login.resource}`, login.password, (status: number, reason: string | null) => {
+}
+
+function connect(): Promise<Session> {
+  const { promise, resolve, reject } = Promise.withResolvers<Session>();
+  if (login.defaults === undefined) addHandlers();
+  const jid = `${login.username}@${new URL(login.service).hostname}${login.resource ? `/${login.resource}` : ''}`;
+  connection.connect(jid, login.password, (status: number, reason: string | null) => {
+    // Small programs usually add their handlers only now, and so miss what came during the login.
+    if (status === Strophe.Status.CONNECTED && login.defaults !== undefined) addHandlers();
     if (status === Strophe.Status.CONNECTED) resolve({ jid: connection.jid, mechanism });
     else if (status === Strophe.Status.DISCONNECTED) lost();
     else if (login.resumes) return;
@@ -60,14 +68,17 @@ const request = (iq: Builder): Promise<DomElement> =>
   new Promise((resolve, reject) => connection.sendIQ(iq, resolve, (error) => reject(new Error(error?.toString() ?? 'no answer'))));
 
 const commands: Commands = {
-  connect(given) {
+  async connect(given) {
     login = given;
     connection = new Strophe.Connection(login.service, { enableStreamManagement: login.resumes === true });
     connection.xmlOutput = (sent) => (mechanism = /mechanism="([^"]+)/.exec(String(sent))?.[1] ?? mechanism);
     here = Promise.withResolvers();
     if (login.resumes) stay();
     else here.resolve(connect());
-    return here.promise;
+    const session = await here.promise;
+    if (login.defaults?.roster === true) await commands.roster();
+    if (login.defaults?.presence === true) await commands.presence();
+    return session;
   },
   async relapse() {
     const over = untilLost();
@@ -78,6 +89,8 @@ const commands: Commands = {
     return connect();
   },
   async disconnect() {
+    // Over BOSH the library would drop what is still in its queue.
+    while (connection._data.length > 0) await sleep(10);
     const over = untilLost();
     connection.disconnect('');
     await over;

@@ -52,6 +52,7 @@ const commands: Commands & HistoryCommands = {
     // On loopback the answer to its header may come before it waits for one; then `start` says nothing though it is online.
     const online = once(entity, 'online');
     await Promise.race([entity.start(), online]);
+    if (defaults?.roster === true) await commands.roster();
     if (defaults?.presence === true) await commands.presence();
     return session();
   },
