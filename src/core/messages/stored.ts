@@ -17,6 +17,7 @@ import { admits, itemAgainst } from '../privacy/filter.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
 import type { Parcel } from '../state/parcel.ts';
+import { isCopy } from '../state/resources.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import type { Aside, OfflineMessage, OfflinePage } from '../store/store.ts';
 import { followUp } from './report.ts';
@@ -124,9 +125,14 @@ export function removeStored(host: InboxHost, resource: Resource, removal: Remov
     request,
     () => replied(true),
     () => replied(false),
-    outbox === undefined ? stream.id : undefined,
+    outbox === undefined && !hasConfirmedPages(resource) ? stream.id : undefined,
   );
 }
+
+/** Whether a transport has confirmed all that may carry a stored message. A later write, such as the echo of presence,
+ *  may cross the logout, and must not bring these back. */
+const hasConfirmedPages = ({ socket, stream }: Resource): boolean =>
+  socket?.confirms === true && !socket.isLost && !stream.isEnded && socket.parcels.every(isCopy);
 
 /** Who has had what is to be set aside, and how long it is kept. */
 export const asideOf = (host: InboxHost, had: readonly string[]): Aside => ({
