@@ -30,7 +30,7 @@ const firstRows = allRows.filter(
 const mayRepeat = (row: Row, { title }: Column): boolean =>
   row.library.name.includes('@xmpp/client')
     ? title === 'Logins with roster' || title === 'Slow logins'
-    : titleOf(row) === 'StanzaJS 12 over BOSH' && title === 'Slow logins';
+    : ['StanzaJS 12 over BOSH', 'Smack 4.4 over BOSH'].includes(titleOf(row)) && title === 'Slow logins';
 
 function expectedOf(row: Row, column: Column): object | undefined {
   if (!canRun(row, column)) return undefined;
