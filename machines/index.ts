@@ -5,6 +5,7 @@ export { createAccounts } from '../src/account-host/accounts.ts';
 export type {
   Accounts, AccountsEffect, AccountsEvent, AccountsOptions, AccountsRecord, AccountsStore,
 } from '../src/account-host/api.ts';
+export type { Edition } from './editions.ts';
 export { initialAccount, stepAccount } from './account/step.ts';
 export type {
   AccountEffect, AccountEvent, AccountOptions, AccountSession, AccountSettings, AccountState, AccountStep,

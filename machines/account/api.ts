@@ -1,4 +1,5 @@
 /** What goes into `stepAccount` and what comes out: its state, events and effects, all plain data. @module */
+import type { Edition } from '../editions.ts';
 import type { SequenceRange } from '../messages/ranges.ts';
 import type { ResourceEffect, ResourceEvent, ResourceState } from '../resource/api.ts';
 
@@ -19,6 +20,9 @@ export interface AccountSettings {
 
 /** What your server can do for an account. */
 export interface AccountOptions {
+  /** The table of defaults. With `'0.7'`, `window` is 100, `queueLimit` is 10,000, and your store must follow the
+   *  `ranges` of `delete` and `setAside`. A state holds these values, and not the name. */
+  readonly edition?: Edition | undefined;
   /** Your store follows the `ranges` of `delete` and `setAside`. Only then does a client without presence get each
    *  message once under changing names. False unless given. */
   readonly storeRanges?: boolean | undefined;

@@ -1,5 +1,6 @@
 /** One user as a pure step: her resources, and her messages from acceptance to receipt. It is the step that the core
  *  runs, on states that are JSON. Not here: that step (advance.ts), the states (saved.ts, versions.ts). @module */
+import { defaultsOf } from '../editions.ts';
 import type { ResourceObserver } from '../resource/api.ts';
 import { MAX_DELAY_MS } from '../resource/clock.ts';
 import type { AccountEvent, AccountOptions, AccountSettings, AccountState, AccountStep } from './api.ts';
@@ -19,20 +20,22 @@ const defaults: AccountSettings = {
  *  @typeParam Message your messages, which the step never looks into
  *  @param settings those that are to differ from the defaults
  *  @throws RangeError for a setting that is not a whole number from 0 to 2³¹ - 1, for a `pageSize` or `window`
- *  that is not from 1 to `queueLimit`, or for a `storeRanges` that is not true or false
+ *  that is not from 1 to `queueLimit`, for a `storeRanges` that is not true or false, or for an unknown `edition`
  *  @example
- *  initialAccount<string>({ offlineWait: 1_000 }).sessions; // [] */
+ *  initialAccount<string>({ edition: '0.7', offlineWait: 1_000 }).sessions; // [] */
 export function initialAccount<Message = unknown>(
   settings: Partial<AccountSettings> & AccountOptions = {},
 ): AccountState<Message> {
-  const all = { ...defaults };
+  const edition = defaultsOf(settings.edition)?.account;
+  const all = { ...defaults, ...(edition && { queueLimit: edition.queueLimit }) };
   for (const name of Object.keys(defaults) as (keyof AccountSettings)[]) {
-    const value = (all[name] = settings[name] ?? defaults[name]);
+    const value = (all[name] = settings[name] ?? all[name]);
     if (!Number.isInteger(value) || value < 0 || value > MAX_DELAY_MS)
       throw new RangeError(`${name} must be a whole number from 0 to ${MAX_DELAY_MS}.`);
   }
   if (all.pageSize < 1 || all.pageSize > all.queueLimit) throw new RangeError('pageSize must be from 1 to queueLimit.');
-  const { storeRanges = false, window } = settings;
+  const { storeRanges = edition?.storeRanges ?? false } = settings;
+  const { window = edition && Math.min(edition.window, all.queueLimit) } = settings;
   if (window !== undefined && !(Number.isInteger(window) && window >= 1 && window <= all.queueLimit))
     throw new RangeError('window must be a whole number from 1 to queueLimit.');
   if (typeof storeRanges !== 'boolean') throw new RangeError('storeRanges must be true or false.');
@@ -48,7 +51,8 @@ export function initialAccount<Message = unknown>(
  *  is in use
  *  @example
  *  // Juliet logs in and sends no presence. Romeo writes, and she gets what is stored first.
- *  const bound = stepAccount(initialAccount<string>(), { type: 'resource.bound', session: 's1', resource: 'balcony' });
+ *  const initial = initialAccount<string>({ edition: '0.7' });
+ *  const bound = stepAccount(initial, { type: 'resource.bound', session: 's1', resource: 'balcony' });
  *  const from = 'romeo@mantua.test/orchard';
  *  const written = stepAccount(bound.state, { type: 'message.accepted', message: 'Are you there?', from });
  *  written.effects.at(-1); // { type: 'load', request: 1, after: 0, limit: 100 }

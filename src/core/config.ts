@@ -1,5 +1,6 @@
 /** What the core is told about itself. Not here: what it offers beside chat (config-services.ts), addresses, certificates, limits of the sockets
  *  (runtime), the configuration file (cli). @module */
+import type { Edition } from '../../machines/editions.ts';
 import type { ArchiveConfig, CallsConfig, FilesConfig, PubsubConfig, RoomsConfig } from './config-services.ts';
 import type { OfferedOperation } from './operation.ts';
 import type { ChatEventType } from './chat-event.ts';
@@ -133,6 +134,9 @@ export interface InvitationsConfig {
 
 /** The configuration of a core. */
 export interface CoreConfig extends AccountLimits {
+  /** The table of defaults for the switches below. With `'0.7'` the core delivers as `waystate serve` does; the
+   *  defaults that the single switches state are those without an edition. */
+  readonly edition?: Edition | undefined;
   /** The domainpart that the server serves, prepared and enforced. */
   readonly domain: string;
   /** The language of the server's own texts (RFC 6120 §4.7.4). */

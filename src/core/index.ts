@@ -67,6 +67,8 @@ export type {
 } from './store/node-operations.ts';
 export { credentialsFrom, keysIn } from './store/keys.ts';
 export type { KeyGroup, KeySet, KeyShape, ScramFamily, SurveyOperations } from './store/keys.ts';
+export { wrapStore } from './store/wrap.ts';
+export type { StoreMiddleware } from './store/wrap.ts';
 export type { AllOperations, AnyRequest, FullStore } from './store/operations.ts';
 
 // Traces: what happened, step by step, in a file.

@@ -2,6 +2,7 @@
  *  nothing. Feed it an input, carry out the whole batch in order, feed the results back as inputs.
  *  The same inputs at the same times give the same effects, byte for byte. @module */
 import { settleAccount } from '../../machines/account/advance.ts';
+import type { Edition } from '../../machines/editions.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { reconfigure, withCommands, withStandard } from './features/configured.ts';
 import { missedOf } from './missed/missed.ts';
@@ -11,6 +12,7 @@ import { takeCall } from './backend/calls.ts';
 import { arrive } from './routing/arrive.ts';
 import type { CoreConfig } from './config.ts';
 import { withoutDisabled } from './disabled.ts';
+import { storeFlagsOf, withEdition } from './edition.ts';
 import type { Effect } from './effect.ts';
 import type { AsyncFeature, Feature } from './kernel/feature.ts';
 import type { AnyOrder, Input, StreamId } from './input.ts';
@@ -45,6 +47,7 @@ import { awaitingRooms, placesOf, standingOf, waitingIn } from './watching/stand
 import type { Standing } from './watching/standing.ts';
 import { waitingMessagesIn } from './watching/waiting.ts';
 import type { WaitingMessage } from './kernel/wait.ts';
+import type { Store } from './store/store.ts';
 import type { Task } from './store/task.ts';
 import { Reconciler } from './federation/beliefs/reconciler.ts';
 import { Federation } from './federation/federation.ts';
@@ -101,6 +104,10 @@ export interface Core {
   census(): Census;
   /** The `offlineWait` of its configuration, in milliseconds. Without it, monitors let stored messages wait. */
   readonly offlineWait?: number | undefined;
+  /** The `edition` of its configuration, from which `startServer` takes its own defaults. A wrapper passes it on. */
+  readonly edition?: Edition | undefined;
+  /** The flags that it counts on in its store, which `startServer` checks. A wrapper passes them on. */
+  readonly storeFlags?: readonly string[] | undefined;
 }
 
 /** What counts towards the limits of a whole core.
@@ -139,15 +146,18 @@ export interface Census {
 /** Makes a server without I/O.
  *  @throws Error when the configuration has rooms, an archive or files, but no secret, or no domain for the rooms alone; when an extension's service has a domain
  *    that is somebody else's, two commands have one node, or an administrator can't have an account here.
+ *  @throws RangeError for an unknown edition; TypeError if there is an edition, and `store` lacks `offlineRanges`
  *  @param features the extensions, each a file of `features/`
+ *  @param store the core takes its capabilities from it, and never calls it. Always pass a store of your own: otherwise
+ *    an edition counts on all that the built-in stores can do.
  *  @example
  *  const core = createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures);
  *  const channel = { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] };
  *  const effects = core.step({ type: 'stream.opened', stream: 's1', channel }, Date.now());
  *  effects.map(({ type }) => type); // ['startTimer']
  *  core.census().streams; // 1 */
-export function createCore(config: CoreConfig, features: readonly AsyncFeature[]): Core {
-  config = withoutDisabled(config);
+export function createCore(config: CoreConfig, features: readonly AsyncFeature[], store?: Store): Core {
+  config = withEdition(withoutDisabled(config), store);
   if (config.archive !== undefined && (config.secret === undefined || config.secret === '')) throw new Error('`archive` needs `secret`: the identifiers of messages are made from it (XEP-0359)');
   if (config.files !== undefined && (config.secret === undefined || config.secret === '')) throw new Error('`files` needs `secret`: who may upload a file proves it by what is made from it (XEP-0363)');
   // Only routing/intercept.ts calls `stanza`, and it takes promises.
@@ -226,6 +236,8 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     removals: () => [...removalsIn(kernel)],
     sight: (watcher, contact) => sightOf(kernel, watcher, contact, () => federation.places()),
     offlineWait: config.offlineWait,
+    edition: config.edition,
+    storeFlags: storeFlagsOf(config),
     census: () => ({
       streams: kernel.streams.size,
       accounts: kernel.accounts.size,

@@ -2,6 +2,7 @@
  *  checks of the keys (src/config). @module */
 import { Server as NetServer } from 'node:net';
 import type { Server } from 'node:http';
+import { editions, type Edition } from '../../machines/editions.ts';
 import { conflict } from '../config/config-check.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { storeIn } from '../config/config-store.ts';
@@ -9,6 +10,7 @@ import { combine, sourcesIn, type Config } from '../config/config.ts';
 import { programSource } from '../config/program-source.ts';
 import type { ServerSettings } from '../config/settings.ts';
 import type { AsyncFeature } from '../core/kernel/feature.ts';
+import { requireGuarantees } from '../core/store/capabilities.ts';
 import { keepsEvents } from '../core/store/event-operations.ts';
 import type { Store } from '../core/store/store.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
@@ -20,6 +22,9 @@ import type { MessageFilter } from './messages.ts';
 /** The options of {@link createServer}. Relative paths begin in the current directory.
  *  @public */
 export interface EmbeddedServerOptions extends Omit<ServerSettings, 'store'> {
+  /** With an edition, a `store` that lacks `offlineRanges` is refused with a `TypeError`; without one, the log warns
+   *  of it. The server has the defaults of the newest edition in either case. */
+  readonly edition?: Edition | undefined;
   /** A configuration file. The other options override its keys, and `reload` reads it again. */
   readonly configFile?: string | undefined;
   /** The key of the configuration file, or a store of your own, which you close after `stop`. */
@@ -53,6 +58,10 @@ const hasFunctions = (value: unknown, ...names: readonly string[]): boolean =>
 
 /** For each option that is no key of the file: its check, and what it allows in words. */
 const checks: Readonly<Record<OwnKey, readonly [isAllowed: (value: unknown) => boolean, allowed: string]>> = {
+  edition: [
+    (value) => typeof value === 'string' && Object.hasOwn(editions, value),
+    `one of the editions: '${Object.keys(editions).join("', '")}'`,
+  ],
   configFile: [(value) => typeof value === 'string', 'a path'],
   authenticator: [
     (value) => typeof value === 'function' || hasFunctions(value, 'mechanisms', 'begin'),
@@ -96,7 +105,7 @@ export function splitOptions(options: EmbeddedServerOptions): { own: OwnOptions;
  *  @internal */
 export function configOf(
   settings: ServerSettings,
-  { configFile, http, store, authenticator }: OwnOptions,
+  { configFile, http, store, authenticator, edition }: OwnOptions,
   warn: (sentence: string) => void,
 ): Config {
   const [file, given] = [sourcesIn(configFile), programSource(settings)];
@@ -123,6 +132,7 @@ export function configOf(
     if (authenticator !== undefined && config[key] !== undefined)
       conflict(sourceOf(key), [key], 'contradicts authenticator', 'Keep one of them.');
   if (store === undefined) return config;
+  if (edition !== undefined) requireGuarantees(store, edition);
   if (config.nodes !== undefined)
     conflict(sourceOf('nodes'), ['nodes'], 'contradicts a store of your own', 'Set store to the URL of PostgreSQL.');
   if (config.ldap?.sync === true && !('keepsNodes' in store))

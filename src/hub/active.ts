@@ -71,7 +71,7 @@ function partsOf(
   const members = new Members();
   const given: HubParts['store'] = options.store ?? store;
   const access = {
-    mayAppend: () => share.mayAppend && takesLogEntries(given, options.roomLogs),
+    mayAppend: () => share.mayAppend && takesLogEntries(given, options.roomLogs, options.edition),
     mayCheckpoint: () => share.mayCheckpoint,
     bypassesLoad: () => isWrapped(given) || given.appendToLog === undefined,
   };

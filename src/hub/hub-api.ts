@@ -1,6 +1,7 @@
 /** The options and the interface of a hub. Not here: what it does (hub.ts). @module */
 import type { InspectionEvent, Observer } from 'xstate';
 import type { HubClock } from './platform.ts';
+import type { Edition } from '../../machines/editions.ts';
 import type {
   HubAddress,
   HubErrorCode,
@@ -47,13 +48,15 @@ export interface HubUnsaved {
 
 /** How a hub behaves. An option that is `undefined` counts as left out. */
 export interface HubOptions<Message, Status, Calls = object> {
+  /** The table of defaults. With `'0.7'`, a built-in store that is not wrapped keeps a room's message once. */
+  readonly edition?: Edition | undefined;
   /** Where messages wait. Default: memory, whose contents are then part of each snapshot. */
   readonly store?: (HubStore & Partial<HubOwnership & HubRoomLogs>) | undefined;
   /** Milliseconds for which requests wait for a store that is away, or that another hub owns, before they fail. May be
    *  0 or `Infinity`. Default: 30,000. */
   readonly storeTimeout?: number | undefined;
   /** Whether a room's message is stored once, in a log, and not for each member. The store's `add` and `load` then
-   *  don't see it. Default: only with a store of your own that has `HubRoomLogs`. */
+   *  don't see it. Default: as `edition` says, and with a store of your own that has `HubRoomLogs`. */
   readonly roomLogs?: boolean | undefined;
   /** The snapshot of the hub that this one replaces. One that the store has from that hub comes first. */
   readonly restore?: HubSnapshot | undefined;

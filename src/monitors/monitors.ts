@@ -102,6 +102,8 @@ export class Monitors {
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
       offlineWait: core.offlineWait,
+      edition: core.edition,
+      storeFlags: core.storeFlags,
     };
     this.#watched = theorems.map((monitor) => ({
       monitor,

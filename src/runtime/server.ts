@@ -27,6 +27,7 @@ import { Removals } from './driver/removals.ts';
 import type { S2sOptions } from './outgoing.ts';
 import { warnOfNoMechanism } from './no-mechanism.ts';
 import { stanzaOf } from './stanza-of.ts';
+import { checkCapabilities } from './store-check.ts';
 import { Identity } from './tls/tls.ts';
 
 /** What a server is made of. The core's domain and `domain` are the same.
@@ -135,6 +136,7 @@ const stopGraceMs = 10_000;
 
 /** Starts a server.
  *  @throws (rejects) when a port can't be opened, or a certificate is missing or unusable; nothing is left open.
+ *  @throws (rejects) TypeError when the core has an edition, and the store lacks what the core counts on
  *  @public
  *  @example
  *  const store = memoryStore();
@@ -148,6 +150,7 @@ const stopGraceMs = 10_000;
  *  await server.stop(); */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { tls, s2s = {}, authenticator, log, domain } = options;
+  checkCapabilities(options);
   tellWhatIsNotKept(options);
   await authenticator.prepare?.(domain);
   const forLogins = options.authenticator.takesLongPasswords === true && longLoginLimits;

@@ -44,7 +44,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import { resumeRemovals } from './changes/unfinished-removals.ts';
 import { isDisabledMark, readDisabled } from '../core/accounts/disabled.ts';
 import { withStoreDefaults } from '../config/store-defaults.ts';
-import { capabilitiesOf } from '../core/store/capabilities.ts';
+import { NEWEST_EDITION, editions } from '../../machines/editions.ts';
 import { readOrigin } from '../core/store/origin.ts';
 import { proxyUsesOf } from './network/http-proxy.ts';
 import { withEventEraser } from './webhooks/erasure.ts';
@@ -113,12 +113,9 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   if (recovers) await reshardNotes(store, 1);
   if (config.rooms.domain !== false) await warnOfHiddenRooms(store, config.rooms.domain, log);
   const coreConfig = {
-    ...(await coreConfigOf(config, cluster?.secret)),
+    ...(await coreConfigOf(config, cluster?.secret, store)),
     ...(await commandsOf(config)),
     ...(files && { files: files.core }),
-    ...('keepsNodes' in store && { storesGroups: true, recordsRemovals: true }),
-    storesRemovals: true,
-    ...capabilitiesOf(store),
     ...(recovers && { recovery: recoveryOf(config, Date.now()) }),
   };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
@@ -178,7 +175,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   };
   const tls = await certificates.read();
   const server = await startRuntime({
-    confirmsWrites: true,
+    // A cluster's core stands for several, and names no edition.
+    ...editions[NEWEST_EDITION].driver,
     ...engine.driven, onDriver, recovers, log, tls, ...options, ...administration.runtimeOptions(),
     savesSessions: coreConfig.recovery?.acrossRestarts === true,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),

@@ -28,9 +28,12 @@ export class ManualClock implements TestClock, NamedTimers {
   now: number;
   readonly #waiting = new Map<string, Waiting>();
   readonly #settled: () => Promise<void>;
+  readonly #firesDue: boolean;
 
-  /** @param settled waits until nothing is under way */
-  constructor(now: number, settled: () => Promise<void>) {
+  /** @param settled waits until nothing is under way
+   *  @param firesDue a timer of 0 ms needs no `advance`. The wait for a login is one, since its round trip took none. */
+  constructor(now: number, settled: () => Promise<void>, firesDue = false) {
+    this.#firesDue = firesDue;
     this.now = now;
     this.#settled = settled;
   }
@@ -59,7 +62,14 @@ export class ManualClock implements TestClock, NamedTimers {
   start(name: string, delayMs: number, fired: () => void): void {
     // Behind those that are due at the same time: a name that is set again loses its place.
     this.#waiting.delete(name);
-    this.#waiting.set(name, { at: this.now + delayMs, fired });
+    const timer = { at: this.now + delayMs, fired };
+    this.#waiting.set(name, timer);
+    if (delayMs > 0 || !this.#firesDue) return;
+    setImmediate(() => {
+      if (this.#waiting.get(name) !== timer) return;
+      this.#waiting.delete(name);
+      fired();
+    });
   }
 
   cancel(name: string): void {

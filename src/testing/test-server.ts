@@ -1,4 +1,5 @@
 /** A server for a test, as the test sees it. Not here: what it is made of (server.ts). @module */
+import type { Edition } from '../../machines/editions.ts';
 import type { StreamErrorCondition } from '../../machines/vocabulary.ts';
 import type { CoreConfig, FilesConfig } from '../core/config.ts';
 import type { Feature } from '../core/kernel/feature.ts';
@@ -14,6 +15,8 @@ import type { Interference } from './wire.ts';
 /** What a test server is made with; nothing has to be given.
  *  @public */
 export interface TestServerOptions {
+  /** The table of defaults. With `'0.7'` the test server delivers as `waystate serve` does. */
+  readonly edition?: Edition | undefined;
   /** Passwords by localpart. */
   readonly accounts?: Readonly<Record<string, string>>;
   /** `localhost` unless given. */

@@ -14,7 +14,7 @@ import type { AnyOrder, Input, PeerKind, StreamId } from '../../../src/core/inpu
 import type { AsyncFeature } from '../../../src/core/kernel/feature.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
-import { optInCapabilities } from '../../../src/core/store/capabilities.ts';
+import { NEWEST_EDITION, editions } from '../../../machines/editions.ts';
 import type { Credentials, Store } from '../../../src/core/store/store.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
 import { Monitors } from '../../../src/monitors/monitors.ts';
@@ -149,9 +149,6 @@ export class Server {
       components,
       startedAt: now(),
       recovery: recoveryOf(config, now()),
-      recordsRemovals: true,
-      storesRemovals: true,
-      ...optInCapabilities,
       ...(files && { files: files.core }),
       ...(parts.sizes && { sizes: parts.sizes }),
     });
@@ -178,7 +175,7 @@ export class Server {
     const throttle = loginThrottle(throttleOptionsOf(config), () => loop.now);
     const guard = parts.guardsLogins && { loginProtection: { ...throttleOptionsOf(config), secret, count: throttle } };
     this.driver = createDriver(
-      { ...options, ...guard, savesSessions, confirmsWrites: true, core: running },
+      { ...options, ...guard, savesSessions, ...editions[NEWEST_EDITION].driver, core: running },
       this.#clock,
     );
     const operated = { config, secret, throttle, store, log, loop, entropy, files: this.#files };

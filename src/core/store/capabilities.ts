@@ -50,3 +50,41 @@ export const hasCapability = (store: Performer, capability: Capability): boolean
 /** The capabilities of a store, as settings of a core or as flags of a wrapper that passes all requests on. */
 export const capabilitiesOf = (store: Performer): Partial<typeof optInCapabilities> =>
   Object.fromEntries(optInNames.filter((name) => hasCapability(store, name)).map((name) => [name, true]));
+
+/** Whether a store has a flag of either kind. */
+export const hasFlag = (store: Performer, flag: string): boolean =>
+  Object.hasOwn(optInCapabilities, flag) ? hasCapability(store, flag as Capability) : flag in store;
+
+/** Gives a wrapper that passes all requests on the flags of its store. A copy of that wrapper has to name them anew. */
+export function withFlagsOf(store: Performer, wrapper: Performer): Performer {
+  const names = (Object.keys(inherited) as (keyof Flags)[]).filter((name) => name in store);
+  const capabilities = capabilitiesOf(store);
+  Object.assign(wrapper, Object.fromEntries(names.map((name) => [name, store[name]])), capabilities);
+  markBuiltIn(wrapper, { perform: wrapper.perform }, Object.keys(capabilities) as Capability[]);
+  return wrapper;
+}
+
+/** What happens without each capability. */
+export const losses: Readonly<Record<Capability, string>> = {
+  offlineRanges: 'a client without presence gets kept messages again under each new name',
+  indexesRooms: 'the list of rooms and every loaded room stay in memory',
+  indexesConversations: 'an account has unread counts for at most 100 conversations',
+  pagesAccounts: 'each page of accounts reads all accounts',
+};
+
+/** The capabilities that a store lacks, each with its consequence. */
+export const lossesOf = (store: Performer): readonly (readonly [flag: string, loss: string])[] =>
+  Object.entries(losses).filter(([flag]) => !hasFlag(store, flag));
+
+/** The remedy for a missing capability. */
+export const HOW_TO_ADD = 'Wrap a built-in store with wrapStore(store, middleware), or see docs/guides/store.md.';
+
+/** Refuses a store on which an edition would repeat messages.
+ *  @throws TypeError, which says what to add */
+export function requireGuarantees(store: Performer, edition: string): void {
+  if (hasCapability(store, 'offlineRanges')) return;
+  throw new TypeError(
+    `Edition ${edition} needs a store with offlineRanges, or ${losses.offlineRanges}. ${HOW_TO_ADD} `
+      + 'A store of your own must follow the ranges of offline.remove, and set offlineRanges: true.',
+  );
+}

@@ -77,6 +77,8 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
     sight: (watcher, contact) => core.sight(watcher, contact),
     census: () => core.census(),
     offlineWait: core.offlineWait,
+    edition: core.edition,
+    storeFlags: core.storeFlags,
   };
 }
 

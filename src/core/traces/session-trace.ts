@@ -2,6 +2,8 @@
  *  configuration and features can be fed them again. Not here: what is recorded of a step (recording.ts), where
  *  the lines go (src/server/engine/record.ts). @module */
 import type { CoreConfig } from '../config.ts';
+import { withEdition } from '../edition.ts';
+import type { Store } from '../store/store.ts';
 import type { Feature } from '../kernel/feature.ts';
 import { standardFeatures } from '../features/all.ts';
 import { passwordChange, register } from '../features/register.ts';
@@ -18,6 +20,8 @@ export interface SessionMaking {
   readonly features: readonly Feature[];
   /** The limit of in-band registration, where it has one. */
   readonly registration?: RegistrationLimit;
+  /** The third argument of `createCore`, if it had one. */
+  readonly store?: Store;
   /** Whether what people write is recorded. */
   readonly keepBodies: boolean;
 }
@@ -36,9 +40,9 @@ interface SessionReplay {
  *  const config = { domain: 'capulet.lit', ...defaultConfig };
  *  const header = sessionHeader({ config, features: standardFeatures, keepBodies: false });
  *  header.title; // 'Sessions of capulet.lit' */
-export function sessionHeader({ config, features, registration, keepBodies }: SessionMaking): TraceHeader {
+export function sessionHeader({ config, features, registration, store, keepBodies }: SessionMaking): TraceHeader {
   const replay: SessionReplay = {
-    config: { ...(redacted(config, { keepBodies }) as CoreConfig), isRedacted: true },
+    config: { ...(redacted(withEdition(config, store), { keepBodies }) as CoreConfig), isRedacted: true },
     features: features.map(({ name }) => name),
     ...(registration && { registration }),
     keepBodies,

@@ -2,6 +2,7 @@
  *  assignment, inheritance or a proxy, in order to see or to encrypt what is stored. Such a wrapper passes the methods
  *  for logs and owners on without knowing of them, so they must carry nothing that its own methods would have seen.
  *  Not here: how a wrapper is recognized (../../store-wrappers.ts). @module */
+import { defaultsOf, type Edition } from '../../../machines/editions.ts';
 import * as wrappers from '../../store-wrappers.ts';
 import type { HubOwnership, HubRoomLogs } from './capabilities.ts';
 import type { HubStore } from './contract.ts';
@@ -34,13 +35,14 @@ const replaces = (store: Store, ...methods: readonly (keyof Store)[]): boolean =
 export const isWrapped = (store: Store): boolean => replaces(store, ...CONTRACT);
 
 /** Whether a room's message may go into the store's log, where `add` and `load` don't see it.
- *  @param roomLogs the option. Without it, only a store that has an `appendToLog` by its author's wish gets entries. */
-export function takesLogEntries(store: Store, roomLogs: boolean | undefined): boolean {
+ *  @param roomLogs the option. Without it, only a store that has an `appendToLog` by its author's wish gets entries.
+ *  @param edition its default doesn't hold for a wrapper, whose `add` may encrypt */
+export function takesLogEntries(store: Store, roomLogs: boolean | undefined, edition?: Edition): boolean {
   if (store.appendToLog === undefined || roomLogs === false) return false;
   if (wrappers.names(store, 'appendToLog', originalOf(store))) return true;
   // A proxy that wraps every method has replaced `appendToLog` too, perhaps without knowing of it.
   if (isWrapped(store)) return roomLogs === true && replaces(store, 'appendToLog');
-  return roomLogs ?? replaces(store, 'appendToLog');
+  return roomLogs ?? defaultsOf(edition)?.hub.roomLogs ?? replaces(store, 'appendToLog');
 }
 
 /** What a handover may hold. `whole`: the snapshot. `references`: its names and ids, but no message and no status. */

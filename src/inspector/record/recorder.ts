@@ -127,6 +127,8 @@ export class Recorder {
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
       offlineWait: core.offlineWait,
+      edition: core.edition,
+      storeFlags: core.storeFlags,
     };
     core.observe({
       onFate: (fate) => this.#noteFate(fate),

@@ -5,6 +5,7 @@
  *
  *  Not here: how an effect is carried out (performer.ts); bytes, sockets and limits (connection.ts,
  *  listener.ts); every rule of XMPP (src/core). @module */
+import { defaultsOf } from '../../../machines/editions.ts';
 import type { Effect } from '../../core/effect.ts';
 import { isOrder } from '../../core/input.ts';
 import type { AnyOrder, Input, StreamHeader, StreamId } from '../../core/input.ts';
@@ -36,7 +37,7 @@ export type TraceListener = (input: Input, at: number, effects: readonly Effect[
  *  @public */
 export interface DriverOptions {
   /** Without `order` and `observe` it removes no accounts. */
-  readonly core: Pick<Core, 'step' | 'order'> & Partial<Pick<Core, 'observe'>>;
+  readonly core: Pick<Core, 'step' | 'order'> & Partial<Pick<Core, 'observe' | 'edition' | 'storeFlags'>>;
   readonly store: Store;
   readonly authenticator: Authenticator;
   /** Logs logins, delays them after failures, and refuses disabled accounts, whatever the authenticator. Without it
@@ -66,7 +67,8 @@ export interface DriverOptions {
    *  kill the process meanwhile. */
   readonly savesSessions?: boolean;
   /** Tells the core which messages have left the process, so that a new client gets those that a stalled one has not
-   *  taken. A wrapper of the core must then pass on all orders, and the `sequence` of `send`. False unless given. */
+   *  taken. A wrapper of the core must then pass on all orders, and the `sequence` of `send`. Unless given, it is true
+   *  for a core with an edition. */
   readonly confirmsWrites?: boolean;
 }
 
@@ -162,7 +164,7 @@ class CoreDriver implements StartableDriver {
     this.#performer.attach(stream, transport);
     named(stream);
     const { channel, origin, peer = 'client' } = transport;
-    const { confirmsWrites = false, core } = this.#options;
+    const { core, confirmsWrites = defaultsOf(core.edition)?.driver.confirmsWrites ?? false } = this.#options;
     const confirms = confirmsWrites && peer === 'client' && transport.confirms === true && core.order !== undefined;
     // What this server has asked for is no stranger's doing, and named by the other side.
     this.feed({

@@ -17,7 +17,7 @@ import { createCore } from '../../core/server.ts';
 import type { Service } from '../../core/kernel/service.ts';
 import { FIRST_SHARD, keepsNotes } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
-import { capabilitiesOf } from '../../core/store/capabilities.ts';
+import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
@@ -81,14 +81,17 @@ export async function removeFromStore(
     domain,
     ...defaultConfig,
     secret: makeSecret(),
-    storesGroups: true,
-    recordsRemovals: true,
-    ...capabilitiesOf(store),
+    edition: NEWEST_EDITION,
+    // The removal is stored above, and a failure of the store is to end the command.
+    storesRemovals: false,
+    // No client gets messages here, so no store is refused.
+    offlineRanges: false,
   };
-  const core = createCore(config, [
+  const services = [
     ...rooms.map((of) => answering((host) => roomsService(host, { domain: of }))),
     ...[...elsewhere].map((of) => answering(() => ({ domain: of, receive: (stanza) => keep(serialize(stanza)) }))),
-  ]);
+  ];
+  const core = createCore(config, services, store);
   const driver = createDriver({
     core,
     store,

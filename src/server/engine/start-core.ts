@@ -1,5 +1,8 @@
 /** What a configuration says of the core: its settings and its extensions. @module */
-import type { Capability } from '../../core/store/capabilities.ts';
+import { NEWEST_EDITION } from '../../../machines/editions.ts';
+import { withEdition } from '../../core/edition.ts';
+import { hasCapability } from '../../core/store/capabilities.ts';
+import type { Store } from '../../core/store/store.ts';
 import { defaultConfig, defaultRoomLimits } from '../../core/config.ts';
 import type {
   CallsConfig,
@@ -24,29 +27,25 @@ import { pagesOriginOf } from '../network/pages-origin.ts';
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
 export type CoreExternals = Pick<
   CoreConfig,
-  | 'secret'
-  | 'components'
-  | 'startedAt'
-  | 'calls'
-  | 'files'
-  | 'recovery'
-  | 'sizes'
-  | 'recordsRemovals'
-  | 'storesRemovals'
-  | Capability
+  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes'
 >;
 
 /** Reads the secrets that a configuration names, and makes the core's configuration.
  *  @param sharedSecret what all processes of a cluster have in the place of a secret of their own */
-export async function coreConfigOf(config: Config, sharedSecret: string | undefined): Promise<CoreConfig> {
+export async function coreConfigOf(
+  config: Config,
+  sharedSecret: string | undefined,
+  store?: Store,
+): Promise<CoreConfig> {
   const calls = config.calls && (await callsOf(config.calls));
   const secret = sharedSecret ?? (config.memory ? makeSecret() : await keptSecret(config.data));
   const components = await Promise.all(config.components.map(componentOf));
-  return coreConfigWith(config, { secret, components, startedAt: Date.now(), ...(calls && { calls }) });
+  return coreConfigWith(config, { secret, components, startedAt: Date.now(), ...(calls && { calls }) }, store);
 }
 
-/** The core's configuration, without I/O: the simulation builds its servers with it, too. */
-export function coreConfigWith(config: Config, externals: CoreExternals): CoreConfig {
+/** The core's configuration, without I/O: the simulation builds its servers with it, too.
+ *  @param store a built-in one unless given */
+export function coreConfigWith(config: Config, externals: CoreExternals, store?: Store): CoreConfig {
   const { domain, limits, drainTimeoutMs, unauthenticatedTimeoutMs, offline, archive, pubsub, push, rooms } = config;
   const { s2s, privacy, resumption, streamManagement = true, strangersMayAsk = false, contacts, admins = [] } = config;
   const { registrationsPerHour: _, ...accounts } = config.accounts;
@@ -61,8 +60,11 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     ...(resumption !== undefined && { resumptionTimeout: resumption.seconds * 1000 }),
     ...(resumption !== undefined && { pushResumptionTimeout: resumption.pushSeconds * 1000 }),
   };
-  return {
+  const given: CoreConfig = {
     ...defaultConfig,
+    edition: NEWEST_EDITION,
+    // Only a program that names an edition itself has its store refused.
+    ...(store && { offlineRanges: hasCapability(store, 'offlineRanges') }),
     ...accounts,
     privacy,
     domain,
@@ -72,10 +74,6 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     asideTime: offline.asideDays * 86_400_000,
     // A program may have changed the days in a configuration that was already read.
     keepsStored: !(offline.expireStored ?? offline.asideDays * 86_400_000 !== defaultConfig.asideTime),
-    postponesWait: true,
-    promptAcks: true,
-    pipelinesAcks: true,
-    awaitsLogin: true,
     ...(offline.waitMs !== undefined && { offlineWait: offline.waitMs === false ? undefined : offline.waitMs }),
     ...(archive !== undefined && {
       archive: { accounts: archive.accounts, rooms: archive.rooms, time: retentionMs(archive.days) },
@@ -91,14 +89,11 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
         ...(config.webhooks.missed && { missed: true }),
       },
     }),
-    keepsMissed: true,
-    keepsFollowed: true,
     ...externals,
     ...(contacts && { contacts }),
     strangersMayAsk,
     ...(admins.length > 0 && { admins }),
     disablesAccounts: true,
-    storesLastSeen: true,
     ...passwordPolicyOf(config),
     ...invitationsOf(config),
     streamManagement,
@@ -110,6 +105,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     }),
     ...(s2s.enabled && { federation: federationOf(s2s) }),
   };
+  return withEdition(given, store);
 }
 
 /** A program may have changed the limit in a configuration that it has loaded. */
