@@ -92,9 +92,34 @@ describe('imports', () => {
     const layers = 'deliver receipts entries held stored offline unreceived report'.split(' ');
     const own = [...layers.map((name) => `src/core/messages/${name}.ts`), 'src/core/kernel/write.ts'];
     expect(own.filter((file) => importsOf(file).includes('src/core/kernel/kernel.ts'))).toEqual([]);
-    const others = files.filter((file) => isIn(file, 'src/core') && !isIn(file, 'src/core/messages', 'src/core/state'));
+    const delivery = ['src/core/messages', 'src/core/state', 'src/core/host'];
+    const others = files.filter((file) => isIn(file, 'src/core') && !isIn(file, ...delivery));
     const changes = /\bcursor\b(?!'|\.save|\.restore)|\binbox\.(hold|release)/;
     expect(others.filter((file) => changes.test(withoutComments(sourceOf(file))))).toEqual([]);
+  });
+
+  test('in the core only the host loads the rules of messages, and nothing exports them again (decision 0043)', () => {
+    const core = files.filter((file) => isIn(file, 'src/core'));
+    const users = core.filter((file) => loadsRules(sourceOf(file)));
+    expect(users).toContain('src/core/host/inboxes.ts');
+    expect(users.filter((file) => !isIn(file, 'src/core/host'))).toEqual([]);
+    const between = files.filter((file) => isIn(file, 'src/core/host', 'machines/account'));
+    expect(between.filter((file) => /^export [{*]/m.test(sourceOf(file)))).toEqual([]);
+  });
+
+  test.each([
+    ['import { put } from PATH;', true],
+    ['import {\n  type Host,\n  put,\n} from PATH;', true],
+    ['export * from PATH;', true],
+    ['await import(PATH);', true],
+    ['import type { Host } from PATH;', false],
+  ])('that check says of %j: %s', (line, isFound) => {
+    expect(loadsRules(line.replace('PATH', "'../machines/messages/held.ts'"))).toBe(isFound);
+  });
+
+  test('no host makes a step of its own code: it sends an event (decision 0043)', () => {
+    const runners = files.filter((file) => isIn(file, 'machines', 'src') && /\bsteps\.run\b/.test(sourceOf(file)));
+    expect(runners.sort()).toEqual(['machines/account/advance.ts', 'machines/account/lifecycle.ts']);
   });
 
   test('the specification runs no code of the server', () => {
@@ -215,6 +240,11 @@ function reachedFrom(sources: readonly string[]): string[] {
   const reached = new Set(sources.flatMap(ownImports));
   for (const file of reached) for (const target of ownImports(file)) reached.add(target);
   return [...reached];
+}
+
+/** Whether a source takes more than types from machines/messages. */
+function loadsRules(source: string): boolean {
+  return /'[./]+\/machines\/messages\//.test(source.replace(/^(import|export) type \{[^;]*;/gm, ''));
 }
 
 function withoutComments(text: string): string {

@@ -1,15 +1,23 @@
 /** The steps of an account, which change it in place. The core calls these, and `stepAccount` is their pure form. Each
  *  runs to its end, and one that arises meanwhile waits. Spec: DESIGN D8, D11, D18, D21. @module */
+import type { EventObject } from 'xstate';
 import { decide } from '../messages/decide.ts';
 import { advanceLogin, beginLogin, confirmEarly, expireLogin, isLoginTimer } from '../messages/early.ts';
-import { advanceEntry } from '../messages/entries.ts';
-import type { Account, Entry, Host, Read, Removal } from '../messages/host.ts';
+import type { Account, Copy, Entry, Host, Read, Removal } from '../messages/host.ts';
 import { takePage } from '../messages/pages.ts';
 import type { Page } from '../messages/pages.ts';
 import { endRemoval } from '../messages/removals.ts';
 import { expire, postponeWait } from '../messages/stored.ts';
 import { takeTurns } from '../messages/turns.ts';
 import type { LifecycleEvent } from '../resource/rules.ts';
+import { takeAccountEvent, takeCopyEvent, takeMessageEvent, takeSessionEvent } from './delivery-events.ts';
+import type {
+  AccountDeliveryEvent,
+  CopyEvent,
+  DeliveryHost,
+  MessageEvent,
+  SessionDeliveryEvent,
+} from './delivery-events.ts';
 import { bind, takeLifecycleEvent } from './lifecycle.ts';
 import type { AccountHost, BoundSession, TimerKind } from './lifecycle.ts';
 
@@ -23,8 +31,8 @@ export type SessionStepEvent =
     }
   | { readonly type: 'session.requested' | 'element.received' | 'close.received' }
   | { readonly type: 'request.received' }
-  /** `conclude` gives each stanza that the client has acknowledged its receipt. */
-  | { readonly type: 'messages.received'; readonly conclude: () => void }
+  /** The client has acknowledged up to a count of its host. */
+  | { readonly type: 'messages.received'; readonly upTo: number }
   /** The answer to `readStored`, without a page if the store has failed. */
   | { readonly type: 'store.loaded'; readonly read: Read; readonly page: Page | undefined }
   | { readonly type: 'store.removed'; readonly removal: Removal; readonly isDone: boolean }
@@ -59,7 +67,7 @@ function take<Given>(host: AccountHost<unknown, Given>, session: BoundSession, e
     case 'request.received':
       return postponeWait(host, session);
     case 'messages.received':
-      event.conclude();
+      host.ports.acknowledge(session, event.upTo);
       return confirmEarly(host, session);
     case 'store.loaded':
       return takePage(host, session, event.read, event.page);
@@ -98,24 +106,39 @@ export function acceptMessage<Work>(host: Host<Work>, entry: Entry, message: unk
 
 const accepted = { type: 'message.accepted' };
 
+/** Where the host is carrying out an effect of the same account, an event of delivery is a part of that effect;
+ *  otherwise it is a step. The turns that it leaves due wait for {@link settleAccount}. */
+function note<H extends Host, Subject extends object, Event extends EventObject>(
+  host: H,
+  account: Account,
+  subject: Subject,
+  event: Event,
+  rule: (host: H, subject: Subject, event: Event) => void,
+): void {
+  if (host.steps.account === account) rule(host, subject, event);
+  else host.steps.run(account, event, rule.bind(undefined, host, subject, event), subject);
+}
+
+/** Tells an account what concerns all its messages. */
+export const noteAccount = (host: Host, account: Account, event: AccountDeliveryEvent): void =>
+  note(host, account, account, event, takeAccountEvent);
+
+/** Tells an account what has happened to the socket, the filter or the stored messages of a session. */
+export const noteSession = (host: DeliveryHost, session: BoundSession, event: SessionDeliveryEvent): void =>
+  note(host, session.account, session, event, takeSessionEvent);
+
 /** Tells a message what the host has done with it, or what the store has answered. */
-export function noteMessage(
-  host: Host,
-  entry: Entry | undefined,
-  type: 'store.asked' | 'store.confirmed' | 'store.refused' | 'message.refused' | 'copy.lost',
-): undefined {
-  if (entry !== undefined) changeAccount(host, entry.account, type, () => advanceEntry(host, entry, { type }));
+export function noteMessage(host: Host, entry: Entry | undefined, type: MessageEvent['type']): undefined {
+  if (entry !== undefined) note(host, entry.account, entry, { type }, takeMessageEvent);
 }
 
-/** Changes an account for a reason that only its host knows, such as a full socket or a privacy list. Where the host is
- *  carrying out an effect of this account, the change is a part of that effect; otherwise it is a step.
- *  @param type what observers call the event */
-export function changeAccount(host: Host, account: Account, type: string, change: () => void): void {
-  if (host.steps.account === account) change();
-  else host.steps.run(account, { type }, change);
-}
+/** Tells a message what has happened to one of its copies. */
+export const noteCopy = (host: Host, copy: Copy, event: CopyEvent): void =>
+  note(host, copy.entry.account, copy, event, takeCopyEvent);
 
-/** Gives the messages of an account their turns, if such changes have left any due. */
+const turnDue = { type: 'turn.due' } as const;
+
+/** Gives the messages of an account their turns, if such events have left any due; always in a step of its own. */
 export function settleAccount(host: Host, account: Account): void {
-  if (host.inboxes.due.has(account)) host.steps.run(account, { type: 'turn.due' }, () => takeTurns(host, account));
+  if (host.inboxes.due.has(account)) host.steps.defer(() => noteAccount(host, account, turnDue));
 }

@@ -1,7 +1,7 @@
 /** An embedder's account, changed in place: turns the events of `stepAccount` into the steps that the core runs too.
  *  Not here: those steps (advance.ts), the effects (host.ts). @module */
-import { STORE_RETRY_MS } from '../messages/cursor.ts';
 import { sendersOf } from '../messages/entry.ts';
+import { STORE_RETRY_MS } from '../resource/clock.ts';
 import { messageTypeOf } from '../resource/recipients.ts';
 import { acceptMessage, advanceSession, noteMessage, settleAccount } from './advance.ts';
 import type { SessionStepEvent } from './advance.ts';
@@ -24,21 +24,27 @@ export class AccountDraft extends EffectCollector {
   /** @returns the effects; undefined if the event means nothing
    *  @throws TypeError for a malformed event */
   step(event: AccountEvent): readonly AccountEffect[] | undefined {
-    const { account, effects, unasked } = this;
+    const { account } = this;
     checkEvent(event, account.table);
     account.at += 1;
     if (!this.#take(event)) return void (account.at -= 1);
     settleAccount(this, account);
+    return this.finish();
+  }
+
+  /** Ends a step, and hands over its effects. */
+  protected finish(): readonly AccountEffect[] {
+    const { account, effects, unasked } = this;
     for (const { id: session, isDraining, isDetached, received, written, login } of unasked)
       if (!isDraining && !isDetached && (received < written || login.hasTag('awaitsAck')))
         effects.push({ type: 'requestAck', session });
     unasked.clear();
-    for (const session of account.sessions.values()) if (!this.#isKept(session)) account.sessions.delete(session.id);
+    for (const session of account.sessions.values()) if (!this.isKept(session)) account.sessions.delete(session.id);
     return effects.splice(0);
   }
 
   /** A closed session is kept while a room or the store may still answer. */
-  #isKept(session: SessionRecord): boolean {
+  protected isKept(session: SessionRecord): boolean {
     const { timers, requests } = this.account;
     if (session.isReachable || timers.has(timerOf(session, 'formerTimeout'))) return true;
     for (const each of requests.values()) if ('session' in each && each.session === session) return true;
@@ -107,8 +113,7 @@ export class AccountDraft extends EffectCollector {
     if (upTo <= session.received && !session.login.hasTag('awaitsAck')) return false;
     if (upTo > session.written)
       throw new TypeError(`Only ${session.written} messages were written to '${id}', not ${upTo}.`);
-    const conclude = (): void => this.acknowledge(session, Math.max(upTo, session.received));
-    return this.#advance(session, { type: 'messages.received', conclude });
+    return this.#advance(session, { type: 'messages.received', upTo: Math.max(upTo, session.received) });
   }
 
   #takeReply(event: EventOf<`store.${string}`>): boolean {

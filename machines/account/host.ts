@@ -9,14 +9,14 @@ import { Schedule } from '../messages/host.ts';
 import type { EarlyMessage, Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
 import { settleStored, takeReceipt } from '../messages/removals.ts';
 import { resumeWriting } from '../messages/sessions.ts';
-import { advanceDelivery, delayOf, offerStored } from '../messages/stored.ts';
+import { advanceDelivery, delayOf } from '../messages/stored.ts';
 import type { ResourceEvent, ResourceObserver } from '../resource/api.ts';
 import type { LifecycleEvent, Table } from '../resource/rules.ts';
 import { saveResource } from '../resource/saved.ts';
 import { stepResource } from '../resource/step.ts';
 import { fixedTimers } from '../resource/timers.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
-import { advanceSession, changeAccount } from './advance.ts';
+import { advanceSession, noteCopy, noteSession } from './advance.ts';
 import type { AccountEffect, AccountState } from './api.ts';
 import type { AccountHost, Performer, TimerKind } from './lifecycle.ts';
 import { MessageEntry, retryTimerOf, timerOf } from './records.ts';
@@ -127,8 +127,7 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
 
   /** The sessions may have read the store before it got such a message. */
   offerStored(): void {
-    const { account } = this;
-    changeAccount(this, account, 'messages.stored', () => account.resources.forEach((each) => offerStored(this, each)));
+    for (const each of this.account.resources.values()) noteSession(this, each, { type: 'messages.stored' });
   }
 
   keep({ message }: MessageEntry): { readonly message: unknown } {
@@ -158,7 +157,7 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
       route,
       isDelayed,
       mark,
-      receipt: (isReceived) => settleCopy(this, copy, isReceived),
+      receipt: (isReceived) => noteCopy(this, copy, { type: 'copy.settled', isReceived }),
     };
     return copy;
   }
@@ -170,7 +169,7 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
       recordEarly(session, { message, arrival: { senders, traits, ...(resource !== undefined && { resource }) } }, 1);
     const number = this.#write(session, message, copy.isDelayed);
     if (session.acknowledges) session.queue.push({ number, copy });
-    else settleCopy(this, copy, true);
+    else copy.receipt?.(true);
   }
 
   writeStored(session: SessionRecord, stored: StoredMessage & { readonly message: unknown }, mark: number): 'written' {

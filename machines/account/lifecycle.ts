@@ -6,6 +6,7 @@ import type { Snapshot } from '../engine/interpreter.ts';
 import { advanceLogin, confirmEarly } from '../messages/early.ts';
 import type { Host, LoginTimer, Session, SessionTimer } from '../messages/host.ts';
 import { followRank, followSessions, noteClosed, noteDraining, takeOver } from '../messages/sessions.ts';
+import { noteArrival } from '../messages/socket.ts';
 import { beginWait } from '../messages/stored.ts';
 import type { ResourceEffect, ResourceTimer } from '../resource/api.ts';
 import { dispatch, roomEvents } from '../resource/composition.ts';
@@ -53,6 +54,8 @@ export interface AccountHost<Work = unknown, Given = never> extends Host<Work> {
   readonly table: Table;
   readonly ports: Host<Work>['ports'] & {
     performerOf(session: BoundSession, event: LifecycleEvent | undefined, given?: Given): Performer;
+    /** Gives each stanza that a client has acknowledged its receipt. */
+    acknowledge(session: Session, upTo: number): void;
     startTimer(session: Session, timer: TimerKind): void;
     cancelTimer(session: Session, timer: TimerKind): void;
   };
@@ -96,7 +99,7 @@ export function bind(host: AccountHost, session: BoundSession, former: BoundSess
   }
   session.account.resources.set(session.resourcepart, session);
   for (const { timer } of fixedTimersIn(session)) ports.startTimer(session, timer);
-  ports.noteArrival?.(session);
+  noteArrival(host, session);
   beginWait(host, session);
 }
 
@@ -158,6 +161,7 @@ class SessionRun extends ResourceRun<BoundSession> {
     const [host, { resource }] = [this.#host, this];
     switch (effect.type) {
       case 'deliverOffline':
+        noteArrival(host, resource);
         return takeOver(host, resource);
       case 'startTimer':
       case 'cancelTimer':

@@ -1,20 +1,16 @@
 /** An account's sessions and messages as steps change them, in the form that the rules of delivery work on.
  *  Not here: their JSON (saved.ts), the rules (machines/messages/). @module */
-import { stepDelivery } from '../messages/delivery.ts';
 import { StoreCursor } from '../messages/cursor.ts';
 import { EntryOf } from '../messages/entry.ts';
-import type { Arrival } from '../messages/entry.ts';
-import type { Account, Copy, EarlyMessages, HeldMessage, HeldStanza } from '../messages/host.ts';
+import type { Arrival, Parcel } from '../messages/entry.ts';
+import type { Account, Copy, HeldMessage, HeldStanza } from '../messages/host.ts';
 import type { Read, Removal, Session, StoredCopy } from '../messages/host.ts';
-import { stepLogin } from '../messages/login.ts';
 import { InboxOf } from '../messages/account-inbox.ts';
-import { holdsBack } from '../messages/stored.ts';
-import { stepReceiver } from '../messages/receiver.ts';
-import { ResourceRecord } from '../resource/record.ts';
 import { embedderTable, serverTable } from '../resource/rules.ts';
 import type { Occupants, Table } from '../resource/rules.ts';
 import type { AccountState } from './api.ts';
 import type { TimerKind } from './lifecycle.ts';
+import { SessionBase } from './session-base.ts';
 
 export class MessageEntry extends EntryOf<MessageCopy> {
   readonly account: AccountRecord;
@@ -49,17 +45,11 @@ export interface WrittenMessage {
   readonly arrival?: Pick<Arrival, 'senders' | 'traits'> & { readonly resource?: string };
 }
 
-export class SessionRecord extends ResourceRecord implements Session {
+export class SessionRecord extends SessionBase<Parcel, WrittenMessage> implements Session {
   readonly id: string;
   readonly resourcepart: string;
   readonly account: AccountRecord;
   readonly cursor: StoreCursor;
-  /** A receipt comes at the write or by an acknowledgement, and never from a socket. */
-  readonly presumesReceipt = false;
-  delivery = stepDelivery.initial;
-  receiver = stepReceiver.initial;
-  login = stepLogin.initial;
-  early: EarlyMessages<WrittenMessage> | undefined;
   /** The numbers of the last `write`, and of the last that is received. */
   written = 0;
   received = 0;
@@ -77,16 +67,8 @@ export class SessionRecord extends ResourceRecord implements Session {
     return this.id;
   }
 
-  get isHeldBack(): boolean {
-    return holdsBack(this);
-  }
-
   get isDetached(): boolean {
     return this.route.hasTag('detached');
-  }
-
-  get isAway(): boolean {
-    return this.isDetached;
   }
 
   get isReachable(): boolean {

@@ -1,9 +1,6 @@
 /** An account whose state was restored in another process, which has none of its streams, timers and requests. In doubt
  *  a message is repeated. Spec: XEP-0198 §5, DESIGN D7, D11. @module */
-import { advanceLogin } from '../messages/early.ts';
-import { takeHeld } from '../messages/held.ts';
-import { followSessions } from '../messages/sessions.ts';
-import { advanceSession, changeAccount } from './advance.ts';
+import { advanceSession, noteAccount, noteSession } from './advance.ts';
 import type { EffectCollector } from './host.ts';
 
 /** @param resumable the sessions that are to wait for their clients, if they have enabled resumption */
@@ -17,13 +14,7 @@ export function restart(host: EffectCollector, resumable: readonly string[]): vo
   account.inbox.noteStored('unreceived');
   for (const [request] of requests) host.storeAgain(request);
   // All copies are lost before any message is decided about, so that the store gets them in their order.
-  changeAccount(host, account, 'server.restarted', () => {
-    for (const session of ending) {
-      host.conclude(session, Infinity, false);
-      for (const { receipt } of takeHeld(host, session, () => true)) receipt?.(false);
-      advanceLogin(host, session, { type: 'session.ended' });
-    }
-  });
+  for (const session of ending) noteSession(host, session, { type: 'session.crashed' });
   for (const session of sessions) {
     advanceSession(host, session, { type: 'stream.lost' });
     if (ending.has(session)) advanceSession(host, session, { type: 'stream.ended' });
@@ -36,5 +27,5 @@ export function restart(host: EffectCollector, resumable: readonly string[]): vo
     if (each.type === 'remove') advanceSession(host, each.session, { ...each, type: 'store.removed', isDone: false });
   }
   host.offerStored();
-  changeAccount(host, account, 'server.restarted', () => followSessions(host, account));
+  noteAccount(host, account, { type: 'sessions.changed' });
 }

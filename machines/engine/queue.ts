@@ -4,7 +4,7 @@ import type { EventObject } from 'xstate';
 import { invariant } from './invariant.ts';
 
 /** Is told before each step, and returns what is to be called at its end.
- *  @param subject the session or the message that the event is about */
+ *  @param subject the account, session, message or copy that the event is about */
 export type StepObserver = (account: object, event: EventObject, subject?: object) => () => void;
 
 export class StepQueue {

@@ -169,6 +169,16 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     return this.#leftBehind !== undefined;
   }
 
+  /** For a host that keeps an inbox as data: the entries of ended sessions, and whether later ones wait for each. */
+  get leftBehind(): readonly (readonly [E, boolean])[] {
+    return [...(this.#leftBehind?.all ?? [])];
+  }
+
+  set leftBehind(all) {
+    this.#leftBehind = all.length === 0 ? undefined : new LeftBehind();
+    for (const [entry, isAwaited] of all) this.#leftBehind?.add(entry, isAwaited);
+  }
+
   /** A session has ended. The next one of its name is no fallback for earlier messages.
    *  @returns the messages of which it has copies */
   noteEnded(session: Recipient): readonly E[] {

@@ -11,13 +11,6 @@ import { passesOver } from './joining.ts';
 export const isWaitedFor = (session: Session): boolean =>
   session.isHeldBack && !(session.isAway && [...session.account.resources.values()].some(({ isAway }) => !isAway));
 
-/** Whether a session has no copy of a message, and has received none. */
-export const lacks = (session: Session, entry: Entry): boolean =>
-  [entry, ...entry.siblings].every(
-    ({ copies, receivers }) =>
-      copies.every(({ route }) => route !== session) && !receivers.includes(session.resourcepart),
-  );
-
 /** The further sessions that are to get a message of which others have copies. */
 export function takersOf(host: Host, entry: Entry): readonly Session[] {
   const { account, copies, position } = entry;
@@ -32,7 +25,7 @@ export function takersOf(host: Host, entry: Entry): readonly Session[] {
   const isInTime = ({ cursor }: Session): boolean =>
     isStranded || neededBy !== 'any-client' || (position > account.inbox.lastStored && !cursor.hasPassed(position));
   return candidatesFor(host, entry).filter(
-    (route) => !route.isDetached && isInTime(route) && lacks(route, entry) && !passesOver(route, entry),
+    (route) => !route.isDetached && isInTime(route) && entry.isNewTo(route) && !passesOver(route, entry),
   );
 }
 
@@ -42,7 +35,7 @@ function fallbacksFor(host: Host, entry: Entry): readonly Session[] {
   const { copies, fallbacks, traits } = entry;
   if (fallbacks.length === 0 || !copies.every(({ route }) => route.isAway || route.isDraining)) return [];
   const attached = openFor(host, entry).filter(
-    (route) => fallbacks.includes(route.resourcepart) && !route.isDetached && lacks(route, entry),
+    (route) => fallbacks.includes(route.resourcepart) && !route.isDetached && entry.isNewTo(route),
   );
   return chosenIn(traits.routingType, whetherToBare(traits.routingType, attached));
 }

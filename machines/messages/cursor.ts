@@ -1,10 +1,8 @@
 /** How far one session has come in its account's inbox. Spec: XEP-0160 §2, DESIGN D8, D10, D19. Not here: the
  *  reading (pages.ts), the session's states (receiver.ts). @module */
+import { STORE_RETRY_MS } from '../resource/clock.ts';
 import { hasGap, includes, lastOf, NO_RANGES, prefix, prefixEndOf, union, without } from './ranges.ts';
 import type { Ranges, SequenceRange } from './ranges.ts';
-
-/** How long a store that has failed is left alone, in milliseconds. */
-export const STORE_RETRY_MS = 10_000;
 
 /** What the rules read of a stored message. */
 export interface StoredMessage {
@@ -90,8 +88,13 @@ export class StoreCursor {
     return this.lacksStored && !(at < this.#retryAt && this.#retryAt - at <= STORE_RETRY_MS);
   }
 
-  /** Whether the session has had a stored message. */
-  hasHad({ sequence }: StoredMessage): boolean {
+  /** Whether the session has had a stored message, in whichever way its host knows of. */
+  hasHad(message: StoredMessage): boolean {
+    return this.covers(message);
+  }
+
+  /** Whether a stored message was on a page of the session, whose receipt then covers it. */
+  covers({ sequence }: StoredMessage): boolean {
     return includes(this.#had, sequence);
   }
 

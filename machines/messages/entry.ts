@@ -28,6 +28,8 @@ export interface Parcel {
   readonly entry?: { readonly position: number };
   /** Its number in the socket's queue, from its write until it is confirmed or lost. */
   sequence?: number | undefined;
+  /** Those who wait for the receipt of all that was written up to it. */
+  waiters?: Receipt[];
 }
 
 /** A message, or a carbon of it, on its way to one session. */
@@ -178,6 +180,14 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
   /** The resourceparts of the clients that have seen it; of a shared message also those that have received it. */
   get receivers(): readonly string[] {
     return this.#receivers;
+  }
+
+  /** Whether a session has no copy of the message, and has received none. */
+  isNewTo(session: Recipient): boolean {
+    return [this, ...this.siblings].every(
+      ({ copies, receivers }) =>
+        copies.every(({ route }) => route !== session) && !receivers.includes(session.resourcepart),
+    );
   }
 
   /** Who still needs the message. Every choice of a further session, and every wait for the message, asks this. */

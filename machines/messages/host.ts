@@ -14,6 +14,7 @@ import type { StoreCursor, StoredMessage } from './cursor.ts';
 import type { CopyOf, EntryOf, Parcel, Recipient } from './entry.ts';
 import type { InboxOf } from './account-inbox.ts';
 import type { Ranges, SequenceRange } from './ranges.ts';
+import type { SocketQueue } from './socket-queue.ts';
 
 /** A resource, from its binding on. */
 export interface Session extends Recipient, Eligibility, PresenceView {
@@ -30,6 +31,12 @@ export interface Session extends Recipient, Eligibility, PresenceView {
   readonly received: number;
   /** Its delivery machine or its login machine holds stanzas back. */
   readonly isHeldBack: boolean;
+  readonly isWaiting: boolean;
+  readonly socket: SocketQueue | undefined;
+  readonly isCongested: boolean;
+  readonly canCongest: boolean;
+  readonly isStalled: boolean;
+  readonly isClosed: boolean;
   readonly isDetached: boolean;
   /** Its client seems to read nothing: it is detached, or its socket is stalled. */
   readonly isAway: boolean;
@@ -71,6 +78,8 @@ export interface Account {
 
 export interface Entry extends EntryOf<Copy> {
   readonly account: Account;
+  /** Frees the message, once its last copy is confirmed. */
+  dropText?(): void;
 }
 
 export interface Copy extends CopyOf<Session> {
@@ -164,7 +173,7 @@ export interface Ports<Work = unknown> {
   contentOf(entry: Entry, message: unknown, holders: readonly Session[], isForAnybody: boolean): unknown;
   /** The same for further sessions, which get it stamped with its time. */
   lateContentOf(entry: Entry): { readonly message: unknown; readonly content: unknown };
-  /** Makes a copy, whose receipt is to call `settleCopy`. */
+  /** Makes a copy, whose receipt is to reach `settleCopy`. */
   copyOf(entry: Entry, route: Session, content: unknown, mark: number | undefined): Copy;
   write(session: Session, parcel: Parcel): void;
   sizeOf(parcel: Parcel): number;
@@ -222,11 +231,24 @@ export interface Ports<Work = unknown> {
   sending?(copy: Copy, isLate: boolean): boolean;
   /** Whether the host takes a held message out of the inbox, to accept it anew. */
   takeBack?(entry: Entry, message: unknown): boolean;
-  /** A session has been bound, or has become available. */
-  noteArrival?(session: Session): void;
+  /** Takes what a session's filter denies out of the host's own queues.
+   *  @returns whether the filter admits a stanza */
+  screen?(session: Session): (parcel: Parcel) => boolean;
+  /** Gives an account the sessions and messages that another host has saved.
+   *  @param at in milliseconds, and not before they were saved */
+  restore?(account: Account, saved: object, at: number): void;
+  /** Gives a session its `socket` before the first write, if its transport confirms writes. */
+  openSocket?(session: Session): SocketQueue | undefined;
+  /** A message is in a socket that doesn't confirm by itself, and so is presumed to be received. */
+  presumed?(entry: Entry): void;
+  /** A dead socket has not sent these stanzas.
+   *  @returns those that are to take another turn */
+  reportUnsent?(session: Session, parcels: readonly Parcel[]): readonly Parcel[];
+  /** Whether the host sees to one of these itself, since no inbox in use has its message. */
+  readmit?(session: Session, parcel: Parcel): boolean;
   /** Asks a transport of `toAsk` for its count. */
   askSocket?(session: Session): void;
-  /** Lets other users be served, and then calls `nextSlice`. */
+  /** Lets other users be served, and then sends `slice.due`. */
   awaitSlice?(account: Account): void;
   throttle?(isOn: boolean): void;
   /** Whether all sessions are ending, one after the other. */

@@ -29,9 +29,13 @@ export class LeftBehind<E extends EntryOf> {
     return this.#isAwaited.size === 0;
   }
 
+  get all(): ReadonlyMap<E, boolean> {
+    return this.#isAwaited;
+  }
+
   /** A session with a copy of an entry has ended. */
-  add(entry: E): void {
-    this.#isAwaited.set(entry, true);
+  add(entry: E, isAwaited = true): void {
+    this.#isAwaited.set(entry, isAwaited);
     this.update(entry);
   }
 

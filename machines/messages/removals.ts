@@ -1,7 +1,7 @@
 /** The receipts of stored messages: the store forgets exactly what was received, or sets it aside unless the session
  *  was available. What is not received, or not forgotten, is sent a second time rather than lost. Spec: XEP-0198 §4,
  *  DESIGN D10, D20. Not here: the sending (pages.ts). @module */
-import { STORE_RETRY_MS } from './cursor.ts';
+import { STORE_RETRY_MS } from '../resource/clock.ts';
 import { AVAILABLE, isAvailableForStored, markAvailability, wasAvailable } from './entry.ts';
 import type { Host, Removal, Session, StoredCopy } from './host.ts';
 import { hasGap, intersection, lastOf, prefix, prefixEndOf, union } from './ranges.ts';

@@ -39,7 +39,6 @@ export function followFilter(host: Host, session: Session): void {
  *  is its own now (DESIGN D10). */
 export function takeOver(host: Host, session: Session): void {
   const { account, resourcepart } = session;
-  host.ports.noteArrival?.(session);
   advanceReceiver(host, session, { type: 'client.available' });
   for (const entry of account.inbox.entries()) {
     const isSeen = entry.state.hasTag('seen') && entry.receivers.includes(resourcepart);

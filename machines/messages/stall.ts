@@ -1,7 +1,7 @@
 /** Whether a client without acknowledgements has stopped reading. It is stalled when its transport is blocked with a
  *  message that is overdue, since another client of the account has come. Neither fact is enough alone. Spec: RFC 6121
  *  §8.5.2.1.1, RFC 6120 §13.12, DESIGN D11; decision 0045. Not here: who gets its messages then (which.ts), the
- *  unconfirmed messages and their numbers, which the core keeps. @module */
+ *  unconfirmed messages and their numbers (socket-queue.ts). @module */
 import { setup } from 'xstate';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';

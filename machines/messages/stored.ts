@@ -5,20 +5,12 @@
 import { delaysIn, runsIn } from '../engine/delays.ts';
 import { stepDelivery } from './delivery.ts';
 import type { AnyDeliveryEvent } from './delivery.ts';
-import { MAX_DELAY_MS } from '../resource/clock.ts';
+import { MAX_DELAY_MS, STORE_RETRY_MS } from '../resource/clock.ts';
 import type { TimerEvent } from '../engine/step.ts';
-import { STORE_RETRY_MS } from './cursor.ts';
 import { isAvailableForStored, markAvailability } from './entry.ts';
 import { schedule } from './held.ts';
 import type { Entry, Host, Limits, Read, Session, SessionTimer } from './host.ts';
 import { awaitsFetch, hasJoined, passesOverKept } from './joining.ts';
-
-/** Whether a session's machines hold stanzas back. */
-export const holdsBack = ({ delivery, early, login }: Session): boolean =>
-  delivery.hasTag('holdsBack') || (early !== undefined && login.hasTag('holdsBack'));
-
-/** Whether a session is in the wait of DESIGN D17. */
-export const isWaiting = ({ delivery }: Session): boolean => delivery.hasTag('waiting');
 
 /** Advances the delivery to a resource by one event and carries out what follows. */
 export function advanceDelivery(host: Host, resource: Session, event: AnyDeliveryEvent | TimerEvent): void {
@@ -81,13 +73,13 @@ export function beginWait(host: Host, resource: Session): void {
 /** A client has sent a request other than a ping, so it may still be logging in (DESIGN D19).
  *  @returns whether that postpones anything */
 export function postponeWait(host: Host, resource: Session): boolean {
-  if (isWaiting(resource)) advanceDelivery(host, resource, { type: 'request.received' });
-  return isWaiting(resource);
+  if (resource.isWaiting) advanceDelivery(host, resource, { type: 'request.received' });
+  return resource.isWaiting;
 }
 
 /** Ends the wait, if there is one. */
 export function endWait(host: Host, resource: Session): void {
-  if (isWaiting(resource)) advanceDelivery(host, resource, { type: 'wait.ended' });
+  if (resource.isWaiting) advanceDelivery(host, resource, { type: 'wait.ended' });
 }
 
 /** Whether a session is to read the store before it gets anything newer. */

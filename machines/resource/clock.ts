@@ -5,3 +5,6 @@ export const MAX_DELAY_MS = 2 ** 31 - 1;
 
 /** A clock whose timers never expire. */
 export const stoppedClock = { setTimeout: (): number => 0, clearTimeout(): void {} };
+
+/** How long a store that has failed is left alone, in milliseconds. */
+export const STORE_RETRY_MS = 10_000;

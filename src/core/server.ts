@@ -5,6 +5,8 @@ import { settleAccount } from '../../machines/account/advance.ts';
 import type { Edition } from '../../machines/editions.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { reconfigure, withCommands, withStandard } from './features/configured.ts';
+import { unpackAccount } from './homes/moved-account.ts';
+import type { MovedAccount } from './homes/moved-account.ts';
 import { missedOf } from './missed/missed.ts';
 import { Notifier } from './features/push/notifier.ts';
 import { uploadService } from './features/upload/upload.ts';
@@ -19,7 +21,7 @@ import type { AnyOrder, Input, StreamId } from './input.ts';
 import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
-import { congest, forgetSocket, loseSocket, relieve, takeBack } from './messages/congested.ts';
+import { congest, forgetSocket, loseSocket, noteBlocked, relieve, takeBack } from './messages/congested.ts';
 import { tidy } from './features/archive-expiry.ts';
 import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
@@ -57,9 +59,8 @@ import { finish, retryRecovery, start } from './homes/restart.ts';
 import { RequestQueue } from './homes/request-queue.ts';
 import { admitRequest } from './features/strangers.ts';
 import { deliver } from './kernel/destination.ts';
-import { portsOf } from './host/ports.ts';
+import { hostOf } from './host/ports.ts';
 import { confirmWritten } from './messages/receipts.ts';
-import { noteBlocked } from './messages/stall.ts';
 
 /** The core as its surroundings see it. */
 export interface Core {
@@ -168,6 +169,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     stream: (stream, event, schedule) => advanceStream(of, stream, event, schedule),
     whenIdle: (stream) => whenIdle(of, stream),
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),
+    restore: (account, saved, at) => unpackAccount(of, account, saved as MovedAccount, at),
     expel: (account) => expel(of, account),
     arrive: (stanza, to) => arrive(of, stanza, to),
     forgetParted: (resource) => forgetParted(of, resource),
@@ -178,7 +180,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     request: (question, answered) => request(of, question, answered),
     transmit: (stanza, from, to): Task | undefined => federation.transmit(stanza, from, to),
     closeLinks: (): void => federation.stop(),
-  }), portsOf);
+  }), hostOf);
   kernel.missed = missedOf(kernel);
   if (config.push === true) kernel.push = new Notifier(kernel);
   if (config.federation !== undefined || (config.components?.length ?? 0) > 0)

@@ -6,10 +6,24 @@ import type { Verdict } from './judge.ts';
 import { followLogin, loseUnconfirmed } from './login.ts';
 import { actions } from './scope.ts';
 import type { AccountScope, Action, Login, Message } from './scope.ts';
+import type { ServerEvent } from './server-step.ts';
 import { stepStore } from './store.ts';
 import type { StoreRequest } from './store.ts';
-import { hasReceived, isAvailable, isEligible, isLive, isQuiet, isShort, owesAck, union, upTo } from './world.ts';
-import type { Client, World } from './world.ts';
+import {
+  awaitedBy,
+  canAnswer,
+  hasReceived,
+  isAvailable,
+  isCongested,
+  isEligible,
+  isLive,
+  isQuiet,
+  isShort,
+  owesAck,
+  union,
+  upTo,
+} from './world.ts';
+import type { Client, PendingRequest, World } from './world.ts';
 
 /** Advances the account, whose state the host never sees. */
 export type Step = (event: AccountEvent<number>) => Omit<AccountStep<number>, 'state'>;
@@ -97,6 +111,7 @@ export class Host {
       overtaken: [],
       settled: upTo(world.accepted).filter(isSettled),
       ...(bindsByIq && { login: 'silent' }),
+      ...(this.#scope.hasSockets && { socket: 'open' }),
     };
     world.clients = [...world.clients, client];
     this.#take({ type: 'resource.bound', session, resource, ...(bindsByIq && { roundTripMs: 1 }) });
@@ -118,6 +133,7 @@ export class Host {
   act(session: string, action: Action): void {
     const [client, event] = [this.#client(session), actions[action]];
     const { type } = event;
+    if (client.socket !== undefined) this.#followSocket(client, type);
     if (type.startsWith('presence.') || type === 'stream.lost' || (type === 'stream.ended' && owesAck(client)))
       this.world.isOrderly = false;
     if (client.login !== undefined) followLogin(client, type);
@@ -131,16 +147,27 @@ export class Host {
     this.#take({ ...event, session });
   }
 
+  /** A socket ends with its stream, and first gives back what it has not confirmed. */
+  #followSocket(client: Client, type: ServerEvent['type']): void {
+    if (type === 'socket.congested' || type === 'socket.drained')
+      client.socket = type === 'socket.drained' ? 'open' : 'full';
+    else if (type === 'acks.enabled' || type === 'resumption.enabled') delete client.socket;
+    else if (type.startsWith('stream.') && owesAck(client))
+      this.#take({ type: 'socket.lost', subject: 'session', session: client.session });
+  }
+
   acknowledge(session: string, count: number): void {
     const client = this.#client(session);
     const unheard = client.unheard?.length ?? 0;
     if (count >= unheard) delete client.login;
     this.#receive(client, count);
-    this.#take({ type: 'messages.received', session, upTo: unheard + count });
+    if (client.socket !== undefined) this.#take({ type: 'socket.confirmed', subject: 'session', session, upTo: count });
+    else this.#take({ type: 'messages.received', session, upTo: unheard + count });
   }
 
   /** The store carries out its oldest request. */
   answer(): void {
+    if (awaitedBy(this.world) !== undefined) return this.fail();
     const before = this.world.store;
     const [store, event] = stepStore(before, this.#nextRequest());
     this.world.store = store;
@@ -174,15 +201,19 @@ export class Host {
     for (let steps = 0; !isQuiet(world); steps += 1) {
       if (steps > ENDLESS) throw new Error('the account does not come to rest');
       const client = world.clients.find(owesAck);
-      if (world.requests.length > 0) this.answer();
+      const congested = world.clients.find(isCongested);
+      if (canAnswer(world)) this.answer();
       else if (client !== undefined) this.acknowledge(client.session, client.written.length);
+      else if (congested !== undefined) this.act(congested.session, 'drains its socket');
       else this.expire(world.timers.find(isShort) as string);
     }
     this.judge.quiet();
   }
 
   /** @param unstored the message that the store has just refused */
-  #take(event: AccountEvent<number>, unstored?: number): void {
+  #take(told: ServerEvent, unstored?: number): void {
+    // Only a scope with sockets has the server's events, and its step takes them.
+    const event = told as AccountEvent<number>;
     const { world } = this;
     loseUnconfirmed(world);
     for (const client of world.clients.filter(isEligible)) {
@@ -200,7 +231,7 @@ export class Host {
     const { world, judge, shown } = this;
     if ('request' in effect) {
       shown.push(`the store is asked to ${wordsOfRequest(effect)}`);
-      world.requests = [...world.requests, effect];
+      world.requests = [...world.requests, event.type === 'store.loaded' ? this.#behindSocket(effect) : effect];
       if (effect.type === 'store') judge.store(effect.message);
       if (effect.type === 'store' && effect.had === undefined) judge.withhold(effect.message, 'store', event);
     } else if (effect.type === 'write') {
@@ -211,7 +242,7 @@ export class Host {
       if (written.length < unheard.length) client.priority = null;
       judge.write(client, effect.message, effect.isDelayed);
       client.written = [...client.written, effect.message];
-      if (client.management === 'none') this.#receive(client, client.written.length);
+      if (client.management === 'none' && client.socket === undefined) this.#receive(client, client.written.length);
       client.priority = priority;
     } else if (effect.type === 'return' || effect.type === 'drop') {
       shown.push(`m${effect.message} is ${effect.type === 'drop' ? 'dropped' : 'returned'}`);
@@ -223,6 +254,12 @@ export class Host {
       world.isOrderly = false;
     } else if (effect.type === 'startTimer') world.timers = union(world.timers, [effect.timer]);
     else if (effect.type === 'cancelTimer') world.timers = world.timers.filter((timer) => timer !== effect.timer);
+  }
+
+  /** A scope has one socket at a time, so an unconfirmed page is in that one. */
+  #behindSocket(request: StoreRequest<number>): PendingRequest {
+    const reader = this.world.clients.find((client) => client.socket !== undefined && owesAck(client));
+    return reader && 'upTo' in request ? { ...request, awaits: [reader.session, reader.written.length] } : request;
   }
 
   #receive(client: Client, count: number): void {

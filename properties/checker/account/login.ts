@@ -1,10 +1,10 @@
 /** What an explored client has heard of the messages that were written during its login. Spec: DESIGN D22. @module */
-import type { AccountEvent } from '../../../machines/index.ts';
+import type { ServerEvent } from './server-step.ts';
 import { isLive } from './world.ts';
 import type { Client, World } from './world.ts';
 
 /** A client whose login is under way is about to cause an event. */
-export function followLogin(client: Client, type: AccountEvent['type']): void {
+export function followLogin(client: Client, type: ServerEvent['type']): void {
   const { login, written, unheard = [] } = client;
   if (login === 'unconfirmed') {
     // The id of the session came behind the early messages, unless these were written again.

@@ -18,6 +18,9 @@ export const actions = {
   'logs out': { type: 'stream.ended' },
   'loses its stream': { type: 'stream.lost' },
   resumes: { type: 'session.resumed' },
+  'fills its socket': { type: 'socket.congested', subject: 'session' },
+  'drains its socket': { type: 'socket.drained', subject: 'session' },
+  'stops reading': { type: 'socket.blocked', subject: 'session' },
 } as const;
 
 export type Action = keyof typeof actions;
@@ -63,6 +66,8 @@ export interface AccountScope {
   readonly retries?: boolean;
   /** The host forgets the state whenever it is idle. */
   readonly forgets?: boolean;
+  /** A client without acknowledgements has a message when its socket confirms it, as in the server. */
+  readonly hasSockets?: true;
   readonly settings?: Partial<AccountSettings> & AccountOptions;
 }
 

@@ -283,3 +283,37 @@ export const accountScopes: readonly AccountScope[] = [
     failures: 1,
   },
 ];
+
+/** These have the events of a socket, which only the server sends. */
+export const socketScopes: readonly AccountScope[] = [
+  {
+    // Presence comes before each read: the server decides at the write whether a page is deleted or set aside.
+    name: 'a socket that fills or dies during a read',
+    run: 'test',
+    logins: [
+      { resource: 'bot', does: ['loses its stream'], may: ['fills its socket'] },
+      { resource: 'tab', comes: 'alone', begins: ['is available'], may: ['fills its socket', 'loses its stream'] },
+    ],
+    messages: [chat, chat, chat],
+    stored: 2,
+    choices: 1,
+    hasSockets: true,
+    settings: { pageSize: 1 },
+  },
+  {
+    name: 'a tab that stalls beside a phone',
+    run: 'test',
+    logins: [
+      {
+        resource: 'tab',
+        comes: 'first',
+        begins: ['raises its priority'],
+        may: ['stops reading', 'fills its socket', 'loses its stream'],
+      },
+      { resource: 'phone', begins: acks, may: ['is available'] },
+    ],
+    messages: [chat, chat],
+    choices: 2,
+    hasSockets: true,
+  },
+];

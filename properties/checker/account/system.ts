@@ -10,7 +10,7 @@ import type { Step } from './host.ts';
 import type { Statement, Verdict } from './judge.ts';
 import { actions, wordsOfMessage } from './scope.ts';
 import type { AccountScope, Action, Login } from './scope.ts';
-import { initialWorld, isLive, isOpen, isQuiet } from './world.ts';
+import { canAnswer, initialWorld, isCongested, isLive, isOpen, isQuiet } from './world.ts';
 import type { Client, World } from './world.ts';
 
 /** What a host tells `initialAccount` of its store, and what it is promised. */
@@ -152,7 +152,7 @@ function* optionsOf(scope: AccountScope, world: World): Generator<Option> {
     yield [arrivalOf(login, sessionOf(world, login.resource)), (host) => host.logIn(login)];
   for (const [index, client] of clients.entries())
     yield* optionsOfClient(client, scope.logins[index] as Login, world.choices < (scope.choices ?? 0));
-  if (request !== undefined) {
+  if (request !== undefined && canAnswer(world)) {
     yield [`the store answers: ${wordsOfRequest(request)}`, (host) => host.answer()];
     if (failures < (scope.failures ?? 0))
       yield [`the store fails to ${wordsOfRequest(request)}`, (host) => host.fail()];
@@ -170,6 +170,7 @@ function* optionsOfClient(client: Client, { does = [], may = [] }: Login, mayCho
   for (const action of mayChoose ? may : [])
     if (action !== next && canDo(client, action))
       yield [`${session} ${action}`, (host) => host.choose(session, action)];
+  if (isCongested(client)) yield [`${session} drains its socket`, (host) => host.act(session, 'drains its socket')];
   if (isOpen(client) && client.login === 'unconfirmed' && received === written.length)
     yield [`${session} acknowledges for the first time`, (host) => host.acknowledge(session, received)];
   for (let count = received + 1; isOpen(client) && count <= written.length; count += 1)

@@ -7,6 +7,8 @@ export interface Client {
   readonly resource: string;
   phase: 'open' | 'detached' | 'ended';
   management: 'none' | 'acks' | 'resumption';
+  /** Present where it has a socket that confirms its messages. */
+  socket?: 'open' | 'full';
   /** Null without available presence. */
   priority: number | null;
   /** How many actions of its script it has done. */
@@ -29,6 +31,9 @@ export interface Client {
   settled: readonly number[];
 }
 
+/** The removal of a page waits until a socket has confirmed so many messages, and fails if it never does. */
+export type PendingRequest = StoreRequest<number> & { readonly awaits?: readonly [session: string, count: number] };
+
 export interface World {
   stage: 'before' | 'running' | 'over';
   clients: readonly Client[];
@@ -42,7 +47,7 @@ export interface World {
    *  another while they awaited the one that they name. */
   bypassed: readonly number[];
   store: Store<number>;
-  requests: readonly StoreRequest<number>[];
+  requests: readonly PendingRequest[];
   timers: readonly string[];
   choices: number;
   failures: number;
@@ -72,6 +77,16 @@ export const isAvailable = (client: Client): boolean => isEligible(client) && cl
 export const owesAck = (client: Client): boolean =>
   isOpen(client) && (client.received < client.written.length || client.login === 'unconfirmed');
 
+export const isCongested = (client: Client): boolean => isOpen(client) && client.socket === 'full';
+
+/** The client whose socket has yet to confirm what the store's next request waits for. */
+export function awaitedBy({ requests, clients }: World): Client | undefined {
+  const awaits = requests[0]?.awaits;
+  return awaits && clients.find(({ session, received }) => session === awaits[0] && received < awaits[1]);
+}
+
+export const canAnswer = (world: World): boolean => world.requests.length > 0 && awaitedBy(world)?.phase !== 'open';
+
 export const hasReceived = ({ written, received }: Client, message: number): boolean =>
   written.includes(message) && written.indexOf(message) < received;
 
@@ -82,9 +97,9 @@ export const isRequeued = ({ clients }: World, message: number): boolean =>
 /** A timer of seconds, unlike the minutes for which a session awaits its client. */
 export const isShort = (timer: string): boolean => !timer.startsWith('resumptionTimeout');
 
-/** The store has answered, the clients have acknowledged, and every short wait is over. */
+/** The store has answered, the clients have acknowledged, no socket is full, and every short wait is over. */
 export const isQuiet = ({ requests, clients, timers }: World): boolean =>
-  requests.length === 0 && !clients.some(owesAck) && !timers.some(isShort);
+  requests.length === 0 && !clients.some(owesAck) && !clients.some(isCongested) && !timers.some(isShort);
 
 /** The numbers from 1 to `last`. */
 export const upTo = (last: number): readonly number[] => Array.from({ length: last }, (_, index) => index + 1);

@@ -11,9 +11,8 @@ import type { CodeMutant } from './schemata.ts';
 /** The folders and files that are measured. */
 const measured = [
   /^machines\/messages\//,
-  /^machines\/(account\/(advance|lifecycle)|resource\/(run|visits))\./,
+  /^machines\/(account\/(advance|delivery-events|lifecycle)|resource\/(run|visits))\./,
   /^src\/core\/(messages|host|sessions|presence|homes|federation|backend|features\/push)\//,
-  /^src\/core\/state\/session-cursor\./,
   /^src\/runtime\/bosh\//,
   /^src\/server\/operations\//,
   /^src\/server\/changes\/(accounts|invitations|rooms)\./,

@@ -1,14 +1,14 @@
-/** Shows that the server and `stepAccount` are one: each event of a core's accounts is recorded with its effects, and
- *  replayed through `stepAccount` from the account's state as JSON. The lifecycles are compared in every step. Messages
- *  are compared unless something takes part that only the core has. Spec: DESIGN D18, D21. @module */
+/** Shows that the server and `stepAccount` are one: each step of a core's accounts is recorded with its effects, and
+ *  replayed through the pure step from the account's state as JSON. The lifecycles are compared in each of their steps.
+ *  Messages are compared unless something takes part that only the core has. Spec: DESIGN D18, D21. @module */
 import type { SessionStepEvent } from '../../../machines/account/advance.ts';
-import type { AccountEffect, AccountEvent, AccountState } from '../../../machines/account/api.ts';
+import type { AccountEffect, AccountEvent } from '../../../machines/account/api.ts';
 import type { AccountRecord, SessionRecord } from '../../../machines/account/records.ts';
 import { save } from '../../../machines/account/saved.ts';
-import { stepAccount } from '../../../machines/account/step.ts';
 import type { Removal } from '../../../machines/messages/host.ts';
 import type { ResourceState } from '../../../machines/resource/api.ts';
 import { saveResource } from '../../../machines/resource/saved.ts';
+import { CoreEntry } from '../../../src/core/host/entry.ts';
 import type { Kernel } from '../../../src/core/kernel/kernel.ts';
 import { kernelIn } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
@@ -16,7 +16,18 @@ import type { Parcel } from '../../../src/core/state/parcel.ts';
 import { Resource } from '../../../src/core/state/resources.ts';
 import type { Account, Entry } from '../../../src/core/state/resources.ts';
 import type { OfflineMessage } from '../../../src/core/store/store.ts';
-import { addMessages, extensionIn, idOf, lifecyclesOf, unacknowledgedOf } from './state.ts';
+import { saveServerPart } from '../../checker/account/server-part.ts';
+import { ServerDraft } from '../../checker/account/server-step.ts';
+import type { ServerEvent, ServerState } from '../../checker/account/server-step.ts';
+import {
+  addMessages,
+  extensionIn,
+  hasDeferredCopy,
+  idOf,
+  lifecyclesOf,
+  progressOf,
+  unacknowledgedOf,
+} from './state.ts';
 import type { Awaited } from './state.ts';
 
 type Recorded = SessionStepEvent | { readonly type: 'message.accepted' };
@@ -24,60 +35,98 @@ type Recorded = SessionStepEvent | { readonly type: 'message.accepted' };
 /** A state is copied for each step, so the messages of a flood are not compared. */
 const MOST_MESSAGES = 100;
 
+/** The events whose subjects or data only the core can read, with the cause under which they are counted. */
+const unreplayed: Readonly<Record<string, string>> = {
+  'account.restored': 'handoff',
+  'error.written': 'error or private message',
+  'copy.settled': 'discarded copy',
+};
+
+/** The events of a session that no embedder sends. */
+const ofServer = /^((socket|ack|fetch|filter|stored|page)\.|messages\.stored)/;
+
 const ofMessages = /^(write|store|aside|load|remove|startTimer (offlineWait|storeRetry|login))/;
 
 export class AccountReplay {
   readonly differences: string[] = [];
-  /** How many steps were compared `in full`, and how many without their messages, by the reason. */
+  /** Counts every step: as compared `in full`, or under the cause for which its messages were not. */
   readonly steps = new Map<string, number>();
   /** The types of the effects that were compared. */
   readonly compared = new Set<string>();
+  /** The types of the events that were compared in full. */
+  readonly replayed = new Set<string>();
   readonly #awaited: Awaited = new WeakMap();
   /** The lifecycles of each session after its last step. */
   readonly #last = new WeakMap<Resource, string>();
   /** Of the step at hand: the effects in words, and what has taken part that only the core has. */
   #effects: string[] = [];
   #extension: string | undefined;
+  /** The messages whose states are compared at its end. */
+  #positions = new Set<number>();
 
   readonly wrapCore = (core: Core): Core => {
     const kernel = kernelIn(core) as Kernel;
     this.#recordEffects(kernel);
     kernel.steps.observer = (account, event, subject) =>
-      subject === undefined ? () => {} : this.#begin(kernel, account as Account, event as Recorded, subject);
+      this.#begin(kernel, account as Account, event as Recorded, subject);
     return core;
   };
 
-  #begin(kernel: Kernel, account: Account, event: Recorded, subject: object): () => void {
-    const [resource, entry] = subject instanceof Resource ? [subject] : [undefined, subject as Entry];
-    const known = event.type === 'resource.bound' ? event.former : resource;
-    const sessions = new Set([...account.resources.values(), ...(known ? [known as Resource] : [])]);
-    const record = lifecyclesOf(kernel, account, sessions);
-    const parcels = resource ? unacknowledgedOf(resource) : [];
-    const isClosed = resource?.route.hasTag('closed') === true;
+  #begin(kernel: Kernel, account: Account, event: Recorded, subject?: object): () => void {
+    const resource = subject instanceof Resource ? subject : undefined;
     const lifecycles = () => resource && lifecyclesIn(saveResource(resource, kernel.table));
     if (resource && this.#last.has(resource)) this.#compare('between steps', this.#last.get(resource), lifecycles());
+    if (!isPlain({ ...event, former: undefined })) this.differences.push(`${event.type} is not plain data`);
     this.#effects = [];
-    this.#extension = isClosed ? 'closed session' : account.inbox.size > MOST_MESSAGES ? 'flood' : undefined;
-    this.#extension ??= extensionIn(kernel, account, this.#awaited, entry);
+    this.#extension = unreplayed[event.type] ?? (account.inbox.size > MOST_MESSAGES ? 'flood' : undefined);
+    this.#extension ??= extensionIn(kernel, account, this.#awaited);
     if (event.type === 'store.loaded' && resource && isSpared(resource, event)) this.#extension ??= 'skipped page';
-    if (this.#extension === undefined) addMessages(record, account, this.#awaited, entry);
+    const replay = this.#prepare(kernel, account, event, resource, subject instanceof CoreEntry ? subject : undefined);
     return () => {
       const reason = this.#extension ?? 'in full';
       const isOfLifecycles = event.type in kernel.table.entries || event.type === 'resource.bound';
       this.steps.set(reason, (this.steps.get(reason) ?? 0) + 1);
       if (resource) this.#last.set(resource, lifecycles() as string);
       if (this.#extension !== undefined && !isOfLifecycles) return;
-      const given = entry ? acceptanceOf(entry) : eventOf(record, resource as Resource, event, parcels);
-      const { state, effects } = stepAccount(stateOf(record, sessions, isOfLifecycles ? resource : undefined), given);
-      // Without acknowledgements, the core's request for a page waits for the socket instead.
-      const unconfirmed = [...sessions].flatMap((each) => (each.outbox ? [] : `remove ${idOf(each)}`));
-      const isCompared = (words: string): boolean =>
-        !(this.#extension && ofMessages.test(words)) && !unconfirmed.some((each) => words.startsWith(`${each} `));
-      const [own, pure] = [this.#effects, effects.flatMap((each) => wordsOf(each, state))];
-      this.#compare(JSON.stringify(given), own.filter(isCompared).join(', '), pure.filter(isCompared).join(', '));
-      for (const words of own.filter(isCompared)) this.compared.add(words.split(' ')[0] as string);
-      const after = state.sessions.find(({ session }) => resource && session === idOf(resource))?.state;
-      if (after && isOfLifecycles) this.#compare(`after ${event.type}`, lifecycles(), lifecyclesIn(after));
+      const { sessions, table } = replay();
+      const after = resource && isOfLifecycles && sessions.get(idOf(resource));
+      if (after) this.#compare(`after ${event.type}`, lifecycles(), lifecyclesIn(saveResource(after, table)));
+    };
+  }
+
+  /** Copies an account before a step.
+   *  @returns what replays the step at its end, and compares the effects and the messages */
+  #prepare(kernel: Kernel, account: Account, event: Recorded, resource?: Resource, entry?: Entry): () => AccountRecord {
+    const hasMessages = this.#extension === undefined;
+    const entries = hasMessages ? account.inbox.entries() : [];
+    const closed = entries.flatMap(({ copies }) => copies.flatMap(({ route }) => (route.isClosed ? route : [])));
+    const known = event.type === 'resource.bound' ? (event.former as Resource | undefined) : resource;
+    const all = [...closed.filter((each) => each !== known), ...account.resources.values(), ...(known ? [known] : [])];
+    const sessions = new Map(all.map((each) => [idOf(each), each]));
+    const record = lifecyclesOf(kernel, account, sessions.values());
+    // Only their sockets are left of these, and no new session takes over their rooms.
+    for (const each of closed) if (each !== known) record.sessions.get(idOf(each))?.visits?.clear();
+    const coming = event.type === 'message.accepted' && entry && isAsEmbedded(entry) ? entry : undefined;
+    if (hasMessages) addMessages(record, account, sessions.values(), this.#awaited, coming);
+    const server = hasMessages ? saveServerPart(kernel, account, sessions) : undefined;
+    const parcels = resource ? unacknowledgedOf(resource) : [];
+    this.#positions = new Set(entries.map(({ position }) => position));
+    return () => {
+      const own = { ...event, ...(entry ? { subject: 'message', position: entry.position } : { subject: 'account' }) };
+      const given = coming ? acceptanceOf(coming) : resource ? eventOf(record, resource, event, parcels) : own;
+      const draft = new ServerDraft(stateOf(record, server));
+      const pure = draft.account;
+      const effects = (draft.step(given as ServerEvent) ?? []).flatMap((each) => wordsOf(each, pure));
+      const isCompared = (words: string): boolean => !(this.#extension && ofMessages.test(words));
+      const [when, recorded] = [JSON.stringify(given), this.#effects.filter(isCompared)];
+      this.#compare(when, recorded.join(', '), effects.filter(isCompared).join(', '));
+      for (const words of recorded) this.compared.add(words.split(' ')[0] as string);
+      if (this.#extension !== undefined) return pure;
+      const open = [...account.resources.values()];
+      const twins = open.map((each) => pure.sessions.get(idOf(each)));
+      this.#compare(when, progressOf(account, open, this.#positions), progressOf(pure, twins, this.#positions));
+      this.replayed.add(event.type);
+      return pure;
     };
   }
 
@@ -104,8 +153,10 @@ export class AccountReplay {
             && note('sendUnavailable', idOf(resource), address),
         }),
       startTimer: (_: unknown, resource: Resource, timer: string) => note('startTimer', timer, idOf(resource)),
-      write: (_: unknown, resource: Resource, { entry }: Parcel) =>
-        entry && note('write', idOf(resource), entry.position),
+      write: (_: unknown, resource: Resource, { entry }: Parcel) => {
+        exclude('inactive client')(hasDeferredCopy(resource));
+        if (entry) note('write', idOf(resource), entry.position);
+      },
       writeStored: (outcome: string, resource: Resource, { sequence }: OfflineMessage, mark: number) => {
         exclude('expiry')(outcome !== 'written');
         if (outcome === 'written') awaitLast(resource, { stored: { sequence, mark } });
@@ -115,13 +166,18 @@ export class AccountReplay {
       readStored: (_: unknown, resource: Resource) => note('load', idOf(resource), resource.cursor.seen),
       removeStored: (_: unknown, resource: Resource, { upTo, isAside, ranges }: Removal) =>
         note('remove', idOf(resource), isAside, upTo, JSON.stringify(ranges)),
-      store: (_: unknown, { position, traits }: Entry) => traits.isStorable && note('store', position),
+      store: (_: unknown, { position, traits }: Entry) => {
+        // The core may tell the message of this only in its next step.
+        this.#positions.delete(position);
+        if (traits.isStorable) note('store', position);
+      },
       asideOf: (aside: unknown, { position }: Entry) => exclude('limit')(!aside) || note('aside', position),
       carbonsOf: (carbons: readonly unknown[]) => exclude('carbons')(carbons.length),
       sending: (isSent: boolean) => exclude('archive')(!isSent),
       isAnyComing: exclude('other waiting work'),
       isOverflowed: exclude('limit'),
-      isDisconnected: exclude('socket'),
+      isDisconnected: exclude('dead socket'),
+      readmit: exclude('dead socket'),
       isStopping: exclude('stop'),
       awaitSlice: () => exclude('limit')(true),
     });
@@ -149,17 +205,23 @@ const isSpared = ({ cursor }: Resource, { page }: Extract<Recorded, { type: 'sto
   || (page?.lastHad ?? 0) !== 0
   || page?.messages.some((each) => cursor.hasHad({ ...each, sequence: -1 } as OfflineMessage)) === true;
 
-/** A socket confirms a write later, as a client does that acknowledges.
- *  @param subject the session whose lifecycles take the event, and stay as they are */
-function stateOf(record: AccountRecord, sessions: Iterable<Resource>, subject?: Resource): AccountState<number> {
-  for (const resource of sessions) {
-    const own = record.sessions.get(idOf(resource)) as SessionRecord;
-    if (resource !== subject) own.session = { ...own.session, context: { isAcknowledged: true } };
-    // This keeps a session in the state after it has closed.
-    record.requests.set(-resource.generation, { type: 'load', session: own, read: { version: 0, mark: 0 } });
-  }
-  return JSON.parse(JSON.stringify(save(record))) as AccountState<number>;
+/** Whether a value has neither functions nor instances of classes. */
+function isPlain(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return typeof value !== 'function';
+  const isBare = Array.isArray(value) || [Object.prototype, null].includes(Reflect.getPrototypeOf(value));
+  return isBare && Object.values(value).every(isPlain);
 }
+
+function stateOf(record: AccountRecord, server: ServerState['server']): ServerState {
+  // A request keeps a session in the state after it has closed.
+  for (const [index, session] of [...record.sessions.values()].entries())
+    record.requests.set(-1 - index, { type: 'load', session, read: { version: 0, mark: 0 } });
+  return JSON.parse(JSON.stringify({ ...save(record), server })) as ServerState;
+}
+
+/** Whether the archive has made no difference to a message, so that the event of an embedder can bring it. */
+const isAsEmbedded = ({ account, position, isArchived, traits }: Entry): boolean =>
+  position === account.inbox.lastPosition && (!isArchived || (traits.isStorable && traits.routingType === 'chat'));
 
 function acceptanceOf({ position, senders: [from = ''], traits, resource }: Entry): AccountEvent<number> {
   const { routingType: messageType, isStorable } = traits;
@@ -191,14 +253,13 @@ function eventOf(record: AccountRecord, resource: Resource, event: Recorded, par
       return { type: event.type, request, messages, more: event.page.more };
     }
     default:
-      return { ...event, ...named } as AccountEvent<number>;
+      return { ...event, ...named, ...(ofServer.test(event.type) && { subject: 'session' }) };
   }
 }
 
 /** The core's outbox asks for acknowledgements, its timers ignore a needless cancellation, and it reports fates. */
-function wordsOf(effect: AccountEffect<number>, { requests }: AccountState): string | never[] {
-  const asker = () =>
-    (requests.find(({ request }) => 'request' in effect && request === effect.request) ?? {}) as { session?: string };
+function wordsOf(effect: AccountEffect<number>, { requests }: AccountRecord): string | never[] {
+  const askerOf = (request: number) => (requests.get(request) as { session: SessionRecord }).session.id;
   switch (effect.type) {
     case 'requestAck':
     case 'cancelTimer':
@@ -212,10 +273,10 @@ function wordsOf(effect: AccountEffect<number>, { requests }: AccountState): str
     case 'store':
       return `${effect.had ? 'aside' : 'store'} ${effect.message}`;
     case 'load':
-      return `load ${asker().session} ${effect.after}`;
+      return `load ${askerOf(effect.request)} ${effect.after}`;
     case 'delete':
     case 'setAside':
-      return ['remove', asker().session, effect.type === 'setAside', effect.upTo, JSON.stringify(effect.ranges)]
+      return ['remove', askerOf(effect.request), effect.type === 'setAside', effect.upTo, JSON.stringify(effect.ranges)]
         .join(' ')
         .trim();
     default:

@@ -1,7 +1,7 @@
 /** The account that a core keeps, as a state of `stepAccount`. A message is its position. @module */
 import { AccountRecord, MessageEntry, SessionRecord } from '../../../machines/account/records.ts';
 import type { MessageCopy, Unacknowledged } from '../../../machines/account/records.ts';
-import type { Removal, StoredCopy } from '../../../machines/messages/host.ts';
+import type { Account as AnyAccount, Removal, Session, StoredCopy } from '../../../machines/messages/host.ts';
 import { loadResource, saveResource } from '../../../machines/resource/saved.ts';
 import type { Kernel } from '../../../src/core/kernel/kernel.ts';
 import type { Parcel } from '../../../src/core/state/parcel.ts';
@@ -35,7 +35,13 @@ export function lifecyclesOf(kernel: Kernel, account: Account, sessions: Iterabl
 
 /** Adds the messages.
  *  @param coming the one that the step is about to accept */
-export function addMessages(record: AccountRecord, account: Account, awaited: Awaited, coming?: Entry): void {
+export function addMessages(
+  record: AccountRecord,
+  account: Account,
+  sessions: Iterable<Resource>,
+  awaited: Awaited,
+  coming?: Entry,
+): void {
   const { inbox } = record;
   const [last, ...counts] = account.inbox.counts;
   inbox.counts = [coming === undefined ? last : coming.position - 1, ...counts];
@@ -58,7 +64,7 @@ export function addMessages(record: AccountRecord, account: Account, awaited: Aw
     else if (held.type === 'stanza' && isCopy(held.parcel))
       inbox.hold({ ...held, resource: sessionOf(held.resource), parcel: copyOf(held.parcel) });
   }
-  for (const resource of account.resources.values()) {
+  for (const resource of sessions) {
     const { delivery, receiver, login, early, cursor } = resource;
     const parcels = unacknowledgedOf(resource);
     const queue = parcels.flatMap((parcel, index): Unacknowledged[] =>
@@ -71,34 +77,45 @@ export function addMessages(record: AccountRecord, account: Account, awaited: Aw
   }
 }
 
-/** What an account has that `stepAccount` has not, and that could change where its messages go. */
-export function extensionIn(kernel: Kernel, account: Account, awaited: Awaited, coming?: Entry): string | undefined {
-  const { inbox, privacy, canSetAside, isLeaving } = account;
+export const hasDeferredCopy = ({ deferred }: Resource): boolean => [...(deferred?.values() ?? [])].some(isCopy);
+
+/** What an account has that the pure step has not, and that could change where its messages go. */
+export function extensionIn(kernel: Kernel, account: Account, awaited: Awaited): string | undefined {
+  const { inbox, privacy, isLeaving } = account;
   const [sessions, entries, held] = [[...account.resources.values()], inbox.entries(), inbox.waiting.all()];
-  const copies = entries.flatMap((entry) => entry.copies);
+  const due = kernel.inboxes.due.get(account);
   const parcels = sessions.flatMap(unacknowledgedOf);
   const reasons = {
-    settings: !canSetAside || kernel.config.offlineWait === undefined,
     removal: isLeaving,
     // Only a session that the server has suspended is still heard after its end.
     stop: sessions.some(({ session }) => session.context.isSuspended),
     'privacy list': privacy !== undefined,
-    archive:
-      held.some(({ type }) => type === 'archiving')
-      || (coming !== undefined && coming !== entries.at(-1))
-      || entries.some(({ isArchived, traits }) => isArchived && !(traits.isStorable && traits.routingType === 'chat')),
-    socket:
-      inbox.isOfferDue
-      || copies.some(({ sequence }) => sequence !== undefined)
-      || sessions.some(({ isCongested, isStalled }) => isCongested || isStalled),
     'error or private message': entries.some(
       ({ traits, siblings }) => traits.routingType === 'error' || siblings.length > 0,
     ),
     'early messages': sessions.some(({ early, login }) => !login.hasTag('records') && early?.messages[0] !== undefined),
-    'inactive client': sessions.some(({ deferred }) => [...(deferred?.values() ?? [])].some(isCopy)),
+    'inactive client': sessions.some(hasDeferredCopy),
     'other waiting work':
-      kernel.inboxes.due.has(account) || inbox.awaitsSlice || held.some(({ type }) => type === 'probe'),
+      (due?.toAsk ?? due?.toCatchUp ?? due?.toRemove) !== undefined
+      || inbox.awaitsSlice
+      || held.some(({ type }) => type === 'probe'),
     'restart or short count': parcels.some((each) => each.isRead ?? (each.stored !== undefined && !awaited.has(each))),
   };
   return Object.entries(reasons).find(([, holds]) => holds)?.[0];
+}
+
+/** Where the messages of any host's account stand, and how far each session has come.
+ *  @param positions those of the messages that are meant */
+export function progressOf(
+  { inbox }: AnyAccount,
+  sessions: readonly (Session | undefined)[],
+  positions: ReadonlySet<number>,
+): string {
+  const entries = inbox.entries().filter(({ position }) => positions.has(position));
+  const waiting = inbox.waiting.all().filter(({ position }) => positions.has(position));
+  return JSON.stringify([
+    entries.map(({ position, state, copies, receivers }) => [position, state.value, copies.length, receivers]),
+    waiting.map(({ position, type }) => `${position} ${type}`).sort(),
+    sessions.map((each) => each && [each.delivery.value, each.receiver.value, each.isStalled, each.cursor.had]),
+  ]);
 }

@@ -5,7 +5,7 @@ import { readPrivacy } from '../privacy/document.ts';
 import type { RosterSnapshot } from '../store/store.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
-import { Account } from '../state/resources.ts';
+import type { Account } from '../state/resources.ts';
 import type { Roster } from '../state/presence-records.ts';
 import { shareContacts } from './shared.ts';
 import { invariant } from '../invariant.ts';
@@ -15,7 +15,7 @@ export function* acquire(kernel: Kernel, jid: BareJid): Task<Account> {
   let account = kernel.accounts.get(jid);
   if (account === undefined) {
     invariant(kernel.home?.owns(jid) !== false || jid === kernel.config.domain, 'an account is loaded by its own home alone');
-    account = new Account(jid);
+    account = kernel.inboxes.createAccount(jid);
     account.groups = kernel.groups;
     kernel.accounts.set(jid, account);
   }

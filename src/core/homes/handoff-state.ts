@@ -3,6 +3,7 @@
  *  goodbyes stay beside them, so whatever is not written, or not read, ends as after a death. A release may add fields
  *  that can be missing; any other change, also to the states of a machine, takes a new `version` and goes on reading
  *  the last. Not here: how a home comes to rest (leaving.ts), goodbyes (recovery.ts). @module */
+import { noteAccount } from '../../../machines/account/advance.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { lockoutSince } from '../accounts/lockout.ts';
@@ -20,7 +21,7 @@ import { roomsOf } from '../rooms/service.ts';
 import { HANDOFF_KEY } from '../shards.ts';
 import type { HomeConfig, Note } from '../shards.ts';
 import type { Task } from '../store/task.ts';
-import { abandonAccount, packAccount, unpackAccount } from './moved-account.ts';
+import { abandonAccount, packAccount } from './moved-account.ts';
 import type { MovedAccount } from './moved-account.ts';
 import { packShard, unpackShard } from './moved-shard.ts';
 import type { MovedShard } from './moved-shard.ts';
@@ -138,17 +139,15 @@ function restore(kernel: Kernel, states: readonly OwnedState[], removals: readon
       attempt(kernel, owner, () => rooms?.admit((surroundings) => unpackRoom(room, surroundings)));
   const waiting = states.map(({ owner, account: moved, at }) => {
     const account = kernel.accounts.get(owner);
-    return moved === undefined || account?.exists !== true
-      ? undefined
-      : attempt(kernel, owner, () =>
-          kernel.steps.run(account, { type: 'account.restored' }, () =>
-            unpackAccount(kernel, account, moved, Math.max(at, kernel.at)),
-          ),
-        );
+    if (moved === undefined || account?.exists !== true) return undefined;
+    return attempt(kernel, owner, () => {
+      noteAccount(kernel, account, { type: 'account.restored', saved: moved, at: Math.max(at, kernel.at) });
+      return account;
+    });
   });
   for (const state of states)
     attempt(kernel, state.owner, () => state.shard && unpackShard(kernel, state.shard, fresh.includes(state)));
-  for (const proceed of waiting) proceed?.();
+  for (const account of waiting) if (account !== undefined) noteAccount(kernel, account, { type: 'recovery.ended' });
   for (const removal of removals) forgetRestored(kernel, removal);
 }
 

@@ -2,20 +2,14 @@
  *  XEP-0198 §5, THEOREMS T4. Not here: one session (moved-session.ts), how the format may change (handoff-state.ts).
  *  @module */
 import { parse } from 'ltx';
-import { changeAccount } from '../../../machines/account/advance.ts';
-import { wait } from '../../../machines/messages/decide.ts';
-import { hold, schedule } from '../../../machines/messages/held.ts';
-import { awaitStored } from '../../../machines/messages/removals.ts';
-import { beginWait } from '../../../machines/messages/stored.ts';
-import { takeTurns } from '../../../machines/messages/turns.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { RecentPrivateMessages } from '../archive/private-messages.ts';
+import { restoreHeld, restoreQueued } from '../host/saved-messages.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { MOST_COPIED } from '../messages/carbons.ts';
 import { identified } from '../messages/deliver.ts';
-import { admit } from '../messages/entries.ts';
 import { mapEntries, packJid, refill, unpackJid } from '../kernel/moved.ts';
 import type { Entries, NoneUndecided } from '../kernel/moved.ts';
 import { admitLost } from '../messages/admission.ts';
@@ -106,9 +100,8 @@ function packHeld(kernel: Kernel, held: HeldMessage | HeldStanza, stanzas: Stanz
 }
 
 /** Restores all sessions of an account, or none if it throws.
- *  @param account loaded, with its roster if the former home had loaded it
- *  @returns a function that releases the held stanzas, to be called once all accounts are restored */
-export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAccount, now: number): () => void {
+ *  @param account loaded, with its roster if the former home had loaded it */
+export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAccount, now: number): void {
   const stanzas = new StanzaUnpacker(kernel, moved.messages);
   const sessions = moved.resources.map((session) => unpackSession(kernel, account, session, { stanzas, now }));
   const resources = sessions.map(({ resource }) => resource);
@@ -126,15 +119,6 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
     );
   for (const session of sessions) session.admit();
   for (const holdAgain of backlog) holdAgain();
-  return () =>
-    changeAccount(kernel, account, 'recovery.ended', () => {
-      for (const resource of account.resources.values()) {
-        awaitStored(kernel, resource);
-        beginWait(kernel, resource);
-      }
-      schedule(kernel, account);
-      takeTurns(kernel, account);
-    });
 }
 
 /** Decides again about the messages of sessions that are not restored. Those that the archive has are left to the
@@ -159,17 +143,10 @@ function unpackHeld(
     const [stanza, to] = [parse(xml), unpackJid(held.to)];
     const prober = stanza.name === 'presence' ? unpackJid(stanza.attrs.from ?? '') : undefined;
     if (prober !== undefined) return () => holdProbe(kernel, account, prober, to, stanza.attrs.id);
-    return () => {
-      const entry = admit(kernel, stanza, to, { at: held.at ?? kernel.at });
-      if (entry !== undefined) wait(kernel, entry, stanza);
-    };
+    return () => restoreQueued(kernel, stanza, to, held.at ?? kernel.at);
   }
   const resource = resources.find(({ resourcepart }) => resourcepart === held.resourcepart);
   invariant(resource !== undefined, 'nothing is held back for a session that has ended');
   const unacknowledged = stanzas.unpack(resource, held);
-  return () => {
-    const position = account.inbox.nextPosition();
-    const parcel = stanzas.restored(unacknowledged);
-    hold(kernel, account, { type: 'stanza', position, length: xml.length, resource, parcel });
-  };
+  return () => restoreHeld(kernel, resource, stanzas.restored(unacknowledged));
 }

@@ -4,25 +4,20 @@ import { parse } from 'ltx';
 import { fixedTimersIn } from '../../../machines/resource/timers.ts';
 import { awaitReturn, startTimer } from '../host/timers.ts';
 import { stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
-import { stepDelivery } from '../../../machines/messages/delivery.ts';
 import { stepDirectedPresence } from '../../../machines/resource/directed-presence.ts';
 import { stepIq } from '../../../machines/resource/iq.ts';
-import { formerStateOf } from '../../../machines/messages/joining.ts';
-import { stepLogin } from '../../../machines/messages/login.ts';
-import { stepReceiver } from '../../../machines/messages/receiver.ts';
 import { stepRoster } from '../../../machines/resource/roster.ts';
 import { stepStream } from '../../../machines/streams/stream.ts';
-import type { FullJid } from '../../../machines/vocabulary.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { mapEntries, packState, unpackState } from '../kernel/moved.ts';
 import type { Entries, MovedState, NoneUndecided } from '../kernel/moved.ts';
 import { Outbox } from '../state/outbox.ts';
-import { Resource, Stream } from '../state/resources.ts';
-import type { Account } from '../state/resources.ts';
+import { Stream } from '../state/resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import type { Parting } from '../state/presence-records.ts';
-import { restoreMachines, saveMachines } from '../host/saved.ts';
+import { restoreMachines, saveDelivery, saveMachines } from '../host/saved.ts';
 import type { SavedMachines } from '../host/saved.ts';
 import { reportConnection } from '../sessions/visits.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
@@ -66,12 +61,6 @@ export interface MovedSession extends Plain, SavedCursor, SavedMachines {
   readonly directed: Entries<MovedState> | undefined;
   readonly parted: Entries<Parting> | undefined;
   readonly neighbours: Entries<boolean> | undefined;
-  /** The state of the delivery machine. */
-  readonly flush?: Resource['flush'];
-  readonly receiver?: Resource['receiver']['value'];
-  /** Both are present while early messages await the first acknowledgement. */
-  readonly login?: MovedState;
-  readonly early?: Resource['early'];
 }
 
 type WorkedOut =
@@ -84,10 +73,13 @@ type WorkedOut =
   | 'hearsPresence'
   | 'hasOptedOut'
   | 'hasEnded'
+  | 'acknowledges'
+  | 'canCongest'
+  | 'isClosed'
   | `is${'Away' | 'Stalled' | 'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
 type NothingWithoutStream = 'uncounted' | 'claim' | 'awaited' | 'socket' | 'presumesReceipt';
 /** As `flush`, and field by field. */
-type MovedOtherwise = 'delivery' | 'isHeldBack' | 'isCongested' | 'cursor';
+type MovedOtherwise = 'delivery' | 'isHeldBack' | 'isWaiting' | 'isCongested' | 'cursor';
 export type ResourceFields = NoneUndecided<
   Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>
 >;
@@ -143,9 +135,7 @@ export function packSession(resource: Resource, stanzas: StanzaPacker): MovedSes
     directed: directed && mapEntries(directed, packState),
     parted: parted && [...parted],
     neighbours: neighbours && [...neighbours],
-    flush: resource.flush,
-    receiver: resource.receiver.value,
-    ...(resource.early && { login: packState(resource.login), early: resource.early }),
+    ...saveDelivery(resource),
     ...resource.cursor.save(resource, (position) => stanzas.packPosition(position)),
   };
 }
@@ -160,9 +150,6 @@ export function unpackSession(
 ): { readonly resource: Resource; readonly admit: () => void } {
   const resource = resourceOf(kernel, account, moved);
   restoreMachines(resource, moved);
-  const receiver = moved.receiver ?? formerStateOf(moved.since, resource.isAvailable);
-  resource.receiver = unpackState(stepReceiver, { value: receiver, context: {} });
-  if (moved.login !== undefined) resource.login = unpackState(stepLogin, moved.login);
   const outbox = (resource.outbox = outboxOf(resource, moved.outbox, stanzas));
   const {
     expiresAt,
@@ -193,9 +180,9 @@ export function unpackSession(
 function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Resource {
   const { unanswered, lastPresence, directed, parted, neighbours } = moved;
   const generation = kernel.nextGeneration();
-  const resource = new Resource(
-    `${account.jid}/${moved.resourcepart}` as FullJid,
+  const resource = kernel.inboxes.createResource(
     account,
+    moved.resourcepart,
     lostStream(`moved-${kernel.notes?.config.shard}-${generation}`, account, moved),
     generation,
   );
@@ -209,8 +196,6 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
     directed: directed && new Map(mapEntries(directed, (state) => unpackState(stepDirectedPresence, state))),
     parted: parted && new Map(parted),
     neighbours: neighbours && new Map(neighbours),
-    // Whatever held stanzas back there, here it is the page that the session has not confirmed (`awaitStored`).
-    delivery: unpackState(stepDelivery, { value: moved.flush === undefined ? 'live' : 'confirming', context: {} }),
   } satisfies Partial<Resource>);
   resource.cursor.restore(account.inbox, moved, kernel.config.offlineLimit);
   resource.deferred = new DeferredStanzas();

@@ -3,15 +3,11 @@
  *  XEP-0198 §5, DESIGN D11. Not here: stored messages, which the store still has. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { addCopy } from '../../../machines/messages/copies.ts';
-import { advanceEntry } from '../../../machines/messages/entries.ts';
-import { isWithoutPresence, markAvailability } from '../../../machines/messages/entry.ts';
+import { isAnyForAside, restoreCopies, restoreStored } from '../host/saved-messages.ts';
 import { returnError } from '../kernel/destination.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { admit } from '../messages/entries.ts';
 import { aboutOf } from '../messages/fate.ts';
-import { awaitAcknowledgement } from '../messages/stored.ts';
 import { packJid, unpackJid } from '../kernel/moved.ts';
 import { restoredKindOf } from '../stanzas/kind.ts';
 import type { OwedMessage, Parcel, Receipt } from '../state/parcel.ts';
@@ -58,7 +54,7 @@ export class StanzaPacker {
         xml,
         to: packJid(to),
         at,
-        isForAside: copies.some(isWithoutPresence),
+        isForAside: isAnyForAside(copies),
         ...(isRedirected && { isRedirected }),
         ...(fallbacks.length > 0 && { fallbacks }),
         ...(receivers.length > 0 && { seenBy: receivers }),
@@ -103,11 +99,7 @@ export class StanzaUnpacker {
       receipt: stanza.name === 'iq' ? this.#refusalOf(resource, stanza) : undefined,
       ...(isRead && { isRead }),
     };
-    if (stored !== undefined)
-      awaitAcknowledgement(this.#kernel, resource, unacknowledged, {
-        sequence: stored,
-        mark: markAvailability(resource),
-      });
+    if (stored !== undefined) restoreStored(this.#kernel, resource, unacknowledged, stored);
     if (message === undefined) return unacknowledged;
     const known = this.#messages[message];
     invariant(known !== undefined, 'a message moves with its copies');
@@ -125,18 +117,13 @@ export class StanzaUnpacker {
     const read = this.#messages.map((each) => [each, parse(each.message.xml), unpackJid(each.message.to)] as const);
     for (const [{ message, copies }, element, to] of read) {
       const { xml, at, isForAside, seenBy, sharedWith } = message;
-      const entry = admit(kernel, element, to, { at, shared: shared.get(sharedWith), receivers: seenBy });
+      const entry = kernel.inboxes.admit(element, to, { at, shared: shared.get(sharedWith), receivers: seenBy });
       invariant(entry !== undefined, 'an account is loaded before its sessions');
       entry.xml = xml;
       entry.isRedirected = message.isRedirected === true;
       entry.fallbacks = message.fallbacks ?? [];
       entry.about = aboutOf(kernel, element, to);
-      for (const [resource, parcel] of copies) {
-        const copy = addCopy(kernel, entry, resource, parcel, isForAside) as Copy;
-        if (parcel.isRead) copy.isRead = true;
-        this.#copies.set(parcel, copy);
-      }
-      if (seenBy !== undefined) advanceEntry(kernel, entry, { type: 'receipt.restored' });
+      for (const [parcel, copy] of restoreCopies(kernel, entry, copies, isForAside)) this.#copies.set(parcel, copy);
     }
   }
 

@@ -3,7 +3,6 @@
 import { Element } from 'ltx';
 import type { Performer, SessionEffect } from '../../../machines/account/lifecycle.ts';
 import type { Snapshot } from '../../../machines/engine/interpreter.ts';
-import { put } from '../../../machines/messages/held.ts';
 import type { Cause } from '../../../machines/resource/composition.ts';
 import type { Sent } from '../../../machines/resource/run.ts';
 import { timers } from '../../../machines/resource/timers.ts';
@@ -198,7 +197,7 @@ export class Effects implements Performer {
       releasePresence(kernel, resource);
       return write(kernel, resource, parcelOf(stanza));
     }
-    if (cause !== 'wait.ended' && !isUnrequested) return put(kernel, resource, parcelOf(stanza));
+    if (cause !== 'wait.ended' && !isUnrequested) return kernel.inboxes.put(resource, parcelOf(stanza));
     if (stream.state.hasTag('closed')) return;
     this.#hasSpoken = true;
     kernel.steps.defer(() => {

@@ -1,21 +1,22 @@
 /** Makes the core the host of its accounts (machines/account/). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { changeAccount } from '../../../machines/account/advance.ts';
+import { noteAccount } from '../../../machines/account/advance.ts';
 import type { TimerKind } from '../../../machines/account/lifecycle.ts';
 import type { EarlyMessage, Limits } from '../../../machines/messages/host.ts';
-import { nextSlice } from '../../../machines/messages/turns.ts';
+import { readsBehindCursor } from '../../../machines/messages/pages.ts';
 import type { Reach } from '../../../machines/whether.ts';
 import { letGo } from '../accounts/account.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { advanceOutbox, write } from '../kernel/write.ts';
+import { advanceOutbox, screen, write } from '../kernel/write.ts';
+import { isToBeSaid } from '../messages/held.ts';
 import { admits } from '../privacy/filter.ts';
 import { parcelAs, parcelOf } from '../state/parcel.ts';
 import type { Parcel, WrittenMessage } from '../state/parcel.ts';
 import type { Account, Entry, Resource } from '../state/resources.ts';
 import type { OfflineMessage } from '../store/store.ts';
 import { isAnyComing } from '../messages/coming.ts';
-import { requeueEarly } from '../messages/congested.ts';
+import { readmit, reportUnsent, requeueEarly } from '../messages/congested.ts';
 import { passesBy } from '../messages/content.ts';
 import { decisionOf } from '../messages/decision.ts';
 import { carbonsOf, contentOf, heldOf, prepareRepeat, reachOrRefuse, store } from '../messages/deliver.ts';
@@ -23,11 +24,11 @@ import { prepareAside, stamp } from '../messages/offline.ts';
 import { isRefusal, reachOf } from '../messages/reach.ts';
 import { askSocket, copyOf, isToBeSent } from '../messages/receipts.ts';
 import { mayBeReturn } from '../messages/returned.ts';
-import { noteArrival } from '../messages/stall.ts';
 import { awaitReceipt, readStored, removeStored, retaining, writeStored } from '../messages/stored.ts';
-import { noteLeft } from '../messages/unreceived.ts';
+import { noteLeft, updateLater } from '../messages/unreceived.ts';
 import { serialize } from '../xml/writer.ts';
 import { Effects } from './effects.ts';
+import { CoreInboxes, socketOf } from './inboxes.ts';
 import { cancelTimer, startTimer } from './timers.ts';
 
 /** In characters. The configuration can change while the server runs. */
@@ -41,7 +42,10 @@ const limitsOf = (host: Kernel): Limits => ({
   },
 });
 
-export const portsOf = (host: Kernel): Kernel['ports'] => ({
+/** The two directions between the core and the rules of delivery. */
+export const hostOf = (host: Kernel) => ({ inboxes: new CoreInboxes(host), ports: portsOf(host) });
+
+const portsOf = (host: Kernel): Kernel['ports'] => ({
   limits: limitsOf(host),
   reachOf: (entry: Entry, message: Element) => reachOrRefuse(host, entry, message),
   wouldStore: (_, message: Element) => passesBy(message) === undefined,
@@ -63,10 +67,11 @@ export const portsOf = (host: Kernel): Kernel['ports'] => ({
   write: (resource: Resource, parcel: Parcel) => write(host, resource, parcel),
   sizeOf: ({ xml }: Parcel) => xml.length,
   requestAck: (resource: Resource) => advanceOutbox(host, resource, { type: 'ack.wanted' }),
+  acknowledge: (resource: Resource, h) => advanceOutbox(host, resource, { type: 'ack.received', h }),
   dismiss: (resource: Resource) =>
     host.dismiss(resource, { condition: 'resource-constraint', text: 'Too much waits to be read' }),
 
-  readStored: (resource: Resource, read) => readStored(host, resource, read),
+  readStored: (resource: Resource, read) => readStored(host, resource, read, readsBehindCursor(resource)),
   writeStored: (resource: Resource, message: OfflineMessage, mark) => writeStored(host, resource, message, mark),
   awaitReceipt: (resource: Resource, removal) => awaitReceipt(host, resource, removal),
   removeStored: (resource: Resource, removal) => removeStored(host, resource, removal),
@@ -110,14 +115,24 @@ export const portsOf = (host: Kernel): Kernel['ports'] => ({
     if (isToKeep) host.deliver(message, to);
     return isToKeep;
   },
-  noteArrival: (resource: Resource) => noteArrival(host, resource),
+  screen(resource: Resource) {
+    const isAdmitted = (parcel: object): boolean => isToBeSaid(host, resource, parcel as Parcel);
+    screen(host, resource, isAdmitted);
+    return isAdmitted;
+  },
+  restore: (account: Account, saved, at) => host.wiring.restore(account, saved, at),
+  openSocket: (resource: Resource) =>
+    !resource.acknowledges && resource.stream.confirms ? socketOf(host, resource) : undefined,
+  presumed(entry: Entry) {
+    if (entry.archived !== undefined) updateLater(host, entry.account.jid);
+  },
+  reportUnsent: (resource: Resource, parcels: readonly Parcel[]) => reportUnsent(host, resource, parcels),
+  readmit: (resource: Resource, parcel: Parcel) => readmit(host, resource, parcel),
   askSocket: (resource: Resource) => askSocket(host, resource),
   // The next slice is due when the store has answered all before it. A timer would not do: neither a stop nor a home
   // that moves waits for one.
   awaitSlice(account: Account) {
-    const goOn = retaining(host, account, () =>
-      changeAccount(host, account, 'slice.due', () => nextSlice(host, account)),
-    );
+    const goOn = retaining(host, account, () => noteAccount(host, account, { type: 'slice.due' }));
     host.ask({ op: 'account.read', account: account.jid }, goOn, goOn);
   },
   throttle: (isOn) => host.throttle(isOn),

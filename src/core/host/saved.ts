@@ -1,5 +1,9 @@
 /** The states of a resource's machines as plain data, for the next core. Not here: the rest of a saved session
  *  (homes/moved-session.ts). @module */
+import { stepDelivery } from '../../../machines/messages/delivery.ts';
+import { formerStateOf } from '../../../machines/messages/joining.ts';
+import { stepLogin } from '../../../machines/messages/login.ts';
+import { stepReceiver } from '../../../machines/messages/receiver.ts';
 import { stepPresence } from '../../../machines/presence.ts';
 import { farewellOf, visitOf } from '../../../machines/compat/farewell-view.ts';
 import type { FarewellState } from '../../../machines/compat/farewell-view.ts';
@@ -9,6 +13,7 @@ import { isOwing, isWithheld, stepVisit } from '../../../machines/resource/visit
 import { mapEntries, packState, unpackState } from '../kernel/moved.ts';
 import type { Entries, MovedState } from '../kernel/moved.ts';
 import type { CheckedVisit, Resource } from '../state/resources.ts';
+import type { SavedCursor } from '../state/session-cursor.ts';
 
 type SavedVisit = Omit<CheckedVisit, 'state'> & { readonly state: MovedState };
 
@@ -20,6 +25,12 @@ export interface SavedMachines {
   /** The visits again, in the form that releases before 0.5.0 write and read: a cluster is upgraded node by node. */
   readonly farewells: Entries<SavedVisit & { readonly isSaid?: boolean }>;
   readonly unrequestedVisits?: Entries<string> | undefined;
+  /** The state of the delivery machine. */
+  readonly flush?: Resource['flush'];
+  readonly receiver?: Resource['receiver']['value'];
+  /** Both are present while early messages await the first acknowledgement. */
+  readonly login?: MovedState;
+  readonly early?: Resource['early'];
 }
 
 export function saveMachines({ session, presence, route, visits = new Map() }: Resource): SavedMachines {
@@ -41,12 +52,27 @@ export function saveMachines({ session, presence, route, visits = new Map() }: R
   };
 }
 
+/** The states of the machines that deliver to a resource. */
+export const saveDelivery = (resource: Resource) => ({
+  flush: resource.flush,
+  receiver: resource.receiver.value,
+  ...(resource.early && { login: packState(resource.login), early: resource.early }),
+});
+
 /** Gives a resource its saved states.
  *  @throws Error for a state that a machine does not have */
-export function restoreMachines(resource: Resource, saved: SavedMachines): void {
+export function restoreMachines(resource: Resource, saved: SavedMachines & Pick<SavedCursor, 'since'>): void {
   resource.session = unpackState(stepSession, saved.session);
   resource.presence = unpackState(stepPresence, saved.presence);
   resource.route = unpackState(stepRoute, saved.route);
+  // Whatever held stanzas back there, here it is the page that the session has not confirmed (`awaitStored`).
+  resource.delivery = unpackState(stepDelivery, {
+    value: saved.flush === undefined ? 'live' : 'confirming',
+    context: {},
+  });
+  const receiver = saved.receiver ?? formerStateOf(saved.since, resource.isAvailable);
+  resource.receiver = unpackState(stepReceiver, { value: receiver, context: {} });
+  if (saved.login !== undefined) resource.login = unpackState(stepLogin, saved.login);
   const visits = mapEntries(saved.visits ?? convert(saved), (visit) => ({
     ...visit,
     state: unpackState(stepVisit, visit.state),

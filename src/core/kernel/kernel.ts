@@ -35,7 +35,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { StreamId } from '../input.ts';
 import { FIRST_SHARD } from '../shards.ts';
 import { defaultSizes, type Sizes } from '../sizes.ts';
-import { Inboxes } from '../state/inboxes.ts';
+import type { Inboxes } from '../state/inboxes.ts';
 import type { Task } from '../store/task.ts';
 import type { Secrets } from './secrets.ts';
 import type { Service } from './service.ts';
@@ -83,7 +83,7 @@ export class Kernel extends TaskRunner implements Host {
    *  no answer. */
   readonly questions = new Map<string, (result: Element | undefined, error?: Element, isAnswered?: true) => void>();
   readonly streams = new Map<StreamId, Stream>();
-  readonly inboxes = new Inboxes();
+  readonly inboxes: Inboxes;
   /** What the steps of accounts ask of the core (host/ports.ts). */
   readonly ports: AccountHost<Task, Occasion>['ports'];
   table: Table;
@@ -170,7 +170,7 @@ export class Kernel extends TaskRunner implements Host {
     features: readonly Feature[],
     secrets: Secrets,
     wiring: (kernel: Kernel) => Wiring,
-    portsOf: (kernel: Kernel) => Kernel['ports'],
+    hostOf: (kernel: Kernel) => Pick<Kernel, 'inboxes' | 'ports'>,
   ) {
     super();
     this.config = config;
@@ -183,7 +183,7 @@ export class Kernel extends TaskRunner implements Host {
     this.resumptionLimits = { ...defaultResumption, ...config.resumption };
     this.sizes = { ...defaultSizes, ...config.sizes };
     this.wiring = wiring(this);
-    this.ports = portsOf(this);
+    ({ inboxes: this.inboxes, ports: this.ports } = hostOf(this));
     this.table = serverTable({ limit: config.directedLimit, keepMs: config.delays.drainTimeout });
     this.features = features;
     this.interceptors = features.filter(({ stanza }) => stanza !== undefined);

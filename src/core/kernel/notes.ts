@@ -1,11 +1,11 @@
 /** The notes that a core keeps in the store, so that the next core can do what this one still owed when it ended:
  *  after a restart, or on another node. Spec: THEOREMS T11, T15. Not here: what the next core does with them
  *  (homes/recovery.ts). @module */
+import { STORE_RETRY_MS } from '../../../machines/resource/clock.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { SessionEventData } from '../chat-event.ts';
 import type { HomeConfig, Note, NoteRequest } from '../shards.ts';
 import type { StoreRequest } from '../store/store.ts';
-import { STORE_RETRY_MS } from '../store/task.ts';
 import type { Home } from './home.ts';
 import type { TaskRunner } from './task-runner.ts';
 

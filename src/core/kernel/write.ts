@@ -6,7 +6,6 @@
 import { stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
 import type { AnyAcknowledgedEvent } from '../../../machines/resource/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/engine/step.ts';
-import { recordEarly } from '../../../machines/messages/early.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import type { Outbox } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
@@ -15,12 +14,8 @@ import { kinds } from '../stanzas/kind.ts';
 import { pingXml } from '../stanzas/ping.ts';
 import type { Parcel, Receipt } from '../state/parcel.ts';
 import { parcelAs } from '../state/parcel.ts';
-import { SocketQueue } from '../state/socket-queue.ts';
 import { detached, flat } from '../xml/detached.ts';
 import type { WriteHost } from './delivery-hosts.ts';
-
-/** So many characters gather in a socket that doesn't confirm by itself before the core asks for its count. */
-const MOST_UNASKED = 262_144;
 
 /** Sends a stanza to a client. */
 export function write(host: WriteHost, resource: Resource, parcel: Parcel): void {
@@ -51,22 +46,11 @@ export function dropDeferred({ deferred }: Resource): void {
   for (const parcel of deferred?.take() ?? []) conclude(parcel, false);
 }
 
-/** The queue of a client that doesn't acknowledge. It is made when it is first needed, since most clients do. */
-export const socketOf = (resource: Resource): SocketQueue =>
-  (resource.socket ??= new SocketQueue(resource.stream.id, resource.stream.confirms));
-
 /** A message for a client that doesn't acknowledge is kept until its transport confirms it. */
 function writeToSocket(host: WriteHost, resource: Resource, parcel: Parcel): void {
   const { stream, outbox } = resource;
   if (parcel.kind.name !== 'message' || outbox !== undefined || stream.isEnded) return host.send(stream, parcel.xml);
-  const socket = socketOf(resource);
-  socket.push(parcel);
-  const { xml, kind, sequence } = parcel;
-  if (resource.early !== undefined && kind.source !== 'archive')
-    recordEarly(resource, { xml: detached(xml), kind, sequence, at: host.at }, xml.length);
-  host.send(stream, parcel.xml, socket.confirms ? parcel.sequence : undefined);
-  if (!socket.confirms && (socket.parcels.length >= host.sizes.socketCopies || socket.length >= MOST_UNASKED))
-    host.inboxes.add('toAsk', resource);
+  host.send(stream, parcel.xml, host.inboxes.awaitSocket(resource, parcel));
 }
 
 function writeNow(host: WriteHost, resource: Resource, parcel: Parcel): void {

@@ -3,9 +3,7 @@
  *  XEP-0313 §3.5, §6.1, XEP-0359 §3, XEP-0280 §6. Not here: where it goes (machines/messages/), what is worth
  *  keeping (content.ts). @module */
 import type { Element } from 'ltx';
-import { noteMessage, settleAccount } from '../../../machines/account/advance.ts';
-import { sendersOf } from '../../../machines/messages/entry.ts';
-import { scheduleNext } from '../../../machines/messages/held.ts';
+import { noteMessage } from '../../../machines/account/advance.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { dropClaims, mark, marked } from '../archive/marked.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../store/archive-operations.ts';
@@ -24,7 +22,7 @@ import { copySent } from './carbons.ts';
 import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
 import { hasBeenStored } from './deliver.ts';
-import { admit, sharedOf } from './entries.ts';
+import { sharedOf } from './entries.ts';
 import { attachEvent, reportOutcome, reportUnarchived, reportUnlessRefused } from './events.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
@@ -119,7 +117,7 @@ function acceptShared(kernel: Kernel, message: Element, to: Jid, shared: SharedM
   const isFirst = shared.entries.length === 0 && shared.number === undefined;
   const theirs = isFirst ? entryFor(kernel, message, to, xml) : undefined;
   if (theirs !== undefined) return archive(kernel, message, to, { theirs, xml, shared });
-  return deliverMessage(kernel, message, to, admit(kernel, message, to, isFirst ? {} : { shared }));
+  return deliverMessage(kernel, message, to, kernel.inboxes.admit(message, to, isFirst ? {} : { shared }));
 }
 
 /** What the archive of the recipient is to have; undefined when the message does not reach it (XEP-0313 §6.1). Where
@@ -131,7 +129,7 @@ function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string, positi
   if (reach === 'bounce' || reach === 'drop') return undefined;
   if (reach !== 'store') return entry;
   // Behind a message that may yet be stored, this one is decided about later.
-  if (account?.inbox.mayStore(sendersOf(message.attrs), position) === false) return entry;
+  if (!kernel.inboxes.mayStore(to, message, position)) return entry;
   // Whoever comes while it is written had no part in this.
   kernel.onDecision?.(decisionOf(kernel, message, to, { reach }));
   const screened = account?.exists !== undefined;
@@ -158,7 +156,7 @@ interface Sides {
 function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task {
   const { author, own, theirs, xml, shared, position = kernel.accounts.get(to.bare)?.inbox.nextPosition() } = sides;
   const isStoring = theirs?.offline !== undefined;
-  const entry = theirs && admit(kernel, message, to, { shared, position });
+  const entry = theirs && kernel.inboxes.admit(message, to, { shared, position });
   // It has its place in the backlog meanwhile, so that later messages of its sender wait (RFC 6120 §10.1).
   const place =
     entry && ({ type: 'archiving', position: entry.position, length: 0, senders: entry.senders, entry } as const);
@@ -194,8 +192,7 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
     if (owesEvent) reportUnlessRefused(kernel, message, to, event);
   } finally {
     if (isNoted) updateLater(kernel, to.bare);
-    if (entry !== undefined) scheduleNext(kernel, entry);
-    if (entry !== undefined) settleAccount(kernel, entry.account);
+    if (entry !== undefined) kernel.inboxes.proceedBehind(entry);
   }
 }
 

@@ -2,10 +2,7 @@
  *  store, while the account is not in memory. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0016 §2.2. Not here: the
  *  archive (accept.ts), the decision (machines/messages/decide.ts). @module */
 import type { Element } from 'ltx';
-import { acceptMessage, noteMessage, settleAccount } from '../../../machines/account/advance.ts';
-import { addCopy } from '../../../machines/messages/copies.ts';
-import { sendersOf } from '../../../machines/messages/entry.ts';
-import { put, schedule } from '../../../machines/messages/held.ts';
+import { acceptMessage, noteAccount, noteCopy, noteMessage, settleAccount } from '../../../machines/account/advance.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { invariant } from '../invariant.ts';
@@ -17,7 +14,7 @@ import { kindOf } from '../stanzas/kind.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import type { Parcel } from '../state/parcel.ts';
 import { parcelAs, parcelOf } from '../state/parcel.ts';
-import type { Account, Copy, Entry, Resource } from '../state/resources.ts';
+import type { Account, Entry, Resource } from '../state/resources.ts';
 import { unlessFailed } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
@@ -25,10 +22,10 @@ import { isPrivate } from './carbons.ts';
 import { traitsOf } from './content.ts';
 import { decisionOf } from './decision.ts';
 import { prepareRepeat, store } from './deliver.ts';
-import { admit, sharedOf } from './entries.ts';
+import { sharedOf } from './entries.ts';
 import { aboutOf, bounceUnstored, refuse, settle } from './fate.ts';
 import { isRefusal, reachOf } from './reach.ts';
-import { tracked } from './receipts.ts';
+import { copyOf, tracked } from './receipts.ts';
 import { deliveredTo, lostOn } from './report.ts';
 import { ensureSender, isSigned } from './returned.ts';
 
@@ -41,13 +38,13 @@ export function deliverMessage(
   kernel: Kernel,
   message: Element,
   to: Jid,
-  entry = admit(kernel, message, to, { shared: sharedOf(kernel, message, to) }),
+  entry = kernel.inboxes.admit(message, to, { shared: sharedOf(kernel, message, to) }),
   xml?: string,
 ): Task | undefined {
   if (entry === undefined) return deliverToAbsent(kernel, message, to);
   const { account } = entry;
   if (account.inbox.hasLeftBehind && needsStore(kernel, entry, message) && account.inbox.stopAwaiting()) {
-    schedule(kernel, account);
+    noteAccount(kernel, account, { type: 'backlog.unblocked' });
     settleAccount(kernel, account);
   }
   return acceptMessage(kernel, entry, message, xml);
@@ -74,7 +71,7 @@ function deliverToAbsent(kernel: Kernel, message: Element, to: Jid): Task | unde
 /** Takes a message that no client has received, and that has never been in this inbox.
  *  @param at when it was accepted, in milliseconds since the epoch */
 export function admitLost(kernel: Kernel, message: Element, to: Jid, at: number, position?: number): void {
-  const entry = admit(kernel, message, to, { at, position });
+  const entry = kernel.inboxes.admit(message, to, { at, position });
   if (entry !== undefined) {
     entry.xml = serialize(message);
     noteMessage(kernel, entry, 'copy.lost');
@@ -98,7 +95,7 @@ export function deliverCopy(
   whole = (): Element => message,
 ): Task | undefined {
   const session = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
-  if (session === undefined || !isReady(session, message))
+  if (session === undefined || !isReady(kernel, session, message))
     return deliverMessage(kernel, readdressed(whole(), { to: to.full ?? to.bare }), to);
   const { account, isDetached, push } = session;
   const kind = kindOf(message);
@@ -109,16 +106,16 @@ export function deliverCopy(
   const notice = mayWake
     ? kernel.push?.reached(account.jid, whole(), { routes: [session], isForAll: false })
     : undefined;
-  put(kernel, session, tracked(session, notice, parcelAs(kind, write(session.jid), kernel.onFate && settled)));
+  kernel.inboxes.put(session, tracked(session, notice, parcelAs(kind, write(session.jid), kernel.onFate && settled)));
   return undefined;
 }
 
-const isReady = ({ account, isDraining, isHeldBack }: Resource, message: Element): boolean =>
+const isReady = ({ inboxes }: Kernel, { account, isDraining, isHeldBack }: Resource, message: Element): boolean =>
   !isDraining
   && !isHeldBack
   && account.privacy === undefined
   && !account.inbox.mayHaveStored
-  && (account.inbox.waiting.isEmpty || !account.inbox.isBehind(sendersOf(message.attrs)))
+  && !inboxes.isBehind(account, message)
   && (message.attrs.type === 'groupchat' || !isPrivate(message));
 
 /** Hands a message over to whoever answers for another domain. One that goes to another server has its fate when it
@@ -138,12 +135,13 @@ export function parcelOfError(kernel: Kernel, sender: Resource, error: Element):
   const to = sender.outbox !== undefined && isSigned(kernel, error) ? parseJid(sender.jid) : undefined;
   if (to === undefined) return parcel;
   ensureSender(kernel, error);
-  const entry = admit(kernel, error, to);
+  const entry = kernel.inboxes.admit(error, to);
   if (entry === undefined) return parcel;
   entry.xml = serialize(error);
   entry.about = aboutOf(kernel, error, to);
-  const add = () => addCopy(kernel, entry, sender, parcel, false);
-  return kernel.steps.run(entry.account, { type: 'error.written' }, add) as Copy;
+  const copy = copyOf(kernel, entry, sender, parcel, undefined);
+  noteCopy(kernel, copy, { type: 'error.written' });
+  return copy;
 }
 
 /** Decides about a message once the account's privacy lists are at hand, and bounces it if they can't be loaded. */

@@ -2,7 +2,6 @@
  *  nor get it. Spec: XEP-0280 §6. Not here: who asks (features/carbons.ts), who gets the message itself
  *  (machines/messages/decide.ts). @module */
 import { Element } from 'ltx';
-import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import { isAllowed, admits } from '../privacy/filter.ts';
@@ -53,7 +52,7 @@ export function copySent(
   if (others.length === 0) return;
   remember(account, 'sent', to, message);
   const write = wrapped('sent', jid, messageTypeOf(message), xml());
-  for (const route of others) put(kernel, route, parcelAs(kinds.carbon, write(route.jid)));
+  for (const route of others) kernel.inboxes.put(route, parcelAs(kinds.carbon, write(route.jid)));
   noteCopies(kernel, message, others);
 }
 

@@ -4,7 +4,7 @@
  *  waits for stored messages (machines/messages/held.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { put, schedule } from '../../../machines/messages/held.ts';
+import { noteAccount } from '../../../machines/account/advance.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { admits } from '../privacy/filter.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -68,7 +68,7 @@ export function arriveOrNot(kernel: Kernel, resource: Resource): void {
     const [from, to] = [parseJid(stanza.attrs.from ?? ''), parseJid(stanza.attrs.to ?? '')];
     // Nobody was listening when it arrived, so the checks of other servers don't know of it yet.
     if (from !== undefined && to !== undefined) kernel.reconciler?.hear(stanza, from, to);
-    if (admits(kernel, resource, stanza)) put(kernel, resource, parcelAs(kinds.presence, xml));
+    if (admits(kernel, resource, stanza)) kernel.inboxes.put(resource, parcelAs(kinds.presence, xml));
   }
-  schedule(kernel, account);
+  noteAccount(kernel, account, { type: 'backlog.unblocked' });
 }

@@ -4,16 +4,13 @@
  *  acknowledge (write.ts), when a socket is full (the runtime). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { changeAccount } from '../../../machines/account/advance.ts';
-import { settleCopy } from '../../../machines/messages/copies.ts';
+import { noteAccount, noteSession } from '../../../machines/account/advance.ts';
 import type { EarlyMessage } from '../../../machines/messages/host.ts';
-import { followSessions, resumeWriting } from '../../../machines/messages/sessions.ts';
-import { advanceDelivery } from '../../../machines/messages/stored.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import type { WrittenMessage } from '../state/parcel.ts';
+import type { Parcel, WrittenMessage } from '../state/parcel.ts';
 import type { Resource } from '../state/resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { restoredKindOf } from '../stanzas/kind.ts';
@@ -23,24 +20,25 @@ import { admitLost } from './admission.ts';
 import { confirmWritten } from './receipts.ts';
 import { reportReturn } from './report.ts';
 import { ensureSender, isSigned } from './returned.ts';
-import { exemptNext, noteCongested, noteDrained, takeWritten } from './stall.ts';
 
 /** The socket of a client takes no more: it is full, or dead. */
 export function congest(kernel: InboxHost, resource: Resource | undefined): void {
-  if (resource === undefined || resource.outbox !== undefined || resource.isDraining || resource.isCongested) return;
-  changeAccount(kernel, resource.account, 'socket.congested', () => {
-    advanceDelivery(kernel, resource, { type: 'socket.congested' });
-    noteCongested(kernel, resource);
-  });
+  if (resource?.canCongest === true) noteSession(kernel, resource, { type: 'socket.congested' });
 }
 
 /** The socket has drained; release the stanzas held for this client, in order with what was stored meanwhile. */
 export function relieve(kernel: InboxHost, resource: Resource | undefined): void {
-  if (resource === undefined || !resource.isCongested) return;
-  changeAccount(kernel, resource.account, 'socket.drained', () => {
-    noteDrained(kernel, resource);
-    resumeWriting(kernel, resource);
-  });
+  if (resource?.isCongested === true) noteSession(kernel, resource, { type: 'socket.drained' });
+}
+
+/** A client doesn't take a message that was written to it. */
+export function noteBlocked(kernel: InboxHost, resource: Resource | undefined): void {
+  if (resource?.socket !== undefined) noteSession(kernel, resource, { type: 'socket.blocked' });
+}
+
+/** The next message is not overdue after all: the client has sent a stanza, or the connection is gone. */
+export function exemptNext(kernel: InboxHost, resource: Resource | undefined): void {
+  if (resource?.socket?.hasOverdue === true) noteSession(kernel, resource, { type: 'socket.exempted' });
 }
 
 /** A connection is gone, and these stanzas have not left the process. They are the last that were written, so they
@@ -75,34 +73,38 @@ export function forgetSocket(kernel: InboxHost, stream: StreamId): void {
   confirmWritten(kernel, resource, Infinity);
 }
 
-/** A stored message is still in the store, and a carbon or a result of the archive has had its own fate. */
 function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
   const { account, socket, early } = resource;
   if (socket !== undefined) socket.isLost = true;
   if (early !== undefined) early.messages = early.messages.filter(({ message }) => hasLeftSocket(resource, message));
   exemptNext(kernel, resource);
   if (!resource.route.hasTag('closed') && resource.outbox === undefined) kernel.missed.losing(resource);
-  const lost = takeWritten(kernel, resource, Infinity).filter(
-    (parcel) => isCopy(parcel) || parcel.kind.source === 'live',
+  const present = kernel.accounts.get(account.jid) ?? account;
+  noteSession(kernel, resource, { type: 'socket.lost' });
+  if (present !== account) noteAccount(kernel, present, { type: 'sessions.changed' });
+}
+
+/** Tells observers and push notifications what a dead socket has not sent.
+ *  @returns what takes another turn: a stored message is still in the store, and a carbon or a result of the archive
+ *   has had its own fate */
+export function reportUnsent(kernel: Kernel, resource: Resource, parcels: readonly Parcel[]): readonly Parcel[] {
+  const lost = parcels.filter((parcel) => isCopy(parcel) || parcel.kind.source === 'live');
+  for (const parcel of lost) reportReturn(kernel, resource, parcel);
+  kernel.push?.returned(
+    resource,
+    lost.filter((parcel) => !isCopy(parcel) || parcel.entry.copies.length === 1),
   );
-  changeAccount(kernel, account, 'socket.lost', () => {
-    for (const parcel of lost) reportReturn(kernel, resource, parcel);
-    kernel.push?.returned(
-      resource,
-      lost.filter((parcel) => !isCopy(parcel) || parcel.entry.copies.length === 1),
-    );
-    // Anything written from now on would pass for sent.
-    congest(kernel, resource);
-    for (const { waiters } of lost) waiters?.splice(0).forEach((waiter) => waiter(false));
-    for (const parcel of lost) {
-      if (!isCopy(parcel)) admitUnsent(kernel, account.jid, parse(parcel.xml));
-      else if (kernel.accounts.get(account.jid) === account) settleCopy(kernel, parcel, false);
-      // The inbox was let go on the presumption that its messages had left.
-      else if (!parcel.entry.hasLeft) admitUnsent(kernel, account.jid, parse(parcel.entry.xml));
-    }
-    const present = kernel.accounts.get(account.jid) ?? account;
-    changeAccount(kernel, present, 'socket.lost', () => followSessions(kernel, present));
-  });
+  return lost;
+}
+
+/** Has an unsent message enter the account's inbox.
+ *  @returns false if it is there already */
+export function readmit(kernel: Kernel, { account }: Resource, parcel: Parcel): boolean {
+  if (!isCopy(parcel)) admitUnsent(kernel, account.jid, parse(parcel.xml));
+  else if (kernel.accounts.get(account.jid) === account) return false;
+  // The inbox was let go on the presumption that its messages had left.
+  else if (!parcel.entry.hasLeft) admitUnsent(kernel, account.jid, parse(parcel.entry.xml));
+  return true;
 }
 
 const hasLeftSocket = ({ socket }: Resource, { sequence = 0 }: WrittenMessage): boolean =>

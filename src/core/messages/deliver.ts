@@ -4,8 +4,6 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { noteMessage } from '../../../machines/account/advance.ts';
-import { lacks } from '../../../machines/messages/choose.ts';
-import { put } from '../../../machines/messages/held.ts';
 import { idIn, mark } from '../archive/marked.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -48,7 +46,7 @@ export function identified(host: InboxHost, entry: Entry, message: Element): Ele
 const isSuperfluous = (entry: Entry, reach: Verdict): boolean =>
   entry.siblings.length > 1
   && (reach.reach === 'route'
-    ? !lacks(reach.route, entry)
+    ? !entry.isNewTo(reach.route)
     : entry.siblings.some((other) => other !== entry && !other.state.hasTag('returned')));
 
 const isForAll = (message: Element, isForAnybody: boolean): boolean =>
@@ -166,7 +164,7 @@ export function hasBeenStored(host: InboxHost, message: Element, to: Jid, entry:
   const copied = copies.map((copy) => copy.route);
   const notice = host.push?.reached(to.bare, message, { routes: [], isForAll: true, copies: copied });
   for (const copy of copies) {
-    put(host, copy.route, tracked(copy.route, notice, copy));
+    host.inboxes.put(copy.route, tracked(copy.route, notice, copy));
     noteCopied(host, copy.route, message);
   }
   host.extensions.hasReached(to.bare, message);

@@ -5,11 +5,10 @@
 import { Element, parse } from 'ltx';
 import { childIn } from '../stanzas/stanza.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import { changeAccount } from '../../../machines/account/advance.ts';
+import { noteSession } from '../../../machines/account/advance.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { numberIn } from '../archive/marked.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import { offerStored as offerTo } from '../../../machines/messages/stored.ts';
 import { asideOf } from './stored.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
@@ -84,7 +83,7 @@ export function noteKept(host: InboxHost, account: BareJid): void {
 /** Messages were stored late: the resources of their account may have read the store already. */
 export function offerStored(host: InboxHost, account: BareJid): void {
   for (const resource of host.accounts.get(account)?.resources.values() ?? [])
-    changeAccount(host, resource.account, 'messages.stored', () => offerTo(host, resource));
+    noteSession(host, resource, { type: 'messages.stored' });
 }
 
 function stamped(host: InboxHost, message: Element, at = host.at): string {

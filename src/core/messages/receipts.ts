@@ -1,15 +1,12 @@
 /** The receipts of a message's copies. A copy is received when its client acknowledges it, or else when its
  *  transport confirms it. Spec: XEP-0198 §4, DESIGN D11; decision 0045. Not here: what follows from a receipt
  *  (machines/messages/inbox.ts), what a dead socket leaves unconfirmed (congested.ts). @module */
-import { changeAccount } from '../../../machines/account/advance.ts';
-import { settleCopy } from '../../../machines/messages/copies.ts';
-import { advanceEntry } from '../../../machines/messages/entries.ts';
+import { noteCopy, noteSession } from '../../../machines/account/advance.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import type { Notice, Parcel, Receipt } from '../state/parcel.ts';
 import type { Copy, Entry, Resource } from '../state/resources.ts';
 import { isCopy } from '../state/resources.ts';
 import { reportDelivery } from './report.ts';
-import { takeWritten } from './stall.ts';
 import { updateLater, updateNote } from './unreceived.ts';
 
 /** While a question to a socket has no answer, a message counts as gone once so many characters follow it. */
@@ -25,9 +22,7 @@ export function copyOf(
 ): Copy {
   const receipt: Receipt = (isReceived) => {
     if (isReceived) reportDelivery(host, copy);
-    changeAccount(host, entry.account, 'copy.settled', () =>
-      copy.sequence === undefined ? settleCopy(host, copy, isReceived) : noteWritten(host, copy),
-    );
+    noteCopy(host, copy, { type: 'copy.settled', isReceived });
   };
   const copy: Copy = { xml, kind, receipt, entry, sequence: undefined, route, mark };
   return copy;
@@ -53,29 +48,10 @@ export function tracked({ push }: Resource, notice: Notice | undefined, parcel: 
   return parcel;
 }
 
-function noteWritten(host: InboxHost, copy: Copy): void {
-  const { entry, route, mark } = copy;
-  if (entry.hasLeft) return;
-  advanceEntry(host, entry, { type: 'copy.written' }, copy);
-  if (route.socket?.confirms !== false) return;
-  if (mark !== undefined) host.inboxes.add('toAsk', route);
-  if (entry.archived !== undefined) updateLater(host, entry.account.jid);
-}
-
 /** The messages in the socket of a route have left the process, up to a number. */
 export function confirmWritten(host: InboxHost, route: Resource | undefined, sequence: number): void {
   if (route?.socket !== undefined)
-    changeAccount(host, route.account, 'socket.confirmed', () => confirm(host, route, sequence));
-}
-
-function confirm(host: InboxHost, route: Resource, sequence: number): void {
-  for (const parcel of takeWritten(host, route, sequence)) {
-    parcel.waiters?.splice(0).forEach((waiter) => waiter(true));
-    if (!isCopy(parcel)) continue;
-    const isLast = parcel.entry.copies.length === 1;
-    settleCopy(host, parcel, true);
-    if (isLast) parcel.entry.dropText();
-  }
+    noteSession(host, route, { type: 'socket.confirmed', upTo: Math.min(sequence, route.socket.written) });
 }
 
 /** Gets the count of a transport that doesn't confirm by itself. The only effect that waits for a socket is a request

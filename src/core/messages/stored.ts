@@ -1,12 +1,8 @@
 /** Carries out what the reading of stored messages asks of the store, the archive and a client. Spec: XEP-0160.
  *  Not here: when each is due (machines/messages/stored.ts), storing (offline.ts). @module */
 import { parse } from 'ltx';
-import { changeAccount } from '../../../machines/account/advance.ts';
+import { noteSession } from '../../../machines/account/advance.ts';
 import type { Ports, Read, Removal, StoredCopy } from '../../../machines/messages/host.ts';
-import { readsBehindCursor } from '../../../machines/messages/pages.ts';
-import { includes } from '../../../machines/messages/ranges.ts';
-import { settleStored, takeReceipt } from '../../../machines/messages/removals.ts';
-import { advanceDelivery } from '../../../machines/messages/stored.ts';
 import { release } from '../accounts/account.ts';
 import type { Fetched } from '../archive/fetched.ts';
 import { textOf } from '../archive/marked.ts';
@@ -37,7 +33,8 @@ export function retaining<Args extends unknown[]>(
   };
 }
 
-export function readStored(host: InboxHost, resource: Resource, read: Read): void {
+/** @param isBehindCursor the store can be read from a number on */
+export function readStored(host: InboxHost, resource: Resource, read: Read, isBehindCursor: boolean): void {
   const { account, cursor } = resource;
   const replied = retaining(host, account, (page?: OfflinePage) => {
     host.advance(resource, { type: 'store.loaded', read, page });
@@ -45,7 +42,7 @@ export function readStored(host: InboxHost, resource: Resource, read: Read): voi
   });
   const range = {
     maxBytes: pageLengthOf(host.config),
-    ...(readsBehindCursor(resource) && { after: cursor.seen }),
+    ...(isBehindCursor && { after: cursor.seen }),
     ...(read.maySkip && { resource: resource.resourcepart }),
   };
   host.ask({ op: 'offline.read', account: account.jid, ...range }, replied, () => replied());
@@ -54,9 +51,7 @@ export function readStored(host: InboxHost, resource: Resource, read: Read): voi
 /** Tells the delivery machine if the outbox waits before it requests an acknowledgement. */
 export function reportAckDelay(host: InboxHost, resource: Resource): void {
   if (resource.isHeldBack && resource.outbox?.state.hasTag('due') === true)
-    changeAccount(host, resource.account, 'ack.delayed', () =>
-      advanceDelivery(host, resource, { type: 'ack.delayed' }),
-    );
+    noteSession(host, resource, { type: 'ack.delayed' });
 }
 
 /** Sends a stored message, unless it is out of date or its sender has been blocked since (XEP-0191 §3.3). An active
@@ -86,13 +81,13 @@ export function writeStored(
 /** Has the acknowledgement of a parcel settle the stored message that it carries. */
 export function awaitAcknowledgement(host: InboxHost, resource: Resource, parcel: Parcel, copy: StoredCopy): void {
   parcel.stored = copy.sequence;
-  parcel.waiters = [(isReceived) => settleStored(host, resource, copy, isReceived)];
+  parcel.waiters = [(isReceived) => noteSession(host, resource, { type: 'stored.settled', copy, isReceived })];
 }
 
 /** A client that acknowledges has a page when it says so; of others no more is known than that it was written. */
 export function awaitReceipt(host: InboxHost, resource: Resource, removal: Removal): void {
   const receipt = (isReceived: boolean): void =>
-    changeAccount(host, resource.account, 'page.settled', () => takeReceipt(host, resource, removal, isReceived));
+    noteSession(host, resource, { type: 'page.settled', removal, isReceived });
   whenReceived(resource, retaining(host, resource.account, receipt));
   requestReceipt(host, resource);
 }
@@ -135,10 +130,6 @@ export const asideOfStored = (host: InboxHost, { resourcepart }: Resource): Asid
   ...asideOf(host, [resourcepart]),
   ...(host.config.keepsStored === true && { at: NEVER }),
 });
-
-/** Whether a stored message was on a page that the session has got unasked. */
-export const wasPushed = ({ cursor }: Resource, { sequence }: OfflineMessage): boolean =>
-  includes(cursor.had, sequence);
 
 export const isExpired = (host: InboxHost, { aside }: OfflineMessage): boolean =>
   aside !== undefined && aside.at < oldest(host);

@@ -2,7 +2,6 @@
  *  Spec: RFC 6121 §4.2, §4.4, §4.5. Not here: when (machines/presence.ts), directed presence (directed.ts), subscriptions
  *  (subscriptions.ts), probes that come in (probe.ts). @module */
 import { Element, parse } from 'ltx';
-import { put } from '../../../machines/messages/held.ts';
 import { detached } from '../xml/detached.ts';
 import { storedRecord, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -49,7 +48,7 @@ export function deliverRequests(kernel: Kernel, resource: Resource): void {
     const request = asked === undefined ? undefined : storedRecord(roster, jid)?.request;
     const from = request === undefined ? undefined : parseJid(jid);
     if (request !== undefined && from !== undefined && isAllowed(kernel, resource, 'other', from))
-      put(kernel, resource, parcelAs(kinds.presence, request));
+      kernel.inboxes.put(resource, parcelAs(kinds.presence, request));
   }
 }
 
@@ -72,7 +71,7 @@ export function broadcast(kernel: Kernel, resource: Resource, stanza: Element): 
   const xmlTo = fanOut(stanza);
   for (const other of account.resources.values()) {
     if (other === resource) continue;
-    if (other.hearsPresence) put(kernel, other, parcelAs(kinds.presence, xmlTo(account.jid)));
+    if (other.hearsPresence) kernel.inboxes.put(other, parcelAs(kinds.presence, xmlTo(account.jid)));
     else outdate(other, resource.jid);
   }
   let [told, subscribers] = [0, 0];

@@ -1,7 +1,6 @@
 /** Presence that goes to an address: to the resource that is named, or to all that hear what is for the bare JID.
  *  Spec: RFC 6121 §8.5.2.1.2, §8.5.3.1. Not here: whom a resource tells of itself (broadcast.ts, directed.ts). @module */
 import type { Element } from 'ltx';
-import { put } from '../../../machines/messages/held.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { awaitPresence, isComing, outdate } from '../messages/coming.ts';
@@ -33,7 +32,7 @@ export function deliverPresence(kernel: Kernel, to: Jid, stanza: Element, write 
   if (to.resource === undefined) return deliverToListening(kernel, account, stanza, write(to.bare), isToWait);
   const resource = account.resources.get(to.resource);
   if (resource !== undefined && !resource.route.hasTag('closed') && admits(kernel, resource, stanza))
-    put(kernel, resource, parcelAs(kinds.presence, write(resource.jid)));
+    kernel.inboxes.put(resource, parcelAs(kinds.presence, write(resource.jid)));
 }
 
 /** The same for presence that a resource would not see by itself once it is available, as it sees its contacts': one that is about to be
@@ -72,7 +71,7 @@ function deliverToListening(kernel: Kernel, account: Account, stanza: Element, x
   for (const resource of account.resources.values()) {
     const hears = resource.hearsPresence || (type === 'error' && resource.isInterested && !resource.isDraining);
     if (hears) {
-      if (admits(kernel, resource, stanza)) put(kernel, resource, parcelAs(kinds.presence, xml));
+      if (admits(kernel, resource, stanza)) kernel.inboxes.put(resource, parcelAs(kinds.presence, xml));
     } else if (isToWait && type !== 'unavailable' && isComing(resource)) awaitPresence(resource, from, xml);
     else if (resource.awaited !== undefined) outdate(resource, from);
   }

@@ -2,7 +2,6 @@
  *  here needs the store, and offline accounts don't answer. Spec: RFC 6121 §4.2.2, §4.3.1. Not here: who asks
  *  (broadcast.ts, directed.ts, privacy-change.ts). @module */
 import type { Element } from 'ltx';
-import { put } from '../../../machines/messages/held.ts';
 import type { ShardRequest } from '../kernel/shard-request.ts';
 import type { Home } from '../kernel/home.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -57,7 +56,8 @@ function deliverGoodbye(kernel: Kernel, { bare }: Jid, stanza: Element, xml: str
     const { hearsPresence, neighbours } = resource;
     const hasBelieved = (hearsPresence || neighbours?.get(from) === false) && neighbours?.delete(from) === true;
     if (!hearsPresence) outdate(resource, from);
-    else if (hasBelieved && admits(kernel, resource, stanza)) put(kernel, resource, parcelAs(kinds.presence, xml));
+    else if (hasBelieved && admits(kernel, resource, stanza))
+      kernel.inboxes.put(resource, parcelAs(kinds.presence, xml));
   }
 }
 

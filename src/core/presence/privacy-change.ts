@@ -2,16 +2,13 @@
  *  shown it; the user is told likewise of others. Nobody remembers who was told what: it follows from subscriptions,
  *  directed presence and the filter, and is looked at before the change and after it (THEOREMS T6). Spec: XEP-0016
  *  §2.10, §2.11, XEP-0191 §3.3, §3.4. Not here: which changes there are (features/). @module */
-import { changeAccount } from '../../../machines/account/advance.ts';
-import { followFilter } from '../../../machines/messages/sessions.ts';
-import { put } from '../../../machines/messages/held.ts';
+import { noteSession } from '../../../machines/account/advance.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Concerned } from '../kernel/wiring.ts';
-import { dropDenied } from '../messages/held.ts';
 import { endDirected } from './directed.ts';
 import { countSeers, isShownTo, probe, sendToSubscriber, show } from './subscribers.ts';
 import { addressTold, hasToldResource, noteShown } from './told.ts';
@@ -46,11 +43,11 @@ export function changePrivacy(kernel: Kernel, account: Account, change: () => vo
   change();
   for (const view of before) {
     const after = viewOf(kernel, view.resource, concerned, tellers);
-    dropDenied(kernel, view.resource);
+    noteSession(kernel, view.resource, { type: 'filter.narrowed' });
     tellOthers(kernel, view, after);
     tellUser(kernel, view, after);
     noteShown(kernel, view.resource);
-    changeAccount(kernel, account, 'filter.changed', () => followFilter(kernel, view.resource));
+    noteSession(kernel, view.resource, { type: 'filter.widened' });
   }
   const isSeen = countSeers(kernel, account) > 0;
   if (isSeen || seers > 0) noteSeen(kernel, account, isSeen, seers, subscribers);
@@ -175,7 +172,7 @@ function speakFor(kernel: Kernel, { resource, occupantJids }: View, address: str
     : presence({ from: address, to: resource.jid, type: 'unavailable' });
   const to = parseJid(resource.jid);
   if (to !== undefined)
-    kernel.wiring.hearPresence(to, goodbye, () => put(kernel, resource, parcelOf(goodbye)));
+    kernel.wiring.hearPresence(to, goodbye, () => kernel.inboxes.put(resource, parcelOf(goodbye)));
 }
 
 /** As a subscriber, or as one who was told directly, of whom no more is known than that it is available. */
@@ -184,5 +181,5 @@ function tellAgain(kernel: Kernel, resource: Resource, from: Jid): void {
   const { jid, account } = resource;
   if (other !== undefined && isShownTo(kernel, other, account.jid)) return show(kernel, other, resource);
   const to = other === undefined ? jid : addressTold(other, jid, account.jid);
-  put(kernel, resource, parcelOf(presence({ from: from.full ?? from.bare, to })));
+  kernel.inboxes.put(resource, parcelOf(presence({ from: from.full ?? from.bare, to })));
 }

@@ -1,7 +1,6 @@
 /** Presence probes that somebody sends to an account of this server. Spec: RFC 6121 §4.3.2, §4.6.6.
  *  Not here: the probes that the server would send for its own users (broadcast.ts). @module */
 import { Element } from 'ltx';
-import { hold } from '../../../machines/messages/held.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { hasAsked, isApproved, isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -30,10 +29,10 @@ export function holdProbe(kernel: Kernel, account: Account, from: Jid, to: Jid, 
   const sender = from.full ?? from.bare;
   const probe = presence({ type: 'probe', from: sender, ...(id !== undefined && { id }) });
   const answer = (): void =>
-    isAnyComing(account) ? hold(kernel, account, held) : kernel.run(answerProbe(kernel, from, to, id));
+    isAnyComing(account) ? kernel.inboxes.holdProbe(account, held) : kernel.run(answerProbe(kernel, from, to, id));
   const position = account.inbox.nextPosition();
   const held = { type: 'probe', position, length: LENGTH, senders: [sender], to, probe, answer } as const;
-  hold(kernel, account, held);
+  kernel.inboxes.holdProbe(account, held);
 }
 
 /** Answers a probe; an entity that may not know is told no more than that it is not subscribed. */

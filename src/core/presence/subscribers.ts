@@ -1,6 +1,5 @@
 /** What a subscriber sees of a resource: whether it is shown, that it is shown, and the probe that asks for it. Spec: RFC 6121 §4.2,
  *  §4.3. Not here: subscriptions themselves (subscriptions.ts), probes that come in (probe.ts). @module */
-import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscriber, subscribersOf } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -45,7 +44,7 @@ export function countSeers(kernel: Kernel, account: Account): number {
 /** Shows one resource to another. */
 export function show(kernel: Kernel, other: Resource, resource: Resource): void {
   if (other.lastPresence !== undefined)
-    put(kernel, resource, parcelAs(kinds.presence, fanOut(other.lastPresence)(resource.account.jid)));
+    kernel.inboxes.put(resource, parcelAs(kinds.presence, fanOut(other.lastPresence)(resource.account.jid)));
 }
 
 /** Shows a contact a resource, or tells it that the resource is not available to it any more; a contact that has

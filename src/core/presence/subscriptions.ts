@@ -2,7 +2,6 @@
  *  roster is written, and then the effects are carried out. Spec: RFC 6121 §3, §A. Not here: what
  *  follows from which state (machines/account/subscription.ts). @module */
 import type { Element } from 'ltx';
-import { put } from '../../../machines/messages/held.ts';
 import { stepSubscription } from '../../../machines/account/subscription.ts';
 import type { SubscriptionEvent } from '../../../machines/account/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../../machines/vocabulary.ts';
@@ -187,14 +186,14 @@ function perform(kernel: Kernel, account: Account, roster: Roster, contact: Bare
       const xml = serialize(sent.stanza);
       for (const resource of account.resources.values())
         if (resource.isInterested && !resource.isDraining && admits(kernel, resource, sent.stanza))
-          put(kernel, resource, parcelAs(kinds.presence, xml));
+          kernel.inboxes.put(resource, parcelAs(kinds.presence, xml));
       return undefined;
     }
     case 'deliverRequest': {
       const xml = serialize(sent.stanza);
       for (const resource of account.resources.values())
         if (resource.presence.hasTag('getsRequests') && admits(kernel, resource, sent.stanza))
-          put(kernel, resource, parcelAs(kinds.presence, xml));
+          kernel.inboxes.put(resource, parcelAs(kinds.presence, xml));
       return undefined;
     }
     case 'replySubscribed':

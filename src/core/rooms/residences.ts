@@ -1,10 +1,11 @@
 /** The rooms in memory: carries out the effects of the residence machine, which each address has while its room is
  *  in memory or asked for. Spec: XEP-0045 §4.2. Not here: what is asked of the store (directory.ts). @module */
+import { STORE_RETRY_MS } from '../../../machines/resource/clock.ts';
 import { stepResidence } from '../../../machines/rooms/residence.ts';
 import type { ResidenceEvent } from '../../../machines/rooms/residence.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { STORE_RETRY_MS, type Task } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import type { Room } from './state/room.ts';
 
 /** What keeps an empty room in memory. */

@@ -3,6 +3,7 @@
  *  XEP-0357 §7, THEOREMS T16. Not here: who is a member (state/absence.ts), which devices are woken
  *  (missed/group-messages.ts). @module */
 import { Element } from 'ltx';
+import { STORE_RETRY_MS } from '../../../machines/resource/clock.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { isWorthwhile, shownTextOf } from '../features/push/push-summary.ts';
@@ -11,7 +12,7 @@ import type { WakeNote } from '../kernel/notes.ts';
 import type { GroupMember, MissedMessage } from '../kernel/shard-request.ts';
 import { markedBy } from '../messages/content.ts';
 import { shardOf } from '../shards.ts';
-import { STORE_RETRY_MS, unlessFailed } from '../store/task.ts';
+import { unlessFailed } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { pack } from '../xml/packed.ts';
 import type { Archiving } from './archiving.ts';

@@ -1,8 +1,6 @@
 /** Requests and their answers: to whom they go, and who answers when it is the server.
  *  Spec: RFC 6120 §8.2.3, §10.3, RFC 6121 §8.5. Not here: what is answered (features/). @module */
 import { Element } from 'ltx';
-import { isWaiting } from '../../../machines/messages/stored.ts';
-import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { isSubscriber, settleRequest } from '../accounts/contacts.ts';
@@ -35,7 +33,7 @@ export function receiveIq(kernel: Kernel, resource: Resource, iq: Element, to: J
   const asker: Asker = { jid: from, resource };
   const fault = faultOf(iq);
   if (fault !== undefined) return refuse(kernel, asker, iq, fault);
-  if (kernel.config.postponesWait && isWaiting(resource) && isRequest(iq) && iq.getChild('ping', NS.ping) === undefined)
+  if (kernel.config.postponesWait && resource.isWaiting && isRequest(iq) && iq.getChild('ping', NS.ping) === undefined)
     kernel.advance(resource, { type: 'request.received' });
   // Who answers has had the request, whether or not it lives to acknowledge it.
   if (!isRequest(iq) && to !== undefined) resource.unanswered?.delete(keyOf(to, iq));
@@ -94,7 +92,7 @@ function send(kernel: Kernel, { jid, resource }: Asker, answer: Element): undefi
 function deliverIq(kernel: Kernel, sender: Asker, iq: Element, to: Jid, isAdmitted = false): Task | undefined {
   const recipient = to.resource === undefined ? undefined : kernel.accounts.get(to.bare)?.resources.get(to.resource);
   if (iq.attrs.type === 'result' || iq.attrs.type === 'error') {
-    if (recipient !== undefined && admits(kernel, recipient, iq)) put(kernel, recipient, parcelOf(iq));
+    if (recipient !== undefined && admits(kernel, recipient, iq)) kernel.inboxes.put(recipient, parcelOf(iq));
     return undefined;
   }
   if (recipient === undefined || recipient.isDraining) return withhold(kernel, sender, iq, { code: 'no-such-session' });
@@ -140,7 +138,7 @@ function request(kernel: Kernel, sender: Asker, recipient: Resource, iq: Element
         const item = itemAgainst(kernel, recipient, iq);
         withhold(kernel, sender, iq, item ? { code: 'blocked-by-recipient', item } : { code: 'session-ended' });
       };
-      put(kernel, recipient, parcelOf(iq, recipient.push?.trackRequest(iq, receipt) ?? receipt));
+      kernel.inboxes.put(recipient, parcelOf(iq, recipient.push?.trackRequest(iq, receipt) ?? receipt));
     } else withhold(kernel, sender, iq, whyUnknown(kernel, recipient, sender.jid));
   };
   const { account } = recipient;

@@ -1,7 +1,7 @@
 /** Resource binding. Spec: RFC 6120 §7. Not here: the session that begins with it (host/), binding with the log-in (bind2.ts). @module */
 import { Element } from 'ltx';
 import { owingRooms } from '../../../machines/resource/record.ts';
-import type { BareJid, FullJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
+import type { BareJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { regroupAll } from '../presence/groups.ts';
 import { isSubscriptionType } from '../presence/subscriptions.ts';
@@ -12,7 +12,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { childElements, ownText } from '../stanzas/stanza.ts';
 import { serialize } from '../xml/writer.ts';
-import { Resource } from '../state/resources.ts';
+import type { Resource } from '../state/resources.ts';
 import type { Account, Queued, Stream } from '../state/resources.ts';
 import { askClient } from './sign-of-life.ts';
 import type { Task } from '../store/task.ts';
@@ -126,7 +126,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   if (isFull) replaced?.push?.advance({ type: 'session.terminated' });
   // The newer stream wins, and the older one is told (RFC 6120 §7.7.2.2 rule 3).
   if (replaced !== undefined) replace(kernel, replaced);
-  const resource = new Resource(`${account.jid}/${resourcepart}` as FullJid, account, stream, kernel.nextGeneration());
+  const resource = kernel.inboxes.createResource(account, resourcepart, stream, kernel.nextGeneration());
   stream.resource = resource;
   kernel.inboxes.sockets.set(stream.id, resource);
   const former = kernel.former.get(resource.jid);

@@ -1,9 +1,8 @@
 /** A message of an inbox as the core has it: with its text, its address, and its place in the archive. `R` is the
  *  resource. Not here: its machine and its copies (machines/messages/entry.ts). @module */
-import { EntryOf } from '../../../machines/messages/entry.ts';
-import type { Arrival, CopyOf, Recipient } from '../../../machines/messages/entry.ts';
+import type { CopyOf, EntryOf, Recipient } from '../../../machines/messages/entry.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { About, Notice, OwedMessage, Parcel } from './parcel.ts';
+import type { About, Notice, Parcel } from './parcel.ts';
 
 interface Owned extends Recipient {
   readonly account: unknown;
@@ -14,52 +13,29 @@ export interface StanzaCopy<R extends Owned> extends Parcel, Pick<CopyOf<R>, 'ro
   readonly entry: StanzaEntry<R>;
 }
 
-export class StanzaEntry<R extends Owned> extends EntryOf<StanzaCopy<R>> implements OwedMessage {
+/** The host makes it (host/entry.ts). */
+export interface StanzaEntry<R extends Owned> extends EntryOf<StanzaCopy<R>> {
   readonly account: R['account'];
   readonly to: Jid;
   /** When it was accepted, in milliseconds since the epoch. */
   readonly at: number;
   /** The message, once it is held or sent. */
-  xml = '';
+  xml: string;
   /** False where that text is known to have no `<delay/>`. */
-  mayBeDelayed = true;
+  mayBeDelayed: boolean;
   about: About | undefined;
   notice: Notice | undefined;
   /** Its number in the account's archive. */
   archived: number | undefined;
   /** So many are set aside behind it in the same step that the store would forget it at once. */
-  isDisplaced = false;
+  isDisplaced: boolean;
   /** No client was connected to get it, and its conversation has been told. */
-  isMissed = false;
+  isMissed: boolean;
   /** Told once: of its conversation when it is missed, or else when it leaves the inbox. */
   onSettled: ((missedIn: string | undefined) => void) | undefined;
-
-  constructor(account: R['account'], position: number, to: Jid, at: number, arrival: Arrival) {
-    super(position, arrival);
-    this.account = account;
-    this.to = to;
-    this.at = at;
-  }
-
-  get size(): number {
-    return this.xml.length;
-  }
-
-  get isArchived(): boolean {
-    return this.archived !== undefined;
-  }
-
   /** The archive has the message, and so all its siblings, under a number. */
-  noteArchived(number: number): void {
-    this.archived = number;
-    if (this.shared !== undefined) this.shared.number = number;
-    for (const sibling of this.siblings) sibling.archived = number;
-  }
-
+  noteArchived(number: number): void;
   /** For an entry that has left, and that no copy refers to. It may have reached V8's old generation while the archive
    *  took it, and would have its text copied there too. */
-  dropText(): void {
-    this.xml = '';
-    this.name = this.about = this.notice = undefined;
-  }
+  dropText(): void;
 }

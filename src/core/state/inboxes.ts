@@ -1,12 +1,54 @@
-/** What the inboxes of a core share. Data. Not here: who does the work (machines/messages/turns.ts). @module */
-import { Schedule } from '../../../machines/messages/host.ts';
+/** All that the core may do to an inbox, other than by an event (machines/account/advance.ts): add to it, and ask it.
+ *  Nothing here advances a machine. Spec: decision 0043. Not here: how it is done (host/inboxes.ts). @module */
+import type { Element } from 'ltx';
+import type { Schedule } from '../../../machines/messages/host.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
-import type { Resource } from './resources.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { Parcel } from './parcel.ts';
+import type { Account, Entry, HeldMessage, Resource, SharedMessage, Stream } from './resources.ts';
 
-export class Inboxes extends Schedule {
+/** What is known of a message beside its text. */
+export interface Origin {
+  /** When it was accepted, in milliseconds since the epoch; now unless given. */
+  readonly at?: number;
+  /** Behind all others unless given. */
+  readonly position?: number | undefined;
+  readonly shared?: SharedMessage | undefined;
+  readonly receivers?: readonly string[] | undefined;
+}
+
+export type HeldProbe = Extract<HeldMessage, { type: 'probe' }>;
+
+export interface Inboxes extends Schedule {
   /** The resource that each connection has bound, until `stream.lost`. A connection outlives its stream and its route
    *  while it writes. */
-  readonly sockets = new Map<StreamId, Resource>();
+  readonly sockets: Map<StreamId, Resource>;
   /** How many messages the store was asked to keep for users who are away. */
-  kept = 0;
+  kept: number;
+
+  createAccount(jid: BareJid): Account;
+  /** A session that has read nothing of its account's inbox. */
+  createResource(account: Account, resourcepart: string, stream: Stream, generation: number): Resource;
+
+  /** Gives a message its position.
+   *  @returns undefined while the account is not in memory: then all of its inbox is in the store */
+  admit(message: Element, to: Jid, origin?: Origin): Entry | undefined;
+  /** Gives the messages their turns that have waited while the archive took this one. */
+  proceedBehind(entry: Entry): void;
+  /** Sends a session a stanza; while the session is held back, in its turn. */
+  put(resource: Resource, parcel: Parcel): void;
+  holdProbe(account: Account, probe: HeldProbe): void;
+  /** Takes the presence that is held for a session out of the backlog. */
+  takePresence(resource: Resource): readonly Parcel[];
+  /** Keeps a message that is being written to a client without acknowledgements, until its transport confirms it.
+   *  @returns the number by which the transport does that, if it does so by itself */
+  awaitSocket(resource: Resource, parcel: Parcel): number | undefined;
+
+  /** Whether a new message would wait behind an earlier one of its sender. */
+  isBehind(account: Account, message: Element): boolean;
+  /** Whether the store may get a message now, since no earlier one of its sender could follow it there. */
+  mayStore(to: Jid, message: Element, position?: number): boolean;
+  /** Whether an earlier message of its sender may still come back from an ended session. */
+  awaitsEnded(to: Jid, message: Element): boolean;
 }

@@ -1,19 +1,14 @@
 /** Who is connected: streams, the connected resources that they have bound, and the accounts that
  *  these belong to. Data, and what a delivery decision may know of a route. Not here: what happens to
  *  them (the other modules of the core); what an account has stored (store.ts). @module */
+import { SessionBase } from '../../../machines/account/session-base.ts';
 import type { AccountRemoval } from './removal.ts';
 import type { Element } from 'ltx';
-import { ResourceRecord } from '../../../machines/resource/record.ts';
 import type { Visit } from '../../../machines/resource/record.ts';
-import { stepDelivery } from '../../../machines/messages/delivery.ts';
 import type { stepIq } from '../../../machines/resource/iq.ts';
 import type { HeldMessageOf, HeldStanzaOf } from '../../../machines/messages/backlog.ts';
 import type { SharedMessageOf } from '../../../machines/messages/entry.ts';
-import { InboxOf } from '../../../machines/messages/account-inbox.ts';
-import type { EarlyMessages } from '../../../machines/messages/host.ts';
-import { stepLogin } from '../../../machines/messages/login.ts';
-import { holdsBack } from '../../../machines/messages/stored.ts';
-import { stepReceiver } from '../../../machines/messages/receiver.ts';
+import type { InboxOf } from '../../../machines/messages/account-inbox.ts';
 import { stepRoster } from '../../../machines/resource/roster.ts';
 import { stepStream } from '../../../machines/streams/stream.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
@@ -28,14 +23,13 @@ import type { Collection, Node } from './nodes.ts';
 import type { Recent } from '../recent.ts';
 import type { ResourceView } from './resource-view.ts';
 import type { SessionPush } from './session-push.ts';
-import { SessionCursor } from './session-cursor.ts';
+import type { SessionCursor } from './session-cursor.ts';
 import type { Login } from './login.ts';
 import type { AwaitedPresence, Belief, OpenProbe, Parting, Roster } from './presence-records.ts';
 import type { StanzaCopy, StanzaEntry } from './entry.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Parcel, WrittenMessage } from './parcel.ts';
 import type { Retrieval } from './retrieval.ts';
-import type { SocketQueue } from './socket-queue.ts';
 
 /** Inputs of one stream that are processed in order, each after the one before it is done with. */
 export type Queued = Extract<Input, { type: 'stream.element' | 'stream.ended' | 'stream.broken' | 'stream.lost' }>;
@@ -151,7 +145,7 @@ export class Account {
   /** How many removed accounts have had its name; undefined until it enters a room. */
   predecessors: number | undefined;
   /** The messages that it is owed. */
-  readonly inbox: InboxOf<Entry, HeldMessage, HeldStanza> = new InboxOf();
+  readonly inbox: InboxOf<Entry, HeldMessage, HeldStanza>;
   /** Whether the store sets aside what only resources without available presence have had (decision 0022). */
   canSetAside = false;
   /** Whether the store removes ranges of messages (`offlineRanges`). */
@@ -183,7 +177,8 @@ export class Account {
   /** Tasks that are at work on the account. */
   users = 0;
 
-  constructor(jid: BareJid) {
+  constructor(jid: BareJid, inbox: Account['inbox']) {
+    this.inbox = inbox;
     this.jid = jid;
   }
 
@@ -219,15 +214,13 @@ export interface CheckedVisit extends Visit {
 }
 
 /** A resource from resource binding until its route has closed (RFC 6120 §7.1, DESIGN D1). */
-export class Resource extends ResourceRecord implements ResourceView {
+export class Resource extends SessionBase<Parcel, WrittenMessage> implements ResourceView {
   readonly jid: FullJid;
   readonly account: Account;
   /** The present one, or the last (XEP-0198 §5). */
   stream: Stream;
   /** Once the client acknowledges what it gets. */
   outbox: Outbox | undefined;
-  /** Until then (`socketOf`). */
-  socket: SocketQueue | undefined;
   /** Stanzas that were written before the counts began, the result of binding among them; 0 after the first count. */
   uncounted = 1;
   /** The installation of the client, where it has named itself (`Stream.client`). */
@@ -245,10 +238,6 @@ export class Resource extends ResourceRecord implements ResourceView {
   readonly generation: number;
   declare visits: Map<string, CheckedVisit> | undefined;
   roster = stepRoster.initial;
-  delivery = stepDelivery.initial;
-  receiver = stepReceiver.initial;
-  login = stepLogin.initial;
-  early: EarlyMessages<WrittenMessage> | undefined;
   /** Only the inbox's own modules use it (messages/). */
   readonly cursor: SessionCursor;
   /** What the server has asked the client, by the request's `id`. */
@@ -272,14 +261,14 @@ export class Resource extends ResourceRecord implements ResourceView {
   knowsLists = false;
   knowsBlocked = false;
 
-  constructor(jid: FullJid, account: Account, stream: Stream, generation: number) {
+  constructor(jid: FullJid, account: Account, stream: Stream, generation: number, cursor: SessionCursor) {
     super();
     this.jid = jid;
     this.account = account;
     this.stream = stream;
     this.client = stream.client;
     this.generation = generation;
-    this.cursor = new SessionCursor(account.inbox);
+    this.cursor = cursor;
   }
 
   /** An `id` for a request of the server, unique within the stream as RFC 6120 §8.1.3 asks. It counts nothing
@@ -298,28 +287,8 @@ export class Resource extends ResourceRecord implements ResourceView {
     return this.outbox?.state.context.acked ?? 0;
   }
 
-  /** Stanzas for it are held back (machines/messages/held.ts). */
-  get isHeldBack(): boolean {
-    return holdsBack(this);
-  }
-
-  /** The delivery machine knows that its socket takes no more. */
-  get isCongested(): boolean {
-    return this.delivery.hasTag('congested') || this.delivery.context.isCongested;
-  }
-
-  /** Its client seems to read nothing: the session is detached, or its socket is stalled (decision 0045). */
-  get isAway(): boolean {
-    return this.isDetached || this.isStalled;
-  }
-
-  get isStalled(): boolean {
-    return this.socket?.stall.hasTag('stalled') === true;
-  }
-
-  /** Its transport confirms nothing by itself and is not known to be full, so what is written counts as received. */
-  get presumesReceipt(): boolean {
-    return this.socket?.confirms === false && !this.isCongested;
+  get acknowledges(): boolean {
+    return this.outbox !== undefined;
   }
 
   /** The state of `delivery` under the names that extensions and other cluster nodes know. */

@@ -3,8 +3,6 @@
 import type { AllOperations } from './operations.ts';
 import type { Credentials, StoreReply, StoreRequest } from './store.ts';
 
-export { STORE_RETRY_MS } from '../../../machines/messages/cursor.ts';
-
 /** To have the salted keys of a password derived, which takes a while. */
 export interface Derivation {
   readonly op: 'credentials.derive';

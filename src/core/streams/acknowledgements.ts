@@ -35,8 +35,7 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
         return kernel.dismiss(resource, { condition: 'undefined-condition', text: 'An acknowledgement has a count' });
       const count = correctedCount(kernel, outbox, h, resource.uncounted);
       resource.uncounted = 0;
-      const conclude = (): void => advanceOutbox(kernel, resource, { type: 'ack.received', h: count });
-      kernel.advance(resource, { type: 'messages.received', conclude });
+      kernel.advance(resource, { type: 'messages.received', upTo: count });
       return reportAckDelay(kernel, resource);
     }
     default:

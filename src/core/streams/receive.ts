@@ -13,7 +13,7 @@ import { accept } from '../messages/accept.ts';
 import { bounce, reportRefusal } from '../messages/fate.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import { acceptAgain, isRepeating } from '../messages/repeated.ts';
-import { exemptNext } from '../messages/stall.ts';
+import { exemptNext } from '../messages/congested.ts';
 import { intercept } from '../routing/intercept.ts';
 import { isWrite, receiveIq } from '../routing/iq.ts';
 import { parseJid } from '../stanzas/jid.ts';

@@ -6,7 +6,6 @@ import { wait } from '../../../machines/messages/decide.ts';
 import { advanceEntry } from '../../../machines/messages/entries.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../../../src/core/kernel/kernel.ts';
-import { admit } from '../../../src/core/messages/entries.ts';
 import { parseJid } from '../../../src/core/stanzas/jid.ts';
 import { parcelOf } from '../../../src/core/state/parcel.ts';
 import type { Entry, Resource } from '../../../src/core/state/resources.ts';
@@ -28,7 +27,7 @@ beforeEach(async () => {
   phone = host.accounts.get(juliet)!.resources.get('phone')!;
 });
 
-const enter = (position?: number) => admit(host, message, parseJid(juliet)!, { position })!;
+const enter = (position?: number) => host.inboxes.admit(message, parseJid(juliet)!, { position })!;
 const copy = (entry: Entry) => addCopy(host, entry, phone, parcelOf(message), false);
 
 const inStep = (name: string, check: () => void) =>

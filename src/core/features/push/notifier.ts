@@ -4,8 +4,8 @@
  *  and retries (dispatcher.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { STORE_RETRY_MS } from '../../../../machines/resource/clock.ts';
 import { awaitReturn } from '../../host/timers.ts';
-import { sendersOf } from '../../../../machines/messages/entry.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { chosenIn } from '../../../../machines/which.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -21,7 +21,6 @@ import { admits } from '../../privacy/filter.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { messageTypeOf } from '../../stanzas/stanza.ts';
-import { STORE_RETRY_MS } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { Publisher } from './publisher.ts';
@@ -166,9 +165,8 @@ export class Notifier implements Push {
     const type = messageTypeOf(message);
     if (reach.reach === 'route') return { routes: [reach.route], isForAll: type === 'chat' };
     // The store gets it only once the socket of an ended session is done, which may take a minute.
-    const isLate =
-      reach.reach === 'store' && this.#kernel.accounts.get(to.bare)?.inbox.awaitsEnded(sendersOf(message.attrs));
-    if (isLate === true) return { routes: [], isForAll: true, isHeld: true };
+    const isLate = reach.reach === 'store' && this.#kernel.inboxes.awaitsEnded(to, message);
+    if (isLate) return { routes: [], isForAll: true, isHeld: true };
     return reach.reach === 'eligible' ? { routes: chosenIn(type, reach), isForAll: true } : undefined;
   }
 

@@ -1,21 +1,18 @@
 /** Which stored messages a fetching session sees, and what their removal means. Spec: XEP-0013 §2.5, XEP-0191 §3.3,
  *  DESIGN D10, D19. Not here: the protocol (retrieval.ts). @module */
 import { parse } from 'ltx';
-import { isAvailableForStored } from '../../../../machines/messages/entry.ts';
-import { isNamedIn, isOwedWithoutPresence } from '../../../../machines/messages/pages.ts';
-import { lastOf, union } from '../../../../machines/messages/ranges.ts';
 import type { Ranges } from '../../../../machines/messages/ranges.ts';
 import { pageLengthOf } from '../../config.ts';
+import { asideOfFetched, hadByName, hasHad, noteShown, owedTo } from '../../host/fetching.ts';
+import type { Filter } from '../../host/fetching.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { asideOfStored, isExpired, wasPushed } from '../../messages/stored.ts';
+import { isExpired } from '../../messages/stored.ts';
 import { admits } from '../../privacy/filter.ts';
 import type { Resource } from '../../state/resources.ts';
 import type { OfflineMessage } from '../../store/store.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { retrievalOf } from './pacing.ts';
-
-type Filter = (message: OfflineMessage) => boolean;
 
 /** Some of an account's stored messages, read page by page. */
 export class Listing {
@@ -45,8 +42,7 @@ export class Listing {
     const page = yield* ask({ op: 'offline.read', account: this.#resource.account.jid, after: this.#after, maxBytes });
     const messages = page.messages.filter((message) => this.#take(message));
     // Noted page by page, since presence may come in the middle of a long fetch.
-    const state = retrievalOf(this.#resource);
-    state.shown = union([...(state.shown ?? []), ...this.ranges]);
+    noteShown(retrievalOf(this.#resource), this.ranges);
     while ((wanted?.at(-1) ?? Infinity) <= this.#after) wanted?.pop();
     this.hasMore = page.more && wanted?.length !== 0;
     return messages;
@@ -70,31 +66,25 @@ export class Listing {
   }
 }
 
-/** What was pushed to a session before its first request is removed by its receipt, and needn't come again. */
-const hasHad = (resource: Resource, message: OfflineMessage): boolean =>
-  isNamedIn(message, resource) || wasPushed(resource, message);
-
 function mayRead(kernel: Kernel, resource: Resource, message: OfflineMessage): boolean {
   if (hasHad(resource, message) || isExpired(kernel, message)) return false;
   return resource.account.privacy === undefined || admits(kernel, resource, parse(message.xml));
 }
 
-const listHad = (kernel: Kernel, resource: Resource): Listing =>
-  new Listing(kernel, resource, (message) => isNamedIn(message, resource));
+const listHad = (kernel: Kernel, resource: Resource): Listing => new Listing(kernel, resource, hadByName(resource));
 
 /** The last kept message that a session's name has had; 0 if there is none. A store need not say that by itself. */
 export function* findLastHad(kernel: Kernel, resource: Resource): Task<number> {
   const { account, resourcepart } = resource;
   const page = yield* ask({ op: 'offline.read', account: account.jid, after: 0, maxBytes: 1, resource: resourcepart });
-  return page.lastHad ?? (page.start === undefined ? lastOf((yield* listHad(kernel, resource).finish()).ranges) : 0);
+  if (page.lastHad !== undefined || page.start !== undefined) return page.lastHad ?? 0;
+  return (yield* listHad(kernel, resource).finish()).ranges.at(-1)?.upTo ?? 0;
 }
 
 /** What no client has received, and kept messages: all for an available session, and otherwise those behind `lastHad`.
  *  @param fits a further condition, which is asked last */
 export function listAll(kernel: Kernel, resource: Resource, fits: Filter = () => true): Listing {
-  const lastHad = resource.retrieval?.lastHad ?? 0;
-  const isAvailable = isAvailableForStored(resource);
-  const isOwed: Filter = (message) => isAvailable || isOwedWithoutPresence(message, lastHad);
+  const isOwed = owedTo(resource);
   return new Listing(
     kernel,
     resource,
@@ -113,7 +103,7 @@ export function* remove(kernel: Kernel, resource: Resource, ranges: Ranges): Tas
   const upTo = ranges.at(-1)?.upTo;
   if (upTo === undefined) return;
   const account = resource.account.jid;
-  const aside = isAvailableForStored(resource) ? undefined : asideOfStored(kernel, resource);
+  const aside = asideOfFetched(kernel, resource);
   yield* ask({ op: 'offline.remove', account, upTo, ranges, ...(aside && { aside }) });
   kernel.missed.chats.receivedStored(account);
 }

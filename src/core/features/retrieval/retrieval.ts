@@ -2,8 +2,7 @@
  *  §2.1, §2.2, §2.3, §2.4, §2.5, §2.6, §2.7, §4. Not here: which messages it sees (listing.ts), slow readers
  *  (pacing.ts), what is pushed to it (machines/messages/joining.ts). @module */
 import { Element, parse } from 'ltx';
-import { changeAccount } from '../../../../machines/account/advance.ts';
-import { beginFetching } from '../../../../machines/messages/sessions.ts';
+import { noteSession } from '../../../../machines/account/advance.ts';
 import { textOf } from '../../archive/marked.ts';
 import { archivesAccounts } from '../../config.ts';
 import type { Discovery, Feature, Host, IqAnswer, IqRequest } from '../../kernel/feature.ts';
@@ -56,8 +55,7 @@ function serve(
   if (action instanceof StanzaError) return action;
   const [kernel, resource] = [kernelOf(host), resourceOf(view)];
   // A client that only purges reads no stored messages itself, and must not keep them from the user's other clients.
-  if (action !== purge)
-    changeAccount(kernel, resource.account, 'fetch.requested', () => beginFetching(kernel, resource));
+  if (action !== purge) noteSession(kernel, resource, { type: 'fetch.requested' });
   return inTurn(kernel, resource, perform(kernel, resource, action));
 }
 

@@ -1,36 +1,42 @@
 /** The messages that were written to a client without acknowledgements, until its transport confirms them: data.
- *  Spec: RFC 6120 §10.1; decision 0045. Not here: what follows from a confirmation (messages/receipts.ts). @module */
-import { stepStall } from '../../../machines/messages/stall.ts';
-import type { StreamId } from '../input.ts';
-import type { Parcel } from './parcel.ts';
+ *  Spec: RFC 6120 §10.1; decision 0045. Not here: what follows from a confirmation (socket.ts). @module */
+import type { Parcel } from './entry.ts';
+import { stepStall } from './stall.ts';
 
-export class SocketQueue {
-  readonly stream: StreamId;
+interface Sizes {
+  sizeOf(parcel: Parcel): number;
+}
+
+export class SocketQueue<P extends Parcel = Parcel> {
+  /** What the host calls the connection. */
+  readonly stream: string;
   /** The transport reports its count by itself (`stream.confirmed`). Any other has to be asked. */
   readonly confirms: boolean;
-  /** The core has asked for the count, and has no answer yet. */
+  /** The host has asked for the count, and has no answer yet. */
   isAsked = false;
   /** The connection is gone, and has given back what it had. */
   isLost = false;
-  /** Only messages/stall.ts advances it, and calls the methods that change what is overdue. */
+  /** Only socket.ts advances it, and calls the methods that change what is overdue. */
   stall = stepStall.initial;
-  readonly #parcels: Parcel[] = [];
+  readonly #parcels: P[] = [];
+  readonly #sizes: Sizes;
   #length = 0;
   #written = 0;
   /** The number of the last overdue message. */
   #overdue = 0;
 
-  constructor(stream: StreamId, confirms: boolean) {
+  constructor(stream: string, confirms: boolean, sizes: Sizes) {
+    this.#sizes = sizes;
     this.stream = stream;
     this.confirms = confirms;
   }
 
   /** Those that are unconfirmed, oldest first. */
-  get parcels(): readonly Parcel[] {
+  get parcels(): readonly P[] {
     return this.#parcels;
   }
 
-  /** Their characters. */
+  /** Their size, in the host's unit. */
   get length(): number {
     return this.#length;
   }
@@ -45,17 +51,26 @@ export class SocketQueue {
     return (this.#parcels[0]?.sequence ?? this.#written + 1) <= this.#overdue;
   }
 
+  /** For a host that keeps a queue as data: the numbers of the last written message, and of the last overdue one. */
+  get counts(): readonly [written: number, overdue: number] {
+    return [this.#written, this.#overdue];
+  }
+
+  set counts(counts) {
+    [this.#written, this.#overdue] = counts;
+  }
+
   /** Numbers a message that is being written. */
-  push(parcel: Parcel): void {
+  push(parcel: P): void {
     this.#written += 1;
     this.attach(parcel);
   }
 
   /** Has a parcel share the outcome of the last write, without being written. */
-  attach(parcel: Parcel): void {
+  attach(parcel: P): void {
     parcel.sequence = this.#written;
     this.#parcels.push(parcel);
-    this.#length += parcel.xml.length;
+    this.#length += this.#sizes.sizeOf(parcel);
   }
 
   /** Another client of the account has come, and all unconfirmed messages are overdue. So is the next one, since a tab
@@ -70,10 +85,10 @@ export class SocketQueue {
   }
 
   /** Takes out the parcels up to a number. */
-  take(upTo: number): readonly Parcel[] {
+  take(upTo: number): readonly P[] {
     const end = this.#parcels.findIndex(({ sequence = 0 }) => sequence > upTo);
     const taken = this.#parcels.splice(0, end === -1 ? Infinity : end);
-    for (const { xml } of taken) this.#length -= xml.length;
+    for (const parcel of taken) this.#length -= this.#sizes.sizeOf(parcel);
     return taken;
   }
 }

@@ -1,0 +1,143 @@
+/** What a host tells an account of its sockets, filters, store and receipts, and the rule that takes each event. An
+ *  event is plain data, and goes to one subject: the account, a session, a message or a copy. Spec: DESIGN D18, D21.
+ *  Not here: when an event is a step of its own, and the events of a session's client (advance.ts). @module */
+import { settleCopy } from '../messages/copies.ts';
+import { advanceLogin } from '../messages/early.ts';
+import { advanceEntry } from '../messages/entries.ts';
+import type { Parcel } from '../messages/entry.ts';
+import { schedule, takeHeld } from '../messages/held.ts';
+import type { Account, Copy, Entry, Host, Removal, Session, StoredCopy } from '../messages/host.ts';
+import { awaitStored, settleStored, takeReceipt } from '../messages/removals.ts';
+import { beginFetching, followFilter, followSessions } from '../messages/sessions.ts';
+import * as socket from '../messages/socket.ts';
+import { advanceDelivery, beginWait, offerStored } from '../messages/stored.ts';
+import { nextSlice, takeTurns } from '../messages/turns.ts';
+import type { AccountHost, BoundSession } from './lifecycle.ts';
+
+/** No lifecycle takes these events, so their host needs no table. */
+export type DeliveryHost = Omit<AccountHost, 'table'>;
+
+export type SessionDeliveryEvent =
+  /** The socket takes no more, or takes more again. */
+  | { readonly type: 'socket.congested' | 'socket.drained' }
+  /** The client doesn't take the oldest unconfirmed message. */
+  | { readonly type: 'socket.blocked' }
+  /** The next message is not overdue after all: the client has sent a stanza, or the connection is gone. */
+  | { readonly type: 'socket.exempted' }
+  /** The messages in the socket have left the process, up to a number. */
+  | { readonly type: 'socket.confirmed'; readonly upTo: number }
+  /** The rest never will. */
+  | { readonly type: 'socket.lost' }
+  /** The host would ask for an acknowledgement only after a delay. */
+  | { readonly type: 'ack.delayed' }
+  /** The client fetches the stored messages itself (XEP-0013). */
+  | { readonly type: 'fetch.requested' }
+  /** The session's filter may deny what is queued for it, or may admit the stored messages that it has withheld. */
+  | { readonly type: 'filter.narrowed' | 'filter.widened' }
+  /** Messages were stored late, and the session may have read the store already. */
+  | { readonly type: 'messages.stored' }
+  /** The answers to `writeStored` and `awaitReceipt`. */
+  | { readonly type: 'stored.settled'; readonly copy: StoredCopy; readonly isReceived: boolean }
+  | { readonly type: 'page.settled'; readonly removal: Removal; readonly isReceived: boolean }
+  /** The process that had the session is gone, with all that was on its way to the client. */
+  | { readonly type: 'session.crashed' };
+
+export function takeSessionEvent(host: DeliveryHost, session: BoundSession, event: SessionDeliveryEvent): void {
+  switch (event.type) {
+    case 'socket.confirmed':
+      return socket.confirm(host, session, event.upTo);
+    case 'socket.congested':
+      return socket.congest(host, session);
+    case 'socket.drained':
+      return socket.noteDrained(host, session);
+    case 'socket.blocked':
+      return socket.noteBlocked(host, session);
+    case 'socket.exempted':
+      return socket.exemptNext(host, session);
+    case 'socket.lost':
+      return socket.loseUnconfirmed(host, session);
+    case 'ack.delayed':
+      return advanceDelivery(host, session, { type: event.type });
+    case 'fetch.requested':
+      return beginFetching(host, session);
+    case 'filter.narrowed': {
+      const admits = host.ports.screen?.(session);
+      return loseHeld(host, session, (parcel) => admits?.(parcel) === false);
+    }
+    case 'filter.widened':
+      return followFilter(host, session);
+    case 'messages.stored':
+      return offerStored(host, session);
+    case 'stored.settled':
+      return settleStored(host, session, event.copy, event.isReceived);
+    case 'page.settled':
+      return takeReceipt(host, session, event.removal, event.isReceived);
+    case 'session.crashed':
+      host.ports.performerOf(session, undefined).releaseQueue();
+      loseHeld(host, session, () => true);
+      return void advanceLogin(host, session, { type: 'session.ended' });
+    default:
+      return event satisfies never;
+  }
+}
+
+function loseHeld(host: Host, session: Session, isLost: (parcel: Parcel) => boolean): void {
+  for (const { receipt } of takeHeld(host, session, isLost)) receipt?.(false);
+}
+
+export type AccountDeliveryEvent =
+  /** Earlier events have left work due. */
+  | { readonly type: 'turn.due' }
+  /** The answer to `awaitSlice`. */
+  | { readonly type: 'slice.due' }
+  /** What the backlog has waited for is over, such as the processing of a presence. */
+  | { readonly type: 'backlog.unblocked' }
+  /** Other sessions may be chosen now for what nobody has received. */
+  | { readonly type: 'sessions.changed' }
+  /** Another host has saved the account. Nothing is delivered before `recovery.ended`. */
+  | { readonly type: 'account.restored'; readonly saved: object; readonly at: number }
+  | { readonly type: 'recovery.ended' };
+
+export function takeAccountEvent(host: Host, account: Account, event: AccountDeliveryEvent): void {
+  switch (event.type) {
+    case 'turn.due':
+      return takeTurns(host, account);
+    case 'slice.due':
+      return nextSlice(host, account);
+    case 'backlog.unblocked':
+      return schedule(host, account);
+    case 'sessions.changed':
+      return followSessions(host, account);
+    case 'account.restored':
+      return host.ports.restore?.(account, event.saved, event.at);
+    case 'recovery.ended':
+      for (const resource of account.resources.values()) {
+        awaitStored(host, resource);
+        beginWait(host, resource);
+      }
+      schedule(host, account);
+      return takeTurns(host, account);
+    default:
+      return event satisfies never;
+  }
+}
+
+/** What the host has done with a message, or what the store has answered. */
+export interface MessageEvent {
+  readonly type: 'store.asked' | 'store.confirmed' | 'store.refused' | 'message.refused' | 'copy.lost';
+}
+
+export const takeMessageEvent = (host: Host, entry: Entry, event: MessageEvent): void =>
+  void advanceEntry(host, entry, event);
+
+export type CopyEvent =
+  /** The host writes an error straight to the session that has caused it, without a decision. */
+  | { readonly type: 'error.written' }
+  /** The copy's receipt. For one in a socket it only says that the copy is written. */
+  | { readonly type: 'copy.settled'; readonly isReceived: boolean };
+
+export function takeCopyEvent(host: Host, copy: Copy, event: CopyEvent): void {
+  if (event.type === 'error.written') return void advanceEntry(host, copy.entry, { type: 'copy.sent' }, copy);
+  const { isReceived } = event;
+  return copy.sequence === undefined ? settleCopy(host, copy, isReceived) : socket.noteWritten(host, copy);
+}

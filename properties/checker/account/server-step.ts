@@ -1,0 +1,91 @@
+/** `stepAccount` with the events that only the server sends, for the explorer and the replay. It adds no rule: it gives
+ *  each client without acknowledgements a socket, and finds the subject of an event by its name. Not here: the events
+ *  (machines/account/delivery-events.ts), the further state (server-part.ts). @module */
+import { acceptMessage, noteAccount, noteMessage, noteSession } from '../../../machines/account/advance.ts';
+import type { AccountEffect, AccountEvent, AccountState, AccountStep } from '../../../machines/account/api.ts';
+import type {
+  AccountDeliveryEvent,
+  MessageEvent,
+  SessionDeliveryEvent,
+} from '../../../machines/account/delivery-events.ts';
+import { AccountDraft } from '../../../machines/account/draft.ts';
+import type { MessageCopy, SessionRecord } from '../../../machines/account/records.ts';
+import { save } from '../../../machines/account/saved.ts';
+import { initialAccount } from '../../../machines/account/step.ts';
+import { SocketQueue } from '../../../machines/messages/socket-queue.ts';
+import { entryAt, loadServerPart, saveServerPart } from './server-part.ts';
+import type { ServerPart } from './server-part.ts';
+
+/** A state of `stepAccount` is one without sockets and due work. */
+export type ServerState = AccountState<number> & { readonly server?: ServerPart | undefined };
+
+type OwnEvent =
+  | (AccountDeliveryEvent & { readonly subject: 'account' })
+  | (SessionDeliveryEvent & { readonly subject: 'session'; readonly session: string })
+  /** Such a message has been in the inbox since its arrival, and is accepted when the archive has it. */
+  | {
+      readonly type: MessageEvent['type'] | 'message.accepted';
+      readonly subject: 'message';
+      readonly position: number;
+    };
+
+export type ServerEvent = AccountEvent<number> | OwnEvent;
+
+export class ServerDraft extends AccountDraft {
+  constructor(state: ServerState) {
+    super(state);
+    if (state.server !== undefined) loadServerPart(this, state.server);
+  }
+
+  /** As in the core, the server's own events leave their turns to `turn.due`. */
+  override step(event: AccountEvent | OwnEvent): readonly AccountEffect<number>[] | undefined {
+    if (!('subject' in event)) return super.step(event) as AccountEffect<number>[] | undefined;
+    const { account } = this;
+    account.at += 1;
+    if (event.subject === 'account') noteAccount(this, account, event);
+    else if (event.subject === 'session') {
+      const session = account.sessions.get(event.session);
+      if (session !== undefined) noteSession(this, session, event);
+    } else {
+      const entry = entryAt(this, event.position);
+      if (event.type === 'message.accepted') acceptMessage(this, entry, entry.message);
+      else noteMessage(this, entry, event.type);
+    }
+    return this.finish() as AccountEffect<number>[];
+  }
+
+  openSocket(session: SessionRecord): SocketQueue | undefined {
+    return session.acknowledges ? undefined : (session.socket ??= new SocketQueue(session.id, true, this));
+  }
+
+  override write(session: SessionRecord, copy: MessageCopy): void {
+    if (!session.isDraining) this.openSocket(session)?.push(copy);
+    super.write(session, copy);
+  }
+
+  override writeStored(...[session, ...rest]: Parameters<AccountDraft['writeStored']>): 'written' {
+    this.openSocket(session)?.push({ receipt: undefined });
+    return super.writeStored(session, ...rest);
+  }
+
+  /** A socket outlives its route. */
+  protected override isKept(session: SessionRecord): boolean {
+    return super.isKept(session) || session.socket?.parcels[0] !== undefined;
+  }
+}
+
+/** Has all fields of later states, as the explorer needs. */
+export const initialServerAccount: typeof initialAccount = (settings) => ({
+  ...initialAccount<never>(settings),
+  server: undefined,
+});
+
+/** Advances an account by one event, and by the turns that it leaves due. */
+export function stepServerAccount(before: ServerState, event: ServerEvent): AccountStep<number> {
+  const draft = new ServerDraft(before);
+  const { account } = draft;
+  const effects = draft.step(event);
+  const turns = draft.inboxes.due.has(account) ? draft.step({ type: 'turn.due', subject: 'account' }) : undefined;
+  const state = { ...save(account), server: saveServerPart(draft, account, account.sessions) } as ServerState;
+  return { state, effects: [...(effects ?? []), ...(turns ?? [])], ignored: !effects, isIdle: draft.isIdle };
+}

@@ -1,0 +1,65 @@
+/** Extends the cursor of the rules by carbons and the archive, and saves it for another home. Not here: what the rest
+ *  of the core may ask of it (state/session-cursor.ts). @module */
+import { StoreCursor } from '../../../machines/messages/cursor.ts';
+import type { Stored } from '../../../machines/messages/cursor.ts';
+import type { Session } from '../../../machines/messages/host.ts';
+import { prefixEndOf } from '../../../machines/messages/ranges.ts';
+import { hasJoined } from '../../../machines/messages/joining.ts';
+import { Fetched } from '../archive/fetched.ts';
+import { Recent } from '../recent.ts';
+import type { SavedCursor, SessionCursor } from '../state/session-cursor.ts';
+import type { OfflineMessage } from '../store/store.ts';
+
+const nameOf = (archived: number): string => `archived ${archived}`;
+
+export class CoreCursor extends StoreCursor implements SessionCursor {
+  /** Stored messages of which it has had a carbon while it took no messages. */
+  #copied: Recent<true> | undefined;
+  #fetched: Fetched | undefined;
+
+  override hasHad(message: OfflineMessage): boolean {
+    const { archived } = message;
+    if (super.hasHad(message) || this.hasFetched(archived)) return true;
+    return archived !== undefined && this.#copied?.has(nameOf(archived)) === true;
+  }
+
+  hasFetched(archived: number | undefined): boolean {
+    return this.#fetched?.has(archived) === true;
+  }
+
+  noteCarbon(archived: number, offlineLimit: number): void {
+    this.#remember(nameOf(archived), offlineLimit);
+  }
+
+  noteFetched(after: number, upTo: number): void {
+    (this.#fetched ??= new Fetched()).add(after, upTo);
+  }
+
+  save(session: Session, renumber: (position: number) => number): SavedCursor {
+    const { seen, seenAvailable, upTo, since = 0, lastSent, had, lastHad } = this.state;
+    const end = prefixEndOf(this.had);
+    return {
+      seen: end,
+      seenAvailable: Math.min(end, seenAvailable),
+      ...(had && { sparse: { seen, seenAvailable, had } }),
+      lastHad,
+      isUpToDate: upTo === session.account.inbox.storedVersion && !session.isHeldBack,
+      since: hasJoined(session) ? renumber(since) : undefined,
+      lastSent: renumber(lastSent),
+      copied: this.#copied?.entries(),
+      fetched: this.#fetched?.range,
+    };
+  }
+
+  restore({ storedVersion }: Stored, saved: SavedCursor, offlineLimit: number): void {
+    const { seen, seenAvailable = 0, isUpToDate = false, since, lastSent = 0, lastHad, sparse } = saved;
+    const upTo = isUpToDate ? storedVersion : 0;
+    this.state = { ...this.state, seen, seenAvailable, upTo, since, lastSent, lastHad, ...sparse };
+    for (const [name] of [...(saved.had ?? []), ...(saved.copied ?? [])]) this.#remember(name, offlineLimit);
+    if (saved.fetched !== undefined) this.noteFetched(...saved.fetched);
+  }
+
+  #remember(name: string, offlineLimit: number): void {
+    (this.#copied ??= new Recent(2 * offlineLimit)).set(name, true);
+  }
+}

@@ -1,0 +1,107 @@
+/** Turns the core's stanzas into the entries, held stanzas and socket queues of the rules. Spec: DESIGN D11.
+ *  Not here: what each method promises (state/inboxes.ts), what the rules ask in return (ports.ts). @module */
+import type { Element } from 'ltx';
+import { settleAccount } from '../../../machines/account/advance.ts';
+import { InboxOf } from '../../../machines/messages/account-inbox.ts';
+import { recordEarly } from '../../../machines/messages/early.ts';
+import { sendersOf } from '../../../machines/messages/entry.ts';
+import { hold, put, scheduleNext, takeHeld } from '../../../machines/messages/held.ts';
+import { Schedule } from '../../../machines/messages/host.ts';
+import { SocketQueue } from '../../../machines/messages/socket-queue.ts';
+import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
+import { numberIn } from '../archive/marked.ts';
+import type { StreamId } from '../input.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { traitsOf } from '../messages/content.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { HeldProbe, Inboxes, Origin } from '../state/inboxes.ts';
+import type { Parcel } from '../state/parcel.ts';
+import { Account, Resource } from '../state/resources.ts';
+import type { Entry, Stream } from '../state/resources.ts';
+import { detached } from '../xml/detached.ts';
+import { CoreCursor } from './cursor.ts';
+import { CoreEntry } from './entry.ts';
+
+/** So many characters gather in a socket that doesn't confirm by itself before the core asks for its count. */
+const MOST_UNASKED = 262_144;
+
+export const socketOf = ({ ports }: Kernel, resource: Resource): SocketQueue<Parcel> =>
+  (resource.socket ??= new SocketQueue(resource.stream.id, resource.stream.confirms, ports));
+
+export class CoreInboxes extends Schedule implements Inboxes {
+  readonly sockets = new Map<StreamId, Resource>();
+  kept = 0;
+  readonly #host: Kernel;
+
+  constructor(host: Kernel) {
+    super();
+    this.#host = host;
+  }
+
+  createAccount(jid: BareJid): Account {
+    return new Account(jid, new InboxOf());
+  }
+
+  createResource(account: Account, resourcepart: string, stream: Stream, generation: number): Resource {
+    const jid = `${account.jid}/${resourcepart}` as FullJid;
+    return new Resource(jid, account, stream, generation, new CoreCursor(account.inbox));
+  }
+
+  admit(message: Element, to: Jid, origin: Origin = {}): Entry | undefined {
+    const host = this.#host;
+    const account = host.accounts.get(to.bare);
+    if (account?.exists === undefined) return undefined;
+    const { at = host.at, position = account.inbox.nextPosition(), shared, receivers } = origin;
+    const arrival = {
+      resource: to.resource,
+      senders: sendersOf(message.attrs),
+      traits: traitsOf(message),
+      shared,
+      receivers,
+    };
+    const entry = account.inbox.add(new CoreEntry(account, position, to, at, arrival));
+    entry.archived = shared?.number ?? numberIn(host, message, to.bare);
+    return entry;
+  }
+
+  proceedBehind(entry: Entry): void {
+    scheduleNext(this.#host, entry);
+    settleAccount(this.#host, entry.account);
+  }
+
+  put(resource: Resource, parcel: Parcel): void {
+    put(this.#host, resource, parcel);
+  }
+
+  holdProbe(account: Account, probe: HeldProbe): void {
+    hold(this.#host, account, probe);
+  }
+
+  takePresence(resource: Resource): readonly Parcel[] {
+    return takeHeld<Parcel>(this.#host, resource, ({ kind }) => kind.name === 'presence');
+  }
+
+  awaitSocket(resource: Resource, parcel: Parcel): number | undefined {
+    const host = this.#host;
+    const socket = socketOf(host, resource);
+    socket.push(parcel);
+    const { xml, kind, sequence } = parcel;
+    if (resource.early !== undefined && kind.source !== 'archive')
+      recordEarly(resource, { xml: detached(xml), kind, sequence, at: host.at }, xml.length);
+    if (socket.confirms) return sequence;
+    if (socket.parcels.length >= host.sizes.socketCopies || socket.length >= MOST_UNASKED) this.add('toAsk', resource);
+    return undefined;
+  }
+
+  isBehind({ inbox }: Account, message: Element): boolean {
+    return !inbox.waiting.isEmpty && inbox.isBehind(sendersOf(message.attrs));
+  }
+
+  mayStore(to: Jid, message: Element, position?: number): boolean {
+    return this.#host.accounts.get(to.bare)?.inbox.mayStore(sendersOf(message.attrs), position) !== false;
+  }
+
+  awaitsEnded(to: Jid, message: Element): boolean {
+    return this.#host.accounts.get(to.bare)?.inbox.awaitsEnded(sendersOf(message.attrs)) === true;
+  }
+}

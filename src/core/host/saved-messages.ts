@@ -1,0 +1,52 @@
+/** Puts saved messages back into an inbox, within the step of `account.restored`. Spec: XEP-0198 §5, DESIGN D10, D11.
+ *  Not here: their format (homes/moved-stanzas.ts). @module */
+import type { Element } from 'ltx';
+import { addCopy } from '../../../machines/messages/copies.ts';
+import { wait } from '../../../machines/messages/decide.ts';
+import { advanceEntry } from '../../../machines/messages/entries.ts';
+import { isWithoutPresence, markAvailability } from '../../../machines/messages/entry.ts';
+import { hold } from '../../../machines/messages/held.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { awaitAcknowledgement } from '../messages/stored.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { Parcel } from '../state/parcel.ts';
+import type { Copy, Entry, Resource } from '../state/resources.ts';
+
+/** All that is saved of the marks of a message's copies: whether a receipt would leave it to an available client. */
+export const isAnyForAside = (copies: readonly Copy[]): boolean => copies.some(isWithoutPresence);
+
+/** Gives a message its copies and its earlier receipts.
+ *  @returns each parcel with the copy that takes its place */
+export function restoreCopies(
+  kernel: Kernel,
+  entry: Entry,
+  parcels: ReadonlyMap<Resource, Parcel>,
+  isForAside: boolean,
+): readonly (readonly [Parcel, Copy])[] {
+  const copies = [...parcels].map(([resource, parcel]) => {
+    const copy = addCopy(kernel, entry, resource, parcel, isForAside) as Copy;
+    if (parcel.isRead) copy.isRead = true;
+    return [parcel, copy] as const;
+  });
+  if (entry.receivers.length > 0) advanceEntry(kernel, entry, { type: 'receipt.restored' });
+  return copies;
+}
+
+/** An unacknowledged parcel carries the stored message with this number. */
+export function restoreStored(kernel: Kernel, resource: Resource, parcel: Parcel, sequence: number): void {
+  awaitAcknowledgement(kernel, resource, parcel, { sequence, mark: markAvailability(resource) });
+}
+
+/** A message waits for its first turn again.
+ *  @param at when it was accepted, in milliseconds since the epoch */
+export function restoreQueued(kernel: Kernel, message: Element, to: Jid, at: number): void {
+  const entry = kernel.inboxes.admit(message, to, { at });
+  if (entry !== undefined) wait(kernel, entry, message);
+}
+
+/** A stanza is held for its session again. */
+export function restoreHeld(kernel: Kernel, resource: Resource, parcel: Parcel): void {
+  const { account } = resource;
+  const position = account.inbox.nextPosition();
+  hold(kernel, account, { type: 'stanza', position, length: parcel.xml.length, resource, parcel });
+}
