@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   Element, Metrics, StanzaError, createCore, defaultConfig, defaultFederation, deriveCredentials, memoryStore, passwordAuthenticator,
-  selfSignedCertificate, standardFeatures, startServer,
+  selfSignedCertificate, standardFeatures, startServer, wrapStore,
 } from 'waystate';
 import { Recorder, createInspector } from 'waystate/inspector';
 
@@ -38,22 +38,20 @@ const clerk = (domain) => ({
 
 /** A store that reads vCards from what the program knows of its users, and keeps everything else in memory. */
 function storeWithCards() {
-  const rest = memoryStore();
-  return {
-    async perform(request) {
-      if (request.op !== 'document.read' || request.space !== 'vcard-temp') return rest.perform(request);
-      const [name] = request.account.split('@');
-      return users.has(name) ? String(new Element('vCard', { xmlns: 'vcard-temp' }).c('FN').t(name).root()) : null;
-    },
-    close: () => rest.close(),
-  };
+  return wrapStore(memoryStore(), (request, next) => {
+    if (request.op !== 'document.read' || request.space !== 'vcard-temp') return next(request);
+    const [name] = request.account.split('@');
+    return users.has(name) ? String(new Element('vCard', { xmlns: 'vcard-temp' }).c('FN').t(name).root()) : null;
+  });
 }
 
 /** A server for one domain. Its clients come by the program's HTTP server; other servers, by a port of its own. */
 async function serverFor(domain, { directory, targets }) {
   const store = storeWithCards();
-  const config = { domain, ...defaultConfig, secret: randomBytes(32).toString('base64url'), federation: defaultFederation };
-  const recorder = new Recorder(createCore(config, [...standardFeatures, civility, clerk(domain)]), { keepBodies: false });
+  const secret = randomBytes(32).toString('base64url');
+  const config = { domain, ...defaultConfig, edition: '0.7', secret, federation: defaultFederation };
+  const core = createCore(config, [...standardFeatures, civility, clerk(domain)], store);
+  const recorder = new Recorder(core, { keepBodies: false });
   const metrics = new Metrics(recorder.core);
   const server = await startServer({
     core: recorder.core, store, deriveCredentials, log, domain, metrics,

@@ -8,8 +8,8 @@ import type { Channel, Effect, Input, ServerHeader, StreamId } from 'waystate/co
 import { deriveCredentials, memoryStore } from 'waystate/server';
 
 const domain = 'localhost';
-const core = createCore({ domain, ...defaultConfig }, standardFeatures);
 const store = memoryStore();
+const core = createCore({ domain, ...defaultConfig, edition: '0.7' }, standardFeatures, store);
 const passwords = new Map([['juliet', 'secret'], ['romeo', 'secret']]);
 const channel: Channel = { secure: false, startTls: false, tlsRequired: false, mechanisms: ['PLAIN'], channelBindings: [] };
 const peers = new Map<StreamId, { readonly socket: Socket; readonly reader: StreamReader }>();

@@ -15,7 +15,15 @@ import { InProcess } from '../../test/world/in-process.ts';
 
 const secret = 'sixteen tons';
 const rooms = 'rooms.localhost';
-const config: CoreConfig = { ...defaultConfig, domain: 'localhost', secret: 'fixed, for an example', components: [{ domain: rooms, secret }] };
+const config: CoreConfig = {
+  ...defaultConfig,
+  edition: '0.7',
+  // Its writes would add steps that show nothing of the article's case.
+  storesLastSeen: false,
+  domain: 'localhost',
+  secret: 'fixed, for an example',
+  components: [{ domain: rooms, secret }],
+};
 const channel: Channel = { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] };
 const header = '<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0">';
 const garden = `garden@${rooms}`;
@@ -42,6 +50,8 @@ export async function articleTrace(): Promise<Trace> {
   };
   const service = await connectRooms(world);
   for (const name of ['romeo', 'juliet']) await logIn(world, name, says);
+  world.now += 500;
+  for (const timer of [...world.timers.keys()]) if (timer.startsWith('loginWait')) world.fire(timer);
   // Nobody has sent presence.
   noted("Juliet has sent no presence. Whether she gets a message is asked of her routes, and never of her presence: her route is open, so it is delivered. (DESIGN D2)");
   await says('romeo', '<message to="juliet@localhost" type="chat"><body>What light through yonder window breaks?</body></message>');

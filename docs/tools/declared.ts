@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { reloadableKeys } from '../../src/server/reload.ts';
 import { configTable } from './config-table.ts';
+import { editionTable } from './editions.ts';
 import { operationTable, scopeTable } from './operations.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -43,6 +44,7 @@ const parts: Readonly<Record<string, (argument?: string) => string | Promise<str
       .trimEnd(),
   operations: operationTable,
   scopes: scopeTable,
+  editions: editionTable,
   help: helpOf,
 };
 
@@ -61,5 +63,5 @@ export async function regenerated(page: string): Promise<string> {
 }
 
 if (process.argv[1] === import.meta.filename)
-  for (const page of ['config.md', 'operations.md', 'backend.md', 'cli.md'])
+  for (const page of ['config.md', 'operations.md', 'backend.md', 'cli.md', 'compatibility.md'])
     writeFileSync(pathOf(page), await regenerated(page));

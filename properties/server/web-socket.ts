@@ -37,7 +37,8 @@ const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
  *  @returns throws (rejects) when the server can't be reached, refuses a log-in, or does not answer in ten seconds
  *  @public
  *  @example
- *  const server = await startTestServer({ accounts: { juliet: 'secret', romeo: 'secret', nurse: 'secret' } });
+ *  const accounts = { juliet: 'secret', romeo: 'secret', nurse: 'secret' };
+ *  const server = await startTestServer({ edition: '0.7', accounts });
  *  const { failure } = await checkServer(
  *    serverTheorems[0]!,
  *    webSocketServer(server.webSocketUrl, { password: 'secret' }),

@@ -56,7 +56,8 @@ export interface RoomLimits {
 /** The limits of rooms, unless they are told otherwise.
  *  @example
  *  const rooms: RoomsConfig = { domain: 'rooms.capulet.lit', limits: { history: 2 * defaultRoomLimits.history } };
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, secret: 'known to nobody else', rooms }, standardFeatures);
+ *  const secret = 'known to nobody else';
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.7', secret, rooms }, standardFeatures);
  *  rooms.limits; // { history: 100 } */
 export const defaultRoomLimits: RoomLimits = {
   rooms: 1_000,

@@ -116,7 +116,7 @@ export interface ResumptionLimits {
 /** The limits of lost sessions, unless they are told otherwise.
  *  @example
  *  const resumption = { sessions: 2 * defaultResumption.sessions };
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, resumption }, standardFeatures);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.7', resumption }, standardFeatures);
  *  resumption.sessions; // 20 */
 export const defaultResumption: ResumptionLimits = { longest: 3_600_000, sessions: 10, queue: 4_194_304, patience: 60_000, waiting: 268_435_456 };
 
@@ -282,7 +282,8 @@ export const pageLengthOf = (config: CoreConfig): number => {
 /** The defaults of federation, where there is any.
  *  @example
  *  const federation: FederationConfig = { ...defaultFederation, deny: ['montague.lit'] };
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, secret: 'known to nobody else', federation }, standardFeatures);
+ *  const secret = 'known to nobody else';
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.7', secret, federation }, standardFeatures);
  *  federation.tlsRequired; // true */
 export const defaultFederation: FederationConfig = { deny: [], tlsRequired: true, dialback: true, queueLimit: 1_000, linkLimit: 1_000 };
 
@@ -295,7 +296,7 @@ export const defaultDelays: Required<Delays> = {
 
 /** The defaults of everything but the domain.
  *  @example
- *  const config: CoreConfig = { domain: 'capulet.lit', ...defaultConfig, offlineLimit: 100 };
+ *  const config: CoreConfig = { domain: 'capulet.lit', ...defaultConfig, edition: '0.7', offlineLimit: 100 };
  *  config.delays.drainTimeout; // 5_000 */
 export const defaultConfig: Omit<CoreConfig, 'domain'> = {
   lang: 'en',

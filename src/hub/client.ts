@@ -203,7 +203,7 @@ function webSocket(url: string, { opened, receive, closed }: HubLink & { readonl
 
 /** Creates a client, which connects at once.
  *  @example
- *  const hub = createHub<string>();
+ *  const hub = createHub<string>({ edition: '0.7' });
  *  const heard: string[] = [];
  *  const romeo = createHubClient<string>({
  *    // In a browser: connect: 'wss://example.org/hub'
@@ -685,7 +685,10 @@ export type HubCaller<Calls> = <Name extends keyof Calls & string>(
 /** Gives a client calls whose replies are typed by their request. They keep their order with its other requests.
  *  @example
  *  interface Calls { length(text: string): number }
- *  const hub = createHub<string, string, Calls>({ handlers: { length: (text) => String(text).length } });
+ *  const hub = createHub<string, string, Calls>({
+ *    edition: '0.7',
+ *    handlers: { length: (text) => String(text).length },
+ *  });
  *  const romeo = createHubClient<string>({
  *    connect(link) {
  *      const { receive, closed } = hub.accept('romeo', { send: link.receive, close: link.closed });

@@ -54,7 +54,8 @@ export interface Light extends Pick<Monitor, 'name' | 'statement' | 'spec'> {
 /** Watches a core.
  *  @public
  *  @example
- *  const monitors = new Monitors(createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures), {
+ *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.7' } as const;
+ *  const monitors = new Monitors(createCore(config, standardFeatures), {
  *    onViolation: ({ theorem, sentence }) => console.error(theorem, sentence),
  *  });
  *  // Whoever drives the core drives this one instead.

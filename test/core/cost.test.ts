@@ -53,12 +53,14 @@ const friends = people.flatMap((who) => {
 });
 
 test.each<readonly [string, Counts, readonly Act[], Act]>([
-  ['a login', { inputs: 7, effects: 12, transitions: 6, requests: 1 }, [], connect(juliet)],
+  // The client is silent, so the wait for its next element runs out.
+  ['a login', { inputs: 8, effects: 14, transitions: 8, requests: 1 }, [], connect(juliet)],
   // Two transitions take a message through the inbox.
   ['a message to somebody who is there', { inputs: 1, effects: 1, transitions: 2, requests: 0 }, both, message],
   [
     'an acknowledged message',
-    { inputs: 2, effects: 2, transitions: 5, requests: 0 },
+    // The request for its acknowledgement and the answer are included.
+    { inputs: 3, effects: 3, transitions: 7, requests: 0 },
     [connect(juliet, true), connect(romeo, true), say(romeo, '<presence/>')],
     message,
   ],
@@ -83,5 +85,5 @@ test.each<readonly [string, Counts, readonly Act[], Act]>([
 ])('cost: %s', async (_, pinned, before, act) => {
   const counts = await cost(before, act);
   for (const [what, count] of Object.entries(counts))
-    expect([what, count <= Math.floor(pinned[what as keyof Counts] * 1.1)]).toEqual([what, true]);
+    expect.soft(count, what).toBeLessThanOrEqual(Math.floor(pinned[what as keyof Counts] * 1.1));
 });

@@ -7,6 +7,7 @@ import { pathOf, regenerated } from '../../docs/tools/declared.ts';
 test.each([
   ['config.md', '| `limits.maxStanzaBytes` | `262144` |'],
   ['config.md', '<!-- reloadable: generated from src/server/reload.ts -->\n\n`admins`, `groups`'],
+  ['compatibility.md', '| `awaitsLogin` | `createCore` | `true` |'],
   ['operations.md', '| `accounts.add` |'],
   ['backend.md', '| `messages:edit` | `messages.correct`, `messages.retract` |'],
 ])('%s is up to date, and has %j', async (page, sample) => {

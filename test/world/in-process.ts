@@ -1,6 +1,8 @@
 /** The core in this process: bytes in, XML out, a store in memory, no socket and no clock. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { NEWEST_EDITION } from '../../machines/editions.ts';
+import { hasCapability } from '../../src/core/store/capabilities.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
 import { defaultConfig } from '../../src/core/config.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
@@ -35,8 +37,7 @@ export interface OtherEnd {
 /** The configuration of the core, unless it is told otherwise. */
 export const worldConfig: CoreConfig = {
   domain: DOMAIN, ...defaultConfig, rooms: { domain: `rooms.${DOMAIN}` }, secret: 'what nobody outside this test knows',
-  offlineRanges: true,
-  postponesWait: true,
+  edition: NEWEST_EDITION,
 };
 
 interface Peer {
@@ -67,6 +68,8 @@ export class InProcess implements World {
   isStoreHeld = false;
   /** Replies about this account are kept back. */
   heldAccount: string | undefined;
+  /** Even a login's wait of 0 ms lasts until the test fires its timer. */
+  isLoginHeld = false;
   /** Passwords take until the store is released. */
   isHashingHeld = false;
   /** What is sent while this is set is never read: requests that wait for it to leave are not made. */
@@ -88,11 +91,12 @@ export class InProcess implements World {
     this.domain = options.config?.domain ?? DOMAIN;
     this.domains = { here: this.domain };
     this.#header = `<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="${this.domain}" version="1.0">`;
-    const defaults = options.config?.domain === undefined ? worldConfig : defaultConfig;
-    const config = { ...defaults, domain: DOMAIN, ...(options.store && { offlineRanges: false }), ...options.config };
-    const core = createCore(config, options.features ?? standardFeatures);
-    this.core = options.around?.(core) ?? core;
+    const defaults = options.config?.domain === undefined ? worldConfig : { ...defaultConfig, edition: NEWEST_EDITION };
     this.store = options.store ?? memoryStore();
+    const offlineRanges = hasCapability(this.store, 'offlineRanges');
+    const config = { ...defaults, domain: DOMAIN, offlineRanges, ...options.config };
+    const core = createCore(config, options.features ?? standardFeatures, this.store);
+    this.core = options.around?.(core) ?? core;
   }
 
   async account(name: string): Promise<void> {
@@ -198,6 +202,11 @@ export class InProcess implements World {
   fire(timer: string): void {
     this.timers.delete(timer);
     this.feed({ type: 'timer.fired', timer });
+  }
+
+  /** Lets the time pass for which the core remembers the early messages of clients without presence. */
+  endLogins(): void {
+    for (const timer of [...this.timers.keys()]) if (timer.includes('loginTimeout')) this.fire(timer);
   }
 
   feed(input: Input | AnyOrder): void {
@@ -307,6 +316,9 @@ export class InProcess implements World {
         break;
       case 'startTimer':
         this.timers.set(effect.timer, effect.delayMs);
+        // A login takes no time here, so its wait of two round trips is over at once.
+        if (effect.delayMs === 0 && effect.timer.includes('loginWait') && !this.isLoginHeld)
+          this.#later(() => this.timers.get(effect.timer) === 0 && this.fire(effect.timer));
         break;
       case 'cancelTimer':
         this.timers.delete(effect.timer);

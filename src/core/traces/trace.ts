@@ -108,7 +108,8 @@ function refuseNonFinite(key: string, value: unknown): unknown {
 /** Writes a whole trace.
  *  @throws TraceError as {@link encodeLine} does
  *  @example
- *  const header = sessionHeader({ config: { domain: 'capulet.lit', ...defaultConfig }, features: standardFeatures, keepBodies: false });
+ *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.7' } as const;
+ *  const header = sessionHeader({ config: config, features: standardFeatures, keepBodies: false });
  *  const text = encodeTrace({ header, steps: [{ step: 1, label: 's1 connects', transitions: [], shown: [] }] });
  *  text.endsWith('"label":"s1 connects","transitions":[],"shown":[]}\n'); // true */
 export function encodeTrace({ header, steps }: Trace): string {

@@ -1,6 +1,7 @@
 /** A whole server with its clients, in memory: stanzas, lines that break and come back, and a clock that stands still
  *  until it is told to go on. The same acts give the same way, so a step back is the way without its last act. Runs in
  *  the browser. Not here: how it is shown (page/views/play/play-server.js), the store, which is given. @module */
+import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import { parse } from 'ltx';
 import { defaultConfig, defaultFederation } from '../../core/config.ts';
 import type { CoreConfig } from '../../core/config.ts';
@@ -61,8 +62,7 @@ interface SimulatedClient {
 const configOf = ({ domain, network }: Site): CoreConfig => ({
   domain,
   ...defaultConfig,
-  offlineRanges: true,
-  postponesWait: true,
+  edition: NEWEST_EDITION,
   rooms: { domain: `rooms.${domain}` },
   secret: 'a sandbox on a page has nothing to hide',
   ...(network && { federation: defaultFederation }),
@@ -229,6 +229,8 @@ export class PlayServer {
     );
     await this.#settle();
     party.isBound = true;
+    // A login takes no time here, so its wait of two round trips is over at once.
+    await this.#wait(0);
     if (mayReturn) await this.#say(party, '<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
   }
 

@@ -220,7 +220,7 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
   });
 
   test('still gets with its presence what it has passed over at the former home (DESIGN D19)', async () => {
-    const { town, he } = await verona({ offlineRanges: true });
+    const { town, he } = await verona();
     const endWaits = async (): Promise<void> => {
       for (const timer of [...town.timers.keys()]) if (timer.includes(' wait ')) town.fire(timer);
       await town.rest();

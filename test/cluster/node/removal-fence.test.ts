@@ -12,7 +12,7 @@ const account = 'romeo@localhost' as BareJid;
 const features = [...standardFeatures, register()];
 
 /** Romeo's removal has passed Juliet's room, and waits for the store. */
-async function removing() {
+async function removing(config: { storesRemovals?: boolean } = {}) {
   let request: number | undefined;
   let outcome: 'store.replied' | 'store.failed' | undefined;
   function around(core: Core): Core {
@@ -32,7 +32,7 @@ async function removing() {
       },
     };
   }
-  const { world, juliet, romeo } = await apart({ config: { storesGroups: true }, features, around });
+  const { world, juliet, romeo } = await apart({ config, features, around });
   await say(juliet, founding());
   romeo.send(`<iq type="set" id="r"><query xmlns="${NS.register}"><remove/></query></iq>`);
   await world.settle();
@@ -51,8 +51,9 @@ async function removing() {
   };
 }
 
+// A failure ends only a removal that is not stored.
 test.each(['store.replied', 'store.failed'] as const)('the fence lasts as long as the removal: %s', async (answer) => {
-  const { world, juliet, appoint, check } = await removing();
+  const { world, juliet, appoint, check } = await removing({ storesRemovals: answer === 'store.replied' });
   await check();
   expect(await appoint()).toEqual(['conflict']);
   await say(juliet, `<presence to="${account}" type="subscribed"/>`);
@@ -72,10 +73,18 @@ test('what a home grants that has opened meanwhile is taken back', async () => {
 });
 
 test('the fence of a removal that has died with its home is lifted', async () => {
-  const { world, appoint, check } = await removing();
+  const { world, appoint, check } = await removing({ storesRemovals: false });
   world.give(world.shardOf(account), world.nodeOf(account));
   await world.settle();
   expect(await appoint()).toEqual(['conflict']);
   await check();
   expect(await appoint()).toEqual([]);
+});
+
+test.each(['the store fails', 'its home dies'])('a stored removal keeps its fence when %s', async (fault) => {
+  const { world, appoint, check } = await removing();
+  if (fault === 'its home dies') world.give(world.shardOf(account), world.nodeOf(account));
+  await world.settle();
+  await check(fault === 'the store fails' ? 'store.failed' : undefined);
+  expect(await appoint()).toEqual(['conflict']);
 });

@@ -173,6 +173,7 @@ describe('two servers of this project', () => {
     ]);
     expect(await heard(juliet)).toEqual(['message a']);
     expect(await heard(romeo)).toEqual([]);
+    for (const world of [here, there]) world.endLogins();
     expect([here, there].map(({ core }) => core.census())).toEqual([
       expect.objectContaining({ timers: 0, links: 0, peers: 0 }),
       expect.objectContaining({ timers: 0, links: 0, peers: 0 }),

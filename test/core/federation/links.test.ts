@@ -284,6 +284,7 @@ describe('links: what can\'t be carried goes back, once (RFC 6120 §8.3.3, THEOR
       expect(answer).toContain('remote-server-not-found');
     }
     expect(fates.filter(({ type }) => type === 'chat').map(({ id, fate }) => [id, fate])).toEqual([['1', 'bounced'], ['2', 'bounced']]);
+    here.endLogins();
     expect(here.core.census().timers).toBe(0);
   });
 

@@ -48,7 +48,7 @@ describe('messages that only a script has had', () => {
 
   test.each([
     ['are there for her within the time that they are kept', 29, ['stored', 'live']],
-    ['are gone after it', 31, []],
+    ['are gone after it, but for those that were stored', 31, ['stored']],
   ])('%s, which begins when the script has them', async (_what, days, expected) => {
     await begin();
     world.now += 100 * DAY;

@@ -429,6 +429,8 @@ describe('farewells: a room of this server (THEOREMS T2.c, DESIGN D5)', () => {
     const kate = await world.connect('kate', 'hall');
     kate.send('<iq type="get" id="1"><query xmlns="jabber:iq:roster"/></iq>');
     bianca.send(enter.replace('/kate', '/bianca'));
+    // An account's first presence to the rooms waits for the store, which is held below.
+    kate.send(`<presence to="${rooms}"/>`);
     await world.settle();
     bianca.send(`<iq type="set" id="2" to="hall@${rooms}"><query xmlns="http://jabber.org/protocol/muc#owner"><x xmlns="jabber:x:data" type="submit"/></query></iq>`);
     await world.settle();

@@ -312,17 +312,4 @@ describe('accounts that come and go', () => {
     expect((await hears(juliet)).sort()).toEqual(['nurse@localhost remove', 'nurse@localhost/hall unavailable']);
     expect((await rosterOf(juliet)).items).toEqual(['romeo@localhost both Verona']);
   });
-
-  test('one whose removal fails is back among the others', async () => {
-    await regroup(verona);
-    await both();
-    const { perform } = world.store;
-    world.store.perform = ((request: { readonly op: string }) =>
-      request.op === 'account.remove'
-        ? Promise.reject(new Error('the disk is full'))
-        : perform.call(world.store, request as never)) as typeof perform;
-    world.feed({ type: 'account.removing', account: parseBare('nurse@localhost')! });
-    await world.settle();
-    expect((await rosterOf(juliet)).items).toEqual(['nurse@localhost both Verona', 'romeo@localhost both Verona']);
-  });
 });

@@ -160,6 +160,8 @@ test('the removal of an account loads only the rooms that know it', async () => 
   await expire(venue);
   (await venue.client('romeo')).send(`<iq id="x" type="set"><query xmlns="${NS.register}"><remove/></query></iq>`);
   await venue.world.settle();
+  for (const pause = 'removal romeo@localhost'; venue.world.timers.has(pause); await venue.world.settle())
+    venue.world.fire(pause);
   expect([loaded(venue), requests(venue).includes('room.list')]).toEqual([['a', 'verona'], false]);
   expect(JSON.stringify(await venue.world.store.perform({ op: 'room.read', room: room as never }))).not.toMatch(
     'romeo',

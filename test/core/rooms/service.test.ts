@@ -147,6 +147,9 @@ describe('rooms: while one is being loaded', () => {
     const store = memoryStore();
     await persistentRoom((await world({ store })).juliet);
     const { world: inProcess, juliet, romeo } = await world({ store, limits: { waiting: 4 } });
+    // An account's first presence to the rooms waits for the store, which is held below.
+    for (const client of [juliet, romeo]) client.send('<presence to="rooms.localhost"/>');
+    for (const client of [juliet, romeo]) await all(client);
     inProcess.isStoreHeld = true;
     juliet.send(join_('Juliet'));
     for (const n of [1, 2, 3]) juliet.send(`<message id="m${n}" to="${room}" type="groupchat"><body>${n}</body></message>`);

@@ -65,7 +65,7 @@ export class Venue {
 
   constructor(config: Partial<CoreConfig> = {}, extensions: typeof features = []) {
     this.#features = [...features, ...extensions];
-    this.#config = { archive: {}, indexesRooms: true, indexesConversations: true, ...config };
+    this.#config = { archive: {}, ...config };
     this.world = new InProcess({ config: this.#config, features: this.#features });
   }
 

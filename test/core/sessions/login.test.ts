@@ -56,7 +56,7 @@ async function nextLogin(): Promise<string[]> {
 }
 
 beforeEach(async () => {
-  world = new InProcess({ config: { awaitsLogin: true, promptAcks: true, pipelinesAcks: true } });
+  world = new InProcess();
   for (const name of ['juliet', 'romeo']) await world.account(name);
   romeo = await world.connect('romeo', 'orchard');
   romeo.send('<presence/>');
@@ -72,6 +72,7 @@ describe('the wait', () => {
     [20_000, 3_000],
     [-5_000, 0],
   ])('after a round trip of %i ms takes %i ms', async (roundTripMs, waitMs) => {
+    world.isLoginHeld = true;
     await crossed(roundTripMs);
     expect(timers('loginWait').map(([, ms]) => ms)).toEqual([waitMs]);
   });

@@ -145,7 +145,7 @@ describe('a removed account', () => {
     expect(removals.map(({ outcome }) => outcome)).toEqual(['unknown', 'removed']);
   });
 
-  test('whose removal the store can not carry out is there, and can be removed again', async () => {
+  test('whose removal the store can not carry out stays locked, and can be removed again', async () => {
     const { perform } = world.store;
     let isFull = true;
     world.store.perform = (request) =>
@@ -154,7 +154,7 @@ describe('a removed account', () => {
         : (perform.call(world.store, request) as never);
     world.feed(remove);
     await world.settle();
-    expect((await world.connect('tybalt', 'again')).jid).toBe('tybalt@localhost/again');
+    await expect(world.connect('tybalt', 'again')).rejects.toThrow('could not bind');
     isFull = false;
     world.feed(remove);
     await world.settle();

@@ -94,6 +94,7 @@ describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
     expect([first.attrs['id'], first.getChild('delay')?.attrs['stamp']]).toEqual(['1', sentAt]);
     expect(await heardBy(desk)).toEqual(['message chat 2 late', 'message chat 3 late']);
     expect(await heardBy(romeo)).toEqual(['presence unavailable']);
+    world.endLogins();
     expect(world.core.census()).toMatchObject({ resources: 2, timers: 0 });
   });
 
@@ -182,7 +183,7 @@ describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
     ];
     await heardBy(phone);
     say('1');
-    expect(await heardBy(desk)).toEqual(['message chat 1']);
+    expect(await heardBy(desk)).toEqual(['message chat 1', 'r']);
     desk.send(`<a xmlns="${sm}" h="3"/>`);
     phone.drop();
     await world.settle();
@@ -237,12 +238,12 @@ describe('resumption: stored messages (XEP-0160)', () => {
     await storeTwo();
     const phone = await connect('phone');
     phone.send('<presence/>');
-    expect(await heardBy(phone)).toEqual(['presence', 'message chat 1 late', 'message chat 2 late']);
+    expect(await heardBy(phone)).toEqual(['presence', 'message chat 1 late', 'message chat 2 late', 'r']);
     phone.drop();
     expire();
     const desk = await connect('desk');
     desk.send('<presence/>');
-    expect(await heardBy(desk)).toEqual(['presence', 'message chat 1 late', 'message chat 2 late']);
+    expect(await heardBy(desk)).toEqual(['presence', 'message chat 1 late', 'message chat 2 late', 'r']);
     desk.send(`<a xmlns="${sm}" h="3"/>`);
     await world.settle();
     const tablet = await world.connect('juliet', 'tablet');
@@ -258,7 +259,7 @@ describe('resumption: stored messages (XEP-0160)', () => {
     phone.drop();
     say('3');
     const back = await resume(phone.id, 2);
-    expect(await heardBy(back)).toEqual(['resumed h=1', 'message chat 2 late', 'r', 'message chat 3']);
+    expect(await heardBy(back)).toEqual(['resumed h=1', 'message chat 2 late', 'r', 'message chat 3', 'r']);
   });
 });
 
@@ -393,9 +394,11 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     const phone = await connect('phone');
     say('1', phone.jid);
     await world.settle();
-    phone.send(`<a xmlns="${sm}" h="2"/>`);
+    // A count of 2 may include the result of the binding.
+    phone.send(`<a xmlns="${sm}" h="3"/>`);
     expect(await heardBy(phone)).toEqual([
       'message chat 1',
+      'r',
       'a h=0',
       'error undefined-condition+handled-count-too-high',
       'closed',
@@ -412,6 +415,7 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     for (const timer of timersOf('ack')) world.fire(timer);
     expect(await heardBy(phone)).toEqual(['message chat 1', 'r']);
     phone.send(`<a xmlns="${sm}" h="1"/>`);
+    for (const timer of timersOf('short-count')) world.fire(timer);
     const ping = (await phone.next()) as Element;
     phone.send(`<iq type="result" id="${ping.attrs['id']}" to="localhost"/>`);
     phone.close();
@@ -450,7 +454,7 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     world.fire(timer);
     expect(await heardBy(phone)).toEqual(['a h=1']);
     await world.releaseStore();
-    expect(await heardBy(phone)).toEqual(['message error 1', 'a h=2']);
+    expect(await heardBy(phone)).toEqual(['message error 1', 'r', 'a h=2']);
   });
 
   test('what nobody acknowledges has an end', async () => {
@@ -460,6 +464,7 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     phone.drop();
     for (let id = 0; id < 12; id += 1) say(String(id), phone.jid);
     await world.settle();
+    world.endLogins();
     expect(world.core.census()).toMatchObject({ resources: 1, timers: 0 });
     const desk = await world.connect('juliet', 'desk');
     desk.send('<presence/>');
@@ -534,12 +539,7 @@ test('resumption: a new password ends the sessions of those who are away, too (R
   expect((await heardBy(await resume(phone.id, 0)))[0]).toContain('failed item-not-found');
 });
 
-describe('with promptAcks, no timer stands between a message and its receipt (XEP-0198 §4)', () => {
-  beforeEach(async () => {
-    await world.dispose();
-    await start({ promptAcks: true });
-  });
-
+describe('no timer stands between a message and its receipt (XEP-0198 §4)', () => {
   test('one request follows a page of stored messages, and a short visit repeats none', async () => {
     const ids = Array.from({ length: 25 }, (_, index) => `m${index}`);
     for (const id of ids) say(id);
@@ -554,12 +554,12 @@ describe('with promptAcks, no timer stands between a message and its receipt (XE
     expect(await heardBy(again)).toEqual(['presence']);
   });
 
-  test('the first message brings a request, and its answer brings one for all that came meanwhile', async () => {
+  test('each message brings a request, so an answer needs no further one', async () => {
     const juliet = await connect('balcony');
     for (const id of ['a', 'b', 'c']) say(id);
-    expect(await heardBy(juliet)).toEqual(['message chat a', 'r', 'message chat b', 'message chat c']);
+    expect(await heardBy(juliet)).toEqual(['message chat a', 'r', 'message chat b', 'r', 'message chat c', 'r']);
     juliet.send(`<a xmlns="${sm}" h="1"/>`);
-    expect(await heardBy(juliet)).toEqual(['r']);
+    expect(await heardBy(juliet)).toEqual([]);
     juliet.send(`<a xmlns="${sm}" h="3"/>`);
     expect([await heardBy(juliet), timersOf('ack')]).toEqual([[], []]);
   });

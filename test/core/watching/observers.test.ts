@@ -84,6 +84,7 @@ test('a message that is archived and stored in one request has its decision too'
 });
 
 test('standing: every stream with its full JID and the states of its machines', () => {
+  world.endLogins();
   expect(world.core.standing()).toEqual([{
     stream: expect.any(String), jid: 'romeo@localhost/orchard', openedAt: expect.any(Number),
     states: { stream: 'bound', session: 'connected', presence: 'connected', roster: 'connected', route: 'open', delivery: 'live' },

@@ -43,6 +43,9 @@ beforeEach(async () => {
   nurse = await world.connect('nurse', 'hall');
   juliet.send(`${join('Juliet')}<iq id="c" type="set" to="${room}"><query xmlns="${muc}#owner"><x xmlns="jabber:x:data" type="submit"/></query></iq>`);
   await heard(juliet);
+  // An account's first presence to the rooms waits for the store. From here on, Romeo enters within one step.
+  romeo.send('<presence to="rooms.localhost"/>');
+  await heard(romeo);
 });
 afterEach(() => world.dispose());
 
