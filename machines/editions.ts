@@ -16,6 +16,7 @@ export const NEWEST_EDITION: Edition = '0.7';
 export const editions = {
   '0.7': {
     account: { storeRanges: true, window: 100, queueLimit: 10_000 },
+    accounts: { storeTimeout: 10_000, storeAttempts: 5, storeConcurrency: 64 },
     hub: { roomLogs: true },
     core: {
       keepsStored: true,

@@ -3,9 +3,17 @@
  *  (`waystate/core`). @module waystate/machines */
 export { createAccounts } from '../src/account-host/accounts.ts';
 export type {
-  Accounts, AccountsEffect, AccountsEvent, AccountsOptions, AccountsRecord, AccountsStore,
+  Accounts, AccountsEffect, AccountsEvent, AccountsHost, AccountsOptions, AccountsRecord, AccountsStore,
 } from '../src/account-host/api.ts';
 export type { Edition } from './editions.ts';
+export { memoryAccountsStore } from '../src/account-host/stores/memory.ts';
+export type { AccountsStoreOptions, SqlAccountsStoreOptions } from '../src/account-host/stores/options.ts';
+export { postgresAccountsStore } from '../src/account-host/stores/postgres.ts';
+export type { PostgresConnection } from '../src/account-host/stores/postgres.ts';
+export { sqliteAccountsStore } from '../src/account-host/stores/sqlite.ts';
+export type { SqliteConnection } from '../src/account-host/stores/sqlite.ts';
+export { createStreamManagement } from '../src/account-host/stream-management.ts';
+export type { StreamManagement, StreamManagementOptions } from '../src/account-host/stream-management.ts';
 export { initialAccount, stepAccount } from './account/step.ts';
 export type {
   AccountEffect, AccountEvent, AccountOptions, AccountSession, AccountSettings, AccountState, AccountStep,

@@ -18,6 +18,7 @@ export type { ServerCheckOptions, ServerReportOptions } from './server/check.ts'
 export type { ServerPart, ServerReport } from './server/report.ts';
 export { webSocketServer } from './server/web-socket.ts';
 export type { WebSocketServerOptions } from './server/web-socket.ts';
+export { checkAccountsStore } from './store/accounts-contract.ts';
 export { checkStore } from './store/check.ts';
 export type { StoreCheckOptions, StoreCheckFailure, StoreVerdict } from './store/check.ts';
 export type { Awaitable, ServerOffers, TestedClient, TestedServer } from './server/tested-server.ts';

@@ -4,8 +4,9 @@
  *  Run `node xmpp-server.ts 5280 messages.sqlite`, and log in as juliet, romeo or nurse with "secret". @module */
 import type { DatabaseSync } from 'node:sqlite';
 import { Element, parse } from 'ltx';
-import { createAccounts, hearsPresence, inspectResource } from 'waystate/machines';
-import type { Accounts, AccountsEffect, AccountsRecord, AccountsStore, ResourceObserver } from 'waystate/machines';
+import { createAccounts, createStreamManagement, sqliteAccountsStore } from 'waystate/machines';
+import { hearsPresence, inspectResource } from 'waystate/machines';
+import type { Accounts, AccountsEffect, AccountsStore, ResourceObserver, StreamManagement } from 'waystate/machines';
 import { WebSocketServer, type WebSocket } from 'ws';
 
 const NS = 'urn:ietf:params:xml:ns:xmpp';
@@ -16,7 +17,7 @@ const MUC = 'http://jabber.org/protocol/muc#user';
 const ROOM_DELAY_MS = 200;
 /** This room never says goodbye, so the server must say it. */
 const SILENT_ROOM = 'tomb@rooms.localhost';
-const limits = { stored: 1_000, asideMs: 30 * 86_400_000, queue: 2_000, rooms: 100, tags: 1_000 };
+const limits = { rooms: 100, tags: 1_000 };
 
 type Inspect = Parameters<typeof inspectResource>[1];
 type Message = { readonly xml: string; readonly acceptedAt: number };
@@ -25,20 +26,15 @@ interface Session {
   readonly id: string;
   readonly jid: string;
   readonly user: string;
+  readonly stream: StreamManagement;
   readonly observer: ResourceObserver | undefined;
   /** Its address in each room, and the users to whom it has sent presence. */
   readonly occupants: Map<string, string>;
   readonly told: Set<string>;
   socket: WebSocket;
-  /** The socket over which the client asks to resume. */
-  nextSocket?: WebSocket;
   presence?: Element | undefined;
   /** Why the server ends the stream. */
   error?: StreamError;
-  /** What waits until the client's earlier messages are safe: counting its stanzas, and answering `<r/>`. */
-  readonly pending: { isSafe: boolean; readonly run: () => unknown }[];
-  /** XEP-0198: how many stanzas each side has handled, and those that the client has not acknowledged. */
-  acks?: { handled: number; acknowledged: number; readonly queue: { xml: string; number: number | undefined }[] };
 }
 type StreamError = readonly [condition: string, text: string];
 
@@ -65,7 +61,7 @@ function sessionsAt(jid: string): Session[] {
 
 function start(store: AccountsStore<Message>): Promise<void> {
   const observerOf = (user: string, id: string) => users.get(user)?.get(id)?.observer;
-  accounts = createAccounts({ store, perform, observerOf });
+  accounts = createAccounts({ edition: '0.7', store, perform, observerOf });
   return accounts.start();
 }
 
@@ -110,12 +106,8 @@ function performFor(session: Session, effect: Extract<Effect, { session: string 
     case 'speakForRoom':
       return write(session, occupantPresence(occupants.get(effect.room) ?? effect.room, 'unavailable', '110', '333'));
     case 'requestAck':
-      return session.socket.send(`<r xmlns="${SM}"/>`);
     case 'deliverQueue':
-      close(session.socket, ['conflict', 'The session is resumed elsewhere']);
-      session.socket = session.nextSocket as WebSocket;
-      session.socket.send(`<resumed xmlns="${SM}" previd="${session.id}" h="${session.acks?.handled}"/>`);
-      return session.acks?.queue.forEach(({ xml }) => session.socket.send(xml));
+      return session.stream.perform(effect.type);
     case 'reportOverflow':
       return (session.error = ['resource-constraint', 'Too many messages wait for this client']);
     case 'closeRoute':
@@ -128,73 +120,27 @@ function performFor(session: Session, effect: Extract<Effect, { session: string 
   }
 }
 
-// The store. Each call is one transaction.
-
-export function sqliteStore(database: DatabaseSync): AccountsStore<Message> {
-  database.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
-    CREATE TABLE IF NOT EXISTS stored (sequence INTEGER PRIMARY KEY AUTOINCREMENT, user, message, had, expires);
-    CREATE INDEX IF NOT EXISTS of_user ON stored (user);
-    CREATE TABLE IF NOT EXISTS saved (user, key, text, PRIMARY KEY (user, key))`);
-  const query = <Row>(sql: string, ...values: (string | number | null)[]) =>
-    database.prepare(sql).all(...values) as Row[];
-  function transaction<Item, Result>(items: readonly Item[], change: (item: Item) => Result): Result[] {
-    database.exec('BEGIN');
-    try {
-      const results = items.map(change);
-      return (database.exec('COMMIT'), results);
-    } catch (error) {
-      database.exec('ROLLBACK');
-      throw error;
-    }
-  }
-  /** Only the newest of what is set aside stay. */
-  const trim = `DELETE FROM stored WHERE sequence IN (SELECT sequence FROM stored WHERE user = ? AND had IS NOT NULL
-    ORDER BY sequence DESC LIMIT -1 OFFSET ${limits.stored})`;
-  const within = 'WHERE user = ? AND sequence > ? AND sequence <= ?';
-  return {
-    append(user, messages) {
-      query(trim, user);
-      const [row] = query<{ count: number }>('SELECT count(*) count FROM stored WHERE user = ? AND had IS NULL', user);
-      let count = row?.count ?? 0;
-      return transaction(messages, ({ message, had }) => {
-        if (!had && (count += 1) > limits.stored) return false;
-        const aside = had ? [JSON.stringify(had), Date.now() + limits.asideMs] : [null, null];
-        query('INSERT INTO stored VALUES (NULL, ?, ?, ?, ?)', user, JSON.stringify(message), ...aside);
-        return true;
-      });
-    },
-    load(user, after, limit) {
-      if (after === 0) query('DELETE FROM stored WHERE user = ? AND expires <= ?', user, Date.now());
-      const page = 'SELECT * FROM stored WHERE user = ? AND sequence > ? ORDER BY sequence LIMIT ?';
-      return query<{ sequence: number; message: string; had: string | null }>(page, user, after, limit).map(
-        ({ sequence, message, had }) => ({ sequence, message: JSON.parse(message), had: had && JSON.parse(had) }),
-      );
-    },
-    delete: (user, ranges) =>
-      transaction(ranges, ({ after, upTo }) => query(`DELETE FROM stored ${within}`, user, after, upTo)),
-    setAside(user, ranges, resource) {
-      const add = `UPDATE stored SET had = json_insert(coalesce(had, '[]'), '$[#]', ?) ${within}
-        AND ? NOT IN (SELECT value FROM json_each(had))`;
-      transaction(ranges, ({ after, upTo }) => query(add, resource, user, after, upTo, resource));
-    },
-    save: (user, records) =>
-      transaction(records, ({ key, text }) => {
-        if (text === undefined) query('DELETE FROM saved WHERE user = ? AND key = ?', user, key);
-        else query('REPLACE INTO saved VALUES (?, ?, ?)', user, key, text);
-      }),
-    restore: () => query<AccountsRecord>('SELECT * FROM saved'),
-  };
+/** @param number that of a `write` effect */
+function write(session: Session, stanza: Element, changes = {}, number?: number): void {
+  session.stream.write(copy(stanza, changes).toString(), number);
 }
+
+const writeTo = (to: string, stanza: Element): void => sessionsAt(to).forEach((each) => write(each, stanza, { to }));
 
 // Stanzas become events.
 
 function receive(session: Session, stanza: Element): unknown {
-  const { id, user, occupants, acks } = session;
+  const { id, user, occupants, stream } = session;
   const { to, type } = stanza.attrs;
-  const onSafe = inOrder(session, () => acks && (acks.handled = (acks.handled + 1) >>> 0));
+  const onSafe = stream.accept();
+  // Messages wait for the end of a login. Presence without an address ends it by its own event, with its priority.
+  const isSession = stanza.is('iq') && stanza.getChild('session', `${NS}-session`) !== undefined;
+  if (!stanza.is('presence') || to !== undefined)
+    accounts.send(user, { type: isSession ? 'session.requested' : 'element.received', session: id });
   if (stanza.is('message') && !isRoom(to)) return routeMessage(stanza, onSafe);
   onSafe();
   if (stanza.is('message')) return setTimeout(hostRoom, ROOM_DELAY_MS, stanza);
+  if (isSession) return write(session, new Element('iq', { type: 'result', id: stanza.attrs.id }));
   if (stanza.is('iq')) {
     const isRequest = (type === 'get' || type === 'set') && !stanza.getChild('ping', 'urn:xmpp:ping');
     if (isRequest) accounts.send(user, { type: 'request.received', session: id });
@@ -256,65 +202,6 @@ function bounce(stanza: Element): void {
   else writeTo(from, errorFor(stanza, 'service-unavailable'));
 }
 
-// Stream management (XEP-0198). The server counts stanzas, and tells the machines which messages have arrived.
-
-/** @param number that of a `write` effect */
-function write(session: Session, stanza: Element, changes = {}, number?: number): void {
-  const xml = copy(stanza, changes).toString();
-  session.socket.send(xml);
-  const length = session.acks?.queue.push({ xml, number });
-  // The machines ask for acknowledgements of messages, and limit those. Presence and iq fill the queue too.
-  if (length === limits.queue / 2) session.socket.send(`<r xmlns="${SM}"/>`);
-  if (length === limits.queue) end(session, ['resource-constraint', 'Acknowledge your stanzas']);
-}
-
-const writeTo = (to: string, stanza: Element): void => sessionsAt(to).forEach((each) => write(each, stanza, { to }));
-
-/** @returns what to call when `run` may be done. It is done once all before it are. */
-function inOrder({ pending }: Session, run: () => unknown): () => void {
-  const own = { isSafe: false, run };
-  pending.push(own);
-  return () => {
-    own.isSafe = true;
-    while (pending[0]?.isSafe) pending.shift()?.run();
-  };
-}
-
-function manage(session: Session, element: Element): unknown {
-  const { id, user, socket, acks } = session;
-  if (element.is('r') && acks) return inOrder(session, () => socket.send(`<a xmlns="${SM}" h="${acks.handled}"/>`))();
-  if (element.is('a') && acks) return acknowledge(session, element);
-  if (!element.is('enable') || acks) return socket.send(failed('unexpected-request'));
-  const isResumable = ['true', '1'].includes(element.attrs.resume ?? '');
-  socket.send(`<enabled xmlns="${SM}"${isResumable ? ` id="${id}" resume="true"` : ''}/>`);
-  session.acks = { handled: 0, acknowledged: 0, queue: [] };
-  return accounts.send(user, { type: isResumable ? 'resumption.enabled' : 'acks.enabled', session: id });
-}
-
-function acknowledge({ id, user, acks }: Session, { attrs: { h = '' } }: Element): void {
-  if (acks === undefined) return;
-  const count = (Number(h) - acks.acknowledged) >>> 0; // Counts wrap at 2³².
-  if (!/^\d{1,10}$/.test(h) || count > acks.queue.length)
-    throw new Error(`h must be from ${acks.acknowledged} to ${acks.acknowledged + acks.queue.length}`);
-  acks.acknowledged = Number(h);
-  const upTo = acks.queue.splice(0, count).findLast(({ number }) => number !== undefined)?.number;
-  if (upTo !== undefined) accounts.send(user, { type: 'messages.received', session: id, upTo });
-}
-
-function resume(socket: WebSocket, user: string, request: Element): Session | undefined {
-  const session = users.get(user)?.get(request.attrs.previd ?? '');
-  if (session !== undefined) {
-    acknowledge(session, request);
-    // The client sends again what `<resumed/>` doesn't count, so that must not be counted later.
-    session.pending.length = 0;
-    session.nextSocket = socket;
-    if (accounts.send(user, { type: 'session.resumed', session: session.id })) return session;
-  }
-  return void socket.send(failed('item-not-found'));
-}
-
-const failed = (condition: string): string => `<failed xmlns="${SM}"><${condition} xmlns="${NS}-stanzas"/></failed>`;
-
 // The rooms (XEP-0045). Everything reaches them late.
 
 /** The full JID behind each address in a room, such as garden@rooms.localhost/Juliet. */
@@ -351,23 +238,40 @@ function occupantPresence(from: string, type?: string, ...codes: string[]): Elem
 
 // Sockets and logins (RFC 6120).
 
-function bind(socket: WebSocket, user: string, request: Element, inspect?: Inspect): Session {
+function bind(socket: WebSocket, user: string, request: Element, roundTripMs: number, inspect?: Inspect): Session {
   const id = crypto.randomUUID();
   const resource = request.getChild('bind')?.getChildText('resource') || crypto.randomUUID();
   const jid = `${user}/${resource}`;
   for (const former of sessionsAt(jid)) former.error ??= ['conflict', 'Another login has taken this resource'];
   const observer = inspect && inspectResource(jid, inspect);
-  const session: Session = { id, jid, user, socket, observer, occupants: new Map(), told: new Set(), pending: [] };
+  const stream = createStreamManagement({
+    session: id,
+    write: (xml) => session.socket.send(xml),
+    send: (event) => accounts.send(user, event),
+    onOverflow: () => end(session, ['resource-constraint', 'Acknowledge your stanzas']),
+  });
+  const session: Session = { id, jid, user, socket, stream, observer, occupants: new Map(), told: new Set() };
   users.get(user)?.set(id, session);
   const result = new Element('iq', { type: 'result', id: request.attrs.id });
   write(session, result.c('bind', `${NS}-bind`).c('jid').t(jid).root());
-  accounts.send(user, { type: 'resource.bound', session: id, resource });
+  accounts.send(user, { type: 'resource.bound', session: id, resource, roundTripMs });
   return session;
 }
 
-/** Ends a session in order. Its socket stays open until `closeRoute`. */
+function resume(socket: WebSocket, user: string, { attrs: { previd = '', h } }: Element): Session | undefined {
+  const session = users.get(user)?.get(previd);
+  const isResumed = session?.stream.resume(h, () => {
+    close(session.socket, ['conflict', 'The session is resumed elsewhere']);
+    session.socket = socket;
+  });
+  if (isResumed) return session;
+  return void socket.send(`<failed xmlns="${SM}"><item-not-found xmlns="${NS}-stanzas"/></failed>`);
+}
+
+/** Ends a session in order, for an error or at the client's closing tag. Its socket stays open until `closeRoute`. */
 function end(session: Session, error?: StreamError): void {
   if (error) session.error ??= error;
+  else accounts.send(session.user, { type: 'close.received', session: session.id });
   accounts.send(session.user, { type: 'stream.ended', session: session.id });
 }
 
@@ -383,24 +287,27 @@ function close(socket: WebSocket, error?: StreamError): void {
 function accept(socket: WebSocket, inspect?: Inspect): void {
   let account: string | undefined;
   let session: Session | undefined;
+  let featuresAt = Date.now();
   const negotiate = (element: Element): void => {
     if (element.is('open')) {
       const plain = `<mechanisms xmlns="${NS}-sasl"><mechanism>PLAIN</mechanism></mechanisms>`;
       const features = account === undefined ? plain : `<bind xmlns="${NS}-bind"/><sm xmlns="${SM}"/>`;
       socket.send(`<open xmlns="${NS}-framing" from="localhost" id="${crypto.randomUUID()}" version="1.0"/>`);
       socket.send(`<stream:features xmlns:stream="${STREAMS}">${features}</stream:features>`);
+      featuresAt = Date.now();
     } else if (element.is('auth') && account === undefined) {
       const [, name, password] = atob(element.getText()).split('\0');
       if (users.has(`${name}@localhost`) && password === 'secret') account = `${name}@localhost`;
       const failure = `<failure xmlns="${NS}-sasl"><not-authorized/></failure>`;
       socket.send(account ? `<success xmlns="${NS}-sasl"/>` : failure);
-    } else if (account && element.getChild('bind')) session = bind(socket, account, element, inspect);
+    } else if (account && element.getChild('bind'))
+      session = bind(socket, account, element, Math.max(0, Date.now() - featuresAt), inspect);
     else if (account && element.is('resume', SM)) session = resume(socket, account, element);
     else close(socket, element.is('close') ? undefined : ['not-authorized', 'Log in and bind a resource first']);
   };
   const take = (session: Session, element: Element): unknown => {
     if (element.is('close')) return end(session);
-    if (element.attrs.xmlns === SM) return manage(session, element);
+    if (element.attrs.xmlns === SM) return session.stream.receive(element.name, element.attrs);
     if (!['message', 'presence', 'iq'].includes(element.name))
       return end(session, ['unsupported-stanza-type', `<${element.name}/> is not a stanza`]);
     return receive(session, copy(element, { from: session.jid }));
@@ -423,6 +330,11 @@ function accept(socket: WebSocket, inspect?: Inspect): void {
     if (session?.socket === socket) accounts.send(session.user, { type: 'stream.lost', session: session.id });
   });
   socket.on('error', () => socket.terminate());
+}
+
+export function sqliteStore(database: DatabaseSync): AccountsStore<Message> {
+  database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL');
+  return sqliteAccountsStore(database, { tablePrefix: '' });
 }
 
 // Bun has SQLite under another name.

@@ -45,7 +45,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/console', 'src/inspector/http', 'src/runtime', 'src/core', 'machines', 'src/node-http.ts', 'src/version.ts'],
   // The page is a client of the operations, and takes only their types.
   ['src/console/page', 'src/server/operations', 'src/server/calls/schema.ts', 'src/server/calls/page.ts'],
-  ['src/machine-formats', 'src/core', 'machines'],
+  ['src/machine-formats', 'src/core', 'machines', 'src/version.ts'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/import-export', 'src/core', 'src/runtime/sasl', 'src/runtime/saved-text.ts', 'machines'],
   ['src/build', 'src/server/processes/built.ts', 'src/server/operations', 'src/config/config-schema.ts',

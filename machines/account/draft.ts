@@ -94,13 +94,8 @@ export class AccountDraft extends EffectCollector {
   }
 
   #accept(event: EventOf<'message.accepted'>): true {
-    const [{ account }, { message, from, resource, isStorable: isLasting = true }] = [this, event];
-    const type = messageTypeOf(event.messageType);
-    // Its sender may have left, and would take the message for delivered (DESIGN D7).
-    const isReturned = type === 'error' && event.isReturned === true;
-    const routingType = isReturned ? 'chat' : type;
-    const isStorable = isLasting && (routingType === 'chat' || routingType === 'normal');
-    const traits = { isStorable, isForTheMoment: !isStorable, routingType, ...(isReturned && { isReturned }) };
+    const [{ account }, { message, from, resource }] = [this, event];
+    const [type, traits] = [messageTypeOf(event.messageType), traitsOf(event)];
     const arrival = { resource: resource || undefined, senders: sendersOf({ from, type }), traits };
     const entry = account.inbox.add(new MessageEntry(account, account.inbox.nextPosition(), message, arrival));
     acceptMessage(this, entry, message);
@@ -170,6 +165,17 @@ export class AccountDraft extends EffectCollector {
   #advance(session: SessionRecord | undefined, event: SessionStepEvent): boolean {
     return session !== undefined && advanceSession(this, session, event) === true;
   }
+}
+
+/** How an accepted message is routed, and whether it is ever stored. */
+export function traitsOf(event: EventOf<'message.accepted'>): MessageEntry['traits'] {
+  const { isStorable: isLasting = true } = event;
+  const type = messageTypeOf(event.messageType);
+  // Its sender may have left, and would take the message for delivered (DESIGN D7).
+  const isReturned = type === 'error' && event.isReturned === true;
+  const routingType = isReturned ? 'chat' : type;
+  const isStorable = isLasting && (routingType === 'chat' || routingType === 'normal');
+  return { isStorable, isForTheMoment: !isStorable, routingType, ...(isReturned && { isReturned }) };
 }
 
 function pageOf(event: EventOf<`store.${string}`>) {

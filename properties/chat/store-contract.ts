@@ -11,7 +11,7 @@ export interface HubStoreFailure {
 }
 
 /** Gives what the store has answered, and what it should have. */
-type Rule = (store: HubStore) => Promise<readonly [actual: unknown, expected: unknown]>;
+export type StoreRule<Store> = (store: Store) => Promise<readonly [actual: unknown, expected: unknown]>;
 
 const messageOf = (id: string): HubStoredMessage => ({ id, json: JSON.stringify({ message: id }) });
 const idsOf = async (store: HubStore, user: string): Promise<string[]> =>
@@ -25,9 +25,19 @@ async function addAll(store: HubStore, user: string, ids: readonly string[], lim
 }
 
 /** Names that databases tend to take for each other, to cut, or to read as a pattern. */
-const NAMES = ['romeo', 'Romeo', 'romeo ', 'roméo', 'rom%', `o'"\\`, '__proto__', '🙂'.repeat(128), '🙃'.repeat(128)];
+export const NAMES = [
+  'romeo',
+  'Romeo',
+  'romeo ',
+  'roméo',
+  'rom%',
+  `o'"\\`,
+  '__proto__',
+  '🙂'.repeat(128),
+  '🙃'.repeat(128),
+];
 
-const rules: Readonly<Record<string, Rule>> = {
+const rules: Readonly<Record<string, StoreRule<HubStore>>> = {
   async 'an unknown user has no state and no messages'(store) {
     const { state, messages } = await store.load('nobody');
     return [
@@ -186,6 +196,14 @@ const shortened = (value: unknown): string => JSON.stringify(value).replace(/^(.
  *  import { createMemoryHubStore } from 'waystate/machines';
  *  await checkHubStore(() => createMemoryHubStore()); // [] */
 export async function checkHubStore(makeStore: () => Awaitable<HubStore>): Promise<HubStoreFailure[]> {
+  return brokenRules(rules, makeStore);
+}
+
+/** Runs each rule on a new store. */
+export async function brokenRules<Store>(
+  rules: Readonly<Record<string, StoreRule<Store>>>,
+  makeStore: () => Awaitable<Store>,
+): Promise<HubStoreFailure[]> {
   const failures: HubStoreFailure[] = [];
   for (const [rule, run] of Object.entries(rules)) {
     const store = await makeStore();

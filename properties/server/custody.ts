@@ -181,6 +181,19 @@ export function custodyFault(run: PlayedRun): string | undefined {
   return faults[0] ?? disordered(facts);
 }
 
+/** D19: a client that has logged out in order doesn't get the same message at a later login without presence. */
+export function repetitionFault(run: PlayedRun): string | undefined {
+  const facts = factsOf(run);
+  for (const { id, readings } of facts.messages) {
+    const readers = readings.map((reading) => readerOf(facts, reading));
+    const again = readers.find(
+      ({ jid, hasBeenAvailable }, at) => !hasBeenAvailable && readers.slice(0, at).some((each) => each.jid === jid),
+    );
+    if (again !== undefined) return `${again.jid} logs in again without presence, and gets message ${id} once more`;
+  }
+  return undefined;
+}
+
 /** How many messages were heard only after the act that sent them. */
 export const lateMessages = (run: PlayedRun): number =>
   factsOf(run).messages.filter(({ sent, readings }) => readings.some(({ moment }) => moment > sent)).length;

@@ -6,7 +6,7 @@ import { jidOf, racing } from '../arbitrary/history.ts';
 import type { Act, Actor, AnyDeed, Deed, History } from '../arbitrary/history.ts';
 import type { Theorem } from '../theorem.ts';
 import { isAway } from './client.ts';
-import { custodyFault, lateMessages } from './custody.ts';
+import { custodyFault, lateMessages, repetitionFault } from './custody.ts';
 import { sessionFault } from './ends.ts';
 import { answersIn, checkedRoom } from './optional.ts';
 import type { Moment, PlayedRun } from './play.ts';
@@ -74,11 +74,13 @@ interface Subject extends Omit<PlayedTheorem, 'given' | 'bounds' | 'fault' | 'wi
   /** What a resource does in the random histories, beside presence and messages. An act may stand twice. */
   readonly acts: (resource: typeof a) => readonly Act[];
   readonly witness: (run: PlayedRun) => number;
+  /** A rule beside those that all share. */
+  readonly ownFault?: (run: PlayedRun) => string | undefined;
 }
 
 const STEPS = 20;
 
-function theoremOf({ start = [], acts, examples, witness, ...words }: Subject): PlayedTheorem {
+function theoremOf({ start = [], acts, examples, witness, ownFault, ...words }: Subject): PlayedTheorem {
   const own = (each: typeof a): Act[] => [each.show, each.show, each.withdraw, each.close, each.mail, ...acts(each)];
   const step = fc.constantFrom(write, write, write, write, write, ...own(a), ...own(a), ...own(b));
   const begin = (history: History): History => [romeo.logIn, ...start, ...history];
@@ -87,7 +89,7 @@ function theoremOf({ start = [], acts, examples, witness, ...words }: Subject): 
     bounds: `1 sender, 1 recipient with 2 resources, ${STEPS} steps that don't race, chat messages`,
     examples: examples.map(begin),
     given: fc.array(step, { minLength: 1, maxLength: STEPS, size: 'max' }).map(begin),
-    fault: (run) => sessionFault(run as PlayedRun) ?? custodyFault(run as PlayedRun),
+    fault: (run) => sessionFault(run as PlayedRun) ?? custodyFault(run as PlayedRun) ?? ownFault?.(run as PlayedRun),
     witness: (run) => witness(run as PlayedRun),
   };
 }
@@ -119,6 +121,27 @@ export const storedMessages = theoremOf({
   ],
   premise: 'The server stores a message, and delivers it later.',
   witness: lateMessages,
+});
+
+export const onceWithoutPresence = theoremOf({
+  name: 'a client without presence gets each stored message once',
+  statement:
+    'The store marks exactly the messages that a client without presence has had. That client gets none of them at '
+    + 'its next login, and no client misses another message for it.',
+  formula: '□ (out(r, m) ∧ ¬available(r′) ∧ name(r′) = name(r) ⇒ □ ¬out(r′, m))',
+  spec: ['DESIGN D10', 'DESIGN D19', 'DESIGN D20'],
+  acts: ({ logIn, close, optOut }) => [logIn, close, optOut, wait],
+  examples: [
+    [write, a.logIn, wait, a.close, write, a.logIn, wait],
+    [a.logIn, write, a.close, write, a.logIn, wait],
+    // The second client's receipt is for a range that leaves the first message out.
+    [write, a.logIn, wait, a.close, write, b.logIn, wait, b.show],
+    // The session reads on behind a message that is gone, so it would miss one with the same sequence.
+    [write, a.logIn, a.show, a.optOut, write, a.show],
+  ],
+  premise: 'The server stores a message, and delivers it later.',
+  witness: lateMessages,
+  ownFault: repetitionFault,
 });
 
 export const invisibility = (room: string | undefined): PlayedTheorem =>

@@ -2,6 +2,7 @@
 import type { Theorem, Verdict } from '../theorem.ts';
 import {
   invisibility,
+  onceWithoutPresence,
   plainExample,
   replacement,
   restarts,
@@ -56,11 +57,12 @@ export function partsOf(
   const room = rooms.room === undefined ? undefined : checkedRoom(rooms.room);
   const lacks = (name: string): string => `the adapter has no ${name}`;
   const resumption = server.connectUnbound === undefined ? lacks('connectUnbound') : [streamManagement(replaces)];
+  const stored = server.offers?.setsAside === true ? [storedMessages, onceWithoutPresence] : [storedMessages];
   return new Map<ServerPart, readonly Theorem[] | string>([
     ['messages and presence', basics.map((theorem) => ({ ...theorem, examples: [plainExample] }))],
     ['own presence', [ownPresence]],
     ['a room', room === undefined ? lacks('offers.room') : [roomGoodbye(room)]],
-    ['stored messages', offlineWaitMs === undefined ? lacks('offers.offlineWaitMs') : [storedMessages]],
+    ['stored messages', offlineWaitMs === undefined ? lacks('offers.offlineWaitMs') : stored],
     ['invisibility', canHide ? [invisibility(room)] : 'the server accepts neither XEP-0186 nor a privacy list'],
     ['a replaced resource', replaces ? [replacement(room)] : lacks('offers.replacement')],
     ['stream management', resumptionMs === undefined ? lacks('offers.resumptionMs') : resumption],

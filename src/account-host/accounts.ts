@@ -2,16 +2,20 @@
  *  here: one user (user.ts). @module */
 import { initialAccount } from '../../machines/account/step.ts';
 import { checkEvent } from '../../machines/account/validation.ts';
+import { defaultsOf } from '../../machines/editions.ts';
 import { StepQueue } from '../../machines/engine/queue.ts';
 import { embedderTable } from '../../machines/resource/rules.ts';
 import { saveResource } from '../../machines/resource/saved.ts';
 import { report, systemClock } from '../hub/platform.ts';
-import type { Accounts, AccountsEvent, AccountsOptions, AccountsRecord } from './api.ts';
-import { keyOf, savedIn, textOf } from './journal.ts';
-import type { Acceptance } from './journal.ts';
+import type { AccountsEvent, AccountsHost, AccountsOptions, AccountsRecord } from './api.ts';
+import { CallLimit } from './call-limit.ts';
+import { savedIn, textOf } from './journal.ts';
+import type { Acceptance, SavedMessage } from './journal.ts';
 import { isPromise } from './store-queue.ts';
+import { track } from './tracked.ts';
+import type { Tracked } from './tracked.ts';
 import { User } from './user.ts';
-import type { Shared, Tracked } from './user.ts';
+import type { Shared } from './user.ts';
 
 const methods = ['append', 'load', 'delete', 'setAside', 'save', 'restore'] as const;
 
@@ -20,26 +24,22 @@ const methods = ['append', 'load', 'delete', 'setAside', 'save', 'restore'] as c
  *  time.
  *  @typeParam Message your messages, as JSON can hold them
  *  @throws TypeError if `perform` or a method of the store is missing
- *  @throws RangeError for settings that `initialAccount` refuses
+ *  @throws RangeError for an unknown edition, a bad limit, or settings that `initialAccount` refuses
  *  @example
- *  const nothing = () => [];
  *  const written: string[] = [];
  *  const accounts = createAccounts<string>({
- *    // This store is always empty and full. docs/examples/xmpp-server.ts has one in SQLite.
- *    store: {
- *      append: (_user, messages) => messages.map(() => false),
- *      load: nothing, delete: nothing, setAside: nothing, save: nothing, restore: nothing,
- *    },
+ *    edition: '0.7',
+ *    store: memoryAccountsStore(),
  *    perform: (_user, effect) => effect.type === 'write' && written.push(effect.message),
  *  });
  *  await accounts.start();
  *  accounts.send('juliet', { type: 'resource.bound', session: 's1', resource: 'balcony' });
  *  accounts.send('juliet', { type: 'message.accepted', message: 'Are you there?', from: 'romeo@mantua.test' });
  *  written; // ['Are you there?']
- *  await accounts.close(); */
+ *  await accounts.stop(); */
 export function createAccounts<Message, Cause = undefined>(
   options: AccountsOptions<Message, Cause>,
-): Accounts<Message, Cause> {
+): AccountsHost<Message, Cause> {
   if (typeof options?.perform !== 'function') throw new TypeError('createAccounts needs the function `perform`.');
   const missing = methods.filter((name) => typeof options.store?.[name] !== 'function');
   if (missing.length > 0) throw new TypeError(`The \`store\` of createAccounts lacks ${missing.join(', ')}.`);
@@ -51,6 +51,8 @@ export function createAccounts<Message, Cause = undefined>(
       [...(host.users.get(user)?.account.sessions.values() ?? [])].map((each) => {
         return { session: each.id, resource: each.resourcepart, state: saveResource(each, embedderTable) };
       }),
+    removeUser: (user) => host.removeUser(user),
+    stop: () => host.stop(),
     close: () => host.close(),
   };
 }
@@ -61,16 +63,39 @@ class Host implements Shared {
   readonly initial: Shared['initial'];
   readonly events = new StepQueue();
   readonly users = new Map<string, User>();
-  retainReturned: Shared['retainReturned'];
-  #phase: 'new' | 'starting' | 'running' | 'closed' = 'new';
+  readonly storeTimeout: number;
+  readonly storeAttempts: number;
+  readonly calls: CallLimit;
+  returned: Shared['returned'];
+  #phase: 'new' | 'starting' | 'running' | 'stopping' | 'closed' = 'new';
   #lastNumber = 0;
   readonly #closers: (() => void)[] = [];
+  /** What waits until a user is at rest. */
+  readonly #waiters = new Map<User, (() => void)[]>();
+  readonly #removals = new Map<string, Promise<void>>();
 
   constructor(options: Shared['options']) {
-    const { queueLimit = 10_000, window = Math.min(100, queueLimit), storeRanges = true } = options.settings ?? {};
+    const { settings = {}, edition = settings.edition } = options;
+    const limitOf = (name: 'storeTimeout' | 'storeAttempts' | 'storeConcurrency'): number => {
+      const value = options[name] ?? defaultsOf(edition)?.accounts[name] ?? Infinity;
+      if (value === Infinity || (Number.isInteger(value) && value >= 1)) return value;
+      throw new RangeError(`${name} must be a whole number from 1 on, or Infinity.`);
+    };
     this.options = options;
     this.clock = options.clock ?? systemClock;
-    this.initial = initialAccount({ ...options.settings, queueLimit, window, storeRanges });
+    // 0.6.0 has already given its accounts the settings that became the first edition's.
+    this.initial = initialAccount({ ...settings, edition: edition ?? '0.7' });
+    this.storeTimeout = limitOf('storeTimeout');
+    this.storeAttempts = limitOf('storeAttempts');
+    this.calls = new CallLimit(limitOf('storeConcurrency'));
+  }
+
+  get store(): Shared['store'] {
+    return this.options.store;
+  }
+
+  get isStopping(): boolean {
+    return this.#phase === 'stopping';
   }
 
   get isClosed(): boolean {
@@ -95,17 +120,20 @@ class Host implements Shared {
 
   /** It is all one step, so that no new event overtakes a restored message. */
   #restore(records: readonly AccountsRecord[]): void {
-    const messages = records.flatMap((record) => this.#read(record)).sort((one, other) => one.number - other.number);
+    const messages = records.flatMap((record) => this.#read(record));
+    messages.sort(
+      (one, other) => (one.order ?? one.number) - (other.order ?? other.number) || one.number - other.number,
+    );
     this.#phase = 'running';
     const event = { type: 'server.restarted' } as const;
     this.events.run(this, event, () => {
       for (const user of this.users.values()) user.advance(event);
-      for (const { user, number, event: accepted } of messages) user.advance(tracking(accepted, number));
+      for (const saved of messages) saved.user.advance({ ...saved.event, message: track(saved, true) });
     });
   }
 
   /** Restores a session, or gives a message. A record that can't be read stays in the store, and stops no other. */
-  #read(record: AccountsRecord): { user: User; number: number; event: Acceptance }[] {
+  #read(record: AccountsRecord): (SavedMessage & { user: User })[] {
     const user = this.#userOf(record.user);
     this.#lastNumber = Math.max(this.#lastNumber, Number(/^message (\d+)$/.exec(record.key)?.[1] ?? 0));
     try {
@@ -122,17 +150,18 @@ class Host implements Shared {
   }
 
   send(name: string, given: AccountsEvent<unknown>, cause: unknown, onSafe?: () => void): boolean | undefined {
-    if (this.#phase !== 'running')
-      throw new Error(this.isClosed ? 'These accounts are closed.' : 'Await start() before the first send().');
-    if (typeof name !== 'string') throw new TypeError('The user is a string, such as her bare JID.');
+    this.#checkCall(name);
     checkEvent(given, embedderTable);
     if (/^(store|timer|server)\./.test(given.type))
       throw new TypeError(`The accounts send '${given.type}' themselves.`);
-    const event = given.type === 'message.accepted' ? this.#accept(given, onSafe) : given;
+    const accepted = given.type === 'message.accepted' ? this.#accept(given, onSafe) : undefined;
+    const event = accepted ?? given;
     const isQueued = this.events.account !== undefined;
     return this.events.run(this, event, () => {
       try {
-        const isMeant = this.#userOf(name).advance(event, cause);
+        const user = this.#userOf(name);
+        const isMeant = user.advance(event, cause, accepted?.message);
+        if (event.type === 'resource.bound' && (this.isStopping || user.isLeaving)) user.endSessions();
         if (event === given) onSafe?.();
         return isMeant;
       } catch (error) {
@@ -142,17 +171,22 @@ class Host implements Shared {
     });
   }
 
-  #accept(given: Acceptance, onSafe: (() => void) | undefined): Acceptance {
-    const event = this.retainReturned === undefined ? given : { isReturned: true, ...given };
-    const number = (this.#lastNumber += 1);
-    const text = textOf({ number, event });
-    const release = this.retainReturned?.();
-    return tracking(event, number, text, () => (release?.(), onSafe?.()));
+  #checkCall(name: string): void {
+    if (this.#phase !== 'running' && this.#phase !== 'stopping')
+      throw new Error(this.isClosed ? 'These accounts are closed.' : 'Await start() before the first send().');
+    if (typeof name !== 'string') throw new TypeError('The user is a string, such as her bare JID.');
   }
 
-  track(event: Acceptance): Tracked {
-    const number = (this.#lastNumber += 1);
-    return tracking(event, number, textOf({ number, event })).message as Tracked;
+  #accept(given: Acceptance, onSafe: (() => void) | undefined): Acceptance & { readonly message: Tracked } {
+    const { returned } = this;
+    const saved = { number: this.nextNumber(), event: returned === undefined ? given : { isReturned: true, ...given } };
+    const text = textOf(saved);
+    const release = returned?.retain();
+    return { ...saved.event, message: track(saved, returned?.isOwed === true, text, () => (release?.(), onSafe?.())) };
+  }
+
+  nextNumber(): number {
+    return (this.#lastNumber += 1);
   }
 
   #userOf(name: string): User {
@@ -162,22 +196,72 @@ class Host implements Shared {
   }
 
   rested(user: User): void {
-    const isDone = this.isClosed || (user.isIdle && user.returning === 0);
+    const waiters = this.#waiters.get(user);
+    if (waiters !== undefined && (this.isClosed || user.isAtRest)) {
+      this.#waiters.delete(user);
+      for (const done of waiters) done();
+    }
+    const isDone = this.isClosed || (user.isIdle && user.returning === 0 && !user.queue.hasRetries && !user.isLeaving);
     if (isDone && this.users.get(user.name) === user) this.users.delete(user.name);
     if (this.users.size === 0) for (const done of this.#closers.splice(0)) done();
+  }
+
+  /** Ends a user's sessions, and resolves when she is at rest, or the accounts are closed. */
+  #end(user: User): Promise<void> {
+    user.queue.holdsRetries = true;
+    return new Promise((done) => {
+      this.#waiters.set(user, [...(this.#waiters.get(user) ?? []), done]);
+      this.events.run(this, { type: 'stream.ended' }, () => {
+        user.endSessions();
+        this.events.defer(() => user.queue.proceed());
+      });
+    });
+  }
+
+  async removeUser(name: string): Promise<void> {
+    this.#checkCall(name);
+    const removal = this.#removals.get(name) ?? this.#remove(this.#userOf(name));
+    this.#removals.set(name, removal);
+    return removal;
+  }
+
+  async #remove(user: User): Promise<void> {
+    user.isLeaving = true;
+    try {
+      await this.#end(user);
+      this.#checkCall(user.name);
+      // Messages that wait for another attempt go back to their senders now.
+      user.queue.retryNow();
+      await new Promise<void>((done, fail) => {
+        user.erase((failure) => (failure === undefined ? done() : fail(failure.error)));
+        // After `close` the queue tells no call of a failure.
+        void this.#end(user).then(() => fail(new Error('These accounts are closed.')));
+      });
+    } finally {
+      user.isLeaving = false;
+      user.queue.holdsRetries = this.isStopping;
+      this.#removals.delete(user.name);
+      user.queue.retryNow();
+    }
+  }
+
+  async stop(): Promise<void> {
+    if (this.#phase === 'running') this.#phase = 'stopping';
+    // A message that is returned meanwhile gives another user work, so one round may not be enough.
+    while (this.isStopping) {
+      const busy = [...this.users.values()].filter(({ isAtRest }) => !isAtRest);
+      if (busy.length + this.#removals.size === 0) break;
+      await Promise.allSettled([...busy.map((user) => this.#end(user)), ...this.#removals.values()]);
+    }
+    return this.close();
   }
 
   close(): Promise<void> {
     this.#phase = 'closed';
     for (const user of this.users.values()) {
       for (const timer of user.timers.values()) this.clock.clearTimeout(timer);
-      if (user.queue.isEmpty) this.users.delete(user.name);
+      this.events.defer(() => user.queue.retryNow());
     }
     return new Promise((done) => (this.users.size === 0 ? done() : this.#closers.push(done)));
   }
-}
-
-function tracking(event: Acceptance, number: number, text?: string, onSafe?: () => void): Acceptance {
-  const message: Tracked = { message: event.message, key: keyOf({ number }), text, users: 1, onSafe };
-  return { ...event, message };
 }

@@ -7,18 +7,22 @@ import type {
   AccountSettings,
   AccountStoredMessage,
 } from '../../machines/account/api.ts';
+import type { Edition } from '../../machines/editions.ts';
 import type { SequenceRange } from '../../machines/messages/ranges.ts';
 import type { ResourceObserver } from '../../machines/resource/api.ts';
 import type { HubClock } from '../hub/platform.ts';
 
 /** Your database. Each method answers at once or with a promise, when its change is durable. It gets one call for a
- *  user at a time, and a call that fails is made again. */
+ *  user at a time, unless one has timed out. A call that fails is made again. `checkAccountsStore` tests a store. */
 export interface AccountsStore<Message> {
-  /** Adds messages behind the user's stored ones, each with the next `sequence`.
+  /** Adds messages behind the user's stored ones, each with the next `sequence` and its `had`. Only those without
+   *  `had` count towards a limit; of the others, keep the newest.
+   *  @param options with `ignoresLimit`, take them all: it is too late to refuse them
    *  @returns for each whether it was taken; one that finds the store full is returned to its sender */
   append(
     user: string,
     messages: readonly Omit<AccountStoredMessage<Message>, 'sequence'>[],
+    options?: { readonly ignoresLimit?: boolean },
   ): readonly boolean[] | PromiseLike<readonly boolean[]>;
   /** Reads the oldest `limit` messages whose `sequence` is above `after`. */
   load(
@@ -26,13 +30,13 @@ export interface AccountsStore<Message> {
     after: number,
     limit: number,
   ): readonly AccountStoredMessage<Message>[] | PromiseLike<readonly AccountStoredMessage<Message>[]>;
-  /** Deletes the messages above `after` and up to `upTo` of each range. */
+  /** Deletes the messages above `after` and up to `upTo` of each range. `upTo` may be 2⁵³ - 1. */
   delete(user: string, ranges: readonly SequenceRange[]): unknown;
-  /** Adds a resource to `had` of those messages. */
+  /** Adds a resource to `had` of those messages, and creates `had` where there is none. */
   setAside(user: string, ranges: readonly SequenceRange[], resource: string): unknown;
   /** Keeps the texts that a restart needs under their keys, and deletes those without a text, all or none. */
   save(user: string, records: readonly { readonly key: string; readonly text: string | undefined }[]): unknown;
-  /** Reads all that `save` has kept, in any order. */
+  /** Reads all that `save` has kept, in any order. It is the first call of a process. */
   restore(): Iterable<AccountsRecord> | PromiseLike<Iterable<AccountsRecord>>;
 }
 
@@ -58,7 +62,17 @@ export type AccountsEffect<Message> =
 /** The parts that are yours.
  *  @typeParam Cause what an event passes on to its effects, such as the client's presence */
 export interface AccountsOptions<Message, Cause = undefined> {
+  /** The table of defaults. Give a new program the newest. */
+  readonly edition?: Edition | undefined;
   readonly store: AccountsStore<Message>;
+  /** After so many milliseconds without an answer, a call other than `restore` has failed: 10,000. Without an edition
+   *  the call is waited for, and `onError` is told after 30 seconds. */
+  readonly storeTimeout?: number | undefined;
+  /** A message is returned once `append` has failed at it so often while the store took other writes: 5. Without an
+   *  edition it is tried until the store or a client takes it. */
+  readonly storeAttempts?: number | undefined;
+  /** How many calls of the store may be open, beside those that a client waits for: 64. Without an edition, any. */
+  readonly storeConcurrency?: number | undefined;
   /** Carries out an effect. It may call `send`. A message in `return` stays saved until the error that you `send` for
    *  it is safe, and until a promise that you return is fulfilled. */
   perform(user: string, effect: AccountsEffect<Message>, cause: Cause | undefined): unknown;
@@ -78,8 +92,8 @@ export interface Accounts<Message, Cause = undefined> {
    *  before any `send`. It rejects with what `restore` throws, and may then be called again. */
   start(): Promise<void>;
   /** Advances a user by an event, and carries out the effects; from within `perform`, behind the step at hand.
-   *  `onSafe` is called once no crash can lose the event's message, and you may acknowledge it; for other events after
-   *  their step.
+   *  `onSafe` is called once no crash can lose the event's message, and you may acknowledge it; for other events, and
+   *  for a message that is never stored, after the step.
    *  @returns whether the event means anything; undefined if it has to wait
    *  @throws TypeError for a malformed event, or a message that JSON can't hold
    *  @throws Error before `start` has finished, and after `close` */
@@ -92,4 +106,14 @@ export interface Accounts<Message, Cause = undefined> {
   sessionsOf(user: string): readonly AccountSession[];
   /** Stops the timers, and waits for the store to finish or to fail. What is safe stays so, for the next `start`. */
   close(): Promise<void>;
+}
+
+/** What `createAccounts` gives: the accounts, and the ways to end their sessions. */
+export interface AccountsHost<Message, Cause = undefined> extends Accounts<Message, Cause> {
+  /** Ends the user's sessions with their goodbyes, and deletes her stored messages. Those that are not stored yet are
+   *  returned. Refuse her logins and new messages first. It rejects if the store fails, and may be called again. */
+  removeUser(user: string): Promise<void>;
+  /** Ends each session with its goodbyes, stores what no client has received, and closes. Go on sending the answers of
+   *  rooms until it resolves, for up to `drainTimeout`. A session that is bound meanwhile ends at once. */
+  stop(): Promise<void>;
 }

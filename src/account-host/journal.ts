@@ -17,7 +17,14 @@ export interface Seen {
   readonly room?: string;
 }
 
-export type Saved = { readonly number: number; readonly event: Acceptance } | Seen;
+export interface SavedMessage {
+  readonly number: number;
+  /** For one that has entered the inbox anew: its first `number`, or 0 if it came from the store. */
+  readonly order?: number;
+  readonly event: Acceptance;
+}
+
+export type Saved = SavedMessage | Seen;
 
 export const textOf = (saved: Saved): string => JSON.stringify({ version: VERSION, ...saved });
 
@@ -38,12 +45,15 @@ interface Change {
 }
 
 export class Journal {
-  /** The keys that the store has, or is about to have. */
+  /** The keys that the store has, is about to have, or may have after a failure. */
   readonly keys = new Set<string>();
   readonly #queue: StoreQueue;
   readonly #save: (records: Parameters<AccountsStore<unknown>['save']>[1]) => unknown;
   /** Those for the call that has not begun. */
   #changes: Map<string, Change> | undefined;
+  /** Those whose call has failed. Each is tried alone, so that one that the store rejects holds up no other. */
+  readonly #failed = new Map<string, Change>();
+  #isRetrying = false;
 
   constructor(user: string, store: AccountsStore<unknown>, queue: StoreQueue) {
     this.#queue = queue;
@@ -67,20 +77,54 @@ export class Journal {
   }
 
   set(key: string, change: Change): void {
-    (this.#changes ??= this.#enqueue()).set(key, change);
+    this.#failed.delete(key);
+    if (this.#changes === undefined) {
+      const changes = (this.#changes = new Map());
+      this.#enqueue(() => {
+        this.#changes = undefined;
+        return [...changes];
+      });
+    }
+    this.#changes.set(key, change);
   }
 
-  #enqueue(): Map<string, Change> {
-    const changes = new Map<string, Change>();
-    let records: { key: string; text: string | undefined }[] | undefined;
-    const begin = (): unknown => {
-      if (this.#changes === changes) this.#changes = undefined;
-      records ??= [...changes]
-        .map(([key, { text }]) => ({ key, text: text() }))
-        .filter(({ key, text }) => (text === undefined ? this.keys.delete(key) : this.keys.add(key)));
-      return records.length === 0 ? undefined : this.#save(records);
-    };
-    this.#queue.add({ begin, done: () => changes.forEach(({ onSaved }) => onSaved?.()) });
-    return changes;
+  /** Tries the oldest failed change, and goes on while that works. */
+  retry(): void {
+    if (this.#isRetrying || this.#failed.size === 0) return;
+    this.#isRetrying = true;
+    this.#enqueue(
+      () => {
+        const [oldest] = this.#failed;
+        this.#isRetrying = false;
+        return oldest !== undefined && this.#failed.delete(oldest[0]) ? [oldest] : [];
+      },
+      () => this.retry(),
+    );
+  }
+
+  /** @param take gives the changes when the call begins */
+  #enqueue(take: () => readonly [string, Change][], onDone?: () => void): void {
+    let changes: readonly [string, Change][] = [];
+    this.#queue.add({
+      method: 'save',
+      begin: () => {
+        changes = take();
+        const records = changes
+          .map(([key, { text }]) => ({ key, text: text() }))
+          .filter(({ key, text }) => (text === undefined ? this.keys.delete(key) : this.keys.add(key)));
+        return records.length === 0 ? undefined : this.#save(records);
+      },
+      done: () => {
+        for (const [, { onSaved }] of changes) onSaved?.();
+        onDone?.();
+      },
+      failed: () => {
+        for (const [key, change] of changes) {
+          this.keys.add(key);
+          if (this.#changes?.has(key) !== true) this.#failed.set(key, change);
+        }
+        this.#queue.retryLater(this);
+      },
+    });
   }
 }

@@ -1,20 +1,26 @@
-/** One user's calls of the store: one at a time and in their order, each repeated until it succeeds. @module */
+/** One user's calls of the store: one at a time and in their order. A call that fails holds up no other, and its owner
+ *  makes it again after a pause. @module */
 import type { HubClock } from '../hub/platform.ts';
+import type { CallLimit } from './call-limit.ts';
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 5_000;
+/** Without a `storeTimeout`, a call is only reported after this time. */
+const OVERDUE_MS = 30_000;
 
 export interface StoreCall<Result = unknown> {
+  readonly method: 'append' | 'load' | 'delete' | 'setAside' | 'save';
   begin(): Result | PromiseLike<Result>;
   /** If it throws, the result was malformed, and the call has failed. */
   done(result: Result): void;
-  /** Takes a failure, where the account itself tries again. */
-  failed?(): void;
+  failed(error: unknown): void;
 }
 
 export interface Surroundings {
   readonly clock: Pick<HubClock, 'setTimeout' | 'clearTimeout'>;
   readonly isClosed: boolean;
+  readonly storeTimeout: number;
+  readonly calls: CallLimit;
   report(error: unknown): void;
 }
 
@@ -22,11 +28,15 @@ export const isPromise = (value: unknown): value is PromiseLike<unknown> =>
   typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
 
 export class StoreQueue {
+  /** Somebody waits for the queue to run empty, which it never might beside retries. `retryNow` makes up for them. */
+  holdsRetries = false;
   readonly #calls: StoreCall[] = [];
   readonly #surroundings: Surroundings;
   readonly #onEmpty: () => void;
   #isBusy = false;
+  #awaitsLimit = false;
   #pauseMs = FIRST_PAUSE_MS;
+  #pause: { readonly timer: unknown; readonly owners: Set<{ retry(): void }> } | undefined;
 
   constructor(surroundings: Surroundings, onEmpty: () => void) {
     this.#surroundings = surroundings;
@@ -37,58 +47,106 @@ export class StoreQueue {
     return this.#calls.length === 0;
   }
 
+  get hasRetries(): boolean {
+    return this.#pause !== undefined;
+  }
+
+  /** Whether a client waits for this queue: its live messages come behind the stored ones. */
+  get hasLoad(): boolean {
+    return this.#calls.some(({ method }) => method === 'load');
+  }
+
   add<Result>(call: StoreCall<Result>): void {
     this.#calls.push(call);
+  }
+
+  /** Has the owner of a failed call try again after a pause, which doubles while failures go on. */
+  retryLater(owner: { retry(): void }): void {
+    if (this.#pause === undefined) {
+      const expire = () => this.holdsRetries || this.retryNow();
+      const timer = this.#surroundings.clock.setTimeout(expire, this.#pauseMs);
+      this.#pause = { timer, owners: new Set() };
+      this.#pauseMs = Math.min(2 * this.#pauseMs, LONGEST_PAUSE_MS);
+    }
+    this.#pause.owners.add(owner);
+  }
+
+  retryNow(): void {
+    const pause = this.#pause;
+    const wasBusy = this.#isBusy;
+    this.#pause = undefined;
+    if (pause !== undefined) this.#surroundings.clock.clearTimeout(pause.timer);
+    // The queue must not seem to have run empty before each owner has added its calls.
+    this.#isBusy = true;
+    for (const owner of pause?.owners ?? []) owner.retry();
+    this.#isBusy = wasBusy;
+    this.proceed();
   }
 
   /** Makes the calls that wait. With a store that answers at once, all are done when it returns. */
   proceed(): void {
     if (this.#isBusy) return;
-    this.#isBusy = true;
     for (let call = this.#calls[0]; call !== undefined; call = this.#calls[0]) {
+      if (this.#surroundings.calls.isReached && !this.hasLoad) return this.#awaitLimit();
+      this.#isBusy = true;
       try {
         const result = call.begin();
-        if (isPromise(result)) return void this.#await(call, result);
+        if (isPromise(result)) return this.#await(call, result);
         this.#succeed(call, result);
       } catch (error) {
-        if (!this.#fail(call, error)) return;
+        this.#fail(call, error);
       }
+      this.#isBusy = false;
     }
-    this.#isBusy = false;
+    if (!this.hasRetries) this.#pauseMs = FIRST_PAUSE_MS;
     this.#onEmpty();
   }
 
-  async #await(call: StoreCall, result: PromiseLike<unknown>): Promise<void> {
-    try {
-      this.#succeed(call, await result);
-    } catch (error) {
-      if (!this.#fail(call, error)) return;
-    }
-    this.#resume();
+  #awaitLimit(): void {
+    if (this.#awaitsLimit) return;
+    this.#awaitsLimit = true;
+    this.#surroundings.calls.wait(() => {
+      this.#awaitsLimit = false;
+      this.proceed();
+    });
+  }
+
+  #await(call: StoreCall, answer: PromiseLike<unknown>): void {
+    const { clock, calls, storeTimeout } = this.#surroundings;
+    let isOpen = true;
+    const end = (conclude: () => void): void => {
+      if (!isOpen) return;
+      isOpen = false;
+      clock.clearTimeout(timer);
+      conclude();
+      calls.end();
+      this.#isBusy = false;
+      this.proceed();
+    };
+    const fail = (error: unknown): void => end(() => this.#fail(call, error));
+    const delayMs = storeTimeout === Infinity ? OVERDUE_MS : storeTimeout;
+    const timer = clock.setTimeout(() => {
+      const error = new Error(`The store's \`${call.method}\` has not answered within ${delayMs} ms.`);
+      if (storeTimeout === Infinity) this.#surroundings.report(error);
+      else fail(error);
+    }, delayMs);
+    calls.begin();
+    Promise.resolve(answer).then((result) => end(() => this.#succeed(call, result)), fail);
   }
 
   #succeed(call: StoreCall, result: unknown): void {
-    call.done(result);
-    this.#calls.shift();
-    this.#pauseMs = FIRST_PAUSE_MS;
-  }
-
-  /** @returns whether the queue goes on at once */
-  #fail(call: StoreCall, error: unknown): boolean {
-    const { clock, isClosed } = this.#surroundings;
-    this.#surroundings.report(error);
-    if (isClosed) this.#calls.length = 0;
-    else if (call.failed !== undefined) this.#calls.shift()?.failed?.();
-    else {
-      clock.setTimeout(() => this.#resume(), this.#pauseMs);
-      this.#pauseMs = Math.min(2 * this.#pauseMs, LONGEST_PAUSE_MS);
-      return false;
+    try {
+      call.done(result);
+      this.#calls.shift();
+    } catch (error) {
+      this.#fail(call, error);
     }
-    return true;
   }
 
-  #resume(): void {
-    this.#isBusy = false;
-    this.proceed();
+  #fail(call: StoreCall, error: unknown): void {
+    this.#surroundings.report(error);
+    if (this.#surroundings.isClosed) return void this.#calls.splice(0);
+    this.#calls.shift();
+    call.failed(error);
   }
 }

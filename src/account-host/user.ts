@@ -1,47 +1,37 @@
 /** One user of `createAccounts`: her account, changed in place, with its timers, its requests and its journal. Not
  *  here: the rules of delivery (machines/account/). @module */
 import type { AccountEffect, AccountEvent, AccountState } from '../../machines/account/api.ts';
-import { AccountDraft } from '../../machines/account/draft.ts';
+import { AccountDraft, traitsOf } from '../../machines/account/draft.ts';
 import type { Performer } from '../../machines/account/lifecycle.ts';
+import { retryTimerOf } from '../../machines/account/records.ts';
 import type { MessageEntry, SessionRecord, WrittenMessage } from '../../machines/account/records.ts';
 import type { StepQueue } from '../../machines/engine/queue.ts';
 import type { EarlyMessage } from '../../machines/messages/host.ts';
 import type { LifecycleEvent } from '../../machines/resource/rules.ts';
 import type { AccountsOptions } from './api.ts';
-import { Journal } from './journal.ts';
-import type { Acceptance, Seen } from './journal.ts';
+import { Appends } from './appends.ts';
+import type { Append, AppendSurroundings } from './appends.ts';
+import { Journal, textOf } from './journal.ts';
+import type { Seen } from './journal.ts';
+import { Removals } from './removals.ts';
 import { StoreQueue, isPromise } from './store-queue.ts';
-import type { Surroundings } from './store-queue.ts';
-
-/** The most messages in one call of `append`. */
-const BATCH = 1_000;
-
-/** An accepted message, as the account has it. One from the store has only `message`. */
-export interface Tracked {
-  readonly message: unknown;
-  readonly key: string;
-  /** Its record, until it is saved. */
-  text: string | undefined;
-  /** How many still need it: the inbox, a request to the store, the error that returns it. */
-  users: number;
-  onSafe: (() => void) | undefined;
-}
+import { track } from './tracked.ts';
+import type { Tracked } from './tracked.ts';
 
 /** What all users share. */
-export interface Shared extends Surroundings {
+export interface Shared extends AppendSurroundings {
   readonly options: AccountsOptions<unknown, unknown>;
   readonly initial: AccountState;
   readonly events: StepQueue;
-  /** While a `return` is carried out: keeps its message until the function that it gives is called. */
-  retainReturned: (() => () => void) | undefined;
-  /** Gives a message its number and its record. */
-  track(event: Acceptance): Tracked;
+  /** The message whose `return` is being carried out. `retain` keeps it until the function that it gives is called. */
+  returned: { readonly isOwed: boolean; retain(): () => void } | undefined;
+  /** The number for a message's record. */
+  nextNumber(): number;
   /** The store has no call of a user left. */
   rested(user: User): void;
 }
 
 type Effect = AccountEffect<Tracked>;
-type Append = Extract<Effect, { type: 'store' }>;
 
 export class User extends AccountDraft {
   readonly name: string;
@@ -50,38 +40,71 @@ export class User extends AccountDraft {
   readonly timers = new Map<string, unknown>();
   /** How many of her returned messages await their errors. */
   returning = 0;
+  /** She is being removed, so nothing more is stored for her. */
+  isLeaving = false;
   readonly #shared: Shared;
   /** Of the step at hand: the messages that have left the inbox, and whose presence or room has changed. */
   readonly #left: Tracked[] = [];
   readonly #moved: (readonly [SessionRecord, string | undefined])[] = [];
-  /** The last request to the store, while further messages can join it. */
-  #batch: Append[] | undefined;
+  readonly #appends: Appends;
+  readonly #removals: Removals;
 
   constructor(shared: Shared, name: string) {
     super(shared.initial);
     this.#shared = shared;
     this.name = name;
     this.queue = new StoreQueue(shared, () => shared.rested(this));
-    this.journal = new Journal(name, shared.options.store, this.queue);
+    this.journal = new Journal(name, shared.store, this.queue);
+    this.#appends = new Appends(shared, this);
+    this.#removals = new Removals(name, shared.store, this.queue);
     this.observerOf = (session) => shared.options.observerOf?.(name, session);
   }
 
-  /** Takes an event within a step of `events`. The store is called once that has ended. */
-  advance(event: AccountEvent, cause?: unknown): boolean {
+  /** No route is open, and the store has answered each call. */
+  get isAtRest(): boolean {
+    return this.queue.isEmpty && ![...this.account.sessions.values()].some(({ isReachable }) => isReachable);
+  }
+
+  /** Takes an event within a step of `events`. The store is called once that has ended.
+   *  @param entering the message that the event puts into the inbox */
+  advance(event: AccountEvent, cause?: unknown, entering?: Tracked): boolean {
     this.#shared.events.defer(() => this.queue.proceed());
     const sessions = new Map(this.account.sessions);
     const effects = this.step(event) as readonly Effect[] | undefined;
     for (const effect of effects ?? []) this.#guarded(() => this.#perform(effect, sessions, cause));
     for (const [session, room] of this.#moved.splice(0)) this.journal.noteSession(session, room);
     const left = this.#left.splice(0);
-    if (event.type === 'message.accepted') {
-      const tracked = event.message as Tracked;
-      const isStored = effects?.some((each) => each.type === 'store' && each.message === tracked) === true;
-      if (tracked.text !== undefined && !isStored && !left.includes(tracked))
-        this.journal.set(tracked.key, { text: () => tracked.text, onSaved: () => this.#noteSafe(tracked) });
+    if (entering?.text !== undefined && !left.includes(entering)) {
+      const isStored = effects?.some((each) => each.type === 'store' && each.message === entering) === true;
+      // A restart would give nobody a message that is never stored, such as a room's.
+      if (event.type === 'message.accepted' && !traitsOf(event).isStorable) this.#noteSafe(entering);
+      else if (!isStored) this.#save(entering);
     }
     for (const tracked of left) this.#release(tracked);
     return effects !== undefined;
+  }
+
+  /** Ends her sessions in order, within a step of `events`. None takes the messages that another leaves. */
+  endSessions(): void {
+    for (const session of this.account.resources.values()) this.ending.add(session);
+    for (const { id } of this.ending) this.advance({ type: 'stream.ended', session: id });
+    this.ending.clear();
+  }
+
+  /** Deletes all that the store has of her. It tells `onEnd` once, of a failure too. */
+  erase(onEnd: (failure?: { readonly error: unknown }) => void): void {
+    const [{ name, journal }, { store }] = [this, this.#shared];
+    this.queue.add({
+      method: 'delete',
+      begin: async () => {
+        const records = [...journal.keys].map((key) => ({ key, text: undefined }));
+        if (records.length > 0) await store.save(name, records);
+        await store.delete(name, [{ after: 0, upTo: Number.MAX_SAFE_INTEGER }]);
+      },
+      done: () => onEnd(),
+      failed: (error) => onEnd({ error }),
+    });
+    this.queue.proceed();
   }
 
   /** The port that is told when a message has left the inbox. */
@@ -92,13 +115,13 @@ export class User extends AccountDraft {
   /** The message has lost its record when it left the inbox, and gets a new one. */
   override requeueEarly(session: SessionRecord, { position, message: written }: EarlyMessage<WrittenMessage>): void {
     const { senders: [from = ''] = [], resource, traits } = written.arrival ?? {};
-    const known = { from, resource, messageType: traits?.routingType, isStorable: traits?.isStorable };
-    const tracked = this.#shared.track({
-      type: 'message.accepted',
-      message: (written.message as Tracked).message,
-      ...known,
-    });
-    this.journal.set(tracked.key, { text: () => tracked.text, onSaved: () => this.#noteSafe(tracked) });
+    const { message, order = 0 } = written.message as Partial<Tracked>;
+    const known = { from, resource, messageType: traits?.routingType };
+    const error = traits?.isReturned === true && { messageType: 'error', isReturned: true };
+    const event = { type: 'message.accepted', message, ...known, ...error } as const;
+    const saved = { number: this.#shared.nextNumber(), order, event };
+    const tracked = track(saved, true, textOf(saved));
+    if (traits?.isStorable !== false) this.#save(tracked);
     super.requeueEarly(session, { position, message: { ...written, message: tracked } });
   }
 
@@ -149,54 +172,73 @@ export class User extends AccountDraft {
       };
     };
     const release = retain();
-    this.#shared.retainReturned = retain;
+    this.#shared.returned = { isOwed: tracked.isOwed, retain };
     try {
       const result = perform();
       return isPromise(result) ? result.then(release) : release();
     } finally {
-      this.#shared.retainReturned = undefined;
+      this.#shared.returned = undefined;
     }
   }
 
   #append(effect: Append): void {
     effect.message.users += 1;
-    if (this.#batch !== undefined && this.#batch.length < BATCH) return void this.#batch.push(effect);
-    const batch = (this.#batch = [effect]);
-    this.queue.add({
-      begin: () => {
-        if (this.#batch === batch) this.#batch = undefined;
-        const messages = batch.map(({ message: { message }, had }) => ({ message, ...(had && { had }) }));
-        return this.#shared.options.store.append(this.name, messages);
-      },
-      done: (taken: readonly boolean[] | undefined) =>
-        batch.forEach(({ request, message }, index) => {
-          this.#answer({ type: taken?.[index] === false ? 'store.failed' : 'store.done', request });
-          this.#release(message);
-        }),
+    if (this.isLeaving) this.concludeAppend(effect, false);
+    else this.#appends.add(effect);
+  }
+
+  concludeAppend({ request, message }: Append, isTaken: boolean): void {
+    this.#answer({ type: isTaken ? 'store.done' : 'store.failed', request });
+    // After `close` a refused message is not returned, so it stays as it is: saved, or never safe.
+    if (isTaken || !this.#shared.isClosed) this.#release(message);
+  }
+
+  /** The queue has made the pause that follows a temporary failure, so the account's timer for it expires at once. */
+  decideAgain(appends: readonly Append[]): void {
+    if (this.#shared.isClosed || appends.length === 0) return;
+    this.#shared.events.run(this, { type: 'store.failed' }, () => {
+      for (const { request, message } of appends) {
+        this.step({ type: 'store.failed', request, isTemporary: true });
+        this.advance({ type: 'timer.expired', timer: retryTimerOf(request) }, undefined, message);
+        this.#release(message);
+      }
     });
   }
 
   #ask(effect: Extract<Effect, { type: 'load' | 'delete' | 'setAside' }>): void {
-    const [{ name }, { store }, { request }] = [this, this.#shared.options, effect];
-    const failed = (): void => this.#answer({ type: 'store.failed', request });
-    this.#batch = undefined;
-    if (effect.type !== 'load') {
-      const { ranges = [{ after: 0, upTo: effect.upTo }] } = effect;
-      const begin = () =>
-        effect.type === 'delete' ? store.delete(name, ranges) : store.setAside(name, ranges, effect.resource);
-      return this.queue.add({ begin, done: () => this.#answer({ type: 'store.done', request }), failed });
-    }
+    this.#appends.endBatch();
+    if (effect.type === 'load') return this.#load(effect);
+    const { request, ranges = [{ after: 0, upTo: effect.upTo }] } = effect;
+    const answer = (isDone: boolean): void => this.#answer({ type: isDone ? 'store.done' : 'store.failed', request });
+    this.#removals.add(ranges, effect.type === 'setAside' ? effect.resource : undefined, answer);
+  }
+
+  #load({ request, after, limit }: Extract<Effect, { type: 'load' }>): void {
+    const answer = (event: AccountEvent): void => {
+      this.#appends.offerPostponed();
+      this.#answer(event);
+    };
     this.queue.add({
+      method: 'load',
       // One more tells whether another page follows.
-      begin: () => store.load(name, effect.after, effect.limit + 1),
+      begin: () => this.#shared.store.load(this.name, after, limit + 1),
       done: (rows) => {
-        const messages = rows.slice(0, effect.limit).map(({ sequence, message, had }) => {
+        const messages = rows.slice(0, limit).map(({ sequence, message, had }) => {
+          if (typeof sequence !== 'number')
+            throw new TypeError(
+              `The store's \`load\` gave a sequence of the type ${typeof sequence}. Convert it with Number().`,
+            );
           return { sequence, message: message === undefined ? undefined : { message }, had: had ?? undefined };
         });
-        this.#answer({ type: 'store.loaded', request, messages, more: rows.length > effect.limit });
+        answer({ type: 'store.loaded', request, messages, more: rows.length > limit });
       },
-      failed,
+      failed: () => answer({ type: 'store.failed', request }),
     });
+  }
+
+  #save(tracked: Tracked): void {
+    const { key, text } = tracked;
+    this.journal.set(key, { text: () => text, onSaved: () => this.#noteSafe(tracked) });
   }
 
   /** After `close` nothing more is written to a client, whose socket may be gone. */
@@ -212,6 +254,7 @@ export class User extends AccountDraft {
 
   #noteSafe(tracked: Tracked): void {
     const { onSafe } = tracked;
+    tracked.isOwed = true;
     tracked.text = tracked.onSafe = undefined;
     if (onSafe !== undefined) this.#guarded(onSafe);
   }

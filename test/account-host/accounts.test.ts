@@ -1,7 +1,7 @@
 /** `createAccounts` in single situations. Random histories: properties/models/decisions/accounts.ts. @module */
 import { expect, test, vi } from 'vitest';
 import { SimulatedClock } from 'xstate';
-import { createAccounts } from '../../machines/index.ts';
+import { createAccounts, createStreamManagement, memoryAccountsStore } from '../../machines/index.ts';
 import type { AccountsEffect, AccountsEvent, AccountsOptions } from '../../machines/index.ts';
 import { SlowStore } from '../../properties/models/decisions/accounts-store.ts';
 
@@ -9,6 +9,7 @@ async function started(store = new SlowStore(), options: Partial<AccountsOptions
   const [effects, errors, safe]: [AccountsEffect<string>[], string[], string[]] = [[], [], []];
   const clock = new SimulatedClock();
   const accounts = createAccounts<string>({
+    edition: '0.7',
     store,
     clock,
     perform: (_, effect) => effects.push(effect),
@@ -18,22 +19,33 @@ async function started(store = new SlowStore(), options: Partial<AccountsOptions
   await accounts.start();
   const tell = (type: string, more = {}) =>
     accounts.send('juliet', { type, session: 's', resource: 'phone', ...more } as AccountsEvent<string>);
-  const write = (message: string) =>
-    accounts.send('juliet', { type: 'message.accepted', message, from: 'romeo' }, { onSafe: () => safe.push(message) });
+  const write = (message: string, more = {}) =>
+    accounts.send(
+      'juliet',
+      { type: 'message.accepted', message, from: 'romeo', ...more },
+      { onSafe: () => safe.push(message) },
+    );
   const logIn = () => (
     ['resource.bound', 'acks.enabled', 'presence.available'].map((type) => tell(type)),
     store.settle()
   );
   const written = () => effects.flatMap((each) => (each.type === 'write' ? each.message : []));
   const stored = () => store.rowsOf('juliet').map(({ message }) => message);
-  return { accounts, store, clock, effects, errors, safe, tell, write, logIn, written, stored };
+  const returned = () => effects.flatMap((each) => (each.type === 'return' ? each.message : []));
+  async function wait(seconds: number) {
+    for (let second = 0; second <= seconds; second += 1) {
+      if (second > 0) clock.increment(1_000);
+      await store.settle();
+    }
+  }
+  return { returned, wait, accounts, store, clock, effects, errors, safe, tell, write, logIn, written, stored };
 }
 
 test('a burst is saved once, and goes out a window at a time', async () => {
   const { store, safe, tell, write, logIn, written } = await started();
   await logIn();
   const burst = Array.from({ length: 1_500 }, (_, index) => `m${index}`);
-  burst.forEach(write);
+  burst.forEach((message) => write(message));
   expect([safe.length, written().length]).toEqual([0, 100]);
   await store.settle();
   expect(safe).toEqual(burst);
@@ -46,7 +58,7 @@ test('a burst is saved once, and goes out a window at a time', async () => {
 
 test('messages for an absent user go straight to the stored ones, and a failed write keeps their order', async () => {
   const { store, clock, errors, safe, write, stored } = await started();
-  ['1', '2', '3'].forEach(write);
+  ['1', '2', '3'].forEach((message) => write(message));
   await store.answer('failed');
   expect([safe, errors]).toEqual([[], ['Error: the store has failed']]);
   clock.increment(100);
@@ -58,7 +70,7 @@ test('after a crash, contacts and rooms are told, and the messages are stored in
   const { store, tell, write, logIn } = await started();
   await logIn();
   tell('directed.available', { room: 'garden' });
-  ['1', '2'].forEach(write);
+  ['1', '2'].forEach((message) => write(message));
   await store.settle();
   const { effects, stored } = await started(store);
   await store.settle();
@@ -108,11 +120,11 @@ test('an effect that throws stops no other, and an event from `perform` waits fo
 test('a malformed page is reported, and read again', async () => {
   const { store, clock, errors, write, logIn, written } = await started();
   write('1');
-  vi.spyOn(store, 'load').mockReturnValueOnce([{ message: '1' }] as never);
+  vi.spyOn(store, 'load').mockReturnValueOnce([{ sequence: '1', message: '1' }] as never);
   await logIn();
   clock.increment(10_000);
   await store.settle();
-  expect([errors, written()]).toEqual([[expect.stringContaining('sequence')], ['1']]);
+  expect([errors, written()]).toEqual([[expect.stringContaining('sequence of the type string')], ['1']]);
 });
 
 test('close waits for the store, and ends the timers', async () => {
@@ -135,7 +147,221 @@ test('bad input names its fault', async () => {
   expect(() => createAccounts({ store, perform }).send('juliet', { type: 'stream.lost', session: 's' })).toThrow(
     'start',
   );
+  expect(() => createAccounts({ store, perform, storeTimeout: 0 })).toThrow('storeTimeout');
+  expect(() => createAccounts({ store, perform, edition: '7' as never })).toThrow("'0.7'");
+  expect(() => createStreamManagement({ session: 's' } as never)).toThrow('`write`');
   expect(() => tell('store.done', { request: 1 })).toThrow('themselves');
   expect(() => write(1n as never)).toThrow(TypeError);
   await expect(accounts.start()).rejects.toThrow('already');
+});
+
+test('a message that the store rejects is returned, and delays only those of its sender', async () => {
+  const { store, write, wait, stored, returned } = await started();
+  store.rejected = '🙂';
+  for (const message of ['1', '2', '🙂', '3']) write(message);
+  write('nurse', { from: 'nurse' });
+  await wait(1);
+  expect(stored()).toEqual(['1', '2', 'nurse']);
+  await wait(15);
+  expect([stored(), returned()]).toEqual([['1', '2', 'nurse', '3'], ['🙂']]);
+});
+
+test('a rejected copy of what a client without presence has had is given up, and stops no later one', async () => {
+  const { store, safe, tell, write, wait, stored } = await started();
+  store.rejected = '🙂';
+  tell('resource.bound');
+  await wait(5);
+  for (const message of ['🙂', '1', '2']) write(message);
+  await wait(30);
+  expect([safe.toSorted(), stored()]).toEqual([
+    ['1', '2', '🙂'],
+    ['1', '2'],
+  ]);
+});
+
+test('without an edition, a rejected message waits for a client, and a call that hangs is only reported', async () => {
+  const { store, errors, write, wait, logIn, written } = await started(undefined, { edition: undefined });
+  store.rejected = '🙂';
+  for (const message of ['🙂', '1']) write(message);
+  await wait(60);
+  await logIn();
+  expect(written()).toEqual(['🙂', '1']);
+  const save = vi.spyOn(store, 'save').mockReturnValue(new Promise(() => {}));
+  await wait(120);
+  expect([save.mock.calls.length, errors.at(-1)]).toEqual([1, expect.stringContaining('`save` has not answered')]);
+});
+
+test.for([
+  ['fail', () => Promise.reject(new Error('read-only'))],
+  ['hang', () => new Promise<never>(() => {})],
+] as const)('while writes %s, a login with presence gets all in order, and none is returned', async ([, broken]) => {
+  const { store, safe, write, wait, logIn, written, returned } = await started();
+  write('1');
+  await store.settle();
+  for (const method of ['append', 'save', 'delete'] as const) vi.spyOn(store, method).mockImplementation(broken);
+  for (const message of ['2', '3']) write(message);
+  await wait(200);
+  await logIn();
+  write('4');
+  await wait(60);
+  expect([written().join(''), safe, returned()]).toEqual(['1234', ['1'], []]);
+});
+
+test('a read that hangs is reported, and made again', async () => {
+  const { store, errors, write, wait, logIn, written } = await started();
+  write('1');
+  vi.spyOn(store, 'load').mockReturnValueOnce(new Promise(() => {}));
+  await logIn();
+  await wait(20);
+  expect([errors, written()]).toEqual([[expect.stringContaining('`load` has not answered')], ['1']]);
+});
+
+test('a failed delete is made again after the session has ended', async () => {
+  const { store, tell, write, wait, logIn, stored } = await started();
+  write('1');
+  await logIn();
+  tell('messages.received', { upTo: 1 });
+  tell('stream.ended');
+  await store.answer('failed');
+  await wait(1);
+  expect(stored()).toEqual([]);
+});
+
+test.for(['logout', 'crash'])('what is safe is stored beyond the limit at a %s, and a new one refused', async (end) => {
+  const store = memoryAccountsStore<string>({ limit: 1 });
+  let host = await started(undefined, { store });
+  await host.logIn();
+  for (const message of '123') host.write(message);
+  if (end === 'logout') host.tell('stream.ended');
+  else host = await started(undefined, { store });
+  host.write('4');
+  const stored = (await store.load('juliet', 0, 9)).map(({ message }) => message);
+  expect([stored.join(''), host.returned()]).toEqual(['123', ['4']]);
+});
+
+test('a store that knows no `ignoresLimit` gets the error for a safe message again, until it has room', async () => {
+  const error = { type: 'message.accepted', message: 'error', from: 'juliet', messageType: 'error' } as const;
+  const { accounts, store, tell, write, wait, logIn } = await started(undefined, {
+    perform: (_, { type }): unknown => type === 'return' && accounts.send('romeo', error),
+  });
+  await logIn();
+  write('1');
+  await store.settle();
+  const full = vi.spyOn(store, 'append').mockReturnValue([false]);
+  tell('stream.ended');
+  await wait(60);
+  expect([...store.records.keys()]).toEqual(['juliet message 1']);
+  full.mockRestore();
+  await wait(5);
+  expect([store.rowsOf('romeo').length, store.records.size]).toEqual([1, 0]);
+});
+
+test.for([{ answer: [0] }, { answer: [null] }, { answer: false }])('$answer from append is a refusal', async (row) => {
+  const { store, errors, write, returned } = await started();
+  vi.spyOn(store, 'append').mockReturnValue(row.answer as never);
+  write('1');
+  expect([returned(), errors]).toEqual([['1'], [expect.stringContaining('true or false')]]);
+});
+
+test('a message that is refused after close is not called safe', async () => {
+  const { accounts, store, safe, write } = await started();
+  store.fullFor = 'juliet';
+  write('1');
+  await Promise.all([accounts.close(), store.settle()]);
+  expect(safe).toEqual([]);
+});
+
+test('messages that are never stored take no call of the store', async () => {
+  const { store, safe, tell, write, logIn, written } = await started();
+  await logIn();
+  write('1', { messageType: 'groupchat', resource: 'phone' });
+  write('2', { isStorable: false });
+  tell('messages.received', { upTo: 2 });
+  expect([written().join(''), safe.join(''), store.calls]).toEqual(['12', '12', []]);
+});
+
+test('a restart has 64 calls open at a time, and a login does not wait for the rest', async () => {
+  const { accounts, store } = await started();
+  for (let user = 0; user < 200; user += 1)
+    for (const type of ['resource.bound', 'presence.available'] as const)
+      accounts.send(`user${user}`, { type, session: 's', resource: 'phone' });
+  await store.settle();
+  const { tell, write, written } = await started(store);
+  expect(store.calls).toHaveLength(64);
+  tell('resource.bound');
+  write('1');
+  await store.answer('done', 64);
+  expect(written()).toEqual(['1']);
+  await store.settle();
+  expect(store.records.size).toBe(0);
+});
+
+test('an early message that enters the inbox anew survives a restart, before later ones', async () => {
+  const { store, tell, write, wait, written, stored } = await started();
+  tell('resource.bound', { roundTripMs: 10 });
+  write('early', { resource: 'phone', messageType: 'chat' });
+  await wait(1);
+  expect([written(), stored(), store.records.size]).toEqual([['early'], [], 0]);
+  tell('acks.enabled');
+  write('later');
+  for (const type of ['resource.bound', 'acks.enabled', 'presence.available'])
+    tell(type, { session: 'd', resource: 'desk' });
+  await store.settle();
+  // The desk gets both and acknowledges neither, so only their records have them.
+  tell('stream.lost');
+  await store.settle();
+  expect(stored()).toEqual([]);
+  await started(store);
+  await store.settle();
+  expect(stored()).toEqual(['early', 'later']);
+});
+
+test('stop says every goodbye, waits for rooms, and stores what no client has received', async () => {
+  const { accounts, store, effects, tell, write, wait, logIn, written, stored } = await started();
+  await logIn();
+  tell('resource.bound', { session: 'b', resource: 'bot' });
+  for (const room of ['garden', 'tomb'])
+    for (const type of ['directed.available', 'room.entered']) tell(type, { room });
+  write('1');
+  effects.length = 0;
+  const stopped = accounts.stop();
+  await wait(1);
+  tell('room.left', { room: 'garden' });
+  tell('resource.bound', { session: 'late', resource: 'late' });
+  await Promise.all([stopped, wait(5)]);
+  const own = effects.flatMap((each) => ('session' in each && each.session === 's' ? each.type : []));
+  expect(own.join()).toMatch(/echoUnavailable.*sendUnavailable.*deliverAnswer,speakForRoom.*closeRoute$/);
+  expect(effects.filter(({ type }) => type === 'closeRoute')).toHaveLength(3);
+  expect([written(), stored(), store.records.size]).toEqual([[], ['1'], 0]);
+  expect(() => write('2')).toThrow('closed');
+});
+
+test('stop ends while the store hangs, and the next start has what was safe', async () => {
+  const { accounts, store, write, wait, logIn, stored } = await started();
+  await logIn();
+  write('1');
+  await store.settle();
+  const hung = (['append', 'save'] as const).map((name) =>
+    vi.spyOn(store, name).mockReturnValue(new Promise(() => {})),
+  );
+  await Promise.all([accounts.stop(), wait(60)]);
+  for (const each of hung) each.mockRestore();
+  await started(store);
+  await store.settle();
+  expect(stored()).toEqual(['1']);
+});
+
+test('removeUser says her goodbyes and leaves nothing, and can be repeated after a failure', async () => {
+  const store = memoryAccountsStore<string>();
+  const { accounts, effects, write, logIn, returned } = await started(undefined, { store });
+  write('stored');
+  await logIn();
+  write('live');
+  vi.spyOn(store, 'delete').mockRejectedValueOnce(new Error('away'));
+  await expect(accounts.removeUser('juliet')).rejects.toThrow('away');
+  await Promise.all([accounts.removeUser('juliet'), accounts.removeUser('juliet')]);
+  expect(effects.map(({ type }) => type).join()).toMatch(/echoUnavailable.*closeRoute/);
+  expect([returned(), store.load('juliet', 0, 9), store.restore()]).toEqual([['live'], [], []]);
+  write('for a new user of that name');
+  expect(store.load('juliet', 0, 9)).toHaveLength(1);
 });

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { checkServer, serverTheoremsWith } from '../../properties/index.ts';
 import { serverOf } from './xmpp-server/adapter.ts';
-import { repeating, skipping, source, variant } from './xmpp-server/source.ts';
+import { repeating, skipping, source, storing, variant } from './xmpp-server/source.ts';
 
 const theorems = serverTheoremsWith({ selfPresence: true, room: 'garden@rooms.localhost' });
 const example = serverOf(source);
@@ -38,7 +38,7 @@ test.each([
   ['a route that does not wait', variant("type: 'stream.ended'", "type: 'stream.lost'"), /is closed before garden/],
   [
     'a drain without time',
-    variant('{ store, perform,', '{ store, settings: { drainTimeout: 0 }, perform,'),
+    variant(' store, perform,', ' store, settings: { drainTimeout: 0 }, perform,'),
     /speaks for garden/,
   ],
   ["the room's goodbye twice", repeating('deliverAnswer'), /goodbye of garden\S+ twice/],
@@ -55,6 +55,24 @@ test.each([
   for (const theorem of theorems.slice(-2))
     faults.push((await checkServer(theorem, server, { runs: 5, seed: 1, acts: 15 })).failure?.fault);
   expect(faults.join()).toMatch(fault);
+});
+
+test.each([
+  ['sets nothing aside', storing('setAside() {}'), /once more/],
+  [
+    'ignores where ranges begin',
+    storing('setAside: (user, all, name) => store.setAside(user, all.map(({ upTo }) => ({ after: 0, upTo })), name)'),
+    /does not get message 1/,
+  ],
+  ['deletes all', storing('delete: (user) => store.delete(user, [{ after: 0, upTo: 1e9 }])'), /no client has heard/],
+  [
+    'uses sequences again',
+    variant('= FULL', '= FULL; CREATE TABLE stored (sequence INTEGER PRIMARY KEY, user, message, had, expires)'),
+    /no client has heard/,
+  ],
+])('a store that %s is refuted', async (_, wrong, fault) => {
+  const { failures } = await checkServer(serverOf(wrong), { runs: 1, seed: 1, only: ['stored messages'] });
+  expect(failures.map(({ failure }) => failure?.fault).join()).toMatch(fault);
 });
 
 test('a server that delivers only to available resources is refuted', async () => {

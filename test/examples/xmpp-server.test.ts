@@ -18,6 +18,7 @@ function start() {
     const line = open((xml) => heard.push(xml));
     const send = (...all: string[]): void => all.forEach(line.send);
     send(authOf(name), ...frames);
+    advance(0); // Its login has taken no time, and so does the wait for its next element.
     const bodies = (): string => heard.map((xml) => parse(xml).getChildText('body') ?? '').join('');
     const resumeXml = (h: number | string): string =>
       `<resume ${SM} previd="${/<enabled .* id="(.*?)"/.exec(heard.join())?.[1]}" h="${h}"/>`;
@@ -66,6 +67,21 @@ test.for([
   script.send('<close/>');
   advance(days * DAY_MS);
   expect([script.bodies(), juliet('phone', '<presence/>').bodies()]).toEqual(['12', bodies]);
+});
+
+test('a message waits for a slow login, and comes again if the client then asks for a session', () => {
+  const { advance, logIn, write } = start();
+  const page = logIn('juliet', '<open/>');
+  advance(100);
+  page.send(bindOf('page'));
+  write(1);
+  advance(199);
+  expect(page.bodies()).toBe('');
+  advance(1);
+  page.send('<iq type="set" id="s"><session xmlns="urn:ietf:params:xml:ns:xmpp-session"/></iq>');
+  expect([page.bodies(), parse(page.heard.at(-1)!).attrs.type]).toEqual(['1', 'result']);
+  page.send('<presence/>');
+  expect(page.bodies()).toBe('11');
 });
 
 test('what a negative priority has held back comes before the next message, without more presence', () => {

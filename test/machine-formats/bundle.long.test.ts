@@ -6,6 +6,7 @@ import type * as Entry from '../../src/machine-formats/bundle/entry.ts';
 import { machinesScript } from '../../src/machine-formats/bundle/script.ts';
 import { accountVectors } from '../../src/machine-formats/joined/account.ts';
 import type { AccountTrace } from '../../src/machine-formats/joined/account.ts';
+import { version } from '../../src/version.ts';
 
 const script = machinesScript();
 const bare = createContext(constants.DONT_CONTEXTIFY);
@@ -34,6 +35,10 @@ test('bundle: the functions of a resource answer as those of the package', () =>
   expect(waystate.stepResource(waystate.initialResource(), json(event))).toBe(json(step));
   expect(waystate.hearsPresence(json(step.state))).toBe('true');
   expect(waystate.recipientsOf('{}', json({ desk: step.state }))).toBe(json(recipientsOf({}, { desk: step.state })));
+});
+
+test('bundle: it names its release', () => {
+  expect(waystate.version()).toBe(json(version));
 });
 
 test('bundle: it refuses what is not JSON text, and carries the licences of its code', () => {

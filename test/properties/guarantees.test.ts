@@ -14,7 +14,7 @@ import type { ServersOptions } from '../../properties/guarantees/servers.ts';
 import { withoutPresence } from '../../properties/guarantees/without-presence.ts';
 import { createServer } from '../../src/embedded/create-server.ts';
 import { Connection } from '../world/connection.ts';
-import { skipping, source, variant } from '../examples/xmpp-server/source.ts';
+import { skipping, source, storing, variant } from '../examples/xmpp-server/source.ts';
 import { asServers } from '../examples/xmpp-server/world.ts';
 
 type Tamper = NonNullable<ServersOptions['tamper']>;
@@ -140,12 +140,20 @@ test.for([
   expect([...obligations.counts].filter(([kind, count]) => count === 0 && kind !== 'carbons')).toEqual([]);
 });
 
+const resending = variant(
+  'write: (xml) => session.socket.send(xml),',
+  `write(xml) {
+    session.socket.send(xml);
+    if (xml.startsWith('<message')) (session.all ??= []).push(xml);
+    if (xml.startsWith('<resumed')) for (const each of session.all ?? []) session.socket.send(each);
+  },`,
+);
 const toAbsent = "effect.type === 'write' && !hearsPresence(stateOf(session))";
 const lastGoodbye = "effect.type === 'deliverAnswer' && (stateOf(session)?.route.value ?? 'closed') === 'closed'";
 
 test.for<[string, typeof first, string, RegExp]>([
   ['writes only to who has sent presence', first, skipping(toAbsent), /^arrivals/],
-  ['resends what is acknowledged', first, variant('queue.splice(0, count)', 'queue.slice(0, count)'), /^not again/],
+  ['resends what is acknowledged', first, resending, /^not again/],
   ['keeps a room’s goodbye from who logs out', second, skipping(lastGoodbye), /^goodbyes of rooms/],
   ['does not speak for a silent room', second, skipping("effect.type === 'speakForRoom'"), /^goodbyes of rooms/],
 ])('random histories refute an example that %s', async ([, property, wrong, fault]) => {
@@ -159,7 +167,7 @@ test('an example that stores nothing is refuted where the right one passes', asy
     [{ by: 'romeo@verona.test/phone', does: 'close' }],
     [{ by, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' }],
   ];
-  const wrong = variant("query('INSERT", "Array('INSERT");
+  const wrong = storing('append: (_, messages) => messages.map(() => true)');
   expect(await faultOf(first({ start: asServers(source) }), away)).toBeUndefined();
   expect(await faultOf(first({ start: asServers(wrong) }), away)).toMatch(/^arrivals/);
 });

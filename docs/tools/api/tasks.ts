@@ -53,7 +53,12 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: "`createAccounts` runs your users' sessions and messages; `stepAccount` is the pure step below it.",
       guide: 'guides/embed-machine.md',
       first: ['createAccounts', 'stepAccount', 'initialAccount'],
-      paths: ['src/account-host/', 'machines/account/api.ts', 'machines/account/step.ts'],
+      paths: [
+        'src/account-host/',
+        'machines/account/api.ts',
+        'machines/account/step.ts',
+        'properties/store/accounts-contract.ts',
+      ],
     },
     {
       title: 'Chat without XMPP',

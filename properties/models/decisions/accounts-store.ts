@@ -3,8 +3,8 @@ import type { AccountsRecord, AccountsStore } from '../../../machines/index.ts';
 import { stepStore } from '../../checker/account/store.ts';
 import type { Store, StoreRequest } from '../../checker/account/store.ts';
 
-/** `in doubt`: the store does the work, and reports a failure. */
-export type Outcome = 'done' | 'failed' | 'in doubt';
+/** `in doubt`: the store does the work, and reports a failure. `hangs`: it does nothing, and never answers. */
+export type Outcome = 'done' | 'failed' | 'in doubt' | 'hangs';
 
 type Ranges = Parameters<AccountsStore<string>['delete']>[1];
 
@@ -15,6 +15,8 @@ export class SlowStore implements AccountsStore<string> {
   readonly calls: ((outcome: Outcome) => void)[] = [];
   /** The user for whom it takes no more messages. */
   fullFor: string | undefined;
+  /** Each write that has this text fails. */
+  rejected: string | undefined;
   readonly #stores = new Map<string, Store<string>>();
 
   rowsOf(user: string): Store<string>['rows'] {
@@ -31,18 +33,20 @@ export class SlowStore implements AccountsStore<string> {
     while (this.calls.length > 0) await this.answer();
   }
 
-  append: AccountsStore<string>['append'] = (user, messages) =>
-    this.#later(() =>
+  append: AccountsStore<string>['append'] = (user, messages, options) =>
+    this.#write(messages, () =>
       messages.map(
         ({ message, had }) =>
-          (had !== undefined || user !== this.fullFor)
+          (had !== undefined || user !== this.fullFor || options?.ignoresLimit === true)
           && this.#step(user, { type: 'store', request: 0, message, ...(had && { had }) }),
       ),
     );
 
   load(user: string, after: number, limit: number) {
     const isLater = ({ sequence }: { readonly sequence: number }): boolean => sequence > after;
-    return this.#later(() => this.rowsOf(user).filter(isLater).slice(0, limit));
+    return this.#later(() => this.rowsOf(user).filter(isLater).slice(0, limit), {
+      error: '`load`: the store has failed',
+    });
   }
 
   delete(user: string, ranges: Ranges) {
@@ -54,7 +58,7 @@ export class SlowStore implements AccountsStore<string> {
   }
 
   save: AccountsStore<string>['save'] = (user, records) =>
-    this.#later(() => {
+    this.#write(records, () => {
       for (const { key, text } of records) {
         if (text === undefined) this.records.delete(`${user} ${key}`);
         else this.records.set(`${user} ${key}`, { user, key, text });
@@ -71,12 +75,19 @@ export class SlowStore implements AccountsStore<string> {
     return true;
   }
 
-  #later<Result>(work: () => Result): Promise<Result> {
+  #write<Result>(data: unknown, work: () => Result): Promise<Result> {
+    const isRejected = this.rejected !== undefined && JSON.stringify(data).includes(this.rejected);
+    return this.#later(work, { isRejected });
+  }
+
+  #later<Result>(work: () => Result, { isRejected = false, error = 'the store has failed' } = {}): Promise<Result> {
     return new Promise((resolve, reject) =>
-      this.calls.push((outcome) => {
+      this.calls.push((given) => {
+        const outcome = isRejected ? 'failed' : given;
+        if (outcome === 'hangs') return;
         if (outcome === 'done') return resolve(work());
         if (outcome === 'in doubt') work();
-        reject(new Error('the store has failed'));
+        reject(new Error(error));
       }),
     );
   }

@@ -1,6 +1,8 @@
-/** A program on `createAccounts` that crashes at any moment, with a store that is slow, full or failing. Romeo writes
- *  to Juliet, and is away until the end. Spec: XEP-0198 §4, DESIGN D7, D11. @module */
+/** A program on `createAccounts` that crashes at any moment, with a store that is slow, full or failing, that hangs,
+ *  and that rejects some texts. Romeo writes to Juliet from two clients, and is away until the end.
+ *  Spec: XEP-0198 §4, DESIGN D7, D8, D11. @module */
 import { SimulatedClock } from 'xstate';
+import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import type { Accounts, AccountsEffect, AccountsEvent } from '../../../machines/index.ts';
 import type { Random } from '../../world/random.ts';
 import type { ModelRun } from '../run.ts';
@@ -9,6 +11,8 @@ import { decision } from './decision.ts';
 import type { Machines } from './decision.ts';
 
 const WINDOW = 2;
+const REJECTED = '🙂';
+const nameOf = (message: string): string => message.replace(REJECTED, '');
 
 interface Client {
   readonly user: string;
@@ -27,14 +31,22 @@ class Program {
   /** Those of this process that are not safe yet. */
   readonly #unsafe = new Set<string>();
   readonly #received = new Set<string>();
+  /** By sender, in their order. */
+  readonly #sent = { orchard: [] as string[], street: [] as string[] };
+  /** What was written to Juliet's clients, in the order of the first copies. */
+  readonly #written = new Set<string>();
+  readonly #returned = new Set<string>();
   readonly #errors: string[] = [];
   #clock = new SimulatedClock();
   #accounts!: Accounts<string>;
   #count = 0;
+  /** Live messages don't wait for stored ones that can't be read. */
+  #hasFailedRead = false;
 
   constructor(run: ModelRun, machines: Machines) {
     this.#run = run;
     this.#machines = machines;
+    this.#store.rejected = REJECTED;
   }
 
   /** Starts a process. The last one gets no answer of the store and no timer any more. */
@@ -44,11 +56,13 @@ class Program {
     this.#clients.clear();
     this.#unsafe.clear();
     this.#accounts = this.#machines.createAccounts<string>({
+      edition: NEWEST_EDITION,
+      storeConcurrency: 1,
       store: this.#store,
       clock: (this.#clock = new SimulatedClock()),
       settings: { window: WINDOW },
       perform: (_user, effect) => this.#perform(effect),
-      onError: (error) => void (String(error).endsWith('the store has failed') || this.#errors.push(String(error))),
+      onError: (error) => this.#noteError(String(error)),
     });
     return this.#accounts.start();
   }
@@ -56,14 +70,14 @@ class Program {
   act(random: Random): unknown {
     const [store, clients] = [this.#store, [...this.#clients.values()]];
     const answer = (): Promise<void> => {
-      const outcome = random.chance(0.85) ? 'done' : random.pick(['failed', 'in doubt'] as const);
+      const outcome = random.chance(0.85) ? 'done' : random.pick(['failed', 'in doubt', 'hangs'] as const);
       store.fullFor = random.chance(0.2) ? 'juliet' : undefined;
       this.#run.say(`the store answers: ${outcome}${store.fullFor ? ', full' : ''}`);
       return store.answer(outcome, random.below(store.calls.length));
     };
     const types = ['presence.available', 'presence.unavailable', 'stream.ended', 'stream.lost'] as const;
     return random.weighted<() => unknown>([
-      [5, () => this.#write()],
+      [5, () => this.#write(random)],
       [2, () => this.#bind('juliet', random.pick(['phone', 'desk']), random.chance(0.7))],
       [
         clients.length && 2,
@@ -81,11 +95,13 @@ class Program {
     this.#accounts.send(user, event, { onSafe });
   }
 
-  #write(): void {
-    const message = `m${(this.#count += 1)}`;
+  #write(random: Random): void {
+    const message = `m${(this.#count += 1)}${random.chance(0.1) ? REJECTED : ''}`;
+    const from = random.pick(['orchard', 'street'] as const);
+    this.#sent[from].push(message);
     this.#unsafe.add(message);
     const onSafe = () => this.#unsafe.delete(message) && this.#safe.add(message);
-    this.#send('juliet', { type: 'message.accepted', message, from: 'romeo', messageType: 'chat' }, onSafe);
+    this.#send('juliet', { type: 'message.accepted', message, from: `romeo/${from}`, messageType: 'chat' }, onSafe);
   }
 
   #bind(user: string, resource: string, acknowledges: boolean): string {
@@ -98,7 +114,7 @@ class Program {
 
   #acknowledge(client: Client): void {
     const { user, session, written, received, acknowledges } = client;
-    for (const message of written.slice(received)) this.#received.add(message);
+    for (const message of written.slice(received)) this.#received.add(nameOf(message));
     client.received = written.length;
     if (acknowledges) this.#send(user, { type: 'messages.received', session, upTo: written.length });
   }
@@ -106,19 +122,21 @@ class Program {
   /** The error for a message has that message's name. */
   #perform(effect: AccountsEffect<string>): void {
     if (effect.type === 'return') {
-      const error = { message: effect.message, from: 'juliet', messageType: 'error', resource: 'orchard' };
+      this.#returned.add(effect.message);
+      const error = { message: nameOf(effect.message), from: 'juliet', messageType: 'error', resource: 'orchard' };
       this.#send('romeo', { type: 'message.accepted', ...error });
     } else if (effect.type === 'closeRoute') this.#clients.delete(effect.session);
     else if (effect.type === 'write') {
       const client = this.#clients.get(effect.session) as Client;
       client.written.push(effect.message);
+      if (client.user === 'juliet') this.#written.add(effect.message);
       if (!client.acknowledges) this.#acknowledge(client);
     }
   }
 
   async #rest(): Promise<void> {
-    for (let round = 0; round < 3; round += 1) {
-      this.#clock.increment(10_000);
+    for (let round = 0; round < 60; round += 1) {
+      this.#clock.increment(5_000);
       await this.#store.settle();
     }
   }
@@ -128,20 +146,38 @@ class Program {
     await this.#rest();
   }
 
+  /** A message that was returned may have been stored too, and one that was never safe is its sender's to repeat. */
+  #judgeOrder(): void {
+    for (const sent of Object.values(this.#sent)) {
+      const owed = sent.filter((message) => this.#safe.has(message) && !this.#returned.has(message));
+      const written = [...this.#written].filter((message) => owed.includes(message));
+      this.#run.expect('the first copies are', written, owed);
+    }
+  }
+
+  #noteError(error: string): void {
+    if (error.includes('`load`')) this.#hasFailedRead = true;
+    if (!/the store has failed$|has not answered/.test(error)) this.#errors.push(error);
+  }
+
   async finish(): Promise<void> {
     const run = this.#run;
     await this.#rest();
-    run.expect('not called safe are', [...this.#unsafe], []);
+    // One that can't be saved is safe only once a client has it, or it is returned.
+    const savable = [...this.#unsafe].filter((message) => !message.includes(REJECTED));
+    run.expect('not called safe are', savable, []);
     await this.#logOut();
+    run.expect('not called safe after the logouts are', [...this.#unsafe], []);
     for (const user of ['juliet', 'romeo'])
       this.#send(user, { type: 'presence.available', session: this.#bind(user, 'tablet', false) });
     await this.#rest();
     await this.#logOut();
     run.expect(
       'lost are',
-      [...this.#safe].filter((message) => !this.#received.has(message)),
+      [...this.#safe].filter((message) => !this.#received.has(nameOf(message))),
       [],
     );
+    if (!this.#hasFailedRead) this.#judgeOrder();
     run.expect('still saved are', [...this.#store.records.keys()], []);
     run.expect('the errors are', this.#errors, []);
   }
@@ -152,7 +188,8 @@ export const accountsSurviveCrashes = decision({
   name: 'embedded accounts lose nothing that they have called safe',
   statement:
     'Each message that `createAccounts` accepts is called safe once the store works. After any crashes it then reaches '
-    + 'a client, or its error reaches its sender. Nothing stays saved when all have left.',
+    + 'a client, or its error reaches its sender. Each sender’s order holds unless a read fails. Nothing stays saved '
+    + 'when all have left.',
   spec: ['XEP-0198 §4', 'DESIGN D7', 'DESIGN D11'],
   histories: 100,
   exports: ['createAccounts'],

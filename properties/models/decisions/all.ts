@@ -1,6 +1,7 @@
 /** The models of the functions of `waystate/machines`. test/properties/models/decisions.test.ts fails for a function
  *  that has none, or whose model refutes no wrong variant of it. @module */
 import { accountKeepsMessages } from './account.ts';
+import { accountsStoresAgree, streamManagementCounts } from './accounts-parts.ts';
 import { accountsSurviveCrashes } from './accounts.ts';
 import { actorsLikeSteps, watchedActors } from './actors.ts';
 import { connectionLosesNothing, hubKeepsItsTheorems } from './chat.ts';
@@ -15,6 +16,8 @@ export const decisions: readonly Decision[] = [
   resourceSaysGoodbye,
   accountKeepsMessages,
   accountsSurviveCrashes,
+  accountsStoresAgree,
+  streamManagementCounts,
   actorsLikeSteps,
   watchedActors,
   stepsOfMachines,

@@ -2,6 +2,7 @@
  *  every engine passes to its host alike. docs/reference/export.md describes them. @module */
 import * as machines from '../../../machines/index.ts';
 import type { AccountEvent, AccountState } from '../../../machines/index.ts';
+import { version as release } from '../../version.ts';
 
 function parse(json: unknown): unknown {
   if (typeof json !== 'string')
@@ -14,6 +15,7 @@ const overJson =
   (...texts: readonly string[]): string =>
     JSON.stringify(run(...(texts.map(parse) as never[])));
 
+export const version = overJson(() => release);
 export const initialAccount = overJson(machines.initialAccount);
 export const stepAccount = overJson(machines.stepAccount);
 export const initialResource = overJson(machines.initialResource);

@@ -42,6 +42,7 @@ export const bindOf = (resource: string): string =>
 
 const offers = {
   offlineWaitMs: 3_000,
+  setsAside: true,
   replacement: true,
   resumptionMs: 600_000,
   room: 'garden@rooms.localhost',

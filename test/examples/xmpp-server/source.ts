@@ -22,6 +22,10 @@ export const skipping = (condition: string): string => variant(performs, `if (!(
 export const repeating = (type: string): string =>
   variant(performs, `{ ${performs} if (effect.type === '${type}') ${performs} }`);
 
+/** The example with other methods in its store, which can call the right ones on `store`. */
+export const storing = (methods: string): string =>
+  variant(' store, perform,', ` store: { ...store, ${methods} }, perform,`);
+
 /** What the example takes from its platform. */
 export interface Platform<Timeout> {
   setTimeout(run: () => void, delayMs: number): Timeout;
@@ -56,6 +60,8 @@ export function compile(
         ...imports,
         createAccounts: (options: machines.AccountsOptions<unknown>) =>
           machines.createAccounts({ ...options, clock: platform }),
+        sqliteAccountsStore: (connection: DatabaseSync, options: machines.SqlAccountsStoreOptions) =>
+          machines.sqliteAccountsStore(connection, { ...options, clock: platform }),
         setTimeout: (run: (value: unknown) => void, delayMs: number, value: unknown) =>
           platform.setTimeout(() => run(value), delayMs),
         Date: Object.assign(class extends Date {}, { now: platform.now }),

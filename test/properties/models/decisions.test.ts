@@ -56,6 +56,12 @@ const wrong: { readonly [Name in keyof Machines]?: readonly Machines[Name][] } =
       return { ...accounts, send: (user, event, more) => (more?.onSafe?.(), accounts.send(user, event)) };
     },
   ],
+  memoryAccountsStore: [() => ({ ...real.memoryAccountsStore(), setAside: nothing })],
+  sqliteAccountsStore: [(database) => ({ ...real.sqliteAccountsStore(database), delete: nothing })],
+  createStreamManagement: [
+    (options) => Object.assign(real.createStreamManagement(options), { accept: () => nothing }),
+    (options) => real.createStreamManagement({ ...options, write: (xml) => [xml, xml].map(options.write) }),
+  ],
   initialResource: [() => real.initialResource()],
   stepResource: [(state) => ({ state, effects: [], ignored: true }), ...lostEffects.map(stepWithout)],
   fromResource: [(_, delays) => real.fromResource(nothing, delays), (perform) => real.fromResource(perform)],
@@ -94,8 +100,8 @@ async function faultOf(model: Decision, machines: Machines, histories: number): 
 test('each exported function has a model', () => {
   const judged: string[] = decisions.flatMap(({ exports }) => exports);
   const functions = Object.entries(real).flatMap(([name, value]) => (typeof value === 'function' ? name : []));
-  // A class of errors decides nothing.
-  expect(functions.filter((name) => !judged.includes(name))).toEqual(['HubError']);
+  // A class of errors decides nothing. The store in PostgreSQL needs a server, so its own test plays `judgeStores`.
+  expect(functions.filter((name) => !judged.includes(name)).sort()).toEqual(['HubError', 'postgresAccountsStore']);
 });
 
 describe.each(decisions)('$name', (model) => {

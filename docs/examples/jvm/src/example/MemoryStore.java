@@ -7,7 +7,7 @@ import waystate.Effect;
 import waystate.Event;
 import waystate.Message;
 
-/** The stored messages of one user, for an account with the setting {@code storeRanges}. */
+/** The stored messages of one user. */
 final class MemoryStore {
   /** Holds for new messages, and separately for those that are set aside. */
   private static final int LIMIT = 1_000;

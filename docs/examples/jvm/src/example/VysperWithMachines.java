@@ -38,7 +38,7 @@ final class VysperWithMachines extends Vysper {
   private static final String MUC_USER = "http://jabber.org/protocol/muc#user";
 
   private final class User {
-    final Machines.Account account = machines.newAccount(Map.of("storeRanges", true));
+    final Machines.Account account = machines.newAccount(Map.of("edition", "0.7"));
     final MemoryStore store = new MemoryStore();
     final Map<String, Future<?>> timers = new HashMap<>();
     /** By resourcepart, which Vysper never gives twice, and which is therefore the session's id too. */
@@ -55,7 +55,7 @@ final class VysperWithMachines extends Vysper {
   VysperWithMachines(Machines machines) {
     this.machines = machines;
     // The first steps load much of GraalJS, and no client should wait for that.
-    var trial = machines.newAccount(Map.of());
+    var trial = machines.newAccount(Map.of("edition", "0.7"));
     List.of(Event.bound("1", "1"), Event.available("1", 0), Event.streamEnded("1")).forEach(trial::step);
   }
 
@@ -106,7 +106,7 @@ final class VysperWithMachines extends Vysper {
     if (isRoom(to)) {
       super.relay(to, stanza, onFailure);
     } else if (MessageStanza.isOfType(stanza)) {
-      accept(to, stanza);
+      accept(to, stanza, false);
     } else if (PresenceStanza.isOfType(stanza) && isRoom(from)) {
       receiveFromRoom(to, stanza);
     } else if (isAvailability(stanza)) {
@@ -118,14 +118,15 @@ final class VysperWithMachines extends Vysper {
     }
   }
 
-  private void accept(Entity to, Stanza stanza) {
+  private void accept(Entity to, Stanza stanza, boolean isReturned) {
     if (!accounts.verifyAccountExists(to.getBareJID())) {
-      bounce(stanza);
+      bounce(stanza, false);
       return;
     }
     var message = new Message(new Renderer(stanza).getComplete(), System.currentTimeMillis());
     String type = stanza.getAttributeValue("type");
-    advance(to, Event.messageAccepted(message, stanza.getFrom().toString(), type, to.getResource()), null);
+    Event event = Event.messageAccepted(message, stanza.getFrom().toString(), type, to.getResource());
+    advance(to, event.with("isReturned", isReturned), null);
   }
 
   private void receiveFromRoom(Entity to, Stanza presence) {
@@ -166,7 +167,7 @@ final class VysperWithMachines extends Vysper {
     } else if (effect instanceof Effect.Request request) {
       advance(jid, user.store.answer(request), null);
     } else if (effect instanceof Effect.Return back) {
-      bounce(Xml.parse(back.message().xml()));
+      bounce(Xml.parse(back.message().xml()), back.isReturned());
     } else if (effect instanceof Effect.StartTimer start) {
       user.timers.put(start.timer(), loop.schedule(start.delayMs(), () -> {
         user.timers.remove(start.timer());
@@ -227,13 +228,16 @@ final class VysperWithMachines extends Vysper {
     return message.startInnerElement("delay", "urn:xmpp:delay").addAttribute("stamp", stamp).endInnerElement().build();
   }
 
-  private void bounce(Stanza message) {
+  private void bounce(Stanza message, boolean isReturned) {
     if ("error".equals(message.getAttributeValue("type"))) return;
     var reply = StanzaBuilder.createDirectReply(XMPPCoreStanza.getWrapper(message), false, "error");
     if (message.getTo() == null) reply.addAttribute("from", DOMAIN.toString());
     Stanza error = Xml.parse(
         "<error type='cancel'><service-unavailable xmlns='urn:ietf:params:xml:ns:xmpp-stanzas'/></error>");
-    route(message.getFrom(), reply.addPreparedElement(error).build());
+    Stanza answer = reply.addPreparedElement(error).build();
+    Entity sender = message.getFrom();
+    if (isRoom(sender)) route(sender, answer);
+    else accept(sender, answer, isReturned);
   }
 
   /** Writes presence to the session of a full JID, or to those of a user that hear presence, but not to its sender. */

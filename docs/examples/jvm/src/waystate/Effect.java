@@ -8,7 +8,8 @@ public sealed interface Effect {
   /** An effect of a newer bundle, with all its fields. */
   record Unknown(String type, JsonObject fields) implements Effect {}
 
-  record Return(Message message) implements Effect {}
+  /** Pass {@code isReturned} on to the event of the error, which then waits for a sender who has left. */
+  record Return(Message message, boolean isReturned) implements Effect {}
   record Drop(Message message, String rule) implements Effect {}
   record StartTimer(String timer, long delayMs) implements Effect {}
   record CancelTimer(String timer) implements Effect {}

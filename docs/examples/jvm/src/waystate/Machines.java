@@ -18,7 +18,7 @@ import org.graalvm.polyglot.Value;
  *
  * <pre>{@code
  * try (var machines = new Machines(Files.readString(Path.of("waystate-machines.js")))) {
- *   var juliet = machines.newAccount(Map.of("storeRanges", true));
+ *   var juliet = machines.newAccount(Map.of("edition", "0.7"));
  *   juliet.step(Event.bound("login-1", "balcony")).effects().forEach(System.out::println);
  * }
  * }</pre>
@@ -81,6 +81,11 @@ public final class Machines implements AutoCloseable {
       context.close();
       throw new IllegalArgumentException("This is not the script of: waystate export --format bundle", error);
     }
+  }
+
+  /** The release of Waystate that has written the script. */
+  public String version() {
+    return JSON.fromJson(text(script, "version"), String.class);
   }
 
   /**
