@@ -25,7 +25,7 @@ const faulty: Feature = {
 test.each([
   ['a stream under a name that is there', { type: 'stream.opened', stream: 'one', channel: { secure: true, startTls: false, tlsRequired: true, mechanisms: [], channelBindings: [] } }, 'there is a stream one already'],
   ['a header with too little that nobody knows', { type: 'stream.header', stream: 'one', header: { wellNamed: true, xmlns: 'jabber:client' }, entropy: 'x' }, 'a header comes with at least 32 unpredictable characters'],
-] as const)('core: whoever feeds it %s is told (docs/reference/embed-core.md)', (_what, input, words) => {
+] as const)('core: whoever feeds it %s is told (docs/reference/embedding.md)', (_what, input, words) => {
   const world = new InProcess();
   world.tolerant = true;
   world.open(undefined, 'one');

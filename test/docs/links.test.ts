@@ -51,7 +51,7 @@ describe('docs: links', () => {
     const faults = packed.filter((path) => path.endsWith('.md')).flatMap((path) => linksIn({ path, text: readFileSync(join(root, path), 'utf8') })
       .filter((link) => faultOf(path, link) !== undefined || !isPacked(targetOf(path, link)))
       .map((link) => `${path}: ${link}`));
-    expect(packed).toContain('docs/guides/embed.md');
+    expect(packed).toContain('docs/reference/embedding.md');
     expect(faults).toEqual([]);
   });
 
@@ -75,7 +75,8 @@ describe('docs: links', () => {
   });
 
   test('the guide to embedding has a row for each entry point of the package', () => {
-    const guide = readFileSync(join(root, 'docs/guides/embed.md'), 'utf8').split('## What runs where')[1] ?? '';
+    const guide = readFileSync(join(root, 'docs/reference/embedding.md'), 'utf8').split('## What runs where')[1]
+      ?.split('\n## ')[0] ?? '';
     const rows = [...guide.matchAll(/^\| `waystate([\w/-]*)` \|/gm)].map(([, path]) => `.${path}`);
     expect([...rows, './package.json'].sort()).toEqual(Object.keys(packageFile.exports).sort());
   });

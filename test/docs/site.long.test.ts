@@ -55,7 +55,7 @@ describe('site: links', () => {
   });
 
   test('the name of an export, in code, leads to its page', () => {
-    const targets = targetsIn(htmlOf(join(out, 'guides/embed.html')));
+    const targets = targetsIn(htmlOf(join(out, 'reference/embedding.html')));
     expect(targets).toContain('../reference/api/functions/waystate_server.createServer.html');
   });
 
@@ -151,7 +151,7 @@ describe('site: search', () => {
     ['schema version', ['guides/backup.html#upgrade']],
     ['crash', ['explanation/failure-model.html#restarts-and-crashes']],
     ['4.5.4', ['reference/requirements.html#454-client-processing-of-unavailable-presence']],
-    ['Node versions', ['guides/embed.html#what-runs-where']],
+    ['Node versions', ['reference/embedding.html#what-runs-where']],
     ['custom store', ['guides/store.html']],
     ['parse jid', ['reference/api/functions/waystate_core.parseJid.html']],
   ])('%s: %j among the first three', (typed, wanted) => {

@@ -13,7 +13,7 @@ import type { AccountTrace } from '../../src/machine-formats/joined/account.ts';
 const root = join(import.meta.dirname, '../..');
 const libraries = process.env['WAYSTATE_JVM'];
 const path = [`${libraries}/*`, 'node_modules/.cache/waystate/jvm/classes'].join(delimiter);
-const guide = readFileSync(join(root, 'docs/guides/jvm.md'), 'utf8');
+const guide = readFileSync(join(root, 'docs/guides/port.md'), 'utf8');
 // Runs this short spend half of their time optimizing.
 const env = { ...process.env, JDK_JAVA_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' };
 const run = async (command: string, ...args: string[]): Promise<string> =>

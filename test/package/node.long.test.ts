@@ -1,4 +1,4 @@
-/** The package under the Nodes that docs/guides/embed.md names, and under those that lack something of the newest;
+/** The package under the Nodes that docs/reference/embedding.md names, and under those that lack something of the newest;
  *  `.ci/run` installs them under these names. @module */
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';

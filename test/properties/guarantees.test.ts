@@ -140,14 +140,7 @@ test.for([
   expect([...obligations.counts].filter(([kind, count]) => count === 0 && kind !== 'carbons')).toEqual([]);
 });
 
-const resending = variant(
-  'write: (xml) => session.socket.send(xml),',
-  `write(xml) {
-    session.socket.send(xml);
-    if (xml.startsWith('<message')) (session.all ??= []).push(xml);
-    if (xml.startsWith('<resumed')) for (const each of session.all ?? []) session.socket.send(each);
-  },`,
-);
+const resending = variant('send: (event) =>', "send: (event) => event.type === 'messages.received' ||");
 const toAbsent = "effect.type === 'write' && !hearsPresence(stateOf(session))";
 const lastGoodbye = "effect.type === 'deliverAnswer' && (stateOf(session)?.route.value ?? 'closed') === 'closed'";
 

@@ -1,4 +1,4 @@
-<!-- Waystate's machines on the JVM, and in Apache Vysper: docs/guides/jvm.md. -->
+<!-- Waystate's machines on the JVM, and in Apache Vysper: docs/guides/port.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>waystate</groupId>

@@ -132,7 +132,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
     {
       title: 'Watch theorems at run time',
       about: 'Monitors report a violation in a running core, or in your XState actors.',
-      guide: 'reference/embed-core.md#add-monitors-and-metrics',
+      guide: 'reference/embedding.md#add-monitors-and-metrics',
       first: ['Monitors', 'watch'],
       paths: ['src/monitors/', 'machines/compat/watch.ts'],
     },
@@ -169,7 +169,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
     {
       title: 'Handle addresses and XML',
       about: 'These are the JIDs, elements and protocol terms that the server takes and gives.',
-      guide: 'reference/embed-core.md',
+      guide: 'reference/embedding.md#the-core-in-your-own-loop',
       first: ['parseJid', 'Element'],
       paths: ['src/core/xml/', 'src/core/stanzas/jid.ts', 'src/ltx.d.ts', 'machines/vocabulary.ts'],
     },
@@ -178,7 +178,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
     {
       title: 'Step one login',
       about: 'The session, presence, route and rooms of one resource run as a pure step, an actor or callbacks.',
-      guide: 'reference/embed-resource.md',
+      guide: 'reference/embedding.md#one-resource-or-one-machine',
       first: ['stepResource', 'fromResource', 'createConnection'],
       paths: [
         ...['actor', 'api', 'recipients', 'step'].map((name) => `machines/resource/${name}.ts`),
@@ -188,14 +188,14 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
     {
       title: 'Run the core yourself',
       about: 'The core has all XMPP rules, as data in and data out.',
-      guide: 'reference/embed-core.md',
+      guide: 'reference/embedding.md#the-core-in-your-own-loop',
       first: ['createCore', 'Input', 'Effect'],
       paths: ['src/core/', 'machines/engine/invariant.ts'],
     },
     {
       title: 'Build a server from its parts',
       about: '`startServer` gives sockets, TLS and timers to a core that you make.',
-      guide: 'reference/embed-core.md#build-a-server-from-its-parts',
+      guide: 'reference/embedding.md#build-a-server-from-its-parts',
       first: ['startServer'],
       paths: ['src/runtime/'],
     },
