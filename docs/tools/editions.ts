@@ -7,6 +7,7 @@ type Switch = { [Part in keyof Table]: keyof Table[Part] }[keyof Table];
 
 const takenBy: Readonly<Record<keyof Table, string>> = {
   account: '`initialAccount`',
+  accounts: '`createAccounts`',
   hub: '`createHub`',
   core: '`createCore`',
   store: '`createCore`',
@@ -19,6 +20,9 @@ const without: Readonly<Record<Switch, string>> = {
   storeRanges: losses.offlineRanges,
   window: 'a burst is written at once, and counts against `queueLimit` until it is acknowledged',
   queueLimit: 'a client with 1,000 unacknowledged messages is disconnected',
+  storeTimeout: "a call of the store that hangs stops its user's messages",
+  storeAttempts: "a message that the store rejects holds up its sender's later ones until a client comes",
+  storeConcurrency: "a restart makes all users' calls of the store at once",
   roomLogs: "a room's message is stored for each member",
   keepsStored: 'a stored message expires `asideTime` after a client without presence has read it',
   postponesWait: 'the wait for stored messages can end in the middle of a slow login',
