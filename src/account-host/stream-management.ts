@@ -32,7 +32,8 @@ export interface StreamManagement {
   /** Takes the client's `<enable/>`, `<r/>` or `<a/>`, and answers it.
    *  @throws RangeError for an `h` that the client can't have counted; end its stream */
   receive(name: string, attributes: Readonly<Record<string, string | undefined>>): void;
-  /** Takes the `h` of a `<resume/>`, once you have checked that the session is this user's. Don't call it from `perform`.
+  /** Takes the `h` of a `<resume/>`, once you have checked that the session is this user's. Don't call it from
+   *  within an effect.
    *  @param attach makes the new socket the session's, and closes the old one
    *  @returns false if the session can't be resumed; answer with `<failed/>`
    *  @throws RangeError as `receive` does */

@@ -1,5 +1,5 @@
-/** The package under the Nodes that docs/reference/embedding.md names, and under those that lack something of the newest;
- *  `.ci/run` installs them under these names. @module */
+/** The package under the Nodes that docs/reference/embedding.md names, and under those that lack something
+ *  of the newest; `.ci/run` installs them under these names. @module */
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

@@ -9,7 +9,8 @@ export interface AccountsStoreOptions {
   readonly limit?: number | undefined;
   /** How many messages stay that only clients without presence have had: the newest 1,000. */
   readonly asideLimit?: number | undefined;
-  /** How long such a message stays if it came while she was online, in milliseconds: 30 days. */
+  /** How long such a message stays if it came while she was online, in milliseconds: 30 days. A database deletes it
+   *  at the next start, and gives it to nobody until then. */
   readonly asideMs?: number | undefined;
   /** Real time unless given. */
   readonly clock?: Pick<HubClock, 'now'> | undefined;
