@@ -22,7 +22,7 @@ interface Row {
  *  once. It changes no pragma, and its writes fail while you have a transaction open on the same connection.
  *  @throws TypeError for what is not a database; RangeError for a bad option; and what the database throws
  *  @example
- *  import { DatabaseSync } from 'node:sqlite';
+ *  const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
  *  const store = sqliteAccountsStore<string>(new DatabaseSync(':memory:'));
  *  await store.append('juliet', [{ message: 'Good night' }]); // [true] */
 export function sqliteAccountsStore<Message>(
