@@ -55,7 +55,7 @@ describe('site: links', () => {
   });
 
   test('the name of an export, in code, leads to its page', () => {
-    const targets = targetsIn(htmlOf(join(out, 'reference/embedding.html')));
+    const targets = targetsIn(htmlOf(join(out, 'guides/embed-server.html')));
     expect(targets).toContain('../reference/api/functions/waystate_server.createServer.html');
   });
 
