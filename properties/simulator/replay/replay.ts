@@ -8,6 +8,7 @@ import { save } from '../../../machines/account/saved.ts';
 import type { Removal } from '../../../machines/messages/host.ts';
 import type { ResourceState } from '../../../machines/resource/api.ts';
 import { saveResource } from '../../../machines/resource/saved.ts';
+import type { Reach } from '../../../machines/whether.ts';
 import { CoreEntry } from '../../../src/core/host/entry.ts';
 import type { Kernel } from '../../../src/core/kernel/kernel.ts';
 import { kernelIn } from '../../../src/core/server.ts';
@@ -172,6 +173,9 @@ export class AccountReplay {
         if (traits.isStorable) note('store', position);
       },
       asideOf: (aside: unknown, { position }: Entry) => exclude('limit')(!aside) || note('aside', position),
+      // A normal message that the archive has goes to the user when the session that it names is gone.
+      reachOf: (reach: Reach<Resource> | undefined, { isArchived, traits, resource }: Entry) =>
+        exclude('archive')(isArchived && traits.routingType === 'normal' && resource && reach?.reach !== 'route'),
       carbonsOf: (carbons: readonly unknown[]) => exclude('carbons')(carbons.length),
       sending: (isSent: boolean) => exclude('archive')(!isSent),
       isAnyComing: exclude('other waiting work'),
