@@ -69,6 +69,9 @@ export class Driver {
 
   /** @returns false for an effect that concerns neither a timer nor a client */
   perform(effect: Effect): boolean {
+    // These clients hear from their binding on. The simulation and the account's exploration vary that wait.
+    if (effect.type === 'startTimer' && effect.timer.startsWith('loginWait'))
+      this.afterStep(() => this.timers.delete(effect.timer) && this.step({ type: 'timer.fired', timer: effect.timer }));
     if (effect.type === 'startTimer') this.timers.set(effect.timer, effect.delayMs);
     else if (effect.type === 'cancelTimer') this.timers.delete(effect.timer);
     else if ((effect.type === 'send' || effect.type === 'close') && this.readers.has(effect.stream))

@@ -3,7 +3,6 @@
  *  @module */
 import { Node } from '../../src/cluster/node/node.ts';
 import type { NodeOrder } from '../../src/cluster/node/node.ts';
-import { defaultConfig } from '../../src/core/config.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
 import type { AnyOrder, Input, StreamId } from '../../src/core/input.ts';
@@ -12,7 +11,7 @@ import type { Census } from '../../src/core/server.ts';
 import { shardOf } from '../../src/core/shards.ts';
 import type { StoreReply } from '../../src/core/store/store.ts';
 import { NAMES } from '../arbitrary/history.ts';
-import type { CoreMaker, Wanted } from './world.ts';
+import { historyConfig, type CoreMaker, type Wanted } from './world.ts';
 import { Notes, isForNotes } from './notes.ts';
 
 type Name = 'a' | 'b';
@@ -39,11 +38,7 @@ class Pair {
     const node = (): Node =>
       new Node({
         shards,
-        coreOf: (home) =>
-          createCore(
-            { ...defaultConfig, domain: DOMAIN, secret: 'what nobody outside this run knows', ...wanted, home },
-            standardFeatures,
-          ),
+        coreOf: (home) => createCore({ ...historyConfig, ...wanted, home }, standardFeatures),
       });
     this.nodes = { a: node(), b: node() };
     for (const name of names)

@@ -1,8 +1,8 @@
 /** A core with an extension that is asked about every stanza, reads the store, and lets the stanza pass. The theorems
  *  must hold as without it (decision 0019). @module */
-import { ask, createCore, defaultConfig, parseBare, standardFeatures } from '../../src/core/index.ts';
+import { ask, createCore, parseBare, standardFeatures } from '../../src/core/index.ts';
 import type { Feature, StanzaVerdict, Task } from '../../src/core/index.ts';
-import type { CoreMaker } from './world.ts';
+import { historyConfig, type CoreMaker } from './world.ts';
 
 /** Lets every stanza pass, after one read of the store. */
 export const interceptor: Feature = {
@@ -14,5 +14,4 @@ export const interceptor: Feature = {
   },
 };
 
-export const intercepted: CoreMaker = () =>
-  createCore({ domain: 'localhost', ...defaultConfig }, [...standardFeatures, interceptor]);
+export const intercepted: CoreMaker = () => createCore(historyConfig, [...standardFeatures, interceptor]);

@@ -1,5 +1,6 @@
 /** The real core in a simulated world: clients without sockets, a store that answers when told to, no
  *  clock but the one that counts steps. Nothing here is asynchronous: a history has one outcome. @module */
+import { NEWEST_EDITION } from '../../machines/editions.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { defaultConfig } from '../../src/core/config.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
@@ -32,8 +33,19 @@ export type CoreMaker = (wanted?: Wanted) => Core;
 
 const ACCOUNTS = NAMES.map((name) => `${name}@localhost` as BareJid);
 
+/** The configuration of the cores that play histories. */
+export const historyConfig: CoreConfig = {
+  ...defaultConfig,
+  edition: NEWEST_EDITION,
+  // With ranges, a client gets with its presence what it has passed over (DESIGN D19). The theorem of order here knows
+  // no such exception; the simulation's specification does.
+  offlineRanges: false,
+  domain: 'localhost',
+  secret: 'what nobody outside this run knows',
+};
+
 /** The core that this project ships. */
-export const realCore: CoreMaker = (wanted) => createCore({ domain: 'localhost', ...defaultConfig, secret: 'what nobody outside this run knows', ...wanted }, standardFeatures);
+export const realCore: CoreMaker = (wanted) => createCore({ ...historyConfig, ...wanted }, standardFeatures);
 
 /** Told of each step of a history: an act, or an end of it that follows by itself. */
 export type StepListener = (step: TraceStep) => void;

@@ -95,6 +95,8 @@ function configOf(domain: string, programme: Programme): CoreConfig {
   return {
     domain,
     ...defaultConfig,
+    // The recorded counts are those of a core without an edition.
+    edition: undefined,
     postponesWait: true,
     secret: `the secret of ${domain}`.padEnd(32, '.'),
     ...(hasNetwork(programme) && { federation: defaultFederation }),
