@@ -50,7 +50,7 @@ test("a hub keeps a room's message in a log, unless it is told otherwise or its 
   async function copies(options: HubOptions<string, string>, isWrapped = false): Promise<number> {
     const inner = waystate.createMemoryHubStore();
     const bound = (_: object, name: keyof typeof inner): unknown => inner[name]?.bind(inner);
-    const store = isWrapped ? new Proxy(inner, { get: bound }) : inner;
+    const store = isWrapped ? new Proxy<typeof inner>(inner, { get: bound }) : inner;
     const hub = createHub({ ...options, store, persistent: () => true });
     await hub.join('juliet', 'ball');
     await hub.send({ room: 'ball' }, 'Welcome');

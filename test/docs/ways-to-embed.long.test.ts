@@ -1,0 +1,87 @@
+/** Whoever copies a way to embed from its page gets each message once, also in a burst. @module */
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { NEWEST_EDITION } from '../../machines/editions.ts';
+import { temporaryFolder } from '../embedded/embedded.ts';
+import { codeBlocks, root } from './pages.ts';
+import { ways, type Chat } from './ways-to-embed.ts';
+
+type Way = keyof typeof ways;
+
+const textOf = (path: string): string => readFileSync(join(root, path), 'utf8');
+const edition = `edition: '${NEWEST_EDITION}'`;
+
+/** Node has a `createServer` too, which nobody awaits. */
+const calls = (code: string, way: string): boolean =>
+  new RegExp(`${way === 'createServer' ? 'await ' : '\\b'}${way}[<(]`).test(code.replaceAll(/\/\/.*/g, ''));
+
+/** The first block of a page that calls a constructor, or a whole example. */
+function printed(way: Way, path: string): string {
+  if (path.endsWith('.ts')) return textOf(path);
+  const blocks = [...textOf(path).matchAll(/^```[jt]s.*\n([^]*?)^```$/gm)].map(([, code = '']) => code);
+  return blocks.find((code) => calls(code, way)) ?? expect.fail(`${path} doesn't call ${way}`);
+}
+
+const rounds = Array.from({ length: 10 }, (_, round) => [`order-${round}`, `live-${round}`] as const);
+const burst = Array.from({ length: 1_500 }, (_, index) => `m${index}`);
+
+/** An order waits for each login. A live message ends the wait for it, so no time has to pass. */
+async function tenLogins(chat: Chat): Promise<string[]> {
+  const read: string[] = [];
+  for (const [order, live] of rounds) {
+    await chat.send([order]);
+    const readUpTo = await chat.logIn();
+    await chat.send([live]);
+    read.push(...(await readUpTo(live)));
+  }
+  return read;
+}
+
+async function oneBurst(chat: Chat): Promise<string[]> {
+  const readUpTo = await chat.logIn();
+  const [, read] = await Promise.all([chat.send(burst), readUpTo('m1499')]);
+  return read;
+}
+
+// The examples keep their data in the current directory.
+beforeEach(() => {
+  process.chdir(temporaryFolder());
+  onTestFinished(() => process.chdir(root));
+});
+
+test.each<[Way, string]>([
+  ['createAccounts', 'README.md'],
+  ['createAccounts', 'machines/README.md'],
+  ['initialAccount', 'docs/reference/embedding.md'],
+  ['createHub', 'docs/guides/hub.md'],
+  ['createServer', 'docs/guides/embed-server.md'],
+  ['createServer', 'docs/guides/store.md'],
+  ['startServer', 'docs/reference/embedding.md'],
+  ['createCore', 'docs/examples/own-loop.ts'],
+  ['startTestServer', 'docs/guides/test-server.md'],
+])('%s of %s: ten logins without presence and a burst of 1,500 bring each message once', async (way, path) => {
+  const chat = await ways[way](printed(way, path));
+  expect(await tenLogins(chat)).toEqual(rounds.flat());
+  expect(await oneBurst(chat)).toEqual(burst);
+});
+
+describe('without the edition, the same plays show the faults of 0.6.0', () => {
+  test('a core gives ten orders 55 times', async () => {
+    const code = textOf('docs/examples/own-loop.ts').replace(edition, '').replace('Features, store)', 'Features)');
+    const read = await tenLogins(await ways.createCore(code));
+    expect(read.filter((body) => body.startsWith('order'))).toHaveLength(55);
+  });
+
+  test('an account disconnects its client at a burst', async () => {
+    expect(await oneBurst(await ways.initialAccount('initialAccount();'))).toContain('reportOverflow');
+  });
+});
+
+test('each block and example that calls a constructor names the newest edition', () => {
+  const blocks = codeBlocks.filter(({ language, page }) => /^[jt]s$/.test(language) && !/api-report/.test(page));
+  const examples = globSync('docs/examples/*.{js,ts}', { cwd: root }).map((page) => ({ page, code: textOf(page) }));
+  const calling = [...blocks, ...examples].filter(({ code }) => Object.keys(ways).some((way) => calls(code, way)));
+  expect(calling.length).toBeGreaterThan(15);
+  expect(calling.filter(({ code }) => !code.includes(edition)).map(({ page }) => page)).toEqual([]);
+});
