@@ -1,5 +1,6 @@
 /** What the core is told about itself. Not here: what it offers beside chat (config-services.ts), addresses, certificates, limits of the sockets
  *  (runtime), the configuration file (cli). @module */
+import type { Edition } from '../../machines/editions.ts';
 import type { ArchiveConfig, CallsConfig, FilesConfig, PubsubConfig, RoomsConfig } from './config-services.ts';
 import type { OfferedOperation } from './operation.ts';
 import type { ChatEventType } from './chat-event.ts';
@@ -115,7 +116,7 @@ export interface ResumptionLimits {
 /** The limits of lost sessions, unless they are told otherwise.
  *  @example
  *  const resumption = { sessions: 2 * defaultResumption.sessions };
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, resumption }, standardFeatures);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.7', resumption }, standardFeatures);
  *  resumption.sessions; // 20 */
 export const defaultResumption: ResumptionLimits = { longest: 3_600_000, sessions: 10, queue: 4_194_304, patience: 60_000, waiting: 268_435_456 };
 
@@ -133,6 +134,9 @@ export interface InvitationsConfig {
 
 /** The configuration of a core. */
 export interface CoreConfig extends AccountLimits {
+  /** The table of defaults for the switches below. With `'0.7'` the core delivers as `waystate serve` does; the
+   *  defaults that the single switches state are those without an edition. */
+  readonly edition?: Edition | undefined;
   /** The domainpart that the server serves, prepared and enforced. */
   readonly domain: string;
   /** The language of the server's own texts (RFC 6120 §4.7.4). */
@@ -281,7 +285,8 @@ export const pageLengthOf = (config: CoreConfig): number => {
 /** The defaults of federation, where there is any.
  *  @example
  *  const federation: FederationConfig = { ...defaultFederation, deny: ['montague.lit'] };
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, secret: 'known to nobody else', federation }, standardFeatures);
+ *  const secret = 'known to nobody else';
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.7', secret, federation }, standardFeatures);
  *  federation.tlsRequired; // true */
 export const defaultFederation: FederationConfig = { deny: [], tlsRequired: true, dialback: true, queueLimit: 1_000, linkLimit: 1_000 };
 
@@ -294,7 +299,7 @@ export const defaultDelays: Required<Delays> = {
 
 /** The defaults of everything but the domain.
  *  @example
- *  const config: CoreConfig = { domain: 'capulet.lit', ...defaultConfig, offlineLimit: 100 };
+ *  const config: CoreConfig = { domain: 'capulet.lit', ...defaultConfig, edition: '0.7', offlineLimit: 100 };
  *  config.delays.drainTimeout; // 5_000 */
 export const defaultConfig: Omit<CoreConfig, 'domain'> = {
   lang: 'en',

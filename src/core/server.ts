@@ -2,8 +2,11 @@
  *  nothing. Feed it an input, carry out the whole batch in order, feed the results back as inputs.
  *  The same inputs at the same times give the same effects, byte for byte. @module */
 import { settleAccount } from '../../machines/account/advance.ts';
+import type { Edition } from '../../machines/editions.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { reconfigure, withCommands, withStandard } from './features/configured.ts';
+import { unpackAccount } from './homes/moved-account.ts';
+import type { MovedAccount } from './homes/moved-account.ts';
 import { missedOf } from './missed/missed.ts';
 import { Notifier } from './features/push/notifier.ts';
 import { uploadService } from './features/upload/upload.ts';
@@ -11,13 +14,14 @@ import { takeCall } from './backend/calls.ts';
 import { arrive } from './routing/arrive.ts';
 import type { CoreConfig } from './config.ts';
 import { withoutDisabled } from './disabled.ts';
+import { storeFlagsOf, withEdition } from './edition.ts';
 import type { Effect } from './effect.ts';
 import type { AsyncFeature, Feature } from './kernel/feature.ts';
 import type { AnyOrder, Input, StreamId } from './input.ts';
 import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
-import { congest, forgetSocket, loseSocket, relieve, takeBack } from './messages/congested.ts';
+import { congest, forgetSocket, loseSocket, noteBlocked, relieve, takeBack } from './messages/congested.ts';
 import { tidy } from './features/archive-expiry.ts';
 import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
@@ -45,6 +49,7 @@ import { awaitingRooms, placesOf, standingOf, waitingIn } from './watching/stand
 import type { Standing } from './watching/standing.ts';
 import { waitingMessagesIn } from './watching/waiting.ts';
 import type { WaitingMessage } from './kernel/wait.ts';
+import type { Store } from './store/store.ts';
 import type { Task } from './store/task.ts';
 import { Reconciler } from './federation/beliefs/reconciler.ts';
 import { Federation } from './federation/federation.ts';
@@ -54,9 +59,8 @@ import { finish, retryRecovery, start } from './homes/restart.ts';
 import { RequestQueue } from './homes/request-queue.ts';
 import { admitRequest } from './features/strangers.ts';
 import { deliver } from './kernel/destination.ts';
-import { portsOf } from './host/ports.ts';
+import { hostOf } from './host/ports.ts';
 import { confirmWritten } from './messages/receipts.ts';
-import { noteBlocked } from './messages/stall.ts';
 
 /** The core as its surroundings see it. */
 export interface Core {
@@ -101,6 +105,10 @@ export interface Core {
   census(): Census;
   /** The `offlineWait` of its configuration, in milliseconds. Without it, monitors let stored messages wait. */
   readonly offlineWait?: number | undefined;
+  /** The `edition` of its configuration, from which `startServer` takes its own defaults. A wrapper passes it on. */
+  readonly edition?: Edition | undefined;
+  /** The flags that it counts on in its store, which `startServer` checks. A wrapper passes them on. */
+  readonly storeFlags?: readonly string[] | undefined;
 }
 
 /** What counts towards the limits of a whole core.
@@ -139,15 +147,18 @@ export interface Census {
 /** Makes a server without I/O.
  *  @throws Error when the configuration has rooms, an archive or files, but no secret, or no domain for the rooms alone; when an extension's service has a domain
  *    that is somebody else's, two commands have one node, or an administrator can't have an account here.
+ *  @throws RangeError for an unknown edition; TypeError if there is an edition, and `store` lacks `offlineRanges`
  *  @param features the extensions, each a file of `features/`
+ *  @param store the core takes its capabilities from it, and never calls it. Always pass a store of your own: otherwise
+ *    an edition counts on all that the built-in stores can do.
  *  @example
- *  const core = createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures);
+ *  const core = createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.7' }, standardFeatures);
  *  const channel = { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] };
  *  const effects = core.step({ type: 'stream.opened', stream: 's1', channel }, Date.now());
  *  effects.map(({ type }) => type); // ['startTimer']
  *  core.census().streams; // 1 */
-export function createCore(config: CoreConfig, features: readonly AsyncFeature[]): Core {
-  config = withoutDisabled(config);
+export function createCore(config: CoreConfig, features: readonly AsyncFeature[], store?: Store): Core {
+  config = withEdition(withoutDisabled(config), store);
   if (config.archive !== undefined && (config.secret === undefined || config.secret === '')) throw new Error('`archive` needs `secret`: the identifiers of messages are made from it (XEP-0359)');
   if (config.files !== undefined && (config.secret === undefined || config.secret === '')) throw new Error('`files` needs `secret`: who may upload a file proves it by what is made from it (XEP-0363)');
   // Only routing/intercept.ts calls `stanza`, and it takes promises.
@@ -158,6 +169,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     stream: (stream, event, schedule) => advanceStream(of, stream, event, schedule),
     whenIdle: (stream) => whenIdle(of, stream),
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),
+    restore: (account, saved, at) => unpackAccount(of, account, saved as MovedAccount, at),
     expel: (account) => expel(of, account),
     arrive: (stanza, to) => arrive(of, stanza, to),
     forgetParted: (resource) => forgetParted(of, resource),
@@ -168,7 +180,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     request: (question, answered) => request(of, question, answered),
     transmit: (stanza, from, to): Task | undefined => federation.transmit(stanza, from, to),
     closeLinks: (): void => federation.stop(),
-  }), portsOf);
+  }), hostOf);
   kernel.missed = missedOf(kernel);
   if (config.push === true) kernel.push = new Notifier(kernel);
   if (config.federation !== undefined || (config.components?.length ?? 0) > 0)
@@ -226,6 +238,8 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     removals: () => [...removalsIn(kernel)],
     sight: (watcher, contact) => sightOf(kernel, watcher, contact, () => federation.places()),
     offlineWait: config.offlineWait,
+    edition: config.edition,
+    storeFlags: storeFlagsOf(config),
     census: () => ({
       streams: kernel.streams.size,
       accounts: kernel.accounts.size,

@@ -54,7 +54,8 @@ export interface Light extends Pick<Monitor, 'name' | 'statement' | 'spec'> {
 /** Watches a core.
  *  @public
  *  @example
- *  const monitors = new Monitors(createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures), {
+ *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.7' } as const;
+ *  const monitors = new Monitors(createCore(config, standardFeatures), {
  *    onViolation: ({ theorem, sentence }) => console.error(theorem, sentence),
  *  });
  *  // Whoever drives the core drives this one instead.
@@ -102,6 +103,8 @@ export class Monitors {
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
       offlineWait: core.offlineWait,
+      edition: core.edition,
+      storeFlags: core.storeFlags,
     };
     this.#watched = theorems.map((monitor) => ({
       monitor,

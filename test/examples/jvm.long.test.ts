@@ -13,7 +13,7 @@ import type { AccountTrace } from '../../src/machine-formats/joined/account.ts';
 const root = join(import.meta.dirname, '../..');
 const libraries = process.env['WAYSTATE_JVM'];
 const path = [`${libraries}/*`, 'node_modules/.cache/waystate/jvm/classes'].join(delimiter);
-const guide = readFileSync(join(root, 'docs/guides/jvm.md'), 'utf8');
+const guide = readFileSync(join(root, 'docs/guides/port.md'), 'utf8');
 // Runs this short spend half of their time optimizing.
 const env = { ...process.env, JDK_JAVA_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' };
 const run = async (command: string, ...args: string[]): Promise<string> =>
@@ -50,7 +50,11 @@ describe.skipIf(!libraries)(`the machines on the JVM${libraries ? '' : ' (skippe
   });
 
   test('the class passes the vectors in several threads, and passes on what it does not know', async () => {
-    const asMessage = (key: string, value: unknown) => (key === 'message' ? { xml: value, acceptedAt: 1 } : value);
+    const asMessage = (key: string, value: { type?: string } | null) => {
+      // The vectors leave `isReturned` out, for ports of 0.5.0.
+      if (value?.type === 'return') return { ...value, isReturned: true };
+      return key === 'message' ? { xml: value, acceptedAt: 1 } : value;
+    };
     const lines = accountVectors(true).trim().split('\n');
     const [{ settings }, ...traces] = lines.map((line) => JSON.parse(line, asMessage) as unknown) as [
       { settings: unknown },

@@ -3,12 +3,13 @@ package waystate;
 import com.google.gson.JsonObject;
 import java.util.List;
 
-/** What a server does for a user. Each record has the name of its effect in docs/guides/embed-effects.md. */
+/** What a server does for a user. Each record has the name of its effect in docs/guides/embed-machine.md. */
 public sealed interface Effect {
   /** An effect of a newer bundle, with all its fields. */
   record Unknown(String type, JsonObject fields) implements Effect {}
 
-  record Return(Message message) implements Effect {}
+  /** Pass {@code isReturned} on to the event of the error, which then waits for a sender who has left. */
+  record Return(Message message, boolean isReturned) implements Effect {}
   record Drop(Message message, String rule) implements Effect {}
   record StartTimer(String timer, long delayMs) implements Effect {}
   record CancelTimer(String timer) implements Effect {}
