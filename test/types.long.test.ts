@@ -1,6 +1,10 @@
-/** The scripts of the inspector's and the console's page have their types. @module */
+/** Every source has its types, also the scripts of the inspector's and the console's page. @module */
 import { expect, test } from 'vitest';
 import { compileProject } from '../src/build/compiler.ts';
+
+test('types: tsc -p . has nothing to say', { timeout: 360_000 }, () => {
+  expect(compileProject('.')).toBe('');
+});
 
 test('types: tsc -p src/inspector/page has nothing to say', { timeout: 360_000 }, () => {
   expect(compileProject('src/inspector/page')).toBe('');

@@ -2,7 +2,6 @@
  *  and by it arrives, once and in order. The other side is always the same: Juliet, whose line holds. Not here: a
  *  client that tests more, since it is ours (test/network). @module */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isFull } from '../effort.ts';
 import { Line } from '../network/line.ts';
 import type { Breaks } from '../network/line.ts';
 import { accountsOf, reasonOf, referenceProgram } from './claims.ts';
@@ -12,7 +11,7 @@ import type { Client } from './client.ts';
 import { password } from './server.ts';
 import type { TestServer } from './server.ts';
 
-const [count, times] = isFull ? [1_000, 100] : [100, 10];
+const [count, times] = [1_000, 100];
 /** Most breaks come before a log-in is complete, so one message may wait for nearly all of them. */
 const patienceMs = times * 2_500;
 
@@ -60,27 +59,23 @@ export function bursts(row: Returning, server: () => TestServer): void {
       await line.close();
     });
 
-    test(
-      `of ${count} messages each way all arrive, once and in order, though the line breaks up to ${times} times (XEP-0198 §5)`,
-      async () => {
-        line.wear({ seed: 1, times, after });
-        const said = Array.from({ length: count }, (_, n) => String(n));
-        for (const n of said)
-          await Promise.all([
-            his.message(`${accounts.juliet}@localhost`, n),
-            hers.message(`${accounts.romeo}@localhost`, n),
-          ]);
-        const heardBy = async (whose: Client): Promise<readonly (string | undefined)[]> => {
-          const heard = [];
-          while (heard.length < count) heard.push((await whose.see({ kind: 'message' })).body);
-          return heard;
-        };
-        expect(await heardBy(hers)).toEqual(said);
-        expect(await heardBy(his)).toEqual(said);
-        // How much is said until the end, and so how often it breaks, depends on who acknowledges when.
-        expect(line.left).toBeLessThan(times / 2);
-      },
-      isFull ? 300_000 : undefined,
-    );
+    test(`of ${count} messages each way all arrive, once and in order, though the line breaks up to ${times} times (XEP-0198 §5)`, async () => {
+      line.wear({ seed: 1, times, after });
+      const said = Array.from({ length: count }, (_, n) => String(n));
+      for (const n of said)
+        await Promise.all([
+          his.message(`${accounts.juliet}@localhost`, n),
+          hers.message(`${accounts.romeo}@localhost`, n),
+        ]);
+      const heardBy = async (whose: Client): Promise<readonly (string | undefined)[]> => {
+        const heard = [];
+        while (heard.length < count) heard.push((await whose.see({ kind: 'message' })).body);
+        return heard;
+      };
+      expect(await heardBy(hers)).toEqual(said);
+      expect(await heardBy(his)).toEqual(said);
+      // How much is said until the end, and so how often it breaks, depends on who acknowledges when.
+      expect(line.left).toBeLessThan(times / 2);
+    }, 300_000);
   });
 }

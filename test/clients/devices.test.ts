@@ -2,7 +2,6 @@
  *  desktop clients (archive.long.test.ts), what else a client does (claims.ts). @module */
 import { spawnSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isFull } from '../effort.ts';
 import { reasonOf, referenceProgram, slixmpp } from './claims.ts';
 import { startClient } from './client.ts';
 import type { Client, Sight } from './client.ts';
@@ -10,11 +9,10 @@ import { password, startServer } from './server.ts';
 import type { TestServer } from './server.ts';
 
 // That it is installed is claimed in debian.long.test.ts.
-const lacks =
-  isFull && spawnSync('/usr/bin/python3', ['-c', 'import slixmpp']).status !== 0 ? 'python3-slixmpp' : undefined;
+const lacks = spawnSync('/usr/bin/python3', ['-c', 'import slixmpp']).status !== 0 ? 'python3-slixmpp' : undefined;
 const rows = [
   { title: '@xmpp/client', command: referenceProgram, lacks: undefined },
-  ...(isFull ? [{ title: `slixmpp${reasonOf(lacks)}`, command: slixmpp, lacks }] : []),
+  { title: `slixmpp${reasonOf(lacks)}`, command: slixmpp, lacks },
 ];
 
 const romeo = 'romeo@localhost';

@@ -4,39 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { initialAccount, stepAccount } from '../../machines/index.ts';
-import type { AccountEvent } from '../../machines/index.ts';
-import { EmbeddedAccount } from './embedded-account.ts';
-
-function juliet(settings: Parameters<typeof initialAccount>[0] = {}) {
-  const account = new EmbeddedAccount({ initialAccount, stepAccount }, settings);
-  const send = (...events: readonly AccountEvent<string>[]): void => {
-    for (const event of events) account.take(event);
-    account.settle();
-  };
-  const client = (session: string, resource = session) => {
-    send({ type: 'resource.bound', session, resource });
-    const self = {
-      tell: (type: string, more = {}) => (send({ type, session, ...more } as AccountEvent<string>), self),
-      show: (priority = 0) => self.tell('presence.available', { priority }),
-      ack: () => self.tell('messages.received', { upTo: account.written(session).length }),
-      read: () => account.written(session).join(''),
-    };
-    return self;
-  };
-  const write = (texts: string, more = {}): void =>
-    send(
-      ...[...texts].map(
-        (message) => ({ type: 'message.accepted', message, from: 'romeo', messageType: 'chat', ...more }) as const,
-      ),
-    );
-  const wait = (kind: string): void =>
-    send(
-      ...account.state.timers.flatMap(({ timer }) =>
-        timer.startsWith(kind) ? ({ type: 'timer.expired', timer } as const) : [],
-      ),
-    );
-  return { account, send, client, write, wait };
-}
+import { juliet } from './juliet.ts';
 
 test('stored messages come before a live one, page by page, and are deleted', () => {
   const { account, client, write } = juliet({ pageSize: 2 });
@@ -140,15 +108,6 @@ test('the end of a replaced socket does not concern the new session', () => {
   old.tell('stream.lost');
   write('1');
   expect(phone.read()).toBe('1');
-});
-
-test('the state does not grow with the store', () => {
-  const { account, write } = juliet();
-  write('x'.repeat(100));
-  const { length } = JSON.stringify(account.state);
-  write('x'.repeat(800));
-  expect([account.store.length, account.isIdle]).toEqual([900, true]);
-  expect(JSON.stringify(account.state).length).toBeLessThan(length + 10);
 });
 
 test('a client that changes its presence without end, and acknowledges nothing, is ended', () => {

@@ -6,13 +6,12 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { spawnServer, type ServerProcess } from '../cli/server-process.ts';
-import { isFull } from '../effort.ts';
 import { connectTcp } from '../hostile/raw-client.ts';
 import { Connection } from '../world/connection.ts';
 import { Line } from './line.ts';
 import { ReturningClient } from './returning-client.ts';
 
-const [count, stops, restarts] = isFull ? [1_000, 50, 5] : [200, 10, 1];
+const [count, stops, restarts] = [1_000, 50, 5];
 const said = Array.from({ length: count }, (_, n) => String(n));
 
 let directory: string;

@@ -11,47 +11,13 @@ import { isStale } from '../../docs/tools/api-report.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 import { version } from '../../src/version.ts';
 import { entryPoints, Project, programNamed } from './installed.ts';
+import { anywhere, saidAnywhere } from './portable-programs.ts';
 
 let project: Project;
 beforeAll(() => {
   project = new Project(['@types/node', 'undici-types']);
 });
 afterAll(() => project.remove());
-
-/** A whole use of machines and core, which need nothing of Node's. */
-const anywhere = `
-import { stepPresence } from 'waystate/machines';
-import { createCore, defaultConfig, standardFeatures } from 'waystate/core';
-const core = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures);
-const channel = { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] };
-core.step({ type: 'stream.opened', stream: 's1', channel }, 0);
-const header = { wellNamed: true, xmlns: 'jabber:client', to: 'localhost', version: '1.0' };
-const effects = core.step({ type: 'stream.header', stream: 's1', header, entropy: 'e'.repeat(32) }, 1);
-const said = [stepPresence.initial.value, ...effects.map(({ type }) => type)].join(' ');
-globalThis.console.log(said);
-globalThis.said = said;
-`;
-const saidAnywhere = 'connected open send';
-
-/** A hub with its client and its SQLite store. */
-const hub = `
-import { createHubClient } from 'waystate/client';
-import { sqliteHubStore } from 'waystate/hub-sqlite';
-import { createHub } from 'waystate/machines';
-const hub = createHub({ store: sqliteHubStore(':memory:'), persistent: () => true });
-await hub.join('romeo', 'ball');
-await hub.send({ room: 'ball' }, 'stored');
-const client = createHubClient({
-  connect(link) {
-    const { receive, closed } = hub.accept('romeo', { send: link.receive, close: link.closed });
-    link.opened();
-    return { send: receive, close: closed };
-  },
-  onEvent: (event) => event.type === 'message' && console.log(event.message),
-});
-await client.send({ room: 'ball' }, 'live');
-await client.close();
-`;
 
 describe('package', () => {
   test('its version is the one that the server tells (XEP-0092)', () => {
@@ -121,15 +87,4 @@ describe('package', () => {
     const file = project.write('bundled.mjs', code);
     expect(await project.run(process.execPath, file)).toEqual({ code: 0, stdout: `${saidAnywhere}\n`, stderr: '' });
   });
-
-  const others: readonly (readonly [name: string, args: readonly string[]])[] = [['deno', ['run', '--node-modules-dir=manual', '--allow-env']], ['bun', ['run']]];
-  for (const { name, args, program } of others.map(([name, args]) => ({ name, args, program: programNamed(name) }))) {
-    test.runIf(program !== undefined || process.env['WAYSTATE_REQUIRE_ALL'])(`machines and core run under ${name}${program === undefined ? ` (skipped: ${name} is not installed)` : ''}`, async () => {
-      project.write('anywhere.js', anywhere);
-      const { stdout, code } = await project.run(program ?? name, ...args, 'anywhere.js');
-      expect({ stdout, code }).toEqual({ stdout: `${saidAnywhere}\n`, code: 0 });
-      project.write('hub.js', hub);
-      expect(await project.run(program ?? name, ...args, 'hub.js')).toMatchObject({ stdout: 'stored\nlive\n', code: 0 });
-    });
-  }
 });

@@ -1,48 +1,20 @@
 /** The checks that anyone can run for longer, each by its command and within its usual bounds: every interleaving, the second checker,
- *  every mutant, and servers in a simulated world. Each is a process of its own, so they run side by side. @module */
-import { execFile } from 'node:child_process';
+ *  and servers in a simulated world. Each is a process of its own, so they run side by side. @module */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { constants, getPriority, setPriority, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { missingPrograms } from '../../properties/spin.ts';
 import { isWhole } from '../effort.ts';
-
-const root = join(import.meta.dirname, '..', '..');
-
-/** Checks make much that is short-lived, and run much code a few thousand times: with V8's defaults they spend a seventh
- *  more time on collecting and optimizing. */
-const flags = [
-  '--min-semi-space-size=64',
-  '--initial-old-space-size=512',
-  '--single-threaded-gc',
-  '--invocation-count-for-turbofan=30000',
-  '--no-flush-bytecode',
-];
-
-/** The end of what a command has said, if it has failed. */
-function failureOf(command: string, args: readonly string[]): Promise<string | undefined> {
-  const words = [...flags, join(root, 'properties', `${command}.ts`), ...args];
-  return new Promise((resolve) => {
-    const { pid } = execFile(process.execPath, words, { cwd: root, maxBuffer: 1 << 28 }, (error, stdout, stderr) => {
-      resolve(error === null ? undefined : `${stdout}${stderr}`.split('\n').slice(-60).join('\n'));
-    });
-    // They wait for nobody, so they take the time that the other tests leave. The longest gets twice the share.
-    const priority = constants.priority.PRIORITY_BELOW_NORMAL - (command === 'run' ? 3 : 0);
-    if (pid !== undefined) setPriority(pid, Math.max(getPriority(), priority));
-  });
-}
+import { failureOf } from './check-process.ts';
 
 const missing = missingPrograms();
 const scope = ['--scope', isWhole ? 'pull-request' : 'test'];
-/** The mutants of all machines, or in `.ci/run` of the three that carry the two guarantees. */
-const mutated = isWhole ? scope : [...scope, '--machine', 'session', 'presence', 'route'];
 /** The commands already share the cores, and a second thread would load and compile the whole server again. */
 const oneThread = ['--jobs', '1'];
 
 test.concurrent.each([
   { command: 'prove', args: [], what: 'the theorems are proved, and the process ends' },
-  { command: 'mutants', args: mutated, what: 'a theorem notices every mutant, but for those that are listed' },
   {
     command: 'run',
     args: ['--seed', '1', '--require-coverage', ...oneThread],

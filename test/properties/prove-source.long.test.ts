@@ -1,5 +1,5 @@
 /** The proofs and the explorer follow the text of a machine's file: its mutants, and edits that a user might make.
- *  `npm run mutants -- --source` tries every mutant in all small scopes; `.ci/run` proves with every 28th. @module */
+ *  `npm run mutants -- --source` tries every mutant in all small scopes. @module */
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { entryOf } from '../../properties/checker/machines/alone.ts';

@@ -7,7 +7,6 @@ import type { History } from '../../properties/simulator/generator/history.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import { statements as specified } from '../../properties/specification/statements.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
-import { sweepOf } from '../effort.ts';
 
 const [JULIET, ROMEO, NURSE] = [0, 2, 4];
 type Signal = 'SIGTERM' | 'SIGKILL';
@@ -49,7 +48,7 @@ test.each(stops)(
   async (signal, config) => {
     const faults: string[] = [];
     // A message to each kind of recipient is settled within so many steps.
-    for (const step of sweepOf(Array.from({ length: 24 }, (_, index) => index + 1))) {
+    for (const step of Array.from({ length: 24 }, (_, index) => index + 1)) {
       const acts = [restart(signal, step, 'none'), message(JULIET, 'none'), message(NURSE, 'rest'), ...present];
       const found = await check(historyOf(acts, config));
       if (found !== undefined) faults.push(`step ${step}: ${found.fault}`);

@@ -11,7 +11,7 @@ import { historyOf } from '../../properties/simulator/generator/history.ts';
 import type { History } from '../../properties/simulator/generator/history.ts';
 import { traceOf } from '../../properties/simulator/trace.ts';
 import { decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
-import { isFull, sampleOf } from '../effort.ts';
+import { sampleOf } from '../effort.ts';
 import { wrongServers } from './wrong-servers.ts';
 
 const seeds = (count: number, first = 1) => Array.from({ length: count }, (_, index) => first + index);
@@ -81,7 +81,7 @@ describe('the whole server', () => {
       settings.servers === servers
       && (settings.config['resumption.acrossRestarts'] === true) === saves
       && acts.some((act) => act.do === 'restart');
-    const histories = seeds(400).map((seed) => historyOf(seed)).filter(isWanted).slice(0, isFull ? 5 : 2);
+    const histories = seeds(400).map((seed) => historyOf(seed)).filter(isWanted).slice(0, 5);
     const labels: string[] = [];
     for (const [index, history] of histories.entries()) {
       const text = encodeTrace(await traceOf(history));
@@ -98,8 +98,7 @@ describe('the whole server', () => {
 });
 
 describe('a wrong server', () => {
-  const tried = isFull ? sampleOf(wrongServers) : wrongServers.filter((_, index) => index % 10 === 0);
-  test.each(tried)('that %s is refuted', async (about, wrong, name) => {
+  test.each(sampleOf(wrongServers))('that %s is refuted', async (about, wrong, name) => {
     expect(await refute(about, wrong, name)).toBeDefined();
   });
 

@@ -4,7 +4,6 @@ import { rmSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { isFull } from '../effort.ts';
 import { checkStore } from '../../properties/store/check.ts';
 import type { ArchivedMessage, ArchivingStore } from '../../src/core/store/archive-operations.ts';
 import type { ItemPage, NodeStore } from '../../src/core/store/node-operations.ts';
@@ -39,7 +38,7 @@ function inThisThread(): FullStore {
 const stores: readonly (readonly [string, number, () => Promise<FullStore>])[] = [
   ['memory', 500, async () => memoryStore()],
   ['sqlite statements', 200, async () => inThisThread()],
-  ['sqlite', isFull ? 50 : 14, async () => {
+  ['sqlite', 50, async () => {
     const directory = temporaryDirectory();
     const store = await sqliteStore({ directory });
     return { keepsArchives: true, keepsNodes: true, perform: (each) => store.perform(each), close: () => store.close().finally(() => rmSync(directory, { recursive: true })) };

@@ -8,7 +8,6 @@ import type { CoreConfig } from '../../../src/core/config.ts';
 import { HANDOFF_KEY, shardOf } from '../../../src/core/shards.ts';
 import type { Note } from '../../../src/core/shards.ts';
 import { redacted } from '../../../src/core/watching/redaction.ts';
-import { sweepOf } from '../../effort.ts';
 import { Clustered } from '../../world/clustered.ts';
 import { Component } from '../../world/component.ts';
 import { heard } from '../../world/heard.ts';
@@ -666,7 +665,7 @@ describe('moves at arbitrary points', () => {
     return all;
   }
 
-  const seeds = sweepOf(ids(6).map((id) => Number(id) + 1));
+  const seeds = ids(6).map((id) => Number(id) + 1);
 
   test.each(seeds)('change nothing that clients hear (seed %i)', async (seed) => {
     // An error for a detached sender is archived first (decision 0033), and so has a stanza id.

@@ -2,7 +2,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'vitest';
-import { dueOf } from '../../effort.ts';
 import { readScenario, runScenario } from '../../scenarios/scenario.ts';
 import { Clustered } from '../../world/clustered.ts';
 
@@ -15,7 +14,7 @@ describe.each([
   [2, 'on'],
   [12, 'on'],
 ])('scenarios, on three nodes with %i shards and the archive %s', (shards, archive) => {
-  for (const file of dueOf(readdirSync(folder).filter((name) => name.endsWith('.txt')))) {
+  for (const file of readdirSync(folder).filter((name) => name.endsWith('.txt'))) {
     const { title, lines } = readScenario(readFileSync(join(folder, file), 'utf8'));
     test(`${file}: ${title}`, async () => {
       const world = new Clustered({ shards, config: archive === 'on' ? { archive: {} } : {} });
