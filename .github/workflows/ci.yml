@@ -4,6 +4,11 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_dispatch:
+    inputs:
+      job:
+        description: The job of .ci/run
+        default: full
 
 permissions:
   contents: read
@@ -11,7 +16,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: ${{ inputs.job == 'full' && 360 || 90 }}
     container:
       image: debian:12
       # The tests make namespaces for networks and mounts, and leave orphans that an init process must reap.
@@ -25,4 +30,6 @@ jobs:
           persist-credentials: false
       # The checkout belongs to the runner's user, and the tests run as root.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/run $JOB
+        env:
+          JOB: ${{ inputs.job }}

@@ -11,7 +11,7 @@ import { session } from '../../src/core/features/session.ts';
 import { recorded } from '../../src/core/traces/recording.ts';
 import { sessionHeader } from '../../src/core/traces/session-trace.ts';
 import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
-import { InProcess } from '../../test/world/in-process.ts';
+import { InProcess } from '../../test/support/world/in-process.ts';
 
 const secret = 'sixteen tons';
 const rooms = 'rooms.localhost';

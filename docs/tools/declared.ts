@@ -1,5 +1,5 @@
 /** Writes the parts of the reference that follow from the declarations of keys, operations and commands.
- *  `npm run reference` runs it, and test/docs/declared.test.ts fails while a page is out of date. @module */
+ *  `npm run reference` runs it, and test/system/docs/declared.test.ts fails while a page is out of date. @module */
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -11,11 +11,11 @@ import { checkTheorems, verifyServer } from '../../src/cli/commands/verify.ts';
 import type { Judgement, Outcomes } from '../../properties/verify/campaign.ts';
 import { dialogueIn, verdictOf } from '../../properties/verify/report.ts';
 import { version } from '../../src/version.ts';
-import { createAuthority } from '../../test/peers/authority.ts';
-import { startEjabberd } from '../../test/peers/ejabberd.ts';
-import { hosts, loopback } from '../../test/peers/loopback.ts';
-import { startProsody } from '../../test/peers/prosody.ts';
-import { startWaystate } from '../../test/peers/waystate.ts';
+import { createAuthority } from '../../test/system/peers/authority.ts';
+import { startEjabberd } from '../../test/system/peers/ejabberd.ts';
+import { hosts, loopback } from '../../test/system/peers/loopback.ts';
+import { startProsody } from '../../test/system/peers/prosody.ts';
+import { startWaystate } from '../../test/system/peers/waystate.ts';
 
 const [runs, seed] = [100, 6121];
 /** The domain of the server that the command plays. */
@@ -134,7 +134,7 @@ function pageOf(servers: readonly Checked[]): string {
     `the seed ${seed}. The number in brackets counts how often a theorem had something to judge. `
       + '[Check your server](../guides/check-your-server.md)',
     'explains the command and the profiles. '
-      + 'The servers ran with the configuration in `test/peers`, with storage for offline messages.',
+      + 'The servers ran with the configuration in `test/system/peers`, with storage for offline messages.',
     '',
     '## Choices',
     '',

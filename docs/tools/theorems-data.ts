@@ -21,7 +21,7 @@ import { allTheorems as theorems } from '../../properties/theorems.ts';
 import type {
   GroupSheet, MutantsSheet, NumberedSheet, ScopeSheet, TheoremsSheet,
 } from '../../src/inspector/data/theorems.ts';
-import { nobodyWaits } from '../../test/runtime/turns/nobody-waits.ts';
+import { nobodyWaits } from '../../test/src/runtime/turns/nobody-waits.ts';
 import survivors from '../../properties/mutants/survivors.json' with { type: 'json' };
 import { numbered } from './theorems/numbered.ts';
 import { readReport, reportSheets } from './theorems/reports.ts';
@@ -186,7 +186,7 @@ function clusterGroup(): GroupSheet {
 function loopGroup(): GroupSheet {
   const { name, statement, bounds, spec: [number, ...spec] } = nobodyWaits;
   return {
-    name: 'event loop', way: ways.loop, command: 'npx vitest run test/runtime/turns', reports: [],
+    name: 'event loop', way: ways.loop, command: 'npx vitest run test/src/runtime/turns', reports: [],
     about: 'The part of the runtime that shares the time among connections.',
     theorems: [{ name: `${number} ${name}`, statement, bounds, spec }],
     scopes: [],

@@ -1,6 +1,6 @@
 /** `npm run build`: the package as it is published, in `dist/`: JavaScript modules with declarations, and
  *  the files that are read at run time; and the server once more, in few files (bundle.ts). The folders are those of the sources, except the hub's.
- *  Types are not checked again: `npm test` does that. Not here: when npm wants it by itself (prepare.js). @module */
+ *  Types are not checked again: `npm run types` does. Not here: when npm wants it by itself (prepare.js). @module */
 import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize, posix, sep } from 'node:path';

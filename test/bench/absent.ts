@@ -11,10 +11,10 @@ import { writeRoom } from '../../properties/world/contents.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
-import { spawnServer } from '../cli/server-process.ts';
-import { bound } from '../hostile/dialogue.ts';
-import { connectSecurely } from '../hostile/raw-client.ts';
-import type { StreamClient } from '../hostile/raw-client.ts';
+import { spawnServer } from '../src/cli/server-process.ts';
+import { bound } from '../system/hostile/dialogue.ts';
+import { connectSecurely } from '../system/hostile/raw-client.ts';
+import type { StreamClient } from '../system/hostile/raw-client.ts';
 import { show, table } from './report.ts';
 
 const { values } = parseArgs({

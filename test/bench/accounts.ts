@@ -6,8 +6,8 @@ import type { Store } from '../../src/core/store/store.ts';
 import { createServer } from '../../src/index.ts';
 import { postgresStore } from '../../src/stores/postgres.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
-import { credentials, jid, temporaryDirectory } from '../stores/fixtures.ts';
-import { Cluster } from '../stores/postgres/cluster.ts';
+import { credentials, jid, temporaryDirectory } from '../src/stores/fixtures.ts';
+import { Cluster } from '../src/stores/postgres/cluster.ts';
 import { show, table } from './report.ts';
 
 const accounts = Number(process.argv[2] ?? 100_000);

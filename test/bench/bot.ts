@@ -4,9 +4,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { NS } from '../../src/core/xml/namespaces.ts';
-import { answersTo, closingTag } from '../hostile/dialogue.ts';
-import type { StreamClient } from '../hostile/raw-client.ts';
-import { Cluster } from '../stores/postgres/cluster.ts';
+import { answersTo, closingTag } from '../system/hostile/dialogue.ts';
+import type { StreamClient } from '../system/hostile/raw-client.ts';
+import { Cluster } from '../src/stores/postgres/cluster.ts';
 import { THIS_CHECKOUT, withServer } from './default-server.ts';
 import type { DefaultServer } from './default-server.ts';
 import { childrenOf, microsOf } from './load/process.ts';

@@ -3,10 +3,10 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { spawnServer } from '../cli/server-process.ts';
-import { bound, opened } from '../hostile/dialogue.ts';
-import { connectSecurely } from '../hostile/raw-client.ts';
-import type { StreamClient } from '../hostile/raw-client.ts';
+import { spawnServer } from '../src/cli/server-process.ts';
+import { bound, opened } from '../system/hostile/dialogue.ts';
+import { connectSecurely } from '../system/hostile/raw-client.ts';
+import type { StreamClient } from '../system/hostile/raw-client.ts';
 
 export const THIS_CHECKOUT = join(import.meta.dirname, '../..');
 

@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startServer } from '../../src/server/start.ts';
 import type { Addresses } from '../../src/server/running-server.ts';
-import { Connection } from '../world/connection.ts';
-import { quiet, settingsOf } from '../world/sockets.ts';
+import { Connection } from '../support/world/connection.ts';
+import { quiet, settingsOf } from '../support/world/sockets.ts';
 
 const size = 1_000_000_000;
 

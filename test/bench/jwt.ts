@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SignJWT } from 'jose';
 import { createServer, type EmbeddedServerOptions } from '../../src/index.ts';
-import { Connection } from '../world/connection.ts';
+import { Connection } from '../support/world/connection.ts';
 
 const [rounds, logins] = [5, 40];
 const folder = mkdtempSync(join(tmpdir(), 'waystate-bench-'));

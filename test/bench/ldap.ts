@@ -9,8 +9,8 @@ import { parseArgs } from 'node:util';
 import { Attribute, Change, Client } from 'ldapts';
 import { parseConfig } from '../../src/config/config.ts';
 import { startServer } from '../../src/server/start.ts';
-import { dnOf, manager, startSlapd, suffix } from '../logins/slapd.ts';
-import { Connection } from '../world/connection.ts';
+import { dnOf, manager, startSlapd, suffix } from '../src/server/logins/slapd.ts';
+import { Connection } from '../support/world/connection.ts';
 
 const { values } = parseArgs({
   options: { users: { type: 'string', default: '20000' }, all: { type: 'boolean', default: false } },

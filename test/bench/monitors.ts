@@ -5,7 +5,7 @@ import { Element } from 'ltx';
 import type { Effect } from '../../src/core/effect.ts';
 import type { Core } from '../../src/core/server.ts';
 import { Monitors } from '../../src/monitors/monitors.ts';
-import { InProcess } from '../world/in-process.ts';
+import { InProcess } from '../support/world/in-process.ts';
 import { show, table } from './report.ts';
 
 const ROUNDS = 15;

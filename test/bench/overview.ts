@@ -1,7 +1,7 @@
 /** Compares the processor time of a machine's overview with that of its detailed drawing. Each is the first layout of a
  *  new process, with the loading of its code: `node test/bench/overview.ts`. @module */
 import { execFileSync } from 'node:child_process';
-import { workflow } from '../inspector/own/workflow.ts';
+import { workflow } from '../src/inspector/own/workflow.ts';
 
 const [kind, states, group] = process.argv.slice(2);
 

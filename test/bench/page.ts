@@ -1,10 +1,10 @@
 /** `npm run bench -- --only page`: what the inspector's page costs a browser at five thousand sessions and two thousand
  *  messages a second, and how long a message takes in the server meanwhile. Not here: what is counted of it
- *  (test/inspector/browser/browser-crowd.alone.test.ts). @module */
+ *  (test/src/inspector/browser/browser-crowd.alone.full.test.ts). @module */
 import { parseArgs } from 'node:util';
-import { launch } from '../inspector/browser/chromium.ts';
-import { startCrowd } from '../inspector/crowd.ts';
-import { median, PageWatch } from '../inspector/browser/page-watch.ts';
+import { launch } from '../src/inspector/browser/chromium.ts';
+import { startCrowd } from '../src/inspector/crowd.ts';
+import { median, PageWatch } from '../src/inspector/browser/page-watch.ts';
 import { table } from './report.ts';
 
 const { values } = parseArgs({ options: { seconds: { type: 'string', default: '5' } } });

@@ -3,9 +3,9 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { launch } from '../inspector/browser/chromium.ts';
-import { median } from '../inspector/browser/page-watch.ts';
-import { inspectCopy } from '../inspector/checkout.ts';
+import { launch } from '../src/inspector/browser/chromium.ts';
+import { median } from '../src/inspector/browser/page-watch.ts';
+import { inspectCopy } from '../src/inspector/checkout.ts';
 import { table } from './report.ts';
 
 const { values } = parseArgs({ options: { saves: { type: 'string', default: '5' } } });

@@ -7,7 +7,7 @@ import net from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KeyAndCertificate } from '../../src/runtime/tls/certificate.ts';
-import { freePort } from '../network/free-port.ts';
+import { freePort } from '../support/free-port.ts';
 
 const START_MS = 120_000;
 const STOP_MS = 20_000;

@@ -6,8 +6,8 @@ import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
 import { copyStore } from '../../src/cli/commands/copy.ts';
 import { postgresStore } from '../../src/stores/postgres.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
-import { credentials, jid, record, temporaryDirectory } from '../stores/fixtures.ts';
-import { Cluster } from '../stores/postgres/cluster.ts';
+import { credentials, jid, record, temporaryDirectory } from '../src/stores/fixtures.ts';
+import { Cluster } from '../src/stores/postgres/cluster.ts';
 import { show, table } from './report.ts';
 
 const [users, messages] = [1000, Number(process.argv[2] ?? 50_000)];

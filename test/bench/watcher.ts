@@ -1,5 +1,5 @@
 /** A page of the inspector as its server sees one: it looks at the list, and at one session that is at work. Not here:
- *  a browser (test/inspector/browser/browser-crowd.alone.test.ts); what a page costs is paid by another process. @module */
+ *  a browser (test/src/inspector/browser/browser-crowd.alone.full.test.ts); what a page costs is paid by another process. @module */
 import { get } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';

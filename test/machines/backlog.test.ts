@@ -9,7 +9,7 @@ import type { HeldMessageOf, HeldStanzaOf } from '../../machines/messages/backlo
 import { EntryOf } from '../../machines/messages/entry.ts';
 import type { CopyOf, Recipient } from '../../machines/messages/entry.ts';
 import { InboxOf } from '../../machines/messages/account-inbox.ts';
-import { runs } from '../effort.ts';
+import { runs } from '../support/effort.ts';
 
 type Held = HeldMessageOf | HeldStanzaOf;
 type Backlog = BacklogOf<HeldMessageOf, HeldStanzaOf>;

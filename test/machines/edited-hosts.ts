@@ -1,4 +1,4 @@
-/** Runs in a checkout that edits.long.test.ts has changed, and asserts what its hosts make of that. There `available`
+/** Runs in a checkout that edits.full.test.ts has changed, and asserts what its hosts make of that. There `available`
  *  has the children `active` and `idle`, which comes after 3 s and ends at once at priority 0. A session that is
  *  not resumable ends after an hour. The route's `open` has a child too. @module */
 import assert from 'node:assert/strict';
@@ -7,10 +7,10 @@ import { catalogue, createConnection, fromResource, initialAccount, stepAccount 
 import type { AccountEvent } from '../../machines/index.ts';
 import { goldenOf } from '../../src/machine-formats/golden.ts';
 import { scxml } from '../../src/machine-formats/scxml.ts';
-import { chartsOf } from '../machine-formats/scion.ts';
+import { chartsOf } from '../src/machine-formats/scion.ts';
 import { readScenario, runScenario } from '../scenarios/scenario.ts';
-import { InProcess } from '../world/in-process.ts';
-import { Sockets } from '../world/sockets.ts';
+import { InProcess } from '../support/world/in-process.ts';
+import { Sockets } from '../support/world/sockets.ts';
 
 const [idle, limit] = ['xstate.after.3000.presence.available.active', 'xstate.after.sessionLimit.session.connected'];
 

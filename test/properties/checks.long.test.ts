@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { missingPrograms } from '../../properties/spin.ts';
-import { isWhole } from '../effort.ts';
+import { isWhole } from '../support/effort.ts';
 import { failureOf } from './check-process.ts';
 
 const missing = missingPrograms();

@@ -13,9 +13,9 @@ import type { History, Step } from '../../properties/guarantees/history.ts';
 import type { ServersOptions } from '../../properties/guarantees/servers.ts';
 import { withoutPresence } from '../../properties/guarantees/without-presence.ts';
 import { createServer } from '../../src/embedded/create-server.ts';
-import { Connection } from '../world/connection.ts';
-import { skipping, source, variant } from '../examples/xmpp-server/source.ts';
-import { asServers } from '../examples/xmpp-server/world.ts';
+import { Connection } from '../support/world/connection.ts';
+import { skipping, source, variant } from '../system/examples/xmpp-server/source.ts';
+import { asServers } from '../system/examples/xmpp-server/world.ts';
 
 type Tamper = NonNullable<ServersOptions['tamper']>;
 type Stanza = Readonly<Record<'name' | 'type' | 'from' | 'to' | 'id', string>>;

@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import packageFile from '../../package.json' with { type: 'json' };
-import type { Project } from '../package/installed.ts';
+import type { Project } from '../system/package/installed.ts';
 import { releaseOf } from './declarations.ts';
 import { judge } from './judge.ts';
 import { addExamples, projectOfThen } from './project.ts';

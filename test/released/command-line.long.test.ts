@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { selfSignedCertificate } from '../../src/server.ts';
-import type { Project } from '../package/installed.ts';
+import type { Project } from '../system/package/installed.ts';
 import { withHistory } from './history.ts';
 import { projectOfThen } from './project.ts';
 import { serve } from './serving.ts';
@@ -61,8 +61,8 @@ withHistory('command line of the release', () => {
     const hello = spawn(
       process.execPath,
       [
-        `--import=${new URL('../clients/programs/native-scram.ts', import.meta.url).href}`,
-        `--import=${new URL('../clients/programs/read-after-write.ts', import.meta.url).href}`,
+        `--import=${new URL('../system/clients/programs/native-scram.ts', import.meta.url).href}`,
+        `--import=${new URL('../system/clients/programs/read-after-write.ts', import.meta.url).href}`,
         'programs/guides/hello.ts',
         'juliet@localhost',
         `xmpp://localhost:${port}`,

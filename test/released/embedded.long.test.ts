@@ -1,5 +1,5 @@
 /** What programs have stored with 0.6.0 goes on today: hubs, the records of `createAccounts`, and a removal under way.
- *  That release's own code writes it. Not here: the hubs of earlier releases (hub-upgrade.test.ts). @module */
+ *  That release's own code writes it. Not here: the hubs of earlier releases (hub-upgrade.long.test.ts). @module */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { SimulatedClock } from 'xstate';
@@ -8,9 +8,9 @@ import { SlowStore } from '../../properties/models/decisions/accounts-store.ts';
 import type * as entryPoint from '../../src/index.ts';
 import { postgresHubStore } from '../../src/stores/hub/postgres.ts';
 import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
-import { embedded, ports, temporaryFolder } from '../embedded/embedded.ts';
-import { KeptLog } from '../runtime/running.ts';
-import { withPostgres } from '../stores/postgres/suite.ts';
+import { embedded, ports, temporaryFolder } from '../src/embedded/embedded.ts';
+import { KeptLog } from '../src/runtime/running.ts';
+import { withPostgres } from '../src/stores/postgres/suite.ts';
 import { ReleasedSources, withHistory } from './history.ts';
 import { defaultsOfHub } from './hub-defaults.ts';
 import { checkUpgrade } from './hub-upgrade.ts';

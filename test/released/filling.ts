@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { Cluster } from '../stores/postgres/cluster.ts';
+import { Cluster } from '../src/stores/postgres/cluster.ts';
 import { pubsub, serveStored } from './data-schema-6/inventory.ts';
 import type { Server } from './data-schema-6/inventory.ts';
 import { at, people } from './people.ts';

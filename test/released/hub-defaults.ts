@@ -1,5 +1,5 @@
 /** The defaults of a hub. @module */
-import { Network } from '../hub/network.ts';
+import { Network } from '../src/hub/network.ts';
 import type { previous } from './hub.ts';
 
 /** A hub exports no defaults, so this observes them. */

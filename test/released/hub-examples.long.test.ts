@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { createHub, type HubStore } from '../../machines/index.ts';
 import { checkChat, checkHubStore, type ChatHost, type TestedChat } from '../../properties/index.ts';
 import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
-import { temporaryFolder } from '../embedded/embedded.ts';
+import { temporaryFolder } from '../src/embedded/embedded.ts';
 import { textAt, withHistory, type Commit } from './history.ts';
 import { previous, released } from './hub.ts';
 

@@ -2,7 +2,7 @@
  *  the snapshot of that release's hub, and what its clients have saved. @module */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Network } from '../hub/network.ts';
+import { Network } from '../src/hub/network.ts';
 import { namedCheckout, writeJson } from './filling.ts';
 
 const load = async (name: string) =>

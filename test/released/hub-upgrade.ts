@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { createHubClient } from '../../src/hub/client.ts';
 import { createHub } from '../../machines/index.ts';
 import type { HubStore } from '../../machines/index.ts';
-import { Network } from '../hub/network.ts';
+import { Network } from '../src/hub/network.ts';
 import { previous } from './hub.ts';
 
 /** Juliet keeps her old page, Romeo reloads his, and the nurse is away.

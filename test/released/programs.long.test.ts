@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Project } from '../package/installed.ts';
+import type { Project } from '../system/package/installed.ts';
 import { withHistory } from './history.ts';
 import { projectOfThen } from './project.ts';
 

@@ -1,7 +1,7 @@
 /** A project with the installed package and with the programs of the release. @module */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { Project } from '../package/installed.ts';
+import { Project } from '../system/package/installed.ts';
 import { commits, extract, textAt, type Commit } from './history.ts';
 
 /** The programs that come from the history, each with its place among the others. */

@@ -2,10 +2,10 @@
  *  write the store. Spec: XEP-0490. @module */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { createServer, EmbeddedServer } from '../../src/index.ts';
-import { publish } from '../backend/backend.ts';
-import { embedded, joining, ports, temporaryFolder, until } from '../embedded/embedded.ts';
-import { KeptLog } from '../runtime/running.ts';
-import { withPostgres } from '../stores/postgres/suite.ts';
+import { publish } from '../system/backend/backend.ts';
+import { embedded, joining, ports, temporaryFolder, until } from '../src/embedded/embedded.ts';
+import { KeptLog } from '../src/runtime/running.ts';
+import { withPostgres } from '../src/stores/postgres/suite.ts';
 import { ReleasedSources, withHistory } from './history.ts';
 
 /** Each is named for the way in which it comes into her list. */

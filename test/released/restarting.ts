@@ -2,9 +2,9 @@
 import type { Element } from 'ltx';
 import type { Note } from '../../src/core/shards.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
-import { Component } from '../world/component.ts';
-import { InProcess } from '../world/in-process.ts';
-import type { Client } from '../world/world.ts';
+import { Component } from '../support/world/component.ts';
+import { InProcess } from '../support/world/in-process.ts';
+import type { Client } from '../support/world/world.ts';
 
 const [domain, secret, phone] = ['far.localhost', 'sixteen tons', 'juliet@localhost/phone'];
 const self = '<x xmlns="http://jabber.org/protocol/muc#user"><status code="110"/></x>';

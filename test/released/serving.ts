@@ -1,5 +1,5 @@
 /** `waystate serve` as an operator starts it, on loopback. @module */
-import { main as ownMain, spawnServer, type Facts } from '../cli/server-process.ts';
+import { main as ownMain, spawnServer, type Facts } from '../src/cli/server-process.ts';
 
 /** A server that runs. */
 export interface Serving {

@@ -1,5 +1,5 @@
 /** The suite of the last release, on today's package. The earlier ones: suites.full.test.ts. @module */
-import { isWhole } from '../effort.ts';
+import { isWhole } from '../support/effort.ts';
 import { lastCommit, withHistory } from './history.ts';
 import { testSuites } from './suites/check.ts';
 

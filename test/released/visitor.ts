@@ -1,7 +1,7 @@
 /** Somebody who has an account: logs in by SCRAM over TLS, asks, and keeps what comes besides. @module */
 import type { Element } from 'ltx';
-import { decode, encode, scramClient } from '../runtime/sasl/client.ts';
-import { Connection } from '../world/connection.ts';
+import { decode, encode, scramClient } from '../src/runtime/sasl/client.ts';
+import { Connection } from '../support/world/connection.ts';
 
 const sasl = 'xmlns="urn:ietf:params:xml:ns:xmpp-sasl"';
 const sm = 'xmlns="urn:xmpp:sm:3"';

@@ -1,7 +1,7 @@
 /** Every scenario against the core in this process. @module */
 import { readFileSync, readdirSync } from 'node:fs';
 import { describe, test } from 'vitest';
-import { InProcess } from '../world/in-process.ts';
+import { InProcess } from '../support/world/in-process.ts';
 import { readScenario, runScenario } from './scenario.ts';
 
 describe('scenarios, in process', () => {

@@ -21,8 +21,8 @@
  *  `juliet/balcony`, binds it; `juliet/balcony#2` is another client that binds the same. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { DOMAIN } from '../world/world.ts';
-import type { Client, Place, World } from '../world/world.ts';
+import { DOMAIN } from '../support/world/world.ts';
+import type { Client, Place, World } from '../support/world/world.ts';
 
 /** One line of a scenario, with the XML that follows it. */
 interface Line {

@@ -1,7 +1,7 @@
 /** Every scenario against a whole server over real sockets. @module */
 import { readFileSync, readdirSync } from 'node:fs';
 import { describe, test } from 'vitest';
-import { Sockets } from '../world/sockets.ts';
+import { Sockets } from '../support/world/sockets.ts';
 import { readScenario, runScenario } from './scenario.ts';
 
 describe('scenarios, over sockets', () => {

@@ -15,7 +15,7 @@ const folder = join(root, 'docs', 'reference', 'traced');
 
 /** Where something is done and what shows it; or the reason why it is not done. Names have spaces between them; what shows a
  *  single statement is a list, each a file of tests with words that stand in it, such as a test's title
- *  (`test/hostile/header.test.ts: no version`). */
+ *  (`test/system/hostile/header.long.test.ts: no version`). */
 export type Claim = readonly [where: string, shown: string | readonly string[]] | string;
 
 /** The claims by what they are about: `RFC 6120 §4.3` with all sections in it, or `RFC 6120 §4.3.5 #3`. */

@@ -6,7 +6,7 @@ import labels from '../../../properties/mutants/code/labels.json' with { type: '
 import { isFound } from '../../../properties/mutants/code/report.ts';
 import type { Labels } from '../../../properties/mutants/code/report.ts';
 import type { TheoremsSheet } from '../../../src/inspector/data/theorems.ts';
-import { wrongShares } from '../../../test/runtime/turns/nobody-waits.ts';
+import { wrongShares } from '../../../test/src/runtime/turns/nobody-waits.ts';
 import { countsOf, numbersIn } from './details.ts';
 import type { Entry, Section } from './details.ts';
 import { readReport } from './reports.ts';

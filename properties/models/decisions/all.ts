@@ -1,5 +1,5 @@
-/** The models of the functions of `waystate/machines`. test/properties/models/decisions.test.ts fails for a function
- *  that has none, or whose model refutes no wrong variant of it. @module */
+/** The models of the functions of `waystate/machines`. test/properties/models/decisions.long.test.ts fails for a
+ *  function that has none, or whose model refutes no wrong variant of it. @module */
 import { accountKeepsMessages } from './account.ts';
 import { accountsSurviveCrashes } from './accounts.ts';
 import { actorsLikeSteps, watchedActors } from './actors.ts';

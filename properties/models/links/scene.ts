@@ -78,7 +78,7 @@ export class Scene extends Stage {
     });
     this.server.core.observe({
       onFate: ({ id, to, fate, condition, reason }) => {
-        // The words for an operator have tests of their own, on real sockets (test/peers/causes.test.ts).
+        // The words for an operator have tests of their own, on real sockets (test/system/peers/causes.long.test.ts).
         const modelled = Object.fromEntries(Object.entries(reason ?? {}).filter(([key]) => key !== 'cause'));
         if (to.includes(THEIRS)) this.#fates.push({ id, fate, condition, reason: modelled });
       },

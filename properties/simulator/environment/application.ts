@@ -1,6 +1,6 @@
 /** The application behind the webhooks of one site, and the real sender that serves it. The sender has the store
  *  without its delays, and nobody waits for its timers, so an endpoint that is down keeps no world from resting.
- *  Not here: HTTP and signatures (test/webhooks). @module */
+ *  Not here: HTTP and signatures (test/src/server/webhooks). @module */
 import type { WebhookSettings } from '../../../src/config/settings.ts';
 import type { ChatEvent, MissedEvent } from '../../../src/core/chat-event.ts';
 import type { FullStore } from '../../../src/core/store/operations.ts';

@@ -10,7 +10,7 @@ export interface Hue {
 }
 
 /** After Okabe and Ito's colours, moved as far as each must be to stand out from its paper, and from the others for
- *  colour-blind eyes; `test/docs/hues.test.ts` computes both. None is red, which means that something is wrong. */
+ *  colour-blind eyes; `test/system/docs/hues.test.ts` computes both. None is red, which means that something is wrong. */
 export const hues = {
   blue: { light: '#0072b2', dark: '#3a9ad9' },
   orange: { light: '#c98700', dark: '#eba80a' },

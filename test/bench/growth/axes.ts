@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { databaseFile } from '../../../src/stores/sqlite/sqlite-database.ts';
-import { Cluster } from '../../stores/postgres/cluster.ts';
+import { Cluster } from '../../src/stores/postgres/cluster.ts';
 import { grownStore } from '../population.ts';
 import { show, table } from '../report.ts';
 import { inTurns, roundOf, rowOf, type Comparison } from './compare.ts';

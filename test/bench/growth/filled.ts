@@ -9,7 +9,7 @@ import { postgresStore } from '../../../src/stores/postgres.ts';
 import { migrations as postgresMigrations } from '../../../src/stores/postgres/schema.ts';
 import { migrations as sqliteMigrations } from '../../../src/stores/sqlite/schema.ts';
 import { databaseFile, defaultPatienceMs, openDatabase } from '../../../src/stores/sqlite/sqlite-database.ts';
-import { Cluster } from '../../stores/postgres/cluster.ts';
+import { Cluster } from '../../src/stores/postgres/cluster.ts';
 import { grownStore } from '../population.ts';
 
 export const databases = ['sqlite', 'postgres'] as const;

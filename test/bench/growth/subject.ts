@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { selfSignedCertificate } from '../../../src/runtime/tls/certificate.ts';
 import { performAt } from '../../../src/server/control/control.ts';
 import { ownerOf } from '../../../src/stores/sqlite/owner.ts';
-import { freePort } from '../../network/free-port.ts';
+import { freePort } from '../../support/free-port.ts';
 import { Client } from '../load/client.ts';
 import { atRest, childrenOf, cpuMicros, residentKiB } from '../load/process.ts';
 import { closeAll } from '../load/sessions.ts';

@@ -3,7 +3,7 @@
 import net from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
-import { scramClient } from '../../runtime/sasl/client.ts';
+import { scramClient } from '../../src/runtime/sasl/client.ts';
 import { Framer } from './framer.ts';
 import { INFO } from './interest.ts';
 import { PASSWORD, nextPort } from './job.ts';

@@ -2,7 +2,7 @@
  *  request, and a token in place of the password from the second time on. Spec: XEP-0388, XEP-0386, XEP-0484.
  *  @module */
 import { createHmac, randomUUID } from 'node:crypto';
-import { scramClient } from '../../runtime/sasl/client.ts';
+import { scramClient } from '../../src/runtime/sasl/client.ts';
 import { base64, decode } from './client.ts';
 import type { Client } from './client.ts';
 import { PASSWORD } from './job.ts';

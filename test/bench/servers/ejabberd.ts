@@ -3,8 +3,8 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { freePort } from '../../network/free-port.ts';
-import { Cluster, isInstalled as hasPostgres, password } from '../../stores/postgres/cluster.ts';
+import { freePort } from '../../support/free-port.ts';
+import { Cluster, isInstalled as hasPostgres, password } from '../../src/stores/postgres/cluster.ts';
 import { withDescendants } from '../load/process.ts';
 import { installed, start } from '../server.ts';
 import type { Ensemble, Pin, Recipe } from '../server.ts';

@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { makeSecret } from '../../../src/config/secret.ts';
-import { isInstalled as hasNats, Nats } from '../../cluster/network/nats.ts';
-import { Cluster, isInstalled as hasPostgres } from '../../stores/postgres/cluster.ts';
+import { isInstalled as hasNats, Nats } from '../../src/cluster/network/nats.ts';
+import { Cluster, isInstalled as hasPostgres } from '../../src/stores/postgres/cluster.ts';
 import { childrenOf } from '../load/process.ts';
 import { start } from '../server.ts';
 import type { Ensemble } from '../server.ts';

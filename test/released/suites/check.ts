@@ -2,7 +2,7 @@
  *  where corrected.ts and unpromised.ts say so. ../README.md says which of them run when. @module */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Project } from '../../package/installed.ts';
+import { Project } from '../../system/package/installed.ts';
 import type { Commit } from '../history.ts';
 import { corrected } from './corrected.ts';
 import type { Difference } from './difference.ts';

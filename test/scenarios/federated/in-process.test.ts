@@ -1,7 +1,7 @@
 /** Every scenario of two servers, against two cores and two clusters in this process. @module */
 import { readFileSync, readdirSync } from 'node:fs';
 import { describe, test } from 'vitest';
-import { TwoServers } from '../../world/two-servers.ts';
+import { TwoServers } from '../../support/world/two-servers.ts';
 import { readScenario, runScenario } from '../scenario.ts';
 
 describe.each(['servers', 'clusters'])('scenarios of two %s, in process', (kind) => {

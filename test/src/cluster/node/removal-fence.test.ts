@@ -1,0 +1,81 @@
+/** No home grants a right to an account that another home is removing. Spec: XEP-0077 §3.2. @module */
+import { expect, test } from 'vitest';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import type { Core } from '../../../../src/core/server.ts';
+import { NS } from '../../../../src/core/xml/namespaces.ts';
+import { ask } from '../../core/pubsub/asking.ts';
+import { apart, founding, hall, say } from './people.ts';
+import { standardFeatures } from '../../../../src/core/features/all.ts';
+import { register } from '../../../../src/core/features/register.ts';
+
+const account = 'romeo@localhost' as BareJid;
+const features = [...standardFeatures, register()];
+
+/** Romeo's removal has passed Juliet's room, and waits for the store. */
+async function removing() {
+  let request: number | undefined;
+  let outcome: 'store.replied' | 'store.failed' | undefined;
+  function around(core: Core): Core {
+    let isHolding = false;
+    return {
+      ...core,
+      step: (input, at) =>
+        core.step(input, at).filter((effect) => {
+          if (effect.type !== 'store' || String(effect.operation.op) !== 'item.remove') return true;
+          [request, isHolding] = [effect.request, true];
+          return false;
+        }),
+      order(order, at) {
+        if (!isHolding || outcome === undefined || request === undefined) return core.order?.(order, at) ?? [];
+        isHolding = false;
+        return [...core.step({ type: outcome, request, reply: 0 }, at), ...(core.order?.(order, at) ?? [])];
+      },
+    };
+  }
+  const { world, juliet, romeo } = await apart({ config: { storesGroups: true }, features, around });
+  await say(juliet, founding());
+  romeo.send(`<iq type="set" id="r"><query xmlns="${NS.register}"><remove/></query></iq>`);
+  await world.settle();
+  const query = (attributes: string) =>
+    `<query xmlns="${NS.mucAdmin}"><item affiliation="member" ${attributes}/></query>`;
+  return {
+    world,
+    juliet,
+    appoint: async () => (await ask(juliet, 'set', query(`jid="${account}"`), hall)).errors,
+    isMember: async () => String((await ask(juliet, 'get', query(''), hall)).answer).includes(account),
+    /** The other homes ask whether the removal goes on; the store answers first, if an answer is given. */
+    check(answer?: typeof outcome) {
+      outcome = answer;
+      return world.pass(`fence ${account}`);
+    },
+  };
+}
+
+test.each(['store.replied', 'store.failed'] as const)('the fence lasts as long as the removal: %s', async (answer) => {
+  const { world, juliet, appoint, check } = await removing();
+  await check();
+  expect(await appoint()).toEqual(['conflict']);
+  await say(juliet, `<presence to="${account}" type="subscribed"/>`);
+  await check(answer);
+  expect(String((await ask(juliet, 'get', `<query xmlns="${NS.roster}"/>`)).answer)).not.toContain(account);
+  expect(await appoint()).toEqual([]);
+  expect([...world.timers.keys()].filter((timer) => timer.includes('fence'))).toEqual([]);
+});
+
+test('what a home grants that has opened meanwhile is taken back', async () => {
+  const { world, appoint, isMember, check } = await removing();
+  await world.move(world.shardOf(hall), world.nodeOf(hall) === 'n0' ? 'n1' : 'n0');
+  await appoint();
+  expect(await isMember()).toBe(true);
+  await check('store.replied');
+  expect(await isMember()).toBe(false);
+});
+
+test('the fence of a removal that has died with its home is lifted', async () => {
+  const { world, appoint, check } = await removing();
+  world.give(world.shardOf(account), world.nodeOf(account));
+  await world.settle();
+  expect(await appoint()).toEqual(['conflict']);
+  await check();
+  expect(await appoint()).toEqual([]);
+});

@@ -1,0 +1,226 @@
+/** A recovery in which the store fails is tried again while the core serves. Spec: THEOREMS T11, T15. @module */
+import { beforeEach, describe, expect, test } from 'vitest';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { writeDisabled } from '../../../../src/core/accounts/disabled.ts';
+import { writeLockout } from '../../../../src/core/accounts/lockout.ts';
+import type { Observer, Transition } from '../../../../src/core/kernel/observer.ts';
+import { HANDOFF_KEY } from '../../../../src/core/shards.ts';
+import type { Note } from '../../../../src/core/shards.ts';
+import type { Store } from '../../../../src/core/store/store.ts';
+import { memoryStore } from '../../../../src/stores/memory/memory.ts';
+import { heard } from '../../../support/world/heard.ts';
+import { InProcess } from '../../../support/world/in-process.ts';
+import type { Client } from '../../../support/world/world.ts';
+
+const account = 'juliet@localhost' as BareJid;
+
+let store: Store;
+/** The operations that fail. */
+let failing: Pick<RegExp, 'test'> | undefined;
+let world: InProcess;
+
+/** Starts the next core a minute later. The former one ends as in a crash, unless it was stopped. */
+async function start(epoch: number, observer?: Observer): Promise<void> {
+  const perform = (request: { op: string }) =>
+    failing?.test(request.op) === true ? Promise.reject(new Error('the disk fails')) : store.perform(request as never);
+  const config = { archive: {}, recovery: { epoch, acrossRestarts: true } };
+  world = new InProcess({ config, store: { ...store, perform } as Store });
+  if (observer !== undefined) world.core.observe(observer);
+  world.now += epoch * 60_000;
+  await order('server.starting');
+  world.now += 1;
+}
+
+async function order(type: 'server.starting' | 'server.stopping' | 'server.stopped'): Promise<void> {
+  world.feed({ type });
+  await world.settle();
+}
+
+async function retry(): Promise<void> {
+  world.fire('recovery');
+  await world.settle();
+}
+
+async function send(client: Client, xml: string): Promise<Client> {
+  client.send(xml);
+  await world.settle();
+  return client;
+}
+
+const logIn = async (name: string, first = '<presence/>') => send(await world.connect(name, 'phone'), first);
+const chat = (id: string, more = '') =>
+  `<message id="${id}" to="juliet@localhost" type="chat"><body>${id}</body>${more}</message>`;
+const enter = (nick: string) =>
+  `<presence to="tomb@rooms.localhost/${nick}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`;
+const written = () => world.effects.flatMap((effect) => (effect.type === 'send' ? effect.xml : []));
+const goodbyes = () => written().filter((xml) => xml.includes('"unavailable"'));
+
+beforeEach(async () => {
+  [store, failing] = [memoryStore(), undefined];
+  await start(1);
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+});
+
+describe('messages of a detached session', () => {
+  beforeEach(async () => {
+    (await logIn('juliet', '<enable xmlns="urn:xmpp:sm:3" resume="true"/><presence/>')).drop();
+    const romeo = await logIn(
+      'romeo',
+      chat('archived') + chat('hinted', '<no-permanent-store xmlns="urn:xmpp:hints"/>'),
+    );
+    await send(romeo, '</stream:stream>');
+  });
+
+  test.each([/./, /archive.read/, /offline.append/])(
+    'reach a client that has logged in meanwhile, and its newer ones do not come again, where %s has failed',
+    async (operations) => {
+      failing = operations;
+      await start(2);
+      await retry();
+      failing = undefined;
+      const juliet = await logIn('juliet');
+      await logIn('romeo', chat('new'));
+      await retry();
+      expect(await heard(juliet)).toEqual(['new', 'archived']);
+      expect(world.timers.has('recovery')).toBe(false);
+    },
+  );
+
+  test.each([
+    { change: 'disabled', request: () => writeDisabled(account, true), isKept: false },
+    { change: 'given another password', request: () => writeLockout(account, world.now + 1), isKept: false },
+    { change: 'left alone', request: () => writeLockout(account, world.now - 1), isKept: true },
+  ])('outlast a stop in which the account is $change; session kept: $isKept', async ({ request, isKept }) => {
+    await order('server.stopping');
+    await order('server.stopped');
+    await store.perform(request());
+    await start(2);
+    expect(world.core.census().resources).toBe(isKept ? 1 : 0);
+    expect(await heard(await logIn('juliet'))).toEqual(['archived', 'hinted']);
+  });
+
+  test('do not come again when an attempt has stored them and then failed at the roster', async () => {
+    failing = /roster.read/;
+    await start(2);
+    failing = undefined;
+    const juliet = await logIn('juliet');
+    await retry();
+    expect(await heard(juliet)).toEqual(['archived']);
+  });
+
+  test('do not come again when an attempt has stored only some of them', async () => {
+    await logIn('romeo', chat('second'));
+    let appends = 0;
+    failing = { test: (op) => op === 'offline.append' && (appends += 1) === 2 };
+    await start(2);
+    const juliet = await logIn('juliet');
+    await retry();
+    expect(await heard(juliet)).toEqual(['archived', 'second']);
+  });
+
+  test('are stored once each if the session was saved and could not be restored', async () => {
+    await order('server.stopping');
+    await order('server.stopped');
+    failing = /note.remove/;
+    await start(2);
+    failing = undefined;
+    await retry();
+    expect((await heard(await logIn('juliet'))).toSorted()).toEqual(['archived', 'hinted']);
+  });
+
+  test.each([
+    { when: 'after the start', epoch: 2 },
+    { when: 'before the start', epoch: 20 },
+  ])('go elsewhere first if release 0.3.0 has saved the session and its time ends $when', async ({ epoch }) => {
+    await order('server.stopping');
+    await order('server.stopped');
+    const notes = (await store.perform({ op: 'note.list', shard: 0 } as never)) as unknown as readonly Note[];
+    const note = notes.find(({ owner, key }) => owner === 'juliet@localhost' && key === HANDOFF_KEY);
+    const text = note?.text.replace('"isAcknowledged":true,"isSuspended":false', '').replace(',"isReplaced":false', '');
+    expect(text).toContain('"session":{"value":"detached","context":{}}');
+    await store.perform({ op: 'note.write', shard: 0, ...note, text } as never);
+    const steps: Transition[] = [];
+    await start(epoch, { onTransition: (step) => void steps.push(step) });
+    for (const timer of [...world.timers.keys()]) if (timer.startsWith('session ')) world.fire(timer);
+    await world.settle();
+    const ending = steps.filter(({ machine }) => ['session', 'route', 'presence'].includes(machine));
+    expect(ending.map(({ event }) => event.type)).toEqual([
+      'xstate.after.resumptionTimeout.session.detached',
+      'route.retired',
+      'session.ended',
+      'route.abandoned',
+    ]);
+    expect((await heard(await logIn('juliet'))).toSorted()).toEqual(['archived', 'hinted']);
+  });
+
+  test('are stored by a stop that comes during the pause', async () => {
+    failing = /./;
+    await start(2);
+    failing = undefined;
+    await order('server.stopping');
+    const page = await store.perform({ op: 'offline.read', account: 'juliet@localhost' as never, maxBytes: 10_000 });
+    expect(page.messages).toHaveLength(1);
+  });
+});
+
+test('the pause doubles from a second to a minute', async () => {
+  failing = /./;
+  await start(2);
+  const seconds: number[] = [];
+  for (let attempt = 0; attempt < 8; attempt += 1) {
+    seconds.push((world.timers.get('recovery') ?? 0) / 1_000);
+    await retry();
+  }
+  expect(seconds).toEqual([1, 2, 4, 8, 16, 32, 60, 60]);
+});
+
+test('a message that is set aside after a restart has the time of its arrival', async () => {
+  const enable = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
+  const phone = await logIn('juliet', enable);
+  const id = /<enabled[^>]* id="([^"]*)"/.exec(written().join(''))?.[1];
+  phone.drop();
+  const arrivedAt = world.now;
+  await logIn('romeo', chat('early'));
+  await order('server.stopping');
+  await order('server.stopped');
+  await start(2);
+  const resume = `<resume xmlns="urn:xmpp:sm:3" previd="${id}" h="0"/>`;
+  await send(await send(await world.logIn('juliet'), resume), '<a xmlns="urn:xmpp:sm:3" h="1"/>');
+  const page = await store.perform({ op: 'offline.read', account: 'juliet@localhost' as never, after: 0, maxBytes: 1 });
+  expect(page.messages.map(({ at }) => at)).toEqual([arrivedAt]);
+});
+
+test('an attempt that fails at a roster has sent no goodbye that the next would repeat', async () => {
+  await logIn('juliet', '<presence to="romeo@localhost"/><presence/>');
+  failing = /./;
+  await start(2);
+  failing = undefined;
+  await logIn('romeo');
+  failing = /roster.read/;
+  await retry();
+  failing = undefined;
+  await retry();
+  expect(goodbyes()).toHaveLength(1);
+});
+
+describe('goodbyes', () => {
+  const directed = '<presence to="romeo@localhost"/>';
+  beforeEach(async () => {
+    await logIn('juliet', directed + enter('j'));
+    failing = /./;
+    await start(2);
+    failing = undefined;
+    await logIn('romeo');
+  });
+
+  test('are sent late', async () => {
+    await retry();
+    expect(goodbyes()).toEqual([expect.stringContaining('from="juliet@localhost/phone"')]);
+  });
+
+  test('are not sent for a full JID that is back', async () => {
+    await logIn('juliet', directed + enter('other'));
+    await retry();
+    expect(goodbyes()).toEqual([]);
+  });
+});

@@ -1,0 +1,189 @@
+/** Messages that cross a login. Spec: RFC 3921 §3, XEP-0198 §4, DESIGN D22. @module */
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { InProcess } from '../../../support/world/in-process.ts';
+import type { Client } from '../../../support/world/world.ts';
+
+const sm = 'xmlns="urn:xmpp:sm:3"';
+const SESSION = '<iq type="set" id="session"><session xmlns="urn:ietf:params:xml:ns:xmpp-session"/></iq>';
+const PING = '<iq type="get" id="ping"><ping xmlns="urn:xmpp:ping"/></iq>';
+const ENABLE = `<enable ${sm} resume="true"/>`;
+const all = ['stored', 'live', 'named'];
+
+let world: InProcess;
+let romeo: Client;
+let resumptionId: string | undefined;
+
+const say = (id: string, to = 'juliet@localhost'): void =>
+  romeo.send(`<message to="${to}" type="chat" id="${id}"><body>${id}</body></message>`);
+const timers = (name: string) => [...world.timers].filter(([timer]) => timer.startsWith(name));
+const expire = (name: string): void => timers(name).forEach(([timer]) => world.fire(timer));
+
+/** Sends something, and gives the ids or names of all that comes, apart from presence. */
+async function answers(client: Client, xml = ''): Promise<string[]> {
+  const heard: string[] = [];
+  client.send(xml);
+  for (;;) {
+    const next = await client.next().catch(() => 'closed' as const);
+    if (next === 'closed') return heard;
+    if (next.name === 'enabled') resumptionId = next.attrs.id;
+    if (next.name !== 'presence') heard.push(next.name === 'enabled' ? next.name : (next.attrs.id ?? next.name));
+  }
+}
+
+/** Binds the phone, for which two more messages come at once. */
+async function crossed(roundTripMs = 300): Promise<Client> {
+  const phone = await world.logIn('juliet');
+  const bind = '<bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"><resource>phone</resource></bind>';
+  world.now += roundTripMs;
+  await answers(phone, `<iq type="set" id="bind">${bind}</iq>`);
+  say('live');
+  say('named', 'juliet@localhost/phone');
+  expect(await answers(phone)).toEqual([]);
+  return phone;
+}
+
+/** The same, and the wait runs out. */
+async function silent(): Promise<Client> {
+  const phone = await crossed();
+  expire('loginWait');
+  expect(await answers(phone)).toEqual(all);
+  return phone;
+}
+
+async function nextLogin(): Promise<string[]> {
+  await world.settle();
+  return answers(await world.connect('juliet', 'phone'), '<presence/>');
+}
+
+beforeEach(async () => {
+  world = new InProcess({ config: { awaitsLogin: true, promptAcks: true, pipelinesAcks: true } });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  romeo = await world.connect('romeo', 'orchard');
+  romeo.send('<presence/>');
+  say('stored');
+  await world.settle();
+});
+afterEach(() => world.dispose());
+
+describe('the wait', () => {
+  test.each([
+    [0, 0],
+    [300, 600],
+    [20_000, 3_000],
+    [-5_000, 0],
+  ])('after a round trip of %i ms takes %i ms', async (roundTripMs, waitMs) => {
+    await crossed(roundTripMs);
+    expect(timers('loginWait').map(([, ms]) => ms)).toEqual([waitMs]);
+  });
+
+  test.each([
+    ['presence', '<presence/>', all],
+    ['a ping', PING, ['ping', ...all]],
+    ['<enable/>', ENABLE, ['enabled', 'stored', 'r', 'live', 'r', 'named', 'r']],
+    ['an opt-out', '<presence><priority>-1</priority></presence>', ['named']],
+  ])('ends at %s', async (_, xml, heard) => {
+    expect(await answers(await crossed(), xml)).toEqual(heard);
+    expect(timers('loginWait')).toEqual([]);
+  });
+
+  test('begins anew at the first <session/> only', async () => {
+    const phone = await crossed();
+    expect(await answers(phone, SESSION)).toEqual(['session']);
+    expire('loginWait');
+    expect(await answers(phone)).toEqual(all);
+    expect(await answers(phone, SESSION)).toEqual(['session']);
+    expect(timers('loginWait')).toEqual([]);
+  });
+
+  test('does not shorten that for stored messages', async () => {
+    const phone = await world.connect('juliet', 'phone');
+    expect(await answers(phone, PING)).toEqual(['ping']);
+    expire('wait ');
+    expect(await answers(phone)).toEqual(['stored']);
+  });
+
+  test('is named as what the messages wait for, and a client that leaves in it takes none', async () => {
+    const phone = await crossed();
+    const waiting = { wait: { session: 'juliet@localhost/phone', isLoggingIn: true } };
+    expect([...(world.core.waitingMessages?.() ?? [])]).toMatchObject([waiting, waiting]);
+    phone.close();
+    expect(await nextLogin()).toEqual(all);
+  });
+});
+
+describe('what was written before', () => {
+  test('<session/> is written again, before later messages and only once', async () => {
+    const phone = await silent();
+    expect(await answers(phone, SESSION)).toEqual(['session']);
+    say('later');
+    expect(await answers(phone, '<presence/>')).toEqual([...all, 'later']);
+    expect(await nextLogin()).toEqual([]);
+  });
+
+  test.each([
+    ['<session/>', SESSION],
+    ['<enabled/>', ENABLE],
+    ['an <enabled/> behind another element', PING + ENABLE],
+    ['both, and is not covered by the count', `${SESSION}${ENABLE}<a ${sm} h="0"/>`],
+  ])('%s comes at the next login if the line breaks', async (_, xml) => {
+    const phone = await silent();
+    await answers(phone, xml);
+    say('later');
+    await world.settle();
+    phone.drop();
+    expect(await nextLogin()).toEqual([...all, 'later']);
+  });
+
+  test.each([
+    ['the first acknowledgement', `<a ${sm} h="0"/>`],
+    ['the closing tag', '</stream:stream>'],
+  ])('<enabled/> has its receipt with %s', async (_, xml) => {
+    const phone = await silent();
+    expect(await answers(phone, ENABLE)).toEqual(['enabled', 'r']);
+    await answers(phone, xml);
+    expect(await nextLogin()).toEqual([]);
+  });
+
+  test('<enabled/> has its receipt with a resumption', async () => {
+    await answers(await silent(), ENABLE);
+    const resume = `<resume ${sm} previd="${resumptionId}" h="0"/>`;
+    expect(await answers(await world.logIn('juliet'), resume)).toEqual(['resumed']);
+    expect(await nextLogin()).toEqual([]);
+  });
+
+  test('a broken line loses its fate, and observers learn the new one', async () => {
+    const phone = await silent();
+    const reports: unknown[] = [];
+    world.core.observe({
+      onFollowUp: ({ id, event }) => id === 'named' && event.code === 'returned' && reports.push(event.isFateWithdrawn),
+      onFate: ({ id, fate }) => id === 'named' && reports.push(fate),
+    });
+    await answers(phone, SESSION);
+    phone.drop();
+    await world.settle();
+    expect(reports).toEqual([true, 'stored']);
+  });
+
+  test('the end of a silent session is received', async () => {
+    (await silent()).drop();
+    expect(await nextLogin()).toEqual([]);
+  });
+
+  test('the time for a login was over is forgotten', async () => {
+    const phone = await silent();
+    expire('loginTimeout');
+    expect(await answers(phone, SESSION + PING)).toEqual(['session', 'ping']);
+  });
+});
+
+test('an acknowledgement does not wait behind a stanza that the store holds up', async () => {
+  const phone = await crossed();
+  await answers(phone, ENABLE);
+  const unacknowledged = () => [...(world.core.waitingMessages?.() ?? [])].filter(({ id }) => id === 'named');
+  expect(unacknowledged()).toHaveLength(1);
+  world.isStoreHeld = true;
+  const roster = '<iq type="get" id="roster"><query xmlns="jabber:iq:roster"/></iq>';
+  expect(await answers(phone, `${roster}<a ${sm} h="3"/>`)).toEqual([]);
+  expect(unacknowledged()).toEqual([]);
+  await world.releaseStore();
+});

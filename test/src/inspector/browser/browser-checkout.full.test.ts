@@ -1,0 +1,162 @@
+/** `waystate inspect` in a copy of the checkout: the page follows each save of a machine. Not here: how fast it does
+ *  (test/bench/save.ts). @module */
+import { readFileSync } from 'node:fs';
+import type { Locator, Page } from 'playwright-core';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { inspectCopy } from '../checkout.ts';
+import type { CheckoutCopy } from '../checkout.ts';
+import { presenceEdits } from '../edited-presence.ts';
+import { ask, cookieOf } from '../looking.ts';
+import { browsing, isInstalled, showDetails } from './browsing.ts';
+import { inSight } from './in-sight.ts';
+
+const [PRESENCE, ROUTE, WIRES] = ['machines/presence.ts', 'machines/route.ts', 'machines/wires.ts'];
+/** Shrinking takes long on a busy machine. */
+const slowly = { timeout: 400_000 };
+
+const textOf = (file: string): string => readFileSync(new URL(`../../../../${file}`, import.meta.url), 'utf8');
+const lineOf = (file: string, text: string): number => textOf(file).split(text)[0]?.split('\n').length ?? 0;
+const statusOf = (page: Page) => page.getByRole('region', { name: 'Your checkout' });
+
+describe.runIf(isInstalled)('the inspector of a checkout', () => {
+  const { open: openPage, complaints, check } = browsing();
+  let copy: CheckoutCopy;
+  beforeAll(async () => {
+    // The exercise fails within these first histories, so the default number shrinks to the same stories.
+    copy = await inspectCopy({ WAYSTATE_SEED: '1', WAYSTATE_RUNS: '4' });
+    // The first request starts the bundler, which on a busy machine takes longer than a page may.
+    await served('/checkout.json');
+    return () => copy[Symbol.asyncDispose]();
+  });
+
+  /** After a save the machines are loaded, parsed and bundled, while the checks compete for the processor. */
+  async function open(...args: Parameters<typeof openPage>): Promise<Page> {
+    const page = await openPage(...args);
+    page.setDefaultTimeout(120_000);
+    return page;
+  }
+
+  async function served(path: string): Promise<string> {
+    return (await ask(copy.address, { path, headers: { cookie: await cookieOf(copy.address) } })).text;
+  }
+
+  test(
+    'the exercise of docs/guides/inspect.md: the bug gives short stories, and without it both guarantees hold',
+    slowly,
+    async () => {
+      const [, anchor = '', bug = ''] =
+        /```text\n(export const wires = \{\n)(.*\n)```/.exec(textOf('docs/guides/inspect.md')) ?? [];
+      const page = await open(copy.address, { viewport: { width: 1440, height: 900 } });
+      await page.locator('.tie', { hasText: 'no influence' }).waitFor();
+
+      copy.save(WIRES, [anchor, anchor + bug]);
+      await page.getByRole('region', { name: 'Waystate' }).getByText('going unavailable closes the route').waitFor();
+      await page.locator('.story-ending').waitFor(slowly);
+      const stories = statusOf(page).getByRole('link', { name: 'See the story' });
+      await stories.nth(1).waitFor(slowly);
+      for (const [index, owed] of [/message/, /room/].entries()) {
+        await stories.nth(index).click();
+        await page.locator('.story-ending', { hasText: owed }).waitFor();
+        const steps = await page.locator('.story .guarantees-steps li').count();
+        expect(steps).toBeGreaterThan(1);
+        expect(steps).toBeLessThanOrEqual(6);
+      }
+      await statusOf(page).getByText('Not proved:').first().waitFor(slowly);
+      await check(page, 'exercise');
+      const proof = await statusOf(page).getByRole('link', { name: /^T\d/ }).first().getAttribute('href');
+      expect(await served(proof?.slice(1) ?? '')).toContain('"waystate":"trace"');
+      await expect.poll(() => copy.said()).toContain('Broken: A route closes only');
+
+      copy.save(WIRES);
+      await page.locator('.tie', { hasText: 'no influence' }).waitFor();
+      await statusOf(page).getByText('Both guarantees hold in 4 histories each').waitFor(slowly);
+      await statusOf(page)
+        .getByText(/All \d+ proofs hold/)
+        .waitFor(slowly);
+      await statusOf(page).getByText('No type errors').waitFor();
+      expect(await stories.count()).toBe(0);
+      expect(complaints).toEqual([]);
+    },
+  );
+
+  test('each diagram, table and example follows a save, and the details stay open', async () => {
+    const page = await open(`${copy.address}#/machines/route`);
+    await showDetails(page);
+    const [before, after] = ["'answer.owed': { meta", "'answer.owed': { target: '#route.parked', meta"];
+    const states = ['\n  states: {\n', "\n  states: {\n    parked: { tags: 'open' },\n"] as const;
+    copy.save(ROUTE, states, [before, after]);
+    await page.locator('.diagram svg:not(.overview) [data-state="parked"]').waitFor();
+    await page.getByRole('button', { name: 'Details', exact: true }).click();
+    await page.locator('.diagram .overview [data-state="parked"]').waitFor();
+    expect(await served('/machines/route.json')).toContain('parked');
+    expect(await served('/machines/route.ts')).toContain(after);
+    expect(await served('/machines/route.md')).toMatch(/^The machine has changed/);
+    expect(await served('/machines/session.md')).toMatch(/^# Machine/);
+    // Juliet joins a room in the first screen and in this example, so the new transition is taken.
+    expect(await served('/traces/example%3Aarticle')).toContain('parked');
+    await page.getByRole('link', { name: 'Guarantees' }).click();
+    await page.getByRole('img', { name: 'route: parked' }).waitFor();
+    copy.save(ROUTE);
+    await page.getByRole('img', { name: 'route: open' }).waitFor();
+    expect(complaints).toEqual([]);
+  });
+
+  test('nested states, a delay and `always` are drawn on the first screen and under Machines, and played', async () => {
+    copy.save(PRESENCE, ...presenceEdits);
+    onTestFinished(() => copy.save(PRESENCE));
+    const viewport = { width: 1440, height: 1000 };
+    const page = await open(`${copy.address}#/machines/presence`, { viewport });
+    const arrow = (from: string, to: string) => page.locator(`.automatic[data-from="${from}"][data-to="${to}"]`);
+    const [delay, always] = [arrow('available.active', 'available.idle'), arrow('greeted', 'available')];
+    const labelOf = (has: Locator) => inSight(page.locator('.labelled', { has }).locator('text'));
+    await delay.waitFor({ state: 'attached' });
+    expect([await labelOf(delay), await labelOf(always)]).toEqual([['after 3000'], ['always']]);
+    await check(page, 'edited-machine', false);
+
+    // A key keeps the page from opening a story by itself.
+    await page.keyboard.press('Shift');
+    await page.evaluate("location.hash = '#/guarantees/invisible/waystate/5'");
+    const figure = page.locator('figure[data-machine="presence"]');
+    await figure.locator('[data-omitted="0"] [data-state="available.active"].is-current').waitFor();
+    expect(await figure.innerText()).toMatch(/yes[^]*just sent presence[^]*after 3000 → available.idle[^]*then always/);
+    expect([await delay.count(), await always.locator('.lit').count()]).toEqual([1, 1]);
+    expect(await inSight(figure.locator('.name'))).toEqual(expect.arrayContaining(['active', 'idle', 'greeted']));
+    await page.getByLabel('What Juliet can do').getByText('Go unavailable').waitFor();
+    await check(page, 'edited-first-screen', false);
+
+    await page.evaluate("location.hash = '#/play/presence'");
+    await page.locator('.play-events').getByRole('button', { name: 'presence.available' }).click();
+    await always.locator('.lit').waitFor({ state: 'attached' });
+    await page.locator('.play-events').getByRole('button', { name: 'after 3000' }).click();
+    await page.locator('.diagram [data-state="available.idle"].lit').waitFor();
+    await check(page, 'edited-play', false);
+    expect(complaints).toEqual([]);
+  });
+
+  test('a file that does not load gives its error and line, and the page stays usable', async () => {
+    const page = await open(`${copy.address}#/guarantees`);
+    const [state, initial, imported] = ['    draining: {', "initial: 'open',", "from './engine/step.ts'"];
+    const faults = [
+      [ROUTE, [initial, "initial: 'open' oops,"], lineOf(ROUTE, initial), "Expected ','"],
+      [ROUTE, [imported, "from './stop.ts'"], lineOf(ROUTE, imported), "Cannot find module 'machines/stop.ts'"],
+      [ROUTE, ["target: 'draining'", "target: 'nowhere'"], lineOf(ROUTE, '.createMachine('), 'nowhere'],
+      [ROUTE, [state, `${state} entry: () => {},`], lineOf(ROUTE, state), 'setup'],
+      [WIRES, ['  visit,', '  visits,'], lineOf(WIRES, '  visit,'), 'visits is not defined'],
+    ] as const;
+    for (const [file, edit, line, message] of faults) {
+      copy.save(ROUTE);
+      copy.save(file, edit);
+      await statusOf(page).getByText(message).waitFor();
+      expect(await statusOf(page).innerText()).toContain(`${file}:${line} does not load.`);
+      expect(copy.said()).toContain(`${file}:${line}: `);
+    }
+    await page.getByRole('link', { name: 'route', exact: true }).click();
+    await showDetails(page);
+    copy.save(WIRES, ['export const wires', "export const most: number = 'many'; export const wires"]);
+    await statusOf(page).getByText('does not load').waitFor({ state: 'detached' });
+    await statusOf(page)
+      .getByText(`${WIRES}:${lineOf(WIRES, 'export const wires')}: Type 'string'`)
+      .waitFor(slowly);
+    expect(complaints).toEqual([]);
+  });
+});

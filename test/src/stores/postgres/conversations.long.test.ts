@@ -1,0 +1,83 @@
+/** The rows of conversations in PostgreSQL: their migration, and other nodes. Not here: what is read from them
+ *  (../contract-conversations.ts). @module */
+import { once } from 'node:events';
+import { expect, onTestFinished, test } from 'vitest';
+import { Connection } from '../../../../src/stores/postgres/connection.ts';
+import { conversationRows } from '../../../../src/stores/postgres/schema-conversations.ts';
+import { migrations } from '../../../../src/stores/postgres/schema.ts';
+import { expectSameLists } from '../../../system/backend/rows.ts';
+import { create, juliet as account, withAllOperations } from '../fixtures.ts';
+import { earlierRooms, largeRoom, writeRooms } from '../room-migration.ts';
+import { start } from '../sqlite/kill.ts';
+import { withPostgres } from './suite.ts';
+
+const page = { op: 'conversation.page', account, terms: 't', also: [], after: '', limit: 9 } as const;
+const large = largeRoom(40);
+const { room } = large.record;
+
+withPostgres('postgres, the rows of conversations', (cluster, open) => {
+  test('they give the lists that the archives give', async () => expectSameLists(await open(), 3));
+
+  test('others write during the migration, and after a kill in it the next start needs one try', async () => {
+    const url = await cluster.database('earlier');
+    const sql = (text: string) => cluster.sql(text, 'earlier');
+    const version = migrations.indexOf(conversationRows);
+    await sql(`
+      SET ROLE waystate; CREATE SCHEMA waystate; ${migrations.slice(0, version).join(';')};
+      UPDATE waystate_version SET migrations = ${version}; RESET ROLE;
+      CREATE FUNCTION hold() RETURNS event_trigger LANGUAGE plpgsql AS $$
+        BEGIN IF to_regclass('waystate.room_affiliation_user') IS NOT NULL THEN PERFORM pg_sleep(600); END IF; END $$;
+      CREATE EVENT TRIGGER hold ON ddl_command_end WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION hold()`);
+    const victim = start('write', url);
+    onTestFinished(() => void victim.kill('SIGKILL'));
+    const sleeping = () => sql("SELECT FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+    await expect.poll(sleeping, { timeout: 50_000 }).toHaveLength(1);
+    await sql(`
+      SET lock_timeout = 1; ${writeRooms(earlierRooms.slice(0, 1))};
+      LOCK account, archive, offline IN ROW EXCLUSIVE MODE; DROP EVENT TRIGGER hold`);
+    await Promise.all([once(victim, 'close'), victim.kill('SIGKILL')]);
+    const store = withAllOperations(await open({ url }));
+    await create((request) => store.perform(request));
+    expect(await store.perform(page)).toMatchObject({ isFirst: true });
+  });
+
+  test('beside a node of an earlier release, all stays where that node reads it', async () => {
+    const store = withAllOperations(await open());
+    await create((request) => store.perform(request));
+    await cluster.sql(`
+      INSERT INTO life (id, node, run, holder, terms, functions, born, renewed, lease)
+      VALUES ('a', 'a', '', '', '{"schema": {"written": 12}}', '', 0, 0, 0)`);
+    const requests = [
+      { op: 'room.write', ...large },
+      { op: 'room.update', ...large, removed: [] },
+      { op: 'missed.write', account, rows: [] },
+      page,
+    ] as const;
+    const answers = () => Promise.all(requests.map((request) => store.perform(request)));
+    expect(await answers()).toEqual([null, false, false, null]);
+    expect(await cluster.sql('SELECT record FROM room')).toEqual([{ record: JSON.stringify(large.record) }]);
+    await cluster.sql('DELETE FROM life');
+    expect(await answers()).toMatchObject([null, true, true, { isFirst: true }]);
+  });
+
+  test.each(['owner', 'room'])(
+    'a row stays stale while another node holds its %s, and waits for none',
+    async (table) => {
+      const store = withAllOperations(await open());
+      await create((request) => store.perform(request));
+      await store.perform({ op: 'room.write', ...large });
+      await store.perform({ op: 'archive.append', entries: [{ owner: room, peer: room, at: 1, xml: '<message/>' }] });
+      const [{ version = '' } = {}] = await store.perform({ op: 'conversation.find', account, addresses: [room] });
+      const rows = [{ address: room, version, rank: 'a', summary: 's', since: 1, state: 'current' as const }];
+      async function dueAfterSaving() {
+        await store.perform({ op: 'conversation.save', account, rows, list: { terms: 't', upTo: 0 } });
+        return (await store.perform(page))?.due;
+      }
+      const other = await Connection.openPlain({ url: cluster.url() }, 'other node');
+      await other.run(`BEGIN; SELECT FROM waystate.${table} FOR KEY SHARE`);
+      expect(await dueAfterSaving()).toEqual([room]);
+      await other.run('COMMIT').finally(() => other.close());
+      expect(await dueAfterSaving()).toEqual([]);
+    },
+  );
+});

@@ -1,0 +1,97 @@
+/** Small programs on the common libraries (libraries/) lose nothing, and repeat only where docs/reference/libraries.md
+ *  gives a reason. All rows of a server run at once, since they mostly wait. @module */
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { Cluster, isInstalled } from '../../src/stores/postgres/cluster.ts';
+import { reasonOf, transports } from './claims.ts';
+import type { Client } from './client.ts';
+import { libraries } from './libraries/libraries.ts';
+import {
+  accountsOf,
+  allColumns,
+  allRows,
+  canRun,
+  playRow,
+  startManager,
+  startWaystate,
+  titleOf,
+  withoutPresence,
+} from './libraries/table.ts';
+import type { Column, Row } from './libraries/table.ts';
+import type { TestServer } from './server.ts';
+
+const effort = { logins: 3, patienceMs: 90_000 };
+const firstRows = allRows.filter(
+  ({ library, over }) => over === library.transports[0] && !library.acknowledges && !library.onlySends,
+);
+
+/** The cells in which a library's last count may lack a message that it has read. How often depends on timing, so
+ *  miscount.long.test.ts and test/src/core/sessions/short-counts.test.ts check what the server does about it. */
+const mayRepeat = (row: Row, { title }: Column): boolean =>
+  row.library.name.includes('@xmpp/client')
+    ? title === 'Logins with roster' || title === 'Slow logins'
+    : titleOf(row) === 'StanzaJS 12 over BOSH' && title === 'Slow logins';
+
+function expectedOf(row: Row, column: Column): object | undefined {
+  if (!canRun(row, column)) return undefined;
+  const received: unknown = expect.toSatisfy((count: number) => count >= effort.logins);
+  return { received, lost: 0, repeated: mayRepeat(row, column) ? (expect.any(Number) as unknown) : 0 };
+}
+
+/** Declares the tests of a server. */
+function table(rows: readonly Row[], columns: readonly Column[], settingsOf: () => object): void {
+  let server: TestServer;
+  let manager: Client;
+  const results = new Map<Row, Promise<unknown>>();
+
+  // eslint-disable-next-line no-empty-pattern -- Vitest reads the fixtures from this pattern.
+  beforeAll(async ({}, { tasks }) => {
+    server = await startWaystate(accountsOf(rows, columns), settingsOf());
+    manager = await startManager(server);
+    for (const row of rows.filter((_, index) => tasks[index]?.mode === 'run'))
+      results.set(row, playRow({ server, manager, columns, ...effort }, row).catch(String));
+  });
+  afterAll(async () => {
+    await Promise.all(results.values());
+    await manager.end();
+    expect(await server.stop()).toEqual({ code: 0, complaints: [] });
+  });
+
+  for (const row of rows) {
+    const { lacks } = row.library;
+    test.skipIf(lacks)(`${titleOf(row)}${reasonOf(lacks)}`, { timeout: 400_000 }, async () => {
+      expect(await results.get(row)).toEqual(columns.map((column) => expectedOf(row, column)));
+    });
+  }
+}
+
+describe('the default server, with BOSH switched on', () => {
+  table(allRows, allColumns, () => ({}));
+});
+
+describe('two workers', () => {
+  table(firstRows, [withoutPresence], () => ({ workers: 2 }));
+});
+
+describe.runIf(isInstalled)(`PostgreSQL${reasonOf(isInstalled ? undefined : 'postgresql')}`, () => {
+  const cluster = new Cluster();
+  beforeAll(() => cluster.create());
+  afterAll(() => cluster.dispose());
+  table(firstRows, [withoutPresence], () => ({ store: { url: cluster.url() } }));
+});
+
+test.runIf(process.env['WAYSTATE_REQUIRE_ALL'])('everything is installed (WAYSTATE_REQUIRE_ALL)', () => {
+  expect([libraries.flatMap(({ lacks }) => lacks ?? []), isInstalled]).toEqual([[], true]);
+});
+
+test('the manual shows these rows', () => {
+  const page = readFileSync(new URL('../../../docs/reference/libraries.md', import.meta.url), 'utf8');
+  const section = page.split('\n## ').find((text) => text.startsWith('Waystate')) ?? '';
+  const lines = section.split('\n').filter((line) => line.startsWith('| '));
+  const shownOf = (row: Row, column: Column): unknown =>
+    canRun(row, column) ? expect.stringMatching(mayRepeat(row, column) ? /^0 \/ \d+$/ : /^0 \/ 0$/) : '–';
+  expect(lines.map((line) => line.slice(2, -2).split(' | '))).toEqual([
+    ['Library', 'Transport', ...allColumns.map(({ title }) => title)],
+    ...allRows.map((row) => [row.library.name, transports[row.over], ...allColumns.map((each) => shownOf(row, each))]),
+  ]);
+});

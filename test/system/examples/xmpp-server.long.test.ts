@@ -1,0 +1,70 @@
+/** docs/examples/xmpp-server.ts passes `checkServer`, and is refuted with each mistake that is put into its source. Its
+ *  sockets and clock are simulated. Not here: real ones (test/system/package/machines.long.test.ts). @module */
+import { expect, test } from 'vitest';
+import { checkServer, serverTheoremsWith } from '../../../properties/index.ts';
+import { serverOf } from './xmpp-server/adapter.ts';
+import { repeating, skipping, source, variant } from './xmpp-server/source.ts';
+
+const theorems = serverTheoremsWith({ selfPresence: true, room: 'garden@rooms.localhost' });
+const example = serverOf(source);
+
+test.each(theorems)('the example: $name', async (theorem) => {
+  const { failure, premises } = await checkServer(theorem, example, { runs: 100, seed: 1 });
+  expect(failure).toBeUndefined();
+  expect(premises).toBeGreaterThan(0);
+});
+
+test('the example passes all of checkServer, and leaves nothing unchecked', async () => {
+  const { text, failures, unchecked } = await checkServer(example, { runs: 10, seed: 1 });
+  expect(failures.length + unchecked.length, text).toBe(0);
+});
+
+test('the report names the parts that an adapter without offers leaves unchecked', async () => {
+  const { text, failures, unchecked } = await checkServer(() => ({ ...example(), offers: {} }), { runs: 10, seed: 1 });
+  expect(failures.length, text).toBe(0);
+  expect(unchecked.map(({ part }) => part)).toEqual([
+    'a room',
+    'stored messages',
+    'a replaced resource',
+    'stream management',
+    'a silent room',
+  ]);
+});
+
+test.each([
+  ['no initial self-presence', skipping("effect.type === 'echoAvailable' && !session.presence"), /own available/],
+  ['the goodbye twice', repeating('echoUnavailable'), /its own goodbye twice/],
+  ['no goodbye', skipping("effect.type === 'echoUnavailable'"), /not hear its own goodbye/],
+  ['a route that does not wait', variant("type: 'stream.ended'", "type: 'stream.lost'"), /is closed before garden/],
+  [
+    'a drain without time',
+    variant('{ store, perform,', '{ store, settings: { drainTimeout: 0 }, perform,'),
+    /speaks for garden/,
+  ],
+  ["the room's goodbye twice", repeating('deliverAnswer'), /goodbye of garden\S+ twice/],
+  [
+    'no route after unavailable presence',
+    skipping(
+      "effect.type === 'deliverAnswer' && stanza.attrs.type && stateOf(session)?.presence.value === 'connected'",
+    ),
+    /does not hear the goodbye of garden/,
+  ],
+])('the optional steps refute, with as few runs as the guide has: %s', async (_, wrong, fault) => {
+  const server = serverOf(wrong);
+  const faults = [];
+  for (const theorem of theorems.slice(-2))
+    faults.push((await checkServer(theorem, server, { runs: 5, seed: 1, acts: 15 })).failure?.fault);
+  expect(faults.join()).toMatch(fault);
+});
+
+test('a server that delivers only to available resources is refuted', async () => {
+  const wrong = skipping("effect.type === 'write' && !sessionsAt(user).length");
+  const { failure } = await checkServer(theorems[0]!, serverOf(wrong), { runs: 100, seed: 1 });
+  expect(failure?.fault).toContain('without the presence of');
+});
+
+test('a room that is not there fails, and one that is no bare JID is refused', async () => {
+  const theorem = serverTheoremsWith({ room: 'garden@nowhere.localhost' }).at(-1)!;
+  expect((await checkServer(theorem, example, { runs: 1, seed: 1 })).failure?.fault).toContain('hears no answer');
+  expect(() => serverTheoremsWith({ room: 'garden' })).toThrow('not a bare JID');
+});

@@ -1,0 +1,11 @@
+/** The example as a process whose store takes 50 ms for each call. Its argument is the database's file. @module */
+import { DatabaseSync } from 'node:sqlite';
+import { serve, sqliteStore } from '../../../../docs/examples/xmpp-server.ts';
+import { slowed } from './source.ts';
+
+const store = sqliteStore(new DatabaseSync(process.argv[2]!));
+serve(
+  0,
+  undefined,
+  slowed(store, (run) => setTimeout(run, 50)),
+);

@@ -1,0 +1,76 @@
+/** Loads docs/examples/xmpp-server.ts, or a wrong variant of it, with the timers and sockets of a test. @module */
+import { readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
+import { DatabaseSync } from 'node:sqlite';
+import { Element, parse } from 'ltx';
+import * as machines from '../../../../machines/index.ts';
+
+export const source = readFileSync(new URL('../../../../docs/examples/xmpp-server.ts', import.meta.url), 'utf8');
+
+/** @throws Error if the example does not have the text */
+export function variant(right: string, wrong: string, text = source): string {
+  if (!text.includes(right)) throw new Error(`The example does not have: ${right}`);
+  return text.replace(right, wrong);
+}
+
+const performs = 'performFor(session, effect, stanza);';
+
+/** The example, without the effects for which a condition holds. */
+export const skipping = (condition: string): string => variant(performs, `if (!(${condition})) ${performs}`);
+
+/** The example, which carries out one type of effect twice. */
+export const repeating = (type: string): string =>
+  variant(performs, `{ ${performs} if (effect.type === '${type}') ${performs} }`);
+
+/** What the example takes from its platform. */
+export interface Platform<Timeout> {
+  setTimeout(run: () => void, delayMs: number): Timeout;
+  clearTimeout(timeout: Timeout): void;
+  /** Has the store answer later; without it, it answers at once. */
+  later?(run: () => void): void;
+  /** In milliseconds since the epoch. */
+  now(): number;
+}
+
+/** What the example uses of a WebSocket. */
+export interface Socket {
+  send(xml: string): void;
+  close(): void;
+  terminate?(): void;
+  on(event: string, listener: (data?: unknown) => void): unknown;
+}
+
+/** @returns a function that starts a new server, and returns how that accepts a socket */
+export function compile(
+  text: string,
+): <Timeout>(platform: Platform<Timeout>, database?: DatabaseSync) => (socket: Socket) => void {
+  const body = text.slice(0, text.indexOf('// Bun has SQLite')).replace(/^import .*|^export /gm, '');
+  const imports = { ...machines, Element, parse, setTimeout, Date };
+  const load = new Function(
+    ...Object.keys(imports),
+    `${stripTypeScriptTypes(body)}; return { accept, start, sqliteStore };`,
+  );
+  return (platform, database = new DatabaseSync(':memory:')) => {
+    const { accept, start, sqliteStore } = load(
+      ...Object.values({
+        ...imports,
+        createAccounts: (options: machines.AccountsOptions<unknown>) =>
+          machines.createAccounts({ ...options, clock: platform }),
+        setTimeout: (run: (value: unknown) => void, delayMs: number, value: unknown) =>
+          platform.setTimeout(() => run(value), delayMs),
+        Date: Object.assign(class extends Date {}, { now: platform.now }),
+      }),
+    );
+    start(platform.later ? slowed(sqliteStore(database), platform.later) : sqliteStore(database));
+    return accept;
+  };
+}
+
+/** A store that does its work, but for `restore`, when `later` says so. */
+export function slowed<Store extends object>(store: Store, later: (run: () => void) => unknown): Store {
+  const slow = Object.entries(store).map(([name, method]) => {
+    const call = (...args: unknown[]) => new Promise((done) => later(() => done(method(...args))));
+    return [name, name === 'restore' ? method : call];
+  });
+  return Object.fromEntries(slow);
+}

@@ -1,0 +1,230 @@
+/** What keeps the house standing: the direction of imports, no cycles, nothing impure below the
+ *  runtime, and for each machine a citation for every state and transition. @module */
+import { existsSync, readdirSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import type { AnyStateNode } from 'xstate';
+import { checkMachines } from '../../src/machine-formats/source/derived.ts';
+import {
+  folders, importsAgainstOrder, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore,
+  partsOfServer, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore,
+} from '../../docs/tools/layers.ts';
+import { catalogue, machineFile } from '../../machines/catalogue.ts';
+
+const modules = [...files, ...pageModules];
+
+/** What is run from the command line, and may look at it. */
+const commands = ['properties/explore.ts', 'properties/mutants.ts', 'properties/spin.ts', 'properties/prove.ts',
+  'properties/prove/command.ts',
+  'properties/mutants/code', 'properties/command-line.ts', 'properties/fingerprint.ts', 'properties/verify'];
+
+describe('imports', () => {
+  test.each(mayImport.map(([folder, ...others]) => ({ folder, others })))('$folder imports nothing but itself and $others', ({ folder, others }) => {
+    const strays = modules.filter((file) => layerOf(file) === folder)
+      .flatMap((file) => importsOf(file).filter((target) => isIn(target, ...folders) && !isIn(target, folder, ...others)).map((target) => `${file} → ${target}`));
+    expect(strays).toEqual([]);
+  });
+
+  test('nothing imports the command line', () => {
+    const others = modules.filter((file) => isIn(file, 'machines', 'src', 'properties') && !isIn(file, 'src/cli'));
+    expect(others.filter((file) => importsOf(file).some((target) => isIn(target, 'src/cli')))).toEqual([]);
+  });
+
+  test('the server does not import the properties, not even through another layer', () => {
+    const reached = reachedFrom(files.filter((file) => isIn(file, 'src/server')));
+    expect(reached).toContain('machines/route.ts');
+    expect(reached.filter((file) => isIn(file, 'properties'))).toEqual([]);
+  });
+
+  test('each part of the server builds only on those before it', () => {
+    const ofServer = files.filter((file) => isIn(file, 'src/server'));
+    expect(ofServer.flatMap((file) => importsAgainstOrder(file).map((target) => `${file} → ${target}`))).toEqual([]);
+    expect([...new Set(ofServer.map((file) => file.split('/')[2]))].sort()).toEqual(partsOfServer.toSorted());
+  });
+
+  test('that check finds an import of a later part, also of a type alone, and of a part without a place', () => {
+    const file = 'src/server/operations/operation.ts';
+    const later = importsAgainstOrder('src/server/calls/calls.ts', importsOf(file));
+    expect(sourceOf(file)).toContain("import type { AuditTrail } from '../changes/audit.ts'");
+    expect(later).toContain('src/server/changes/audit.ts');
+    expect(later).not.toContain('src/server/calls/schema.ts');
+    expect(importsAgainstOrder(file, ['src/server/new/part.ts'])).toEqual(['src/server/new/part.ts']);
+  });
+
+  test('nothing that is published imports the simulation of the whole server', () => {
+    const others = modules.filter((file) => isIn(file, 'machines', 'src', 'properties') && !isIn(file, ...simulation));
+    expect(others.filter((file) => importsOf(file).some((target) => isIn(target, ...simulation)))).toEqual([]);
+  });
+
+  test('each part of the core builds on those before it, and on what all share', () => {
+    const partOf = (file: string): number => partsOfCore.findIndex((part) => isIn(file, `src/core/${part}`));
+    const isShared = (file: string): boolean => partOf(file) < 0 && !wholeOfCore.includes(file);
+    const mayUse = (file: string, target: string): boolean => {
+      if (isShared(target) || wholeOfCore.includes(file)) return true;
+      if (isShared(file)) return isIn(target, ...sharedByCore);
+      return wholeOfCore.includes(target) ? isIn(file, 'src/core/traces') : partOf(target) <= partOf(file);
+    };
+    const strays = files.filter((file) => isIn(file, 'src/core')).flatMap((file) => importsOf(file).filter((target) => isIn(target, 'src/core') && !mayUse(file, target)).map((target) => `${file} → ${target}`));
+    expect(strays).toEqual([]);
+    expect(readdirSync(join(import.meta.dirname, '../../src/core'), { withFileTypes: true }).filter((entry) => entry.isDirectory()).map(({ name }) => name).sort()).toEqual(partsOfCore.toSorted());
+  });
+
+  test('machines and the hub import no package but xstate; the core none of Node\'s', () => {
+    const own = ['machines', 'src/hub', 'src/account-host', 'src/store-wrappers.ts'];
+    const ofMachines = files.filter((file) => isIn(file, ...own)).flatMap((file) => importsOf(file).filter((target) => !isIn(target, ...own) && target !== 'xstate').map((target) => `${file} → ${target}`));
+    const ofCore = files.filter((file) => isIn(file, 'src/core', 'properties') && !isIn(file, ...commands, ...simulation)).flatMap((file) => importsOf(file).filter((target) => target.startsWith('node:')).map((target) => `${file} → ${target}`));
+    expect([...ofMachines, ...ofCore]).toEqual([]);
+  });
+
+  test('only interpreter.ts calls XState\'s interpreter, and the files that have actors for the inspector', () => {
+    // inspect.ts prints, for people, how a program calls it; libraries.ts knows its name in a source that is read.
+    const allowed = ['machines/engine/interpreter.ts', 'src/hub/lifecycle.ts', 'src/cli/commands/inspect.ts', 'src/cli/modules/libraries.ts'];
+    allowed.push('machines/resource/actor.ts', 'machines/resource/children.ts');
+    const strays = files.filter((file) => isIn(file, 'machines', 'src') && !allowed.includes(file) && /\b(createActor|getNextSnapshot|initialTransition)\b|\btransition\(/.test(withoutComments(sourceOf(file))));
+    expect(strays).toEqual([]);
+  });
+
+  test('whether a message is delivered can\'t depend on presence (THEOREMS T1.c)', () => {
+    expect(reachedFrom(['machines/whether.ts'])).toEqual(['machines/vocabulary.ts']);
+  });
+
+  test('delivery has no way back into the kernel, and nobody else changes a backlog or a cursor', () => {
+    const layers = 'deliver receipts entries held stored offline unreceived report'.split(' ');
+    const own = [...layers.map((name) => `src/core/messages/${name}.ts`), 'src/core/kernel/write.ts'];
+    expect(own.filter((file) => importsOf(file).includes('src/core/kernel/kernel.ts'))).toEqual([]);
+    const others = files.filter((file) => isIn(file, 'src/core') && !isIn(file, 'src/core/messages', 'src/core/state'));
+    const changes = /\bcursor\b(?!'|\.save|\.restore)|\binbox\.(hold|release)/;
+    expect(others.filter((file) => changes.test(withoutComments(sourceOf(file))))).toEqual([]);
+  });
+
+  test('the specification runs no code of the server', () => {
+    const tables = ['properties/simulator/excuses.ts', 'properties/simulator/skips.ts'];
+    const own = [...files.filter((file) => isIn(file, 'properties/specification')), ...tables];
+    const loaded = own.flatMap((file) =>
+      [...sourceOf(file).matchAll(/^import (?!type)[^;]* '(.*)';/gm)].map(([, to = '']) => posix.join(file, '..', to)));
+    expect(loaded.filter((file) => !own.includes(file))).toEqual([]);
+    expect(own.flatMap(importsOf).filter((file) => !isIn(file, 'properties'))).toEqual([]);
+  });
+
+  test('there is no cycle, types and what is only loaded later included', () => {
+    const done = new Set<string>();
+    const cycles: string[] = [];
+    const visit = (file: string, path: readonly string[]): void => {
+      if (path.includes(file)) cycles.push([...path.slice(path.indexOf(file)), file].join(' → '));
+      if (done.has(file) || path.includes(file)) return;
+      for (const target of importsOf(file)) if (modules.includes(target)) visit(target, [...path, file]);
+      done.add(file);
+    };
+    for (const file of modules) visit(file, []);
+    expect(cycles).toEqual([]);
+  });
+});
+
+describe('purity', () => {
+  const impure = /\bDate\.now\b|new Date\(\)|\bMath\.random\b|\bconsole\.|\bprocess\.|\bset(Timeout|Interval|Immediate)\b(?!:)|\bperformance\.|\bcrypto\b|\bfetch\(/;
+  test('machines, core and properties touch no clock, entropy, log or process', () => {
+    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges', 'src/store-wrappers.ts')).filter((file) => impure.test(withoutComments(sourceOf(file))));
+    expect(strays).toEqual([]);
+  });
+
+  test('the hub has them only through its options, whose defaults are in one file, and in its client', () => {
+    const codeOf = (file: string): string => withoutComments(sourceOf(file)).replaceAll('clock.setTimeout', '');
+    const users = files.filter((file) => isIn(file, 'src/hub') && impure.test(codeOf(file)));
+    expect(users.sort()).toEqual(['src/hub/client.ts', 'src/hub/platform.ts']);
+  });
+});
+
+describe('names and headers', () => {
+  test('no file is called utils, helpers, common, misc or types', () => {
+    expect(files.filter((file) => /\/(utils?|helpers?|common|misc|types?)\.ts$/.test(file))).toEqual([]);
+  });
+
+  test('every file opens with what it is', () => {
+    expect(files.filter((file) => !/^(#!.*\n)?\/\*\*[\s\S]*?@module/.test(sourceOf(file)))).toEqual([]);
+  });
+
+  test('nothing is of type any', () => {
+    expect(files.filter((file) => file !== 'test/system/house.test.ts' && /: any\b|<any\b|\bas any\b|\bany\[\]/.test(withoutComments(sourceOf(file))))).toEqual([]);
+  });
+
+  test('no test is skipped, focused or to do for good', () => {
+    expect(files.filter((file) => /\b(describe|it|test)\.(only|todo|fails|skip)\b/.test(withoutComments(sourceOf(file))) && file !== 'test/system/house.test.ts')).toEqual([]);
+  });
+});
+
+describe('machines', () => {
+  test('every machine is in the catalogue, under its file\'s name', () => {
+    const isStatechart = (file: string): boolean => /\bcreateMachine\(/.test(withoutComments(sourceOf(file)));
+    const statecharts = files.filter((file) => isIn(file, 'machines') && !isIn(file, 'machines/engine'))
+      .filter(isStatechart);
+    expect(catalogue.map(({ name }) => machineFile(name)).sort()).toEqual(statecharts.sort());
+  });
+
+  test('at most twelve files are at the top of their folder, the README included', () => {
+    expect(files.filter((file) => dirname(file) === 'machines').length + 1).toBeLessThanOrEqual(12);
+  });
+
+  const citation = /^(RFC \d+ §(A\.)?\d+(\.\d+)*(\.\d+)?|RFC \d+ §A(\.\d+)*|XEP-\d{4} §\d+(\.\d+)*|DESIGN D\d+)$/;
+  const isCited = (meta: unknown): boolean => [(meta as { spec?: string | string[] } | undefined)?.spec ?? []].flat().length > 0
+    && [(meta as { spec: string | string[] }).spec].flat().every((spec) => citation.test(spec));
+
+  test.each(catalogue)('$name: every state has a description and a section, every transition a section', ({ step }) => {
+    const faults = nodesOf(step.machine.root).flatMap((node) => [
+      ...(node === step.machine.root || (node.description !== undefined && isCited(node.meta)) ? [] : [node.id]),
+      ...transitionsOf(node).filter(({ meta }) => !isCited(meta)).map(({ eventType }) => `${node.id} on ${eventType}`),
+    ]);
+    expect(faults).toEqual([]);
+  });
+
+  test('all keep to what the server, the proofs and the exports can follow (DESIGN D21)', () => {
+    expect(Object.keys(checkMachines())).toEqual(catalogue.map(({ name }) => name));
+  });
+
+  test('their hosts ask for tags, and compare no name of a state (DESIGN D21)', () => {
+    const hosts = files.filter((file) => isIn(file, 'machines', 'src/hub', 'src/core', 'src/runtime', 'src/cluster'));
+    const comparing = hosts.filter((file) => /\.value [!=]== '|\.matches\(['{]/.test(withoutComments(sourceOf(file))));
+    // A program may watch a machine of its own, which has no tags.
+    expect(comparing).toEqual(['machines/compat/watch.ts']);
+  });
+
+  test.each(catalogue)('$name: every state can be reached, and every event of the alphabet means something somewhere (T12)', ({ step, alphabet }) => {
+    const seen = new Map([[JSON.stringify([step.initial.value, step.initial.context]), step.initial]]);
+    const meant = new Set<string>();
+    for (const state of seen.values()) {
+      for (const event of alphabet) {
+        const next = step(state, event);
+        if (!next.ignored) meant.add(JSON.stringify(event));
+        const key = JSON.stringify([next.state.value, next.state.context]);
+        const isSmall = Object.values(next.state.context as object).every((value) => typeof value !== 'number' || Math.abs(value) <= 3);
+        if (isSmall && !seen.has(key)) seen.set(key, next.state);
+      }
+    }
+    const reached = new Set([...seen.values()].flatMap((state) => state._nodes.map((node: AnyStateNode) => node.id)));
+    expect(nodesOf(step.machine.root).map((node) => node.id).filter((id) => !reached.has(id))).toEqual([]);
+    expect(alphabet.map((event) => JSON.stringify(event)).filter((event) => !meant.has(event))).toEqual([]);
+  });
+
+  test.each(catalogue)('$name: has its golden matrix', ({ name }) => {
+    expect(existsSync(join(import.meta.dirname, '../machines/golden', `${name}.txt`))).toBe(true);
+  });
+});
+
+/** The project's files that some files import, directly or through others. */
+function reachedFrom(sources: readonly string[]): string[] {
+  const ownImports = (file: string): string[] => importsOf(file).filter((target) => isIn(target, ...folders));
+  const reached = new Set(sources.flatMap(ownImports));
+  for (const file of reached) for (const target of ownImports(file)) reached.add(target);
+  return [...reached];
+}
+
+function withoutComments(text: string): string {
+  return text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|\s)\/\/.*$/gm, '$1').replace(/'(?:[^'\\\n]|\\.)*'/g, '\'\'');
+}
+
+function nodesOf(node: AnyStateNode): AnyStateNode[] {
+  return [node, ...Object.values(node.states).flatMap(nodesOf)];
+}
+
+function transitionsOf(node: AnyStateNode): { meta?: unknown; eventType: string; actions: readonly unknown[]; guard?: unknown }[] {
+  return [...node.transitions.values()].flat();
+}

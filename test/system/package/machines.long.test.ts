@@ -1,0 +1,43 @@
+/** The package `waystate-machines`, and its example as a process under Node. @module */
+import { execFileSync } from 'node:child_process';
+import { cpSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { publint } from 'publint';
+import { expect, test } from 'vitest';
+import { machinesProject, testExample } from './machines-project.ts';
+
+const root = join(import.meta.dirname, '../../..');
+const { project, installed, run } = machinesProject();
+
+test('waystate-machines has under 1 MB unpacked, and depends on XState alone', async () => {
+  const bytes = globSync(join(installed, '**')).reduce((sum, file) => sum + statSync(file).size, 0);
+  expect(bytes).toBeLessThan(1_000_000);
+  const { dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
+  expect(Object.keys(dependencies)).toEqual(['xstate']);
+  expect((await publint({ pkgDir: installed, pack: false, strict: true })).messages).toEqual([]);
+});
+
+test('its README, its hub and its client compile without the types of Node, and run', () => {
+  const [, shown] = /```ts\n(.*?)```/s.exec(readFileSync(join(installed, 'README.md'), 'utf8'))!;
+  const others = `
+    import { createHub } from 'waystate-machines/hub';
+    import { createHubClient } from 'waystate-machines/client';
+    console.log(typeof createHub, typeof createHubClient);`;
+  writeFileSync(join(project, 'use.ts'), shown + others);
+  const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
+  run(process.execPath, tsc, '--strict', '--noEmit', '--module', 'nodenext', 'use.ts');
+  expect(run(process.execPath, 'use.ts')).toMatch(/'Good night', 'Are you there\?'.*'closeRoute'.*function function/s);
+});
+
+test('the folder of its entry point works alone, as when a program serves it to browsers', () => {
+  cpSync(join(installed, 'dist/machines'), join(project, 'public/served'), { recursive: true });
+  const program = "console.log(typeof (await import('./public/served/index.js')).createHub)";
+  expect(run(process.execPath, '--input-type=module', '--eval', program)).toBe('function\n');
+});
+
+test('the example says what is wrong with its port', () => {
+  const start = () => execFileSync(process.execPath, ['xmpp-server.ts', 'http'], { cwd: project, stdio: 'pipe' });
+  expect(start).toThrow('The port must be a whole number');
+});
+
+testExample(project, 'node', process.execPath, []);
