@@ -4,8 +4,8 @@ import { editions } from '../../machines/editions.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { defaultConfig, type CoreConfig } from '../../src/core/config.ts';
 import { withEdition } from '../../src/core/edition.ts';
-import { InProcess } from '../world/in-process.ts';
-import type { Client } from '../world/world.ts';
+import { InProcess } from '../support/world/in-process.ts';
+import type { Client } from '../support/world/world.ts';
 
 test('edition 0.7 is as it was released', async () => {
   await expect(`${JSON.stringify(editions['0.7'], null, 2)}\n`).toMatchFileSnapshot('defaults/edition-0.7.json');
