@@ -7,7 +7,9 @@ import type { DriverOptions } from './driver/driver.ts';
  *  @throws TypeError, which says what to add */
 export function checkCapabilities({ core, store, log }: Pick<DriverOptions, 'core' | 'store' | 'log'>): void {
   const { edition, storeFlags } = core;
-  const missing = storeFlags?.filter((flag) => !hasFlag(store, flag)) ?? [];
+  // A program's own core may need nothing of all this.
+  if (storeFlags === undefined) return;
+  const missing = storeFlags.filter((flag) => !hasFlag(store, flag));
   if (edition !== undefined && missing.length > 0) {
     if (missing.includes('offlineRanges')) requireGuarantees(store, edition);
     const remedy = 'Pass the store to createCore as its third argument, and the core does without.';
@@ -17,7 +19,7 @@ export function checkCapabilities({ core, store, log }: Pick<DriverOptions, 'cor
   const losses = lossesOf(store).filter(([flag]) => !missing.includes(flag));
   for (const [flag, loss] of losses)
     log[flag === 'offlineRanges' ? 'warn' : 'info']({}, `the store lacks ${flag}, so ${loss}. ${HOW_TO_ADD}`);
-  if (edition === undefined && storeFlags?.includes('offlineRanges') === false && losses.length === 0) {
+  if (edition === undefined && !storeFlags.includes('offlineRanges') && losses.length === 0) {
     log.info({}, `the core has no edition, so clients may get messages again; set edition: '${NEWEST_EDITION}'`);
   }
 }

@@ -45,6 +45,12 @@ const unusedParts: Readonly<Record<string, RegExp>> = {
 /** A doc comment on lines of its own. The page's scripts keep their types in these, which no browser needs. */
 const docComment = /^ *\/\*\*(?:(?!\*\/)[^])*\*\/\n/gm;
 
+/** A script without these, and without its indentation unless a template spans lines. */
+function compacted(script: string): string {
+  const code = script.replace(docComment, '');
+  return code.split('\n').some((line) => line.split('`').length % 2 === 0) ? code : code.replace(/^ +/gm, '');
+}
+
 const outdated = `The machine has changed since this page was written, and only its diagram follows. To renew the
 tables, run \`npm run generate\`.\n\n`;
 
@@ -63,8 +69,8 @@ export function pageFiles({ live, hasOwn = false, isWatched = false }: PageKind)
     if (page) files.set(`/machines/${name}.md`, { ...page, body: Buffer.from(`${outdated}${page.body.toString()}`) });
   }
   for (const [path, file] of files) {
-    const ofMachine = path.startsWith('/machines/') ? unusedParts[extname(path)] : undefined;
-    const unused = extname(path) === '.js' ? docComment : ofMachine;
+    const unused = path.startsWith('/machines/') ? unusedParts[extname(path)] : undefined;
+    if (extname(path) === '.js') files.set(path, { ...file, body: Buffer.from(compacted(file.body.toString())) });
     if (unused !== undefined) files.set(path, { ...file, body: Buffer.from(file.body.toString().replace(unused, '')) });
   }
   const first = files.get('/');

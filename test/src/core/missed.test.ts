@@ -46,9 +46,7 @@ async function open(types = asked, config: Partial<CoreConfig> = {}) {
   };
   const listed = types.filter((type) => type === 'session.ended');
   const events = { types: listed, text: false, ...(types.includes('message.missed') && { missed: true as const }) };
-  const venue = new Venue({ push: true, pubsub: {}, events, ...config }, [
-    service,
-  ]);
+  const venue = new Venue({ push: true, pubsub: {}, events, ...config }, [service]);
   await venue.send(PHONE, own(`<enable xmlns="${NS.push}" jid="push.localhost" node="phone"/>`));
   await venue.send('juliet', enter('juliet'), configure(privateGroup), affiliate('romeo', 'member'));
   await venue.logOut(PHONE);

@@ -26,7 +26,9 @@ test('its README, its hub and its client compile without the types of Node, and 
   writeFileSync(join(project, 'use.ts'), shown + others);
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
   run(process.execPath, tsc, '--strict', '--noEmit', '--module', 'nodenext', 'use.ts');
-  expect(run(process.execPath, 'use.ts')).toMatch(/write Are you there\?.*deliverAnswer\s+closeRoute.*function function/s);
+  expect(run(process.execPath, 'use.ts')).toMatch(
+    /write Are you there\?.*deliverAnswer\s+closeRoute.*function function/s,
+  );
 });
 
 test('the folder of its entry point works alone, as when a program serves it to browsers', () => {

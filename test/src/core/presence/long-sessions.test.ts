@@ -84,6 +84,7 @@ describe('a room that the resource is in no more takes no place among those that
     for (const number of many) {
       const room = `r${number}@rooms.localhost`;
       romeo.send(join(room, 'Romeo') + ask(room, 'owner', '<x xmlns="jabber:x:data" type="submit"/>'));
+      await world.settle();
       bot.send(join(room));
       await world.settle();
       await end(room);

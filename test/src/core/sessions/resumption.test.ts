@@ -416,6 +416,9 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     expect(await heardBy(phone)).toEqual(['message chat 1', 'r']);
     phone.send(`<a xmlns="${sm}" h="1"/>`);
     for (const timer of timersOf('short-count')) world.fire(timer);
+    expect(await heardBy(phone)).toEqual(['iq result waystate-padding', 'r']);
+    phone.send(`<a xmlns="${sm}" h="1"/>`);
+    for (const timer of timersOf('short-count')) world.fire(timer);
     const ping = (await phone.next()) as Element;
     phone.send(`<iq type="result" id="${ping.attrs['id']}" to="localhost"/>`);
     phone.close();
@@ -564,12 +567,15 @@ describe('no timer stands between a message and its receipt (XEP-0198 §4)', () 
     expect([await heardBy(juliet), timersOf('ack')]).toEqual([[], []]);
   });
 
-  test('a client that miscounts is pinged once, after a pause, and not asked again and again', async () => {
+  test('a client that miscounts gets padding, then one ping, and is not asked again and again', async () => {
     const juliet = await connect('balcony');
     say('a');
     await heardBy(juliet);
     juliet.send(`<a xmlns="${sm}" h="0"/>`.repeat(3));
     expect(await heardBy(juliet)).toEqual([]);
+    for (const timer of timersOf('short-count')) world.fire(timer);
+    expect(await heardBy(juliet)).toEqual(['iq result waystate-padding', 'r']);
+    juliet.send(`<a xmlns="${sm}" h="0"/>`);
     for (const timer of timersOf('short-count')) world.fire(timer);
     expect(await heardBy(juliet)).toEqual([expect.stringMatching(/^iq get/)]);
   });
@@ -584,8 +590,8 @@ describe('no timer stands between a message and its receipt (XEP-0198 §4)', () 
     juliet.send(`<a xmlns="${sm}" h="${first}"/><a xmlns="${sm}" h="0"/>`);
     await world.settle();
     for (const timer of timersOf('short-count')) world.fire(timer);
-    expect(await heardBy(juliet)).toEqual(first === 1 ? [] : [expect.stringMatching(/^iq get/)]);
-    juliet.send('<iq type="result" id="server-1" to="localhost"/></stream:stream>');
+    expect(await heardBy(juliet)).toEqual(first === 1 ? [] : ['iq result waystate-padding', 'r']);
+    juliet.send(`<a xmlns="${sm}" h="${first - 1}"/></stream:stream>`);
     await heardBy(juliet);
     const again = await connect('balcony');
     again.send('<presence/>');
