@@ -105,7 +105,7 @@ export const catalogue: readonly CatalogueEntry[] = [
   }),
   entry({
     name: 'login', about: 'Whether a client that has just bound its resource hears its messages yet.',
-    spec: 'RFC 3921 §3, XEP-0198 §4, DESIGN D22', step: stepLogin,
+    spec: 'RFC 6121 §1.4, XEP-0198 §4, DESIGN D22', step: stepLogin,
     examples: loginExamples,
   }),
   entry({

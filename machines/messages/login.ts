@@ -31,7 +31,7 @@ export const loginExamples: readonly LoginEvent[] = [
 ];
 
 const wait = { spec: ['RFC 6120 §7.1', 'DESIGN D22'] } as const;
-const session = { spec: ['RFC 3921 §3', 'DESIGN D22'] } as const;
+const session = { spec: ['RFC 6121 §1.4', 'DESIGN D22'] } as const;
 const receipt = { spec: ['XEP-0198 §4', 'DESIGN D22'] } as const;
 const loss = { spec: ['DESIGN D16', 'DESIGN D22'] } as const;
 
