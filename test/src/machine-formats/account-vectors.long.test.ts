@@ -42,7 +42,6 @@ const outOfReach: Readonly<Record<string, readonly string[]>> = {
   'Only the core delays its requests for acknowledgements.': ['delivery confirming/ack.delayed/0'],
   'Only the core takes over messages from another process, or from before a restart.': [
     'inbox sent/receipt.restored/0',
-    'inbox accepted/copy.lost/0',
   ],
 };
 
