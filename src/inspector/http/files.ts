@@ -36,19 +36,19 @@ interface PageKind {
 
 /** What a machine's files have and the page does not need: it takes the style of all drawings from machines.css, and
  *  shows the drawing, so the same diagram in Mermaid would only repeat it as source text. The tables of states and
- *  transitions stand below the machine's diagram. */
+ *  transitions stand below the machine's diagram, and its summary above it. */
 const unusedParts: Readonly<Record<string, RegExp>> = {
   '.svg': /<style>[^<]*<\/style>/,
-  '.md': /^\[Notation\][^`]*```mermaid[^`]*```|^## States\n[^]*?(?=^## )|^## Transitions\n[^]*/gm,
+  '.md': /^<!--.*\n\n.*|^\[Notation\][^`]*```mermaid[^`]*```|^## States\n[^]*?(?=^## )|^## Transitions\n[^]*/gm,
 };
 
 /** A doc comment on lines of its own. The page's scripts keep their types in these, which no browser needs. */
 const docComment = /^ *\/\*\*(?:(?!\*\/)[^])*\*\/\n/gm;
 
-/** A script without these, and without its indentation unless a template spans lines. */
+/** A script without these, and without its indentation and lines of comment unless a template spans lines. */
 function compacted(script: string): string {
   const code = script.replace(docComment, '');
-  return code.split('\n').some((line) => line.split('`').length % 2 === 0) ? code : code.replace(/^ +/gm, '');
+  return code.split('\n').some((line) => line.split('`').length % 2 === 0) ? code : code.replace(/^ *\/\/.*\n|^ +/gm, '');
 }
 
 const outdated = `The machine has changed since this page was written, and only its diagram follows. To renew the

@@ -132,7 +132,9 @@ describe.runIf(isInstalled)(isInstalled ? 'in a browser' : 'in a browser (skippe
     await page.locator('.entry.stanza', { hasText: 'id="two"' }).first().waitFor();
     await page.locator('.opened .card').first().waitFor();
     expect(await page.evaluate(`(() => {
-      const boxes = [...document.querySelectorAll('.opened .entry')].map((entry) => ({ bottom: Math.max(...[entry, ...entry.querySelectorAll('*')].map((each) => each.getBoundingClientRect().bottom)), top: entry.getBoundingClientRect().top }));
+      const boxes = [...document.querySelectorAll('.opened .entry')].map((entry) => ({ bottom: Math.max(...[entry, ...entry.querySelectorAll('*')]
+        .filter((each) => each.checkVisibility())
+        .map((each) => each.getBoundingClientRect().bottom)), top: entry.getBoundingClientRect().top }));
       return boxes.filter(({ top }, index) => index > 0 && top < boxes[index - 1].bottom - 1).length;
     })()`)).toBe(0);
     const topOf = async (what: string): Promise<number> => (await page.locator(`.opened ${what}`).first().boundingBox())?.y ?? NaN;
