@@ -1,4 +1,5 @@
 /** C1, C3 and C4: what homes write, and what they say to each other. Spec: THEOREMS T11. @module */
+import { groupNodes } from '../../../src/core/accounts/group-entries.ts';
 import { shardOf } from '../../../src/core/shards.ts';
 import { requestText, nameOf } from '../event.ts';
 import type { Asked, Request } from '../event.ts';
@@ -6,6 +7,9 @@ import type { ClusterTheorem } from './theorem.ts';
 
 function ownersOf(request: Request): readonly string[] {
   if (request.op === 'archive.append') return request.entries.map(({ owner }) => owner);
+  // The domain's node of memberships has each account's own entries, under its localpart.
+  if (request.op === 'item.remove' && request.node === groupNodes.entries && request.ids !== undefined)
+    return request.ids.map((id) => `${id.slice(0, id.indexOf(' '))}@${request.owner}`);
   if ('listing' in request) return [request.record.room];
   return 'account' in request
     ? [request.account]

@@ -67,9 +67,13 @@ test.each(
   for (let id = 1; id < count; id += 1) write(id);
   romeo.send("<iq id='done' type='get'><ping xmlns='urn:xmpp:ping'/></iq>");
   await until(romeo, 'done');
-  const next = await server.online(name, resource);
+  const next = await server.connect();
+  await next.logIn(name, 'secret', resource);
+  next.send('<presence/>');
+  // Messages need no presence, so some may come before its echo.
+  const read = [...(await until(next, '<presence'))];
   write(count);
-  const read = await until(next, ` id="${count}"`);
+  read.push(...(await until(next, ` id="${count}"`)));
   const ids = read.filter((element) => element.name === 'message').map(({ attrs }) => Number(attrs.id));
   const [first = 0] = old === undefined ? [1] : ids;
   expect(first).toBeLessThan(count);
