@@ -17,8 +17,11 @@ export function checkCapabilities({ core, store, log }: Pick<DriverOptions, 'cor
   }
   // A program of 0.6.0 may have named a capability in the core's configuration alone.
   const losses = lossesOf(store).filter(([flag]) => !missing.includes(flag));
-  for (const [flag, loss] of losses)
-    log[flag === 'offlineRanges' ? 'warn' : 'info']({}, `the store lacks ${flag}, so ${loss}. ${HOW_TO_ADD}`);
+  for (const [flag, loss] of losses) {
+    // A core without an edition may not use the capability anyway, and its program has started without warnings so far.
+    const level = flag === 'offlineRanges' && edition !== undefined ? 'warn' : 'info';
+    log[level]({}, `the store lacks ${flag}, so ${loss}. ${HOW_TO_ADD}`);
+  }
   if (edition === undefined && !storeFlags.includes('offlineRanges') && losses.length === 0) {
     log.info({}, `the core has no edition, so clients may get messages again; set edition: '${NEWEST_EDITION}'`);
   }

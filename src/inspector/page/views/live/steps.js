@@ -104,7 +104,7 @@ const kindOf = (entry) => ('machine' in entry ? entry.machine : 'stanza');
  *  @param {CitedEntry} entry */
 function entryOf(entry) {
   if (!('machine' in entry)) {
-    return h('li', { class: `entry stanza ${entry.way}` }, h('time', {}, clock(entry.at)), h('b', {}, entry.way === 'in' ? 'client →' : '→ client'), h('code.xml', {}, entry.xml));
+    return h('li', { class: 'entry stanza' }, h('time', {}, clock(entry.at)), h('b', {}, entry.way === 'in' ? 'client →' : '→ client'), h('code.xml', {}, entry.xml));
   }
   const { machine, part, event, from, to, effects, ignored, spec, at } = entry;
   const { type, ...facts } = event;
