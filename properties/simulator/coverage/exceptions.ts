@@ -53,6 +53,22 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
     reason: 'the core does not report each use of a room that stays occupied',
     names: ['residence: occupied / room.used'],
   },
+  {
+    kind: 'impossible',
+    reason: 'for a core without `pipelinesAcks`',
+    names: ['acknowledged: due / receipt.awaited → asking', 'acknowledged: asking / receipt.awaited'],
+  },
+  {
+    kind: 'elsewhere',
+    reason:
+      'needs a client that enables acknowledgements late, or leaves before its first, as the account’s vectors do',
+    names: [
+      'login: listening / acks.enabled → complete',
+      'login: listening / acks.enabled → unacknowledged',
+      'login: unacknowledged / session.ended → complete',
+      'login: unacknowledged / close.received → complete',
+    ],
+  },
   { kind: 'impossible', reason: 'for programs that embed the machine', names: embeddingOnly },
   {
     kind: 'elsewhere',
