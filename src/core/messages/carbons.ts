@@ -102,9 +102,9 @@ function isCopied(message: Element): boolean {
   if (childIn(message, 'result', NS.archive) !== undefined) return false;
   const type = messageTypeOf(message);
   if (type === 'chat') return true;
-  // An identifier says nothing about the kind of a message.
+  // An identifier or a stamp says nothing about the kind of a message.
   const isPayload = ({ attrs: { xmlns } }: Element): boolean =>
-    xmlns !== undefined && xmlns !== NS.pubsubEvent && xmlns !== NS.stanzaIds;
+    xmlns !== undefined && xmlns !== NS.pubsubEvent && xmlns !== NS.stanzaIds && xmlns !== NS.delay;
   return type === 'normal' && (hasWords(message) || childElements(message).some(isPayload));
 }
 

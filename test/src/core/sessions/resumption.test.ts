@@ -78,6 +78,19 @@ test('the error for a second request to bind is counted like any stanza (XEP-019
   expect(await heardBy(juliet)).toEqual(['iq error again', 'a h=1']);
 });
 
+test('an event that has no carbon gets none by the stamp of a second decision (XEP-0280 §6.1)', async () => {
+  const tablet = await connect('tablet', { resume: 'false', presence: '<presence><priority>1</priority></presence>' });
+  const desk = await connect('desk', { presence: '<presence/>' });
+  const phone = await connect('phone', { presence: '<iq type="set" id="c"><enable xmlns="urn:xmpp:carbons:2"/></iq>' });
+  romeo.send(
+    '<message to="juliet@localhost" id="e"><event xmlns="http://jabber.org/protocol/pubsub#event"/></message>',
+  );
+  await world.settle();
+  tablet.drop();
+  expect(await heardBy(desk)).toContain('message e late');
+  expect(await heardBy(phone)).toEqual([]);
+});
+
 describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
   test('what the client has not acknowledged goes to another one, with the time at which it came, and then others are told', async () => {
     const phone = await connect('phone', { presence: '<presence to="romeo@localhost/orchard"/>' });
