@@ -98,7 +98,7 @@ test('a run prints one screen unless it is verbose, and fails for a gap only whe
   expect(strict!.stdout).toContain('NOT COVERED');
   const lines = usual!.stdout.trimEnd().split('\n');
   expect(lines.length).toBeLessThanOrEqual(38);
-  expect(usual!.stdout).toMatch(/Left out of T1: \d+ [^]*Left out of T2: /);
+  expect(usual!.stdout).toMatch(/Left out of T1: \w[^]*Left out of T2: \d+ /);
   expect(lines.filter(({ length }) => length > 120)).toEqual([]);
   expect(lines.slice(-2).join(' ')).toMatch(/^All theorems hold.*--seed 1 .*--verbose/);
   // Each row of the screen is the sum of the verbose rows of its theorem.

@@ -330,6 +330,8 @@ export class Recorder {
   #noteTransition(transition: Transition): void {
     if (transition.machine === 'inbox') return this.#noteInbox(transition);
     const { machine, of, event, from, to, effects, ignored } = transition;
+    // A login begins before its stream tells the full JID, which may still name a former session.
+    if (machine === 'login' && event.type === 'resource.bound') return;
     const owner = this.roll.ownerOf(machine, of, this.#entries.at);
     if (owner === undefined) return;
     if (machine === 'stream' && owner.subject.name === of) this.#nameOf(of);

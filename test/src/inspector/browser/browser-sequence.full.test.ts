@@ -86,7 +86,8 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
     await page.keyboard.press('Home');
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
-    await page.locator('aside.arrow h3', { hasText: 'presence.available' }).waitFor();
+    // The first presence ends the login, before the presence machine has it.
+    await page.locator('aside.arrow h3', { hasText: 'presence.received' }).waitFor();
     await page.keyboard.press('ArrowUp');
     await page.locator('aside.arrow pre', { hasText: '<presence/>' }).waitFor();
     await page.keyboard.press('Escape');

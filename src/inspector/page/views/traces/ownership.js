@@ -42,6 +42,9 @@ export class Ownership {
    *  @returns {Place} */
   of({ machine, of, to }) {
     const step = this.#step;
+    // A login begins just before its stream is bound.
+    if (machine === 'login' && to === 'bound')
+      for (const each of step?.transitions ?? []) if (each.machine === 'stream') this.of(each);
     const jid = step !== undefined && machine === 'stream' && to === 'bound' ? boundJid(step, of) : undefined;
     if (step !== undefined && jid !== undefined) {
       this.names.set(this.#site + of, jid);
