@@ -101,7 +101,7 @@ export function awaitReceipt(host: InboxHost, resource: Resource, removal: Remov
 }
 
 export function removeStored(host: InboxHost, resource: Resource, removal: Removal): void {
-  const { account, outbox, stream } = resource;
+  const { account, outbox, socket, stream } = resource;
   const replied = retaining(host, account, (isDone: boolean) =>
     host.advance(resource, { type: 'store.removed', removal, isDone }),
   );
@@ -115,12 +115,19 @@ export function removeStored(host: InboxHost, resource: Resource, removal: Remov
     ...(ranges && { ranges }),
     ...(aside && { aside }),
   } as const;
-  // Without acknowledgements, the request waits until the page has left the process.
+  const [done, failed] = [(): void => replied(true), (): void => replied(false)];
+  if (outbox !== undefined || hasConfirmedPages(resource)) return void host.ask(request, done, failed);
+  // Without acknowledgements, the request waits until all output has left the process. If the stream ends before that,
+  // its transport may have confirmed the page all the same.
+  let isConfirmed = false;
+  const last =
+    socket?.confirms === true && !socket.isLost ? socket.parcels.findLast((each) => !isCopy(each)) : undefined;
+  if (last !== undefined && !stream.isEnded) (last.waiters ??= []).push((isReceived) => (isConfirmed = isReceived));
   host.ask(
     request,
-    () => replied(true),
-    () => replied(false),
-    outbox === undefined && !hasConfirmedPages(resource) ? stream.id : undefined,
+    done,
+    () => (isConfirmed && stream.isEnded ? host.ask(request, done, failed) : failed()),
+    stream.id,
   );
 }
 

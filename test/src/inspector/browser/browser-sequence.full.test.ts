@@ -79,6 +79,8 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
   });
 
   test('it is used by keyboard: up, down, Enter tells, Escape closes what it told', async () => {
+    // This ends her login, whose steps would come first.
+    await juliet.send('<presence/><presence type="unavailable"/>').hears('unavailable');
     await opened();
     juliet.send('<presence/>');
     await arrow('presence.available').waitFor();
@@ -86,8 +88,7 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
     await page.keyboard.press('Home');
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
-    // The first presence ends the login, before the presence machine has it.
-    await page.locator('aside.arrow h3', { hasText: 'presence.received' }).waitFor();
+    await page.locator('aside.arrow h3', { hasText: 'presence.available' }).waitFor();
     await page.keyboard.press('ArrowUp');
     await page.locator('aside.arrow pre', { hasText: '<presence/>' }).waitFor();
     await page.keyboard.press('Escape');
