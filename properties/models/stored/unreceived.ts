@@ -27,7 +27,8 @@ export const unreceivedMessages: Model = {
   async play(run) {
     const management = run.random.pick(['none', 'acks', 'resumption'] as const);
     const [limit, acrossRestarts] = [run.random.pick([3, 1_000]), run.random.chance(0.5)];
-    const config = { 'offline.limit': limit, 'resumption.acrossRestarts': acrossRestarts };
+    // The model sends nothing stored before presence, and any timer can prolong the rest behind a login.
+    const config = { 'offline.limit': limit, 'resumption.acrossRestarts': acrossRestarts, 'offline.waitMs': 60_000 };
     const settings = { config, sizes: run.sizes('recoveryPage'), bufferBytes: 4_096 };
     const scene = await new Scene(run).start(settings, { pageSize: run.random.between(1, 3) });
     const { faults, site, world } = scene;
