@@ -15,7 +15,7 @@ import type { History } from './guarantees/history.ts';
 import { isOver, play } from './guarantees/play.ts';
 import type { Message, Rest, Session } from './guarantees/play.ts';
 import { contentOf, isDelayed, knows, messagesOf, presenceFrom, readersOf } from './guarantees/reading.ts';
-import { receivedBefore, roomsOf, timesHeard, usersWith, wasWithAnother } from './guarantees/reading.ts';
+import { receivedBefore, roomsOf, timesHeard, timesRequeued, usersWith, wasWithAnother } from './guarantees/reading.ts';
 import type { ServersOptions } from './guarantees/servers.ts';
 import { SILENT_ROOM } from './guarantees/silent-room.ts';
 import { withoutPresence } from './guarantees/without-presence.ts';
@@ -94,7 +94,12 @@ function readsWhatWasSent(session: Session, rest: Rest): void {
     const subject = { id: String(id), to: session };
     const sent = rest.messages.find((each) => each.id === id && each.user === session.user);
     delivery.expect('unchanged', subject, contentOf(stanza)).toEqual(sent && contentOf(sent.stanza));
-    delivery.expect('once', subject, read.filter(({ attrs }) => attrs.id === id).length).toBe(1);
+    const [times, requeued] = [read.filter(({ attrs }) => attrs.id === id).length, timesRequeued(subject.id, rest)];
+    if (requeued > 0 && times <= 1 + requeued) {
+      delivery.allow('requeued', subject.id, session.nick);
+      continue;
+    }
+    delivery.expect('once', subject, times).toBe(1);
     if (sent === undefined) continue; // That has failed as `unchanged`.
     // A message comes late, and says so, if an opt-out has held it back or another session has had it first.
     const mayBeLate = isDelayed(stanza) && (session.hasEverOptedOut || wasWithAnother(sent, session, rest));
@@ -109,6 +114,7 @@ function readsWhatWasSent(session: Session, rest: Rest): void {
   // Without presence, a client gets nothing again at its next login, under the same name or a new one (T1.f).
   for (const id of receivedBefore(session, rest))
     if (session.hasBeenAvailable) delivery.allow('kept-for-presence', id, session.nick);
+    else if (timesRequeued(id, rest) > 0) delivery.allow('requeued', id, session.nick);
     else delivery.expect('not again', { id, to: session }, knows(session, id)).toBe(false);
 }
 

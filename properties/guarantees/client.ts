@@ -41,6 +41,8 @@ export interface Stream {
   readonly jid: string;
   /** The stanzas before the server's closing tag. */
   readonly read: Element[];
+  /** The ids of the messages that came while it was deaf. */
+  unheard?: (string | undefined)[];
   /** Of how many of them the server surely knows that they have arrived. */
   received: number;
   hasClosingTag: boolean;
@@ -198,7 +200,9 @@ export class Client {
 
   #hear(session: Session, heard: Heard): void {
     const stream = this.#streams.get(session);
-    if (stream === undefined || (session.isEstablishing && typeof heard !== 'string')) return;
+    if (stream === undefined) return;
+    if (session.isEstablishing && typeof heard !== 'string')
+      return void (heard.name === 'message' && (stream.unheard ??= []).push(heard.attrs.id));
     if (heard !== 'disconnected' && !stream.hasEnded)
       this.#narrator?.read(this.jid, heard === 'closing tag' ? CLOSING_TAG : heard.toString());
     if (heard === 'closing tag') stream.hasClosingTag = stream.hasEnded = true;

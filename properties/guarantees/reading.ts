@@ -85,3 +85,8 @@ export function roomsOf({ read }: Session): string[] {
   const last = new Map(own.map(({ from, type }) => [bareOf(from), type]));
   return [...last].flatMap(([room, type]) => (type === undefined ? room : []));
 }
+
+/** How many sessions were sent a message while they were deaf, and have ended without it. Each has put it back into the
+ *  inbox, whoever else has it (DESIGN D22). */
+export const timesRequeued = (id: string, { sessions }: Rest): number =>
+  sessions.filter((each) => each.state !== 'connected' && each.unheard?.includes(id) && !has(each, id)).length;

@@ -54,7 +54,7 @@ function excuseOfLoss(context: Context, tracked: Tracked): Excuse | undefined {
   const expiry = citing('expired', crash && premises.failures.find(['clock'], [to], sentAt, crash.until));
   const loss = itself.loss ?? error.loss ?? expiry;
   if (loss !== undefined || error.isStored || !mayBeReturned(context, tracked)) return loss;
-  const outage = itself.arrived !== undefined && error.arrived === undefined ? outageOf(premises, message) : undefined;
+  const outage = itself.arrived !== undefined && !error.isHandedOver ? outageOf(premises, message) : undefined;
   if (outage !== undefined) return citing('link-down', outage);
   if (sender === undefined) return lostIn(itself.failureOf('store'));
   if (sessions.isResponsive(sender)) return undefined;

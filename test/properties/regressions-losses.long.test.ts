@@ -531,3 +531,17 @@ test('a closing tag that a partition has delayed acknowledges nothing', async ()
   );
   expect(fault).toBeUndefined();
 });
+
+test('an error that comes behind the closing tag of a blocked link has not reached its server', async () => {
+  const fault = await faultOf({ seed: 2130997125, servers: 2, links: 'dialback' }, {}, [
+    { do: 'unavailable', by: JULIET_DESK, then: 'rest' },
+    { do: 'join', by: JULIET, room: 1, nick: 'own', then: 'rest' },
+    { do: 'deny', server: 1, forMs: 500, then: 'rest' },
+    { do: 'close', by: JULIET, how: 'tag', cue: 'probe', then: 'rest' },
+    { do: 'message', by: NURSE, to: JULIET_DESK, isFull: true, type: 'normal', content: 'text', then: 'rest' },
+    { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'normal', content: 'text', then: 'none' },
+    { do: 'login', by: NURSE, then: 'moment' },
+    { do: 'deny', server: 1, forMs: 8_000, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
