@@ -116,7 +116,8 @@ export class Prediction {
     const ended = this.deaf?.jid;
     this.deaf = undefined;
     for (const { message, archiving } of this.#unreceived) {
-      const isForTheMoment = !isConversation(message) || (isPassing(message) && !isStorable(message));
+      const isBrief = isPassing(message) && (message.type !== 'chat' || message.parts.includes('chat state'));
+      const isForTheMoment = !isConversation(message) || (isBrief && !isStorable(message));
       const account = this.#accountOf(message.to) as Account;
       const isChosenAgain = message.to !== ended && verdictOf(account, message).reach === 'eligible';
       if (this.#keepsError(account, message)) this.deliver(account, message, 'due');

@@ -12,6 +12,9 @@ import { NS } from '../xml/namespaces.ts';
 type Worth = 'words' | 'passing' | 'beside';
 type Judgement = Worth | ((element: Element) => Worth | undefined);
 
+/** Chat states, their older form (XEP-0022), and letters as they are typed (XEP-0301). */
+const typing: readonly string[] = [NS.chatStates, 'jabber:x:event', 'urn:xmpp:rtt:0'];
+
 /** By namespace, or namespace and name; the stanza's own elements by name. What is not here may matter to somebody, and
  *  is kept: receipts and markers, invitations, a call and its retraction (XEP-0353), reactions, whatever comes next. */
 const worths: ReadonlyMap<string, Judgement> = new Map<string, Judgement>([
@@ -22,9 +25,7 @@ const worths: ReadonlyMap<string, Judgement> = new Map<string, Judgement>([
   ['urn:xmpp:openpgp:0', 'words'], // XEP-0373
   ['jabber:x:encrypted', 'words'], // XEP-0027
 
-  [NS.chatStates, 'passing'],
-  ['jabber:x:event', 'passing'], // XEP-0022, the chat states of old
-  ['urn:xmpp:rtt:0', 'passing'], // XEP-0301: letters as they are typed
+  ...typing.map((namespace) => [namespace, 'passing'] as const),
   [NS.mucUser, (x) => (isInvitation(x) ? undefined : 'passing')], // XEP-0045: what has changed in a room
   // XEP-0313 §4.2: what a room, or another server, answers to who has asked its archive
   [`${NS.archive} result`, 'passing'],
@@ -86,12 +87,18 @@ export const unstorableKindOf = (message: Element): 'no-store' | 'transient' =>
 
 const CHAT: MessageTraits = { isStorable: true, isForTheMoment: false, routingType: 'chat' };
 
+/** Whether the content of a message is of no use to another session than the one that it names. A chat is for any
+ *  session of its user (RFC 6121 §8.5.3.2.1, DESIGN D20), unless it only shows typing. */
+const isBoundToSession = (message: Element): boolean =>
+  isPassing(message)
+  && (message.attrs.type !== 'chat' || childElements(message).some(({ attrs }) => typing.includes(attrs.xmlns ?? '')));
+
 /** Classifies a message as it enters an inbox. A chat state lasts where its sender asks for that (XEP-0334 §4.4). */
 export function traitsOf(message: Element): MessageTraits {
   const isKept = isStorable(message);
   // Most messages share one object, which lives until they are received.
   if (isKept && message.attrs.type === 'chat') return CHAT;
-  const isForTheMoment = !isKept && (!isOfUser(message) || isPassing(message));
+  const isForTheMoment = !isKept && (!isOfUser(message) || isBoundToSession(message));
   return { isStorable: isKept, isForTheMoment, routingType: routingTypeOf(message) };
 }
 

@@ -10,6 +10,7 @@ import type { Client } from '../../../support/world/world.ts';
 
 const DAY_MS = 86_400_000;
 const ACKS = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
+const EVENT = '<event xmlns="http://jabber.org/protocol/pubsub#event"/>';
 const STATE = '<gone xmlns="http://jabber.org/protocol/chatstates"/>';
 const ack = (h: number): string => `<a xmlns="urn:xmpp:sm:3" h="${h}"/>`;
 const privacy = (xml: string): string => `<iq type="set" id="p"><query xmlns="jabber:iq:privacy">${xml}</query></iq>`;
@@ -232,6 +233,8 @@ test.each([
   ['a headline', 'to="juliet@localhost" type="headline"><body>wet</body>', ['m']],
   ['a chat state', `to="juliet@localhost" type="chat">${STATE}`, ['m']],
   ['a chat state for a former session', `to="juliet@localhost/old" type="chat">${STATE}`, ['m']],
+  ['an event as a chat for that session', `to="juliet@localhost/phone" type="chat">${EVENT}`, ['m']],
+  ['an event for that session', `to="juliet@localhost/phone">${EVENT}`, []],
   ['a chat state for that session', `to="juliet@localhost/phone" type="chat">${STATE}`, []],
   ['a headline for that session', 'to="juliet@localhost/phone" type="headline"><body>wet</body>', []],
 ])('when the last copy of %s is lost, only a choice is made again', async (_what, xml, expected) => {
