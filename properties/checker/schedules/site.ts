@@ -1,5 +1,6 @@
 /** One server in the hands of a schedule: its core, its store and its sessions. Not here: what is between two of them
  *  (network.ts). @module */
+import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { defaultConfig, defaultFederation } from '../../../src/core/config.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
@@ -95,12 +96,14 @@ function configOf(domain: string, programme: Programme): CoreConfig {
   return {
     domain,
     ...defaultConfig,
-    // The recorded counts are those of a core without an edition.
-    edition: undefined,
-    postponesWait: true,
+    edition: NEWEST_EDITION,
+    // Each request to the store multiplies the schedules, and no programme looks at what these keep.
+    storesLastSeen: false,
+    keepsMissed: false,
+    recordsRemovals: false,
     secret: `the secret of ${domain}`.padEnd(32, '.'),
     ...(hasNetwork(programme) && { federation: defaultFederation }),
-    ...(setsAside && { offlineRanges: true }),
+    offlineRanges: setsAside === true,
     ...(hasArchives && { archive: {} }),
     ...(isHost && roomsAre === 'real' && { rooms: { domain: rooms } }),
     ...(isHost && roomsAre !== 'real' && { components: [{ domain: rooms, secret: componentSecret }] }),
