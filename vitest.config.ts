@@ -39,7 +39,7 @@ export default defineConfig(({ mode }) => {
     test: { ...common, name, include: files.filter((file) => projectOf(file) === name), ...options },
   });
   // Unless a command names them, the two properties run in test/properties/guarantees.test.ts.
-  const guarantees = process.argv.join().includes('guarantees') ? ['properties/guarantees.property.ts'] : [];
+  const guarantees = process.argv.join().includes('guarantees') ? ['properties/guarantees/tests.ts'] : [];
   const projects = [
     project('tests', { ...native, globalSetup: 'test/support/built.ts', isolate: false }),
     project('isolated', { ...native, globalSetup: 'test/support/built.ts' }),

@@ -7,9 +7,8 @@
  *      npm run guarantees -- --openfire    # both fail, where a route lasts only as long as presence
  *  @module */
 import fc from 'fast-check';
-import { test } from 'vitest';
 import type { Allowance } from './allowances.ts';
-import { Obligations, check } from './guarantees/check.ts';
+import { Obligations, guarantee } from './guarantees/check.ts';
 import { ROOMS, histories } from './guarantees/history.ts';
 import type { History } from './guarantees/history.ts';
 import { isOver, play } from './guarantees/play.ts';
@@ -19,12 +18,6 @@ import { receivedBefore, roomsOf, timesHeard, timesRequeued, usersWith, wasWithA
 import type { ServersOptions } from './guarantees/servers.ts';
 import { SILENT_ROOM } from './guarantees/silent-room.ts';
 import { withoutPresence } from './guarantees/without-presence.ts';
-
-test('Presence may choose which of your clients gets a message. It never decides whether you get it', () =>
-  check(first(), delivery));
-
-test('A route closes only after the user has been told that they left', () =>
-  check(second(), farewell, second({}, hasLeftAllRooms)));
 
 const ofMessages = ['arrivals', 'unchanged', 'once', 'not again', 'in order', 'independent'] as const;
 export const delivery = new Obligations(...ofMessages, 'carbons', 'said in rooms');
@@ -142,6 +135,18 @@ export const second = (options?: ServersOptions, judge = isToldAll) =>
         sessions.forEach((each) => (isReachable(each) ? judge(each) : farewell.allow('connection-lost', each.nick))),
     });
   });
+
+export const guarantees = [
+  guarantee('Presence may choose which of your clients gets a message. It never decides whether you get it', {
+    property: first,
+    obligations: delivery,
+  }),
+  guarantee('A route closes only after the user has been told that they left', {
+    property: second,
+    obligations: farewell,
+    plainer: (options) => second(options, hasLeftAllRooms),
+  }),
+] as const;
 
 function isToldAll(session: Session): void {
   isTold(session, session.jid, ownPresence(session));

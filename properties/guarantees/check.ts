@@ -1,19 +1,21 @@
-/** Runs a property of ../guarantees.property.ts with the seed and the number of histories that a command has chosen
- *  (vitest.ts), counts its obligations, and tells a counterexample as a story. `npm test` has a fixed seed. @module */
+/** Runs a property of ../guarantees.property.ts, counts its obligations, and tells a counterexample as a story.
+ *  @module */
 import fc from 'fast-check';
-import { expect } from 'vitest';
-import type { Assertion } from 'vitest';
 import { bareOf } from '../../src/judges/presence.ts';
 import { listAllowances } from '../allowances.ts';
 import type { Allowance } from '../allowances.ts';
 import type { Ending } from '../story/narrator.ts';
+import type { Guarantee, GuaranteeOptions, SimulatedParts } from './api.ts';
 import { describe } from './history.ts';
 import type { History } from './history.ts';
+import { matchersOf } from './matchers.ts';
+import type { Matchers } from './matchers.ts';
 import { endingOf, nameOf } from './owed.ts';
 import type { Kind, Owed, Subject } from './owed.ts';
+import { startServers } from './servers.ts';
 import { endingOfAssertion, tell, titleOf } from './story.ts';
 
-const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '6', WAYSTATE_PROGRESS } = process.env;
+const { WAYSTATE_PROGRESS } = process.env;
 
 /** So many histories have obligations of every kind. Fewer need only have some. */
 const HISTORIES_FOR_ALL_KINDS = 30;
@@ -33,8 +35,8 @@ export class Obligations<Counted extends Kind> {
     this.counts = new Map(kinds.map((kind) => [kind, 0]));
   }
 
-  /** Vitest's `expect`, for one obligation. */
-  expect<Value>(kind: Counted, subject: Subject, actual: Value): Assertion<Value> {
+  /** Counts one obligation, and gives the assertions for it. */
+  expect(kind: Counted, subject: Subject, actual: unknown): Matchers {
     const name = nameOf(kind, subject);
     if (!this.#judged.has(name)) this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
     this.#judged.add(name);
@@ -60,9 +62,9 @@ export class Obligations<Counted extends Kind> {
     return isAssertion && this.#last !== undefined ? endingOf(this.#last) : endingOfAssertion(error);
   }
 
-  #assertion<Value>(kind: Kind, subject: Subject, actual: Value): Assertion<Value> {
+  #assertion(kind: Kind, subject: Subject, actual: unknown): Matchers {
     this.#last = { kind, subject, actual };
-    return expect(actual, `${nameOf(kind, subject)} ${this.#how}`.trim());
+    return matchersOf(actual, `${nameOf(kind, subject)} ${this.#how}`.trim());
   }
 
   /** Whether the present play has had any. */
@@ -88,10 +90,26 @@ function hasPart({ rounds }: History, client: string, { about }: Ending): boolea
   return about === undefined || [about, ...named].some((jid) => jid === client || jid === bareOf(client));
 }
 
+/** Plays one history, and tells its story if it fails.
+ *  @param file the name of its trace, without the ending */
+export const tellHistory = (
+  property: Property,
+  obligations: Obligations<Kind>,
+  values: [History, fc.Scheduler],
+  name: string,
+  file: string,
+): Promise<string | undefined> =>
+  tell(property, values, {
+    name,
+    file,
+    endingOf: (thrown) => obligations.endingOf(thrown),
+    hasPart: (client, ending) => hasPart(values[0], client, ending),
+  });
+
 /** Checks a property, and shrinks one counterexample: that of its plainer part, if that has one. */
-async function search(whole: Property, plainer: Property | undefined, numRuns: number) {
+async function search(whole: Property, plainer: Property | undefined, numRuns: number, seed: number) {
   // A bias would keep most of these few histories short.
-  const options = { seed: Number(WAYSTATE_SEED), numRuns, unbiased: true };
+  const options = { seed, numRuns, unbiased: true };
   const found = await fc.check(whole, { ...options, endOnFailure: plainer !== undefined });
   if (plainer === undefined || found.counterexamplePath === null) return { property: whole, details: found };
   const details = await fc.check(plainer, options);
@@ -108,15 +126,16 @@ export async function check(
   whole: Property,
   obligations: Obligations<Kind>,
   plainer?: Property,
-  runs = Number(WAYSTATE_RUNS),
+  runs = HISTORIES_FOR_ALL_KINDS,
+  { name = 'a property', seed = 1 } = {},
 ): Promise<void> {
   const { counts, allowances } = obligations;
   allowances.clear();
   for (const kind of counts.keys()) counts.set(kind, 0);
-  print(`${expect.getState().currentTestName}\n  `);
+  print(`${name}\n  `);
   for (const each of [whole, plainer]) each?.beforeEach(() => obligations.beginPlay()).afterEach(() => print('.'));
-  const { property, details } = await search(whole, plainer, runs);
-  const { failed, counterexample, errorInstance, seed } = details;
+  const { property, details } = await search(whole, plainer, runs, seed);
+  const { failed, counterexample, errorInstance } = details;
   print(failed ? '\n  FAILS\n\n' : '\n');
   if (failed && counterexample === null)
     throw new Error(`Most histories owe nothing: ${fc.defaultReportMessage(details)}`);
@@ -124,13 +143,8 @@ export async function check(
     const error = errorInstance as Error;
     const [history] = counterexample;
     property.afterEach(() => {});
-    const name = expect.getState().currentTestName ?? '';
-    const story = await tell(property, counterexample, {
-      name,
-      file: `guarantee-${/\w{2,}/.exec(name.toLowerCase())?.[0]}-${seed}`,
-      endingOf: (thrown) => obligations.endingOf(thrown),
-      hasPart: (client, ending) => hasPart(history, client, ending),
-    });
+    const file = `guarantee-${/\w{2,}/.exec(name.toLowerCase())?.[0]}-${seed}`;
+    const story = await tellHistory(property, obligations, counterexample, name, file);
     const untold = [...describe(history), error.message].map((line) => `  ${line}`).join('\n');
     throw new Error(`${titleOf(details)}\n${story ?? untold}`);
   }
@@ -139,4 +153,36 @@ export async function check(
   const unjudged = [...counts.keys()].filter((kind) => counts.get(kind) === 0);
   if (unjudged.length === counts.size || (unjudged.length > 0 && runs >= HISTORIES_FOR_ALL_KINDS))
     throw new Error(`No obligation was judged of: ${unjudged.join(', ')}`);
+}
+
+interface Definition {
+  readonly property: (parts: SimulatedParts) => Property;
+  readonly obligations: Obligations<Kind>;
+  /** As for {@link check}. */
+  readonly plainer?: (parts: SimulatedParts) => Property;
+}
+
+const OPTIONS: readonly string[] = [
+  'extensions',
+  'store',
+  'tamper',
+  'seed',
+  'runs',
+] satisfies (keyof GuaranteeOptions)[];
+
+/** Makes a guarantee of a property. Its checks run one after the other, because they share the obligations. */
+export function guarantee(statement: string, { property, obligations, plainer }: Definition): Guarantee {
+  const run = async ({ seed = 1, runs = HISTORIES_FOR_ALL_KINDS, ...parts }: GuaranteeOptions = {}) => {
+    // With a misspelt option the check would pass, on servers without the program's parts.
+    const unknown = Object.keys(parts).find((key) => !OPTIONS.includes(key));
+    if (unknown !== undefined) throw new TypeError(`"${unknown}" is none of the options: ${OPTIONS.join(', ')}`);
+    if (!Number.isInteger(runs) || runs < 1) throw new RangeError(`runs is ${runs}; it must be an integer above 0`);
+    if (!Number.isInteger(seed)) throw new RangeError(`seed is ${seed}; it must be an integer`);
+    // A server that can't start is no counterexample.
+    if (parts.store ?? parts.extensions) await (await startServers([], parts))[Symbol.asyncDispose]();
+    await check(property(parts), obligations, plainer?.(parts), runs, { name: statement, seed });
+    return Object.fromEntries(obligations.counts);
+  };
+  let last: ReturnType<typeof run> | undefined;
+  return { statement, check: (options) => (last = Promise.allSettled([last]).then(() => run(options))) };
 }

@@ -13,6 +13,7 @@ import { close, speeds } from '../simulator/perform/clients.ts';
 import type { World } from '../simulator/world.ts';
 import type { Narrator } from '../story/narrator.ts';
 import { isStanza } from '../world/acknowledging.ts';
+import type { ClientTrait } from './api.ts';
 
 /** The acts of a slow client come while its socket is full, and before and after the server's timeouts. */
 const SLOW_ACT_MS = 700;
@@ -27,13 +28,9 @@ const profiles = {
   unnamed: { isUnnamed: true },
   deaf: { asksForSession: true, bindPauseMs: SLOW_ACT_MS },
   websocket: { transport: 'websocket' },
-} satisfies Record<string, Partial<Profile>>;
+} satisfies Record<Trait, Partial<Profile>>;
 
-/** How a client differs from one that has TLS, PLAIN and no extension. A `slow` one reads 10 kB a second, and
- *  waits before each act. One that `halfCloses` shuts down its side of the socket behind its closing tag. An
- *  `unnamed` one gets a new resourcepart from the server at each login. A `deaf` one asks for a session some time
- *  after its binding, and reads nothing before the answer, like Strophe.js. */
-export type Trait = keyof typeof profiles;
+export type Trait = ClientTrait;
 
 /** What one session has brought. A resumption continues it. */
 export interface Stream {

@@ -16,5 +16,11 @@ const { values } = readCommandLine({
 requireSupportedMachines();
 
 const { seed = randomInt(2 ** 31), runs, openfire } = values;
+if (openfire) {
+  process.env['WAYSTATE_OPENFIRE'] = '1';
+  const { tellArticle } = await import('./article.ts');
+  for await (const story of tellArticle()) console.log(story);
+  console.log('Now fast-check looks for such cases by itself.');
+}
 console.log(`seed ${seed}, ${runs} histories for each property; a dot is one history`);
 process.exitCode = runGuarantees(seed, runs, openfire, true).isHolding ? 0 : 1;

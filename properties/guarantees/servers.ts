@@ -1,7 +1,6 @@
 /** The simulated world, as a plain property needs it: two real servers with the default configuration, and clients that
  *  send and read stanzas. Nothing fails, and nothing is judged here. @module */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Scheduler } from 'fast-check';
 import { openfireWires } from '../../machines/openfire-wires.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { rewire } from '../../src/core/server.ts';
@@ -13,32 +12,22 @@ import type { Recording } from '../simulator/trace.ts';
 import { World } from '../simulator/world.ts';
 import type { Narrator } from '../story/narrator.ts';
 import { writeRoom } from '../world/contents.ts';
+import type { SimulatedServers, SimulatedServersOptions } from './api.ts';
 import { Client } from './client.ts';
-import type { Trait } from './client.ts';
+import { extensionsOf, openStores } from './own-parts.ts';
 import { SILENT_ROOM, connectSilentRoom } from './silent-room.ts';
 
 export { Client };
 
-export interface ServersOptions {
-  /** Decides the order of packets, of the store's answers, and of the acts of different clients. */
-  readonly scheduler?: Scheduler;
-  /** Makes the servers wrong: each stanza that one sends is replaced by those that this returns. */
-  readonly tamper?: (xml: string) => readonly string[];
-  /** By full JID, how a client differs from the plainest one. */
-  readonly traits?: Readonly<Record<string, readonly Trait[]>>;
-  /** The bare JIDs of rooms that exist from the start, open and persistent. `SILENT_ROOM` may be among them. */
-  readonly rooms?: readonly string[];
+/** `SILENT_ROOM` may be among the `rooms`. */
+export interface ServersOptions extends SimulatedServersOptions {
   /** Starts another server for a history, in place of {@link startServers}. */
   readonly start?: (jids: readonly string[], options: ServersOptions) => Promise<Servers>;
 }
 
-export interface Servers extends AsyncDisposable {
+export interface Servers extends SimulatedServers {
   readonly clients: readonly Client[];
-  /** @throws Error for a full JID that {@link startServers} was not given */
   client(jid: string): Client;
-  /** Runs until each client has done what it was told, and nothing is under way. Time is simulated.
-   *  @throws (rejects) Error if a client waits in vain for a login, an answer or the end of its stream */
-  settle(): Promise<void>;
   /** Stops the server of a domain in order, and starts it again, while the servers settle. */
   readonly stop?: (domain: string) => void;
 }
@@ -65,17 +54,10 @@ const tampered =
 
 const asOpenfire: CoreWrapper = (core) => rewire(core, openfireWires);
 
-/** Starts `verona.test` and `mantua.test`, whose rooms are at `rooms.verona.test` and `rooms.mantua.test`. It makes the
- *  accounts of some full JIDs, and logs a client in for each. The users have no contacts.
- *  @throws (rejects) Error for an address that is not a full JID of one of the two domains
- *  @example
- *  await using servers = await startServers(['juliet@verona.test/phone', 'romeo@mantua.test/desk']);
- *  servers.client('romeo@mantua.test/desk').send('<message to="juliet@verona.test"><body>Hi</body></message>');
- *  await servers.settle();
- *  servers.client('juliet@verona.test/phone').read.map((stanza) => stanza.getChildText('body')); // ['Hi'] */
+/** `startServers` of index.ts, with all that the clients and servers can do. */
 export async function startServers(
   jids: readonly string[],
-  { scheduler, tamper, traits = {}, rooms = [] }: ServersOptions = {},
+  { scheduler, tamper, traits = {}, rooms = [], extensions, store }: ServersOptions = {},
 ): Promise<Servers> {
   const stray = jids.find((jid) => !/^[a-z\d]+@(verona|mantua)\.test\/\w+$/.test(jid));
   if (stray !== undefined) throw new Error(`${stray} is not like juliet@verona.test/phone or romeo@mantua.test/desk`);
@@ -84,7 +66,11 @@ export async function startServers(
   const settings = { ...plainSettings, seed: 1, servers: 2, store: 'batched', profiles: [] } as const;
   const recording = recordings.getStore() && startRecording(settings.servers, wrapCore);
   if (recording) recordings.getStore()?.push(recording);
-  const world = new World(settings, recording ?? (wrapCore ? { wrapCore } : {}));
+  const world: World = new World(settings, {
+    ...(recording ?? (wrapCore && { wrapCore })),
+    ...(store && { stores: await openStores(store) }),
+    extensions: () => extensionsOf(extensions, () => world.loop),
+  });
   world.hasDefaultRooms = true;
   for (const jid of jids) await world.siteOf(jid)?.addAccount(jid.replace(/\/.*/, ''));
   for (const room of rooms.filter((each) => each !== SILENT_ROOM))
@@ -93,7 +79,12 @@ export async function startServers(
   if (rooms.includes(SILENT_ROOM)) connectSilentRoom(world);
   const options = { traits, ...(scheduler && { scheduler }) };
   // A drain is the longest wait without I/O; that for stored messages is shorter.
-  const servers = await logInClients(world, jids, options, world.config.drainTimeoutMs, recording?.narrator);
+  const servers = await logInClients(world, jids, options, world.config.drainTimeoutMs, recording?.narrator).catch(
+    async (error: unknown) => {
+      await world.end();
+      throw error;
+    },
+  );
   const stop = (domain: string): void => {
     const site = world.siteOf(domain);
     if (site === undefined) throw new Error(`${domain} is neither verona.test nor mantua.test`);

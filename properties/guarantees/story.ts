@@ -1,19 +1,25 @@
 /** Tells the counterexample of a property on {@link startServers} as a story, and saves it as a trace. @module */
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { expect } from 'vitest';
 import { saveTrace } from '../simulator/finding.ts';
 import type { Ending, Telling } from '../story/narrator.ts';
 import { storyText } from '../story/text.ts';
 import { recordLast } from './servers.ts';
 
 /** `fc.assert` for a property that calls `startServers`, inside a test. A failure is told as a story, and saved in
- *  `traces/` under the test's name.
+ *  `traces/` under the name of vitest's test.
  *  @param parameters those of fast-check; the `seed` and `path` of a failure go straight to it
  *  @throws (rejects) Error with the story of the shrunk counterexample, the command that opens it, and the parameters
  *    that play it again
  *  @example
- *  test('each message arrives once', () => assertProperty(arrivesOnce, { seed: 1, numRuns: 10 })); */
+ *  import fc from 'fast-check';
+ *  const isEchoed = fc.asyncProperty(fc.scheduler(), async (scheduler) => {
+ *    await using servers = await startServers(['juliet@verona.test/phone'], { scheduler });
+ *    servers.client('juliet@verona.test/phone').send('<presence/>');
+ *    await servers.settle();
+ *    return servers.client('juliet@verona.test/phone').read.some(({ name }) => name === 'presence');
+ *  });
+ *  await assertProperty(isEchoed, { seed: 1, numRuns: 2 }); // undefined */
 export async function assertProperty<Values>(
   property: fc.IAsyncProperty<Values>,
   parameters: fc.Parameters<Values> = {},
@@ -21,12 +27,18 @@ export async function assertProperty<Values>(
   const details = await fc.check(property, parameters);
   if (!details.failed) return;
   const { counterexample, counterexamplePath: path, errorInstance: cause, seed } = details;
-  const name = expect.getState().currentTestName ?? 'a property';
+  const name = (await testName()) ?? 'a property';
   const file = `${name.toLowerCase().replaceAll(/\W+/g, '-').slice(0, 80)}-${seed}`;
   const story = counterexample && (await tell(property, counterexample, { name, file, endingOf: endingOfAssertion }));
   const again = `  again: { seed: ${seed}, path: '${path}', endOnFailure: true }`;
   const title = parameters.path ? `The history of seed ${seed} at the given path fails:` : titleOf(details);
   throw new Error(story ? `${title}\n${story}\n${again}` : fc.defaultReportMessage(details), { cause });
+}
+
+/** The package doesn't depend on vitest, so it may be missing even where it runs the tests. */
+async function testName(): Promise<string | undefined> {
+  const vitest = process.env['VITEST'] ? await import('vitest').catch(() => undefined) : undefined;
+  return vitest?.expect.getState().currentTestName;
 }
 
 type Counts = Readonly<Record<'numRuns' | 'seed' | 'numShrinks', number>>;

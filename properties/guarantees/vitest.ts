@@ -1,4 +1,4 @@
-/** Runs ../guarantees.property.ts under vitest, for the commands that draw a seed. @module */
+/** Runs tests.ts under vitest, for the commands that draw a seed. @module */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 

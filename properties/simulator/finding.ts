@@ -18,11 +18,14 @@ export interface ReportOptions {
   readonly isFull?: boolean;
 }
 
+/** Only a checkout runs the sources. */
+const WAYSTATE = import.meta.url.endsWith('.ts') ? 'npm run waystate --' : 'npx waystate';
+
 /** @returns the line with the command that opens the trace in the inspector */
 export function saveTrace(file: string, trace: Trace): string {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, encodeTrace(trace));
-  return `  see it: npm run waystate -- inspect ${quoted(file)}`;
+  return `  see it: ${WAYSTATE} inspect ${quoted(file)}`;
 }
 
 /** Reduces a history, and saves its trace.

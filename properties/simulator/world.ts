@@ -3,10 +3,9 @@
 import type { Element } from 'ltx';
 import { stepSubscription } from '../../machines/account/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
-import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
 import type { Transition } from '../../src/core/kernel/observer.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
-import type { Credentials, RosterRecord } from '../../src/core/store/store.ts';
+import type { Credentials, RosterRecord, Store } from '../../src/core/store/store.ts';
 import { scramKeys } from '../../src/runtime/sasl/credentials.ts';
 import type { Credential } from '../specification/log.ts';
 import { writeContact, writeRoom } from '../world/contents.ts';
@@ -29,7 +28,7 @@ import { Line } from './environment/line.ts';
 import { Network } from './environment/network.ts';
 import { Recorder } from './environment/recorder.ts';
 import { EPOCH } from './environment/server.ts';
-import type { CoreWrapper, Peer } from './environment/server.ts';
+import type { CoreWrapper, Peer, ServerParts } from './environment/server.ts';
 import { Site, configOf } from './environment/site.ts';
 import { UnconfirmedWrites } from './environment/unconfirmed.ts';
 import type { Interruption } from './environment/unconfirmed.ts';
@@ -74,7 +73,9 @@ export interface Wrappers {
   readonly wrapCore?: CoreWrapper;
   readonly wrapStore?: (store: FullStore) => FullStore;
   /** What an embedding program adds to each server. */
-  readonly extensions?: readonly AsyncFeature[];
+  readonly extensions?: ServerParts['extensions'];
+  /** By domain, the stores of such a program. They have no delays and no faults. */
+  readonly stores?: ReadonlyMap<string, Store>;
   /** Told of each step of each machine, in cores and connections. */
   readonly onTransition?: (transition: Transition) => void;
   /** Told of each failure that falls between a write and its confirmation. */
@@ -156,7 +157,8 @@ export class World implements DeviceHost {
       const admins = settings.admins?.map((name) => `${name}@${domain}`);
       const logins = { ...(admins && { admins }), ...(settings.hasJwt && jwtKeys) };
       const entropy = random.fork();
-      const disk = new Disk(loop, random.fork(), settings, wrapStore);
+      const ownStore = wrappers.stores?.get(domain);
+      const disk = new Disk(loop, random.fork(), { ...settings, ownStore }, wrapStore);
       const { holdings } = this.recorder;
       const isRestart = ({ kind, at }: Failure): boolean => at === domain && (kind === 'crash' || kind === 'stop');
       disk.onRefusal = (request) => holdings.refused(request, this.failures.noteRefusal(domain, request, loop.now));
@@ -174,6 +176,7 @@ export class World implements DeviceHost {
         sizes: settings.sizes,
         guardsLogins: settings.guardsLogins,
         disk,
+        ownStore,
         extensions,
         onRunning: () => this.failures.noteRunning(domain, loop.now),
         onExit: () => holdings.exited(domain, this.failures.all.findLast(isRestart)),

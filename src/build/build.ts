@@ -25,7 +25,7 @@ const isAsset = (file: string): boolean =>
 const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
 /** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */
 const isRoot = (file: string): boolean =>
-  file.endsWith('.ts') && (!file.startsWith('properties/') || file === 'properties/index.ts');
+  file.endsWith('.ts') && (!file.startsWith('properties/') || /^properties\/(guarantees\/)?index\.ts$/.test(file));
 
 /** Builds the package, unless it is built.
  *  @param out the folder, which is emptied first

@@ -142,8 +142,9 @@ export function configOf(
   return withinMeansOf(store, config);
 }
 
-/** Leaves out what a store doesn't keep. The runtime logs it. */
-function withinMeansOf(store: Store, { archive, pubsub, invitations, ...rest }: Config): Config {
+/** Leaves out what a store doesn't keep. The runtime logs it.
+ *  @internal */
+export function withinMeansOf(store: Store, { archive, pubsub, invitations, ...rest }: Config): Config {
   return {
     ...rest,
     ...('keepsArchives' in store && archive && { archive }),

@@ -1,4 +1,4 @@
-/** The two guarantees hold, and refute servers that do too little or too much. The import of the properties adds their
+/** The two guarantees hold, and refute servers that do too little or too much. The import of `tests.ts` adds their
  *  own two tests to this file. @module */
 import { AssertionError } from 'node:assert';
 import fc from 'fast-check';
@@ -11,6 +11,7 @@ import type { Property } from '../../properties/guarantees/check.ts';
 import { CLIENTS, histories } from '../../properties/guarantees/history.ts';
 import type { History, Step } from '../../properties/guarantees/history.ts';
 import type { ServersOptions } from '../../properties/guarantees/servers.ts';
+import '../../properties/guarantees/tests.ts';
 import { withoutPresence } from '../../properties/guarantees/without-presence.ts';
 import { createServer } from '../../src/embedded/create-server.ts';
 import { Connection } from '../support/world/connection.ts';

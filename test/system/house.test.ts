@@ -51,7 +51,7 @@ describe('imports', () => {
     expect(importsAgainstOrder(file, ['src/server/new/part.ts'])).toEqual(['src/server/new/part.ts']);
   });
 
-  test('nothing that is published imports the simulation of the whole server', () => {
+  test('no entry point but waystate/guarantees imports the simulation of the whole server', () => {
     const others = modules.filter((file) => isIn(file, 'machines', 'src', 'properties') && !isIn(file, ...simulation));
     expect(others.filter((file) => importsOf(file).some((target) => isIn(target, ...simulation)))).toEqual([]);
   });

@@ -30,7 +30,7 @@ export const uses: readonly Use[] = [
   },
   {
     title: 'Run the property tests',
-    text: `\`npm run guarantees\` checks the two guarantees in a checkout.
+    text: `\`npm run guarantees\` checks the two guarantees in a checkout, and {@link guarantees} in your project.
 
 {@link check} tests a property of your own. {@link checkServer} tests your XMPP server, and {@link checkChat} any
 other chat.`,
@@ -108,6 +108,13 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
     },
   ],
   Test: [
+    {
+      title: 'Check the two guarantees',
+      about: 'Two real servers with your extensions or store play random histories over a simulated network.',
+      guide: 'guides/write-a-property.md',
+      first: ['guarantees', 'startServers', 'assertProperty'],
+      paths: ['properties/guarantees/'],
+    },
     {
       title: 'Check a property',
       about: 'A theorem is checked on random histories, and a machine in all its states.',

@@ -1,7 +1,6 @@
 /** What a disk keeps from one process to the next: the real operations of the memory store or of SQLite, and a commit
  *  that can be made to fail. Not here: delays, and when it fails (disk.ts). @module */
-import { DatabaseSync } from 'node:sqlite';
-import type { StatementSync } from 'node:sqlite';
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { AnyRequest } from '../../../src/core/store/operations.ts';
 import { memoryOperations } from '../../../src/stores/memory/memory.ts';
 import { carryOut } from '../../../src/stores/operations.ts';
@@ -69,7 +68,8 @@ export function sqliteDatabase(): Database {
 let image: Uint8Array | undefined;
 
 function emptyDatabase(): DatabaseSync {
-  const database = new DatabaseSync(':memory:');
+  // An import would make `waystate/guarantees` warn on Node 22, though it opens no such database.
+  const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(':memory:');
   if (image === undefined) {
     migrate(database);
     if (typeof database.serialize === 'function') image = database.serialize();

@@ -2,6 +2,7 @@
  *  Spec: src/core/store/store.ts. Not here: what it keeps (database.ts), its thread (store-thread.ts). @module */
 import { optInCapabilities } from '../../../src/core/store/capabilities.ts';
 import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import type { StoreLimits } from '../../../src/stores/sqlite/batched-store.ts';
 import { accountsOf } from '../../world/contents.ts';
@@ -9,6 +10,7 @@ import type { Random } from '../../world/random.ts';
 import { memoryDatabase, sqliteDatabase } from './database.ts';
 import type { Database } from './database.ts';
 import type { EventLoop } from './event-loop.ts';
+import { openOwnStore } from './own-store.ts';
 import { batchedStore } from './store-thread.ts';
 
 /** The error of a request that the history has made fail. */
@@ -20,6 +22,8 @@ export interface DiskOptions {
   readonly store: 'memory' | 'batched' | 'sqlite';
   /** The longest time for a request, or for a batch. */
   readonly storeLatencyMs: number;
+  /** A program's store, which takes the place of the simulated one. */
+  readonly ownStore?: Store | undefined;
 }
 
 export type Perform = (request: AnyRequest) => Promise<unknown>;
@@ -43,6 +47,7 @@ export class Disk {
   readonly removed = new Set<string>();
   readonly #loop: EventLoop;
   readonly #random: Random;
+  readonly #own: Store | undefined;
   readonly #latencyMs: number;
   readonly #wrap: (store: FullStore) => FullStore;
   /** Of the stores that have batches. */
@@ -63,7 +68,8 @@ export class Disk {
     this.#wrap = wrap;
     this.#database = { memory: undefined, batched: memoryDatabase, sqlite: sqliteDatabase }[options.store]?.();
     const store = this.#database === undefined ? memoryStore() : directStore(this.#database);
-    this.direct = { ...wrap(store), ...optInCapabilities };
+    this.#own = options.ownStore;
+    this.direct = (this.#own as FullStore | undefined) ?? { ...wrap(store), ...optInCapabilities };
   }
 
   /** Whether a running process waits for the answer to a request. */
@@ -74,6 +80,7 @@ export class Disk {
   /** The store as one process of the server has it. Once that has ended, nothing is carried out or answered. What is
    *  stored outlives its `close`. */
   open(isRunning: () => boolean): FullStore {
+    if (this.#own !== undefined) return openOwnStore(this.#own, this.#loop, isRunning);
     const store =
       this.#database === undefined ? this.#openSingle(isRunning) : this.#openBatched(this.#database, isRunning);
     const process = { isRunning, underWay: 0 };

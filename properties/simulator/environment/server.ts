@@ -17,6 +17,8 @@ import type { Core } from '../../../src/core/server.ts';
 import { NEWEST_EDITION, editions } from '../../../machines/editions.ts';
 import type { Credentials, Store } from '../../../src/core/store/store.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
+import { keepsNotes } from '../../../src/core/shards.ts';
+import { withinMeansOf } from '../../../src/embedded/options.ts';
 import { Monitors } from '../../../src/monitors/monitors.ts';
 import type { Authenticator } from '../../../src/runtime/authenticator.ts';
 import { peerSecurity, plainSecurity, tlsSecurity } from '../../../src/runtime/channel.ts';
@@ -113,7 +115,9 @@ export interface ServerParts {
   readonly onRunning: () => void;
   readonly wrapCore: CoreWrapper;
   /** Those of an embedding program, beside the standard ones. */
-  readonly extensions?: readonly AsyncFeature[] | undefined;
+  readonly extensions?: readonly AsyncFeature[] | (() => readonly AsyncFeature[]) | undefined;
+  /** That program's store, if the disk has one. The server does without what it doesn't keep. */
+  readonly ownStore?: Store | undefined;
   /** Watches the machines of the connections. */
   readonly observer: Pick<Surroundings, 'onTransition'>;
   /** Told of each error in the log, and of each violation that a monitor finds. */
@@ -137,22 +141,25 @@ export class Server {
   #httpPort: HttpPort | undefined;
 
   constructor(parts: ServerParts) {
-    const { loop, random, config, connect, credentials, onError } = parts;
+    const { loop, random, connect, credentials, onError, ownStore, extensions = [] } = parts;
+    const config = ownStore === undefined ? parts.config : withinMeansOf(ownStore, parts.config);
+    const recovers = ownStore === undefined || keepsNotes(ownStore);
     const now = (): number => EPOCH + Math.floor(loop.now) + parts.clockSkewMs();
     const entropy = (length: number): Uint8Array => Uint8Array.from({ length }, () => random.next());
     const log = logTo(onError, parts.disk);
     const secret = secretOf(config.domain);
     const components = config.components.map(({ domain, secret: own = '' }) => ({ domain, secret: own }));
     const files = Files.of(config, log);
-    const coreConfig = coreConfigWith(config, {
+    const externals = {
       secret,
       components,
       startedAt: now(),
-      recovery: recoveryOf(config, now()),
+      ...(recovers && { recovery: recoveryOf(config, now()) }),
       ...(files && { files: files.core }),
       ...(parts.sizes && { sizes: parts.sizes }),
-    });
-    const features = [...featuresOf(config), ...(parts.extensions ?? [])];
+    };
+    const coreConfig = coreConfigWith(config, externals, ownStore);
+    const features = [...featuresOf(config), ...(typeof extensions === 'function' ? extensions() : extensions)];
     const core = parts.wrapCore(createCore(coreConfig, features), coreConfig, config);
     const store = parts.disk.open(() => this.state !== 'ended');
     const bearer = config.jwt && bearerOf(config.jwt, loop, now, () => this.operated);
@@ -169,7 +176,7 @@ export class Server {
     this.#clock = loop.clock(() => random.below(parts.timerLatenessMs + 1));
     this.core = config.monitors === false ? core : monitored(core, onError);
     const deriveCredentials = (): Promise<Credentials> => loop.thread(Promise.resolve(credentials));
-    const options = { store, authenticator, deriveCredentials, log, clock: now, entropy, connect, recovers: true };
+    const options = { store, authenticator, deriveCredentials, log, clock: now, entropy, connect, recovers };
     const savesSessions = coreConfig.recovery?.acrossRestarts === true;
     const running = this.#whileRunning(this.core, parts);
     const throttle = loginThrottle(throttleOptionsOf(config), () => loop.now);

@@ -20,7 +20,7 @@ export interface VerdictRequest {
 /** The reply; null when the promise was rejected or late. */
 export type VerdictReply = { readonly verdict: StanzaVerdict } | null;
 
-const defaultTimeoutMs = 5_000;
+export const defaultTimeoutMs = 5_000;
 
 /** A filter that fails lets nothing through, and the sender may try again. */
 const unchecked = new StanzaError('internal-server-error', 'The server could not check this.', undefined, 'wait');
