@@ -123,7 +123,11 @@ export class PushSession implements SessionPush {
   }
 
   #expect(notice: Notice): () => void {
-    if (notice.settled.has(deviceOf(this.#resource))) return () => {};
+    if (notice.settled.has(deviceOf(this.#resource))) {
+      // The device was woken while another session had the message. It waits here now, so a review is due.
+      if (this.#resource.isDetached) this.advance({ type: 'message.sent', isUrgent: false });
+      return () => {};
+    }
     this.#pending.set(notice, (this.#pending.get(notice) ?? 0) + 1);
     this.advance({ type: 'message.sent', isUrgent: notice.isCall });
     return () => {
