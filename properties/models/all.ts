@@ -26,6 +26,8 @@ import { groupMembers } from './presence/groups.ts';
 import { limitedPlaces } from './presence/places.ts';
 import { lateRooms } from './presence/visits.ts';
 import { worthwhile } from './push/contents.ts';
+import { delayed } from './push/delays.ts';
+import { wokenAtEnd } from './push/endings.ts';
 import { refusals } from './push/refusals.ts';
 import { registrations } from './push/registrations.ts';
 import { sleeping } from './push/sleeping.ts';
@@ -109,7 +111,9 @@ export const models: readonly Model[] = [
   refusals,
   worthwhile,
   timely,
+  delayed,
   sleeping,
+  wokenAtEnd,
 
   // Links
   linkSetup,

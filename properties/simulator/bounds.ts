@@ -31,6 +31,10 @@ export const bounds = {
     value: 90_000_000,
     about: 'A server may keep trying for so long to reach a server or a push service that never comes.',
   },
+  pushRecoveryMs: {
+    value: 600_000,
+    about: 'A history with push waits so long after its failures have healed. Then each notification is due.',
+  },
   pushBurst: {
     value: 5,
     about: 'A device gets so many notifications at once. Calls don’t count.',

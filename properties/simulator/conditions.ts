@@ -59,8 +59,6 @@ export class Conditions {
   hasGroups = false;
   /** The sender and the recipient of a flood, which is more than the default limits take; and when it began. */
   readonly flooded = new Map<string, number>();
-  /** Somebody has said more in a room than is kept for a sleeping device. */
-  hasChatter = false;
   /** The accounts of which a client has left the first room on purpose. */
   readonly leavers = new Set<string>();
   /** The read markers that were sent to the group, each with the message that it names. */

@@ -162,7 +162,8 @@ class Run {
     // At the limit of resources a login waits for a timer, and would take the place of the last one.
     if (away.some(({ isLoggingIn }) => isLoggingIn)) await this.#wait(world.config.drainTimeoutMs, 'acts');
     const absent = world.accounts.filter((account) => !world.conditions.isResponsive(account, world.loop.now));
-    await this.#wait(Math.max(0, ...absent.map((account) => world.longestAbsenceMs(account) + 30_000)), 'healed');
+    const pushMs = world.conditions.withPush.size > 0 ? bounds.pushRecoveryMs.value : 0;
+    await this.#wait(Math.max(pushMs, ...absent.map((account) => world.longestAbsenceMs(account) + 30_000)), 'healed');
   }
 
   /** Everybody leaves, and each account logs in with a new device that becomes available and enters the rooms. */

@@ -1,7 +1,6 @@
 /** Reduced histories in which the server is right, and which a judge can easily take for a fault. @module */
 import { expect, test } from 'vitest';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
-import { notHidden } from '../../properties/simulator/theorems/sleeping.ts';
 import { faultOf, JULIET, JULIET_DESK, NURSE, NURSE_DESK, ROMEO, ROMEO_DESK } from './written-history.ts';
 import { deafTo } from './wrong-servers.ts';
 
@@ -1058,7 +1057,7 @@ test('a sleeping session between two pages of kept messages has the usual time',
   expect(fault).toBeUndefined();
 });
 
-test('a sleeping session that inherits a message has its time from then on, and no more', async () => {
+test('a sleeping session that inherits a message has its time from then on', async () => {
   const devices = { [JULIET]: { management: 'resumption' }, [JULIET_DESK]: { management: 'resumption' } } as const;
   const acts: Act[] = [
     { do: 'link', how: 'partition', forMs: 120_000, then: 'rest' },
@@ -1068,8 +1067,6 @@ test('a sleeping session that inherits a message has its time from then on, and 
   ];
   const settings = { seed: 1648171347, servers: 2 } as const;
   expect(await faultOf(settings, devices, acts)).toBeUndefined();
-  const neverReviews = { ...deafTo(/^push /), only: [notHidden] };
-  expect(await faultOf(settings, devices, acts, neverReviews)).toMatch(/waits \d+ ms for juliet.*phone/);
 });
 
 test('the wait for stored messages begins when a fetching client has gone, and must end', async () => {

@@ -116,7 +116,7 @@ const afterResumed = changed((effects) => {
   return at < 0 ? effects : effects.filter((effect, index) => index < at || !matches(/^<message/)(effect));
 });
 
-const withDelay = (timer: RegExp, delayOf: (ms: number) => number) =>
+export const withDelay = (timer: RegExp, delayOf: (ms: number) => number) =>
   changed((effects) =>
     effects.map((each) =>
       each.type === 'startTimer' && timer.test(each.timer) ? { ...each, delayMs: delayOf(each.delayMs) } : each,
@@ -290,11 +290,6 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
   ['reports no refused request', silentOn('onRefusal'), 'a refused request is explained'],
   ['reports no notification that it sends to wake', silentOn('onFollowUp'), 'notifications are explained'],
   [
-    'lets a sleeping session keep a message',
-    withDelay(/^push /, (ms) => (ms > 15_000 ? 2 * ms : ms)),
-    'push does not prolong the wait of a message',
-  ],
-  [
     'wakes without publish options',
     rewritten(/<publish-options>.*<\/publish-options>/, () => ''),
     'a push service learns what it needs, and no more',
@@ -310,7 +305,6 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
     'a first presence counts from when it is read',
   ],
   ['wakes nobody for a room', without(/<notification.*@rooms\./), woken],
-  ['waits for a frozen app without end', deafTo(/^push /), woken],
   [
     'tells no device of what a crash has left',
     without(/<notification(?!.*last-message-sender).*New message/),
@@ -321,7 +315,6 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
   ['wakes twice', twice(/<notification/), notWoken],
   ['wakes before a client can acknowledge', withDelay(/^push /, (ms) => (ms === 15_000 ? 1 : ms)), notWoken],
   ['keeps push services when the operator changes a password', keepingPush, notWoken],
-  ['gives a sleeping device ten minutes', withDelay(/^session /, () => 600_000), 'a sleeping device keeps its session'],
   ['leaves a stored message undated', rewritten(/<delay [^>]*>Offline Storage<.delay>/, () => ''), intact],
   ['calls a message written that it never writes', rewritten(/^<message.*<body>.*/s, () => '<message/>'), explained],
   ['reads no priority', blindTo('priority'), 'what an account knows has its cause'],

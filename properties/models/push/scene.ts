@@ -24,6 +24,8 @@ export class Scene extends Stage {
   service!: PushService;
   /** The `<error/>` with which the service answers; undefined while it accepts. */
   errorOf: (published: Notification) => string | undefined = () => undefined;
+  /** The notifications without a text, which follow the end of a session. */
+  readonly silent: Notification[] = [];
   readonly #published: Notification[] = [];
 
   /** Also connects the service and Romeo. */
@@ -34,8 +36,7 @@ export class Scene extends Stage {
     this.service = world.pushServiceOf(JULIET) as PushService;
     this.service.onRequest = (published) => {
       run.say(`    ${published.service} ← ${published.node}: ${published.summary['last-message-body']}`);
-      // The simulation judges silent ones, which follow the end of a session (../../simulator/theorems/sleeping.ts).
-      if ('last-message-body' in published.summary) this.#published.push(published);
+      ('last-message-body' in published.summary ? this.#published : this.silent).push(published);
       return this.errorOf(published);
     };
     await this.#connect();

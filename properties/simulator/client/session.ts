@@ -60,8 +60,6 @@ export class Session {
   readonly streams: ClientStream[];
   /** Only with stream management. */
   counts: Acknowledging | undefined;
-  /** When its answer to `<r/>` last acknowledged a message. */
-  acknowledgedAt = -Infinity;
   /** The priority of the last broadcast presence; undefined while it is not available. */
   priority: number | undefined;
   /** What the last broadcast presence said, as `statusOf` reads it, and when presence or visibility last changed. */
@@ -90,7 +88,6 @@ export class Session {
   readonly #listener: SessionListener;
   readonly #waiting = new Map<string, (answer: Element) => void>();
   #unaccepted: Message[] = [];
-  #hasUnacknowledgedMessage = false;
   /** Without stream management: where in the stream each message ends, and how far the server is known to have read. */
   readonly #offsets = new Map<Message, number>();
   readonly #readOffsets = new Map<string | undefined, number>();
@@ -232,12 +229,7 @@ export class Session {
     switch (heard.name) {
       case 'enabled':
         return void (counts && Object.assign(counts, { isEnabled: true, id: heard.attrs.id }));
-      case 'message':
-        this.#hasUnacknowledgedMessage = true;
-        return;
       case 'r':
-        if (this.#hasUnacknowledgedMessage) this.acknowledgedAt = stream.line.loop.now;
-        this.#hasUnacknowledgedMessage = false;
         return stream.send(counts?.ackXml ?? '');
       case 'a':
         return this.acknowledge(heard);

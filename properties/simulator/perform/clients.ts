@@ -205,7 +205,6 @@ export const byClients: Performers<Exclude<Kind, Elsewhere>> = {
   chatter: (world, { by, room }, id) => {
     const jid = roomOf(world, room);
     const ids = Array.from({ length: 46 }, (_, index) => `${id}.${index + 1}`);
-    world.conditions.hasChatter = true;
     visit(world, by, jid, (from) => ids.map((each) => messageOf(world, each, from, jid, 'groupchat', 'long')));
   },
   visit: (world, { by, room }, id) =>

@@ -1,5 +1,5 @@
-/** T16 for the devices that are not in their group (`Settings.hasGroup`). Not here: devices in a room (push.ts), and
- *  what every notification must keep to (push-restraint.ts). @module */
+/** T16 for the devices that are not in their group (`Settings.hasGroup`). Not here: devices in a room (push.ts), what
+ *  every notification must keep to (push-restraint.ts), how soon it comes (../../models/push). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import { bounds } from '../bounds.ts';
 import type { Device } from '../client/device.ts';
@@ -12,11 +12,11 @@ import { GROUP } from '../world.ts';
 import type { World } from '../world.ts';
 import { hasMuted, hasStayed, markedAt, mayHaveCaughtUp, mayHaveMuted } from './group-interest.ts';
 import { describe } from './messages.ts';
-import { isUnrestricted, isWorthwhile, loginsOf } from './push-causes.ts';
+import { isAllNotified, isUnrestricted, isWorthwhile, loginsOf } from './push-causes.ts';
 
 const REMINDER_MS = bounds.pushReminderMs.value;
-/** A notification may wait for its room's next round, and then for its device's rate. */
-const WAIT_MS = bounds.pushSpacingMs.value + 2 * bounds.timerSlackMs.value;
+/** A login or a read marker so soon after a message races with its notification. */
+const RACE_MS = bounds.pushSpacingMs.value + 2 * bounds.timerSlackMs.value;
 
 /** When a device has last asked to enter the group, or to leave it. */
 const askedAt = ({ sessions }: Device): number =>
@@ -73,16 +73,16 @@ export const absentMembers: Theorem = {
     const causedAt = new Map<Device, number>();
     const dues = new Set<{ device: Device; message: Message; since: number }>();
 
-    const judge = (device: Device, message: Message, since: number, until: number): void => {
+    const judge = (device: Device, message: Message, since: number): void => {
       const { account, registration } = device;
       const { id, sentAt } = message;
       const isNamed = notifications.some(({ text }) => text.startsWith(`${id} `));
       if (world.reports.fatesOf(id)[0]?.reason?.code === 'room-refused' && !world.readings.has(id))
         return ledger.check(isNamed && `${describe(message)} is refused, and wakes a device`);
-      const isWoken = notifications.some(({ node, at }) => node === registration.node && at >= since && at <= until);
+      const isWoken = notifications.some(({ node, at }) => node === registration.node && at >= since);
       if (isWoken) return ledger.check(false);
       // A login cancels a notification that still waits, which may be that of an earlier message.
-      const firstAt = said.find((each) => each.sentAt >= since - WAIT_MS)?.sentAt ?? sentAt;
+      const firstAt = said.find((each) => each.sentAt >= since - RACE_MS)?.sentAt ?? sentAt;
       const isSkipped = ledger.skipIf({
         'not-accepted': !world.readings.has(id),
         'session-ended':
@@ -93,14 +93,14 @@ export const absentMembers: Theorem = {
           conditions.administered.has(GROUP)
           || askedAt(device) >= sentAt
           || registration.changedAt >= firstAt
-          || loginsOf(world, device).some(({ begunAt }) => begunAt >= firstAt && begunAt <= until),
+          || loginsOf(world, device).some(({ begunAt }) => begunAt >= firstAt),
         limit: !isUnrestricted(world, device, message),
       });
       if (isSkipped) return;
       ledger.check(`${registration.node} is not woken for ${describe(message)}`, () => {
         // Only a restart loses a notification, and only one without a note.
-        const restart = failures.find(RESTARTS, [GROUP], firstAt, until);
-        const refusal = restart && failures.find(['store'], [GROUP, account], firstAt, until);
+        const restart = failures.find(RESTARTS, [GROUP], firstAt);
+        const refusal = restart && failures.find(['store'], [GROUP, account], firstAt);
         return lostIn(refusal ?? (world.config.archive?.rooms === false ? restart : undefined));
       });
     };
@@ -111,8 +111,8 @@ export const absentMembers: Theorem = {
         said.push(message);
         for (const device of devices) {
           const isOwed = device.registration.state === 'on' && device.account !== message.from.account;
-          const readAt = markedAt(world, device.account, said, WAIT_MS);
-          const since = Math.max(enteredAt.get(device) ?? 0, readAt, loop.now - REMINDER_MS);
+          const readAt = markedAt(world, device.account, said, RACE_MS);
+          const since = Math.max(enteredAt.get(device) ?? 0, readAt);
           if (isOwed && isAbsentAt(device, loop.now)) dues.add({ device, message, since });
         }
       },
@@ -132,25 +132,15 @@ export const absentMembers: Theorem = {
         const isEarly = at - lastAt + (world.siteOf(GROUP)?.clockSkewMs ?? 0) < REMINDER_MS;
         ledger.check(isEarly && `${node} is woken again by ${GROUP}, though it has not been back`);
       },
-      rested() {
+      rested(phase) {
         for (const device of devices) {
           const { session } = device;
           if (session && world.connected.includes(session) && session.view.rooms.get(GROUP)?.nick !== undefined)
             enteredAt.set(device, session.enteredAt.get(GROUP) ?? 0);
         }
         if (!failures.isHealed([GROUP, ...devices.map(({ account }) => account)], loop.now)) return;
-        const readyAt = Math.max(world.pushServiceOf(GROUP)?.readySince ?? Infinity, conditions.diskStalledUntil);
-        for (const due of dues) {
-          const { device, message, since } = due;
-          // The pauses between retries double, so the last one is as long as the outage.
-          const settledAt = Math.max(
-            failures.settledAfter([message.from.jid, GROUP, device.account], message.sentAt),
-            readyAt,
-          );
-          const outage = failures.find(RESTARTS, [GROUP], since);
-          const until = settledAt + Math.max(0, readyAt - (outage?.from ?? readyAt)) + WAIT_MS;
-          if (until <= loop.now && dues.delete(due)) judge(device, message, since, until);
-        }
+        for (const { device, message, since } of dues)
+          if (isAllNotified(world, phase, device)) judge(device, message, since);
         for (const device of devices)
           if (!isAbsentAt(device, loop.now) && isOutside(world, device)) absences.set(device, loop.now);
       },

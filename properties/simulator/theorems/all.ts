@@ -14,7 +14,6 @@ import { wokenAcrossRestarts } from './push-restarts.ts';
 import { woken } from './push.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
 import { answers, continuity, liveness, resumption } from './sessions.ts';
-import { lasting, notHidden, wokenAtEnd } from './sleeping.ts';
 import { specified } from './specified.ts';
 import { occupants, roomMessages, rosters } from './views.ts';
 
@@ -48,9 +47,6 @@ export const theorems: readonly Theorem[] = [
   application,
   notWoken,
   discreet,
-  lasting,
-  wokenAtEnd,
-  notHidden,
   // Last: where a server is wrong, the theorem about what clients read names the fault better.
   explanations,
   refusals,

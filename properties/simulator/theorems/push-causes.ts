@@ -7,6 +7,7 @@ import type { Message } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { DISTURBING } from '../failures.ts';
 import type { Failure } from '../failures.ts';
+import type { Phase } from '../judge.ts';
 import type { World } from '../world.ts';
 import { hasCause } from './sessions.ts';
 
@@ -21,6 +22,10 @@ export const isText = (message: Message): boolean =>
 
 export const loginsOf = ({ logins }: World, { account, name }: Device): Login[] =>
   logins.filter((login) => login.account === account && login.device === name);
+
+/** Whether no notification of a device can still be waiting: all has healed long ago, and its service is there. */
+export const isAllNotified = (world: World, phase: Phase, { account }: Device): boolean =>
+  phase === 'healed' && world.pushServiceOf(account)?.isOpen === true;
 
 /** Whether no limit and no change of an account decides what becomes of a message for a device. */
 export function isUnrestricted(world: World, { account }: Device, { from, sentAt }: Message): boolean {

@@ -1,7 +1,6 @@
-/** T16 for the chats of an absent device across a restart. Not here: how soon a device is woken while the server runs
- *  (push.ts), groups (absent-members.ts). @module */
+/** T16 for the chats of an absent device across a restart. Not here: a server that keeps running (push.ts), groups
+ *  (absent-members.ts), how soon a device is woken (../../models/push). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
-import { bounds } from '../bounds.ts';
 import type { Device } from '../client/device.ts';
 import type { Notification } from '../client/push-service.ts';
 import type { Message } from '../client/session.ts';
@@ -10,9 +9,7 @@ import { RESTARTS } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
-import { isText, isUnrestricted, loginsOf } from './push-causes.ts';
-
-const WAIT_MS = bounds.pushSpacingMs.value + 2 * bounds.timerSlackMs.value;
+import { isAllNotified, isText, isUnrestricted, loginsOf } from './push-causes.ts';
 
 /** When the first message of its chat was sent that no client had read by then. Its notification stands for this. */
 function unreadSince({ messages, readings }: World, { from, to, sentAt }: Message): number {
@@ -28,13 +25,13 @@ export const wokenAcrossRestarts: Theorem = {
   number: 'T16',
   name: 'a restart loses no notification of a chat',
   statement:
-    'A text that the server has accepted from its own user around a stop or a crash wakes each device with push that '
+    'A text that the server has accepted from its own user before a stop or a crash wakes each device with push that '
     + 'has no connection, unless a notification for something unread in that chat stands for it.',
   unless: 'it races with a change of the device or the account; the sender is blocked; limits are lowered or flooded',
   excuses: ['store-refused', 'in-memory'],
   spec: ['XEP-0357 §7', 'XEP-0160 §2'],
   judge: (world, ledger) => {
-    const { conditions, failures, loop } = world;
+    const { conditions, failures } = world;
     const notifications: Notification[] = [];
     const dues = new Set<{ device: Device; message: Message }>();
 
@@ -82,17 +79,9 @@ export const wokenAcrossRestarts: Theorem = {
       },
       notified: (notification) => void (notification.text !== '' && notifications.push(notification)),
       rested(phase) {
-        for (const due of dues) {
-          const { device, message } = due;
-          const settledAt = failures.settledAfter([device.account], message.sentAt);
-          if (settledAt === Infinity || !failures.isHealed([device.account], loop.now)) continue;
-          const outage = failures.find(RESTARTS, [device.account], message.sentAt, settledAt + WAIT_MS);
-          const readySince = world.pushServiceOf(device.account)?.readySince ?? Infinity;
-          const readyAt = Math.max(readySince, conditions.diskStalledUntil);
-          // The pauses between retries double, so the last one is as long as the outage.
-          const until = Math.max(settledAt, readyAt) + Math.max(0, readyAt - message.sentAt) + WAIT_MS;
-          if (until <= loop.now && dues.delete(due) && outage !== undefined) judge(device, message);
-        }
+        for (const { device, message } of dues)
+          if (isAllNotified(world, phase, device) && failures.find(RESTARTS, [device.account], message.sentAt))
+            judge(device, message);
         if (phase === 'empty') for (const verdict of verdicts.splice(0)) verdict();
       },
     };

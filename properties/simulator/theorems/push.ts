@@ -1,12 +1,11 @@
-/** T16: the notifications that a push service must get, and how soon. Not here: those that it must not get
- *  (push-restraint.ts), how long a session with push lasts (sleeping.ts). @module */
-import { defaultDelays } from '../../../src/core/config.ts';
+/** T16: the notifications that a push service must get. Not here: those that it must not get (push-restraint.ts); how
+ *  soon they come, and how long a session with push lasts (../../models/push). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Sessions } from '../../specification/sessions.ts';
 import { bounds } from '../bounds.ts';
 import type { Device } from '../client/device.ts';
 import type { Notification } from '../client/push-service.ts';
-import type { Message, Session } from '../client/session.ts';
+import type { Message } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { LOSSES, citing, lostIn } from '../excuses.ts';
 import { RESTARTS } from '../failures.ts';
@@ -15,11 +14,8 @@ import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
-import { disturbanceOf, isAbout, isWorthwhile, loginsOf } from './push-causes.ts';
+import { disturbanceOf, isAbout, isAllNotified, isWorthwhile, loginsOf } from './push-causes.ts';
 import { VISIT_LOSSES, excuseOfVisit } from './visits.ts';
-
-const SLACK_MS = bounds.timerSlackMs.value;
-const [BURST, SPACING_MS] = [bounds.pushBurst.value, bounds.pushSpacingMs.value];
 
 /** Whether a message is sure to be sent towards a device, or kept where the device can fetch it. */
 function isFor(world: World, device: Device, message: Message, isAbsent: boolean): boolean {
@@ -40,16 +36,14 @@ function isFor(world: World, device: Device, message: Message, isAbsent: boolean
 /** A notification that must come. */
 interface Due {
   readonly device: Device;
-  readonly session: Session;
   readonly message: Message;
-  readonly until: number;
-  /** The device had no connection, so the notification is about this very message. */
+  /** The device had no connection. */
   readonly isAbsent: boolean;
 }
 
 /** What is due to a device for a message that was sent since the last rest. */
 function dueTo(world: World, known: Sessions, ledger: Obligations, device: Device, message: Message): Due | undefined {
-  const { conditions, loop } = world;
+  const { conditions } = world;
   const { registration, account } = device;
   const { restedAt } = conditions;
   const logins = loginsOf(world, device);
@@ -68,9 +62,7 @@ function dueTo(world: World, known: Sessions, ledger: Obligations, device: Devic
     removal: conditions.happened(['removal', 'password'], account, registration.requestedAt),
     block: world.blocks.mayPart(account, message.from.account, message.sentAt),
   });
-  if (isSkipped) return undefined;
-  const waitMs = isAbsent || message.content === 'call' ? 0 : defaultDelays.pushDelay + SLACK_MS;
-  return { device, session, message, until: loop.now + waitMs, isAbsent };
+  return isSkipped ? undefined : { device, message, isAbsent };
 }
 
 /** The socket of another session that doesn't read. What waits for it holds back all that its senders write later. */
@@ -91,10 +83,8 @@ export const woken: Theorem = {
   number: 'T16',
   name: 'a device is woken for what it has not acknowledged',
   statement:
-    'Text, an invitation or a call, also in a room, causes a notification for each device with push that it is for: '
-    + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it, '
-    + 'counted from the last acknowledgement of an earlier one. After `pushBurst` notifications the next may take '
-    + '`pushSpacingMs` longer. A service that was away gets it after as long again, and the timeout of a request.',
+    'Text, an invitation or a call, also in a room, causes a notification for each device with push that it is for, '
+    + 'if the device has no connection or never reads it.',
   unless: 'it races with a change of the device or the account; the sender is blocked',
   excuses: [...new Set([...LOSSES, ...VISIT_LOSSES]), 'slow-reader'],
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
@@ -102,43 +92,23 @@ export const woken: Theorem = {
     const sent: Message[] = [];
     const notifications: Notification[] = [];
     let dues: Due[] = [];
-    /** Whether a device has had so many notifications of late that the next one may wait. */
-    const isInBurst = ({ device, message, until }: Due): boolean => {
-      const since = message.sentAt - (BURST + 1) * SPACING_MS;
-      const recent = notifications.filter(
-        ({ node, at }) => node === device.registration.node && at >= since && at <= until,
-      );
-      return message.content !== 'call' && recent.length >= BURST;
-    };
-    /** The pauses between retries double, so the last one is as long as the absence of the service. A request that
-     *  was lost with its connection has to time out first. */
-    const retryOf = ({ device, message }: Due): number => {
-      const readyAt = world.pushServiceOf(device.account)?.readySince ?? Infinity;
-      const absentMs = readyAt - message.sentAt;
-      return absentMs > 0 ? readyAt + absentMs + defaultDelays.requestTimeout + SPACING_MS + 2 * SLACK_MS : 0;
-    };
-    const deadlineOf = (due: Due): number =>
-      Math.max(retryOf(due), due.until + (isInBurst(due) ? SPACING_MS + SLACK_MS : 0));
+    const notificationsOf = ({ registration }: Device): Notification[] =>
+      notifications.filter(({ node }) => node === registration.node);
+    /** Whether nothing lets a notification wait, and so stand for later messages too. */
+    const isImmediate = ({ device, message, isAbsent }: Due): boolean =>
+      isAbsent
+      && (message.content === 'call' || notificationsOf(device).length < bounds.pushBurst.value)
+      && (world.pushServiceOf(device.account)?.readySince ?? Infinity) <= message.sentAt;
     const notificationOf = (due: Due): Notification | undefined => {
-      const [{ device, message }, until] = [due, deadlineOf(due)];
-      const isOwn = due.isAbsent && !isInBurst(due) && retryOf(due) === 0;
-      return notifications.find((each) => {
-        const isInTime = each.at >= message.sentAt && each.at <= until;
-        return (
-          each.node === device.registration.node && isInTime && (isOwn ? isAbout(each, message) : each.text !== '')
-        );
-      });
-    };
-    /** A device that acknowledges earlier messages is awake, and its time begins anew. */
-    const postpone = (due: Due): Due => {
-      const at = due.isAbsent || due.message.content === 'call' ? undefined : due.session.acknowledgedAt;
-      const until = (at ?? -Infinity) + defaultDelays.pushDelay + SLACK_MS;
-      return until > due.until ? { ...due, until } : due;
+      const [{ device, message }, isOwn] = [due, isImmediate(due)];
+      return notificationsOf(device).find(
+        (each) => each.at >= message.sentAt && (isOwn ? isAbout(each, message) : each.text !== ''),
+      );
     };
     const judge = (due: Due): void => {
       const { device, message, isAbsent } = due;
       const notification = notificationOf(due);
-      const until = notification?.at ?? deadlineOf(due);
+      const until = notification?.at ?? world.loop.now;
       const { registration, account } = device;
       const { id, sentAt } = message;
       const hasRead = world.readings
@@ -170,8 +140,8 @@ export const woken: Theorem = {
         for (const message of sent.splice(0)) {
           dues.push(...world.devices.flatMap((device) => dueTo(world, sessions, ledger, device, message) ?? []));
         }
-        dues = dues.map(postpone);
-        const isOpen = (due: Due): boolean => deadlineOf(due) > world.loop.now && notificationOf(due) === undefined;
+        const isOpen = (due: Due): boolean =>
+          !isImmediate(due) && !isAllNotified(world, phase, due.device) && notificationOf(due) === undefined;
         dues.filter((due) => !isOpen(due)).forEach(judge);
         dues = dues.filter(isOpen);
         if (phase === 'empty') dues.forEach(() => ledger.skip('failure'));

@@ -4,19 +4,24 @@ import { checkModel } from '../../../properties/models/check.ts';
 import type { Model } from '../../../properties/models/model.ts';
 import { eventsArrive } from '../../../properties/models/operations/webhooks.ts';
 import { worthwhile } from '../../../properties/models/push/contents.ts';
+import { delayed } from '../../../properties/models/push/delays.ts';
+import { wokenAtEnd } from '../../../properties/models/push/endings.ts';
 import { refusals } from '../../../properties/models/push/refusals.ts';
 import { registrations } from '../../../properties/models/push/registrations.ts';
 import { sleeping } from '../../../properties/models/push/sleeping.ts';
 import { timely } from '../../../properties/models/push/timing.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
 import type { Input } from '../../../src/core/input.ts';
-import { without, wrongStore } from '../wrong-servers.ts';
+import { withDelay, without, wrongStore } from '../wrong-servers.ts';
 
 const ignoring = (isIgnored: (input: Input) => boolean): RunOptions => ({
   wrapCore: (core) => ({ ...core, step: (input, at) => (isIgnored(input) ? [] : core.step(input, at)) }),
 });
 const withoutTimer = (name: string): RunOptions =>
   ignoring((input) => input.type === 'timer.fired' && input.timer.startsWith(name));
+/** Doubles the timers of push that last from `least` to `most` milliseconds. */
+const longer = (least: number, most: number): RunOptions =>
+  withDelay(/^push /, (ms) => (ms >= least && ms <= most ? 2 * ms : ms));
 const deafToErrors = ignoring((input) => input.type === 'stream.element' && input.element.attrs.type === 'error');
 
 const cases: readonly (readonly [Model, about: string, wrong: RunOptions, fault: RegExp])[] = [
@@ -25,6 +30,11 @@ const cases: readonly (readonly [Model, about: string, wrong: RunOptions, fault:
   [worthwhile, 'wakes nobody for a room', without(/push:summary.*hall@rooms/), /^the service is told/],
   [timely, 'waits for a frozen app without end', withoutTimer('push'), /^the phone is woken/],
   [sleeping, 'keeps a message from other clients', withoutTimer('push'), /has left the room|is dropped for/],
+  [delayed, 'pauses too long after a burst', longer(4_001, 5_000), /^a burst/],
+  [delayed, 'retries too late', longer(2_000, 2_000), /^(the service is away|a request is lost|the server restarts)/],
+  [wokenAtEnd, 'gives a sleeping device ten minutes', withDelay(/^session /, () => 600_000), /woken silently/],
+  [wokenAtEnd, 'lets a sleeping session keep a message', longer(16_000, Infinity), /woken silently/],
+  [wokenAtEnd, 'ends a session in silence', without(/<notification(?!.*last-message-body)/), /seconds: \[\]/],
   [eventsArrive, 'forgets a refused batch', wrongStore('batch.read', () => null), /^the messages that the endpoint/],
 ];
 
