@@ -35,6 +35,7 @@ export const editions = {
       offlineRanges: 'offlineRanges',
       indexesRooms: 'indexesRooms',
       indexesConversations: 'indexesConversations',
+      indexesOffline: 'indexesOffline',
       pagesAccounts: 'pagesAccounts',
       storesGroups: 'keepsNodes',
       recordsRemovals: 'keepsNodes',

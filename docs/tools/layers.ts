@@ -74,8 +74,8 @@ export const simulation = ['properties/simulator', 'properties/run.ts', 'propert
 /** The folders of the core, each of which builds only on those before it. */
 export const partsOfCore = [
   'store', 'xml', 'stanzas', 'archive', 'state', 'kernel', 'privacy', 'accounts', 'caps', 'pubsub', 'messages', 'presence',
-  'sessions', 'host', 'routing', 'watching', 'streams', 'features', 'missed', 'rooms', 'federation', 'backend', 'homes',
-  'traces',
+  'sessions', 'host', 'routing', 'watching', 'streams', 'features', 'missed', 'erasure', 'rooms', 'federation',
+  'backend', 'homes', 'traces',
 ];
 
 /** The files beside these folders say what all share (inputs, effects, configuration), and build only on these. */

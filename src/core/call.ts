@@ -78,7 +78,26 @@ export type RoomsCall =
   /** The value counts the `rooms` that `limits.rooms` applies to, and the `remote` ones among them. */
   | { readonly type: 'rooms.count'; readonly address: string };
 
-export type AnyCall = Call | Submission | ReadPosition | RoomsCall;
+/** The calls of the operation `messages.erase` about what waits for the account `address`, and is not in its archive.
+ *  They mean the messages of `from` that have or correct one of `ids`, or that correct one of `corrected`. */
+export type WaitingCall = {
+  readonly address: BareJid;
+  readonly from: BareJid;
+  readonly ids: readonly string[];
+  readonly corrected: readonly string[];
+} & (
+  | { readonly type: 'waiting.find' }
+  /** `retraction` is the id of that stanza; `number` is the message's in the archive. The value is null. */
+  | { readonly type: 'waiting.erase'; readonly retraction: string; readonly number?: number | undefined }
+);
+
+/** The value of `waiting.find` is a list of these. `at` is in milliseconds since the epoch. */
+export interface WaitingVersion {
+  readonly at: number;
+  readonly xml: string;
+}
+
+export type AnyCall = Call | Submission | ReadPosition | RoomsCall | WaitingCall;
 
 /** What has come of a {@link Call}: its value, or why it was refused. */
 export type CallResult =

@@ -249,6 +249,9 @@ export interface CoreConfig extends AccountLimits {
    *  account can be behind in any number of them, and the server's invitations wait beside `offlineLimit`. False
    *  unless given. */
   readonly indexesConversations?: boolean;
+  /** Whether the store finds and replaces stored messages (`indexesOffline` of the package's own stores). Then erasing
+   *  reaches those that no archive has, and the server's invitation ends with its membership. False unless given. */
+  readonly indexesOffline?: boolean;
   /** Whether the store counts accounts and lists a part of them (`pagesAccounts` of the package's own stores). Then
    *  administrators' commands don't read all accounts. False unless given. */
   readonly pagesAccounts?: boolean;

@@ -23,6 +23,7 @@ import type { Limits } from './limits.ts';
 import { startListeners } from './listeners/listener.ts';
 import type { ListenerAddress, ListenerConfig } from './listeners/listener.ts';
 import { Outgoing } from './outgoing.ts';
+import { rateLimitedWarning } from './rate-limited-log.ts';
 import { Removals } from './driver/removals.ts';
 import type { S2sOptions } from './outgoing.ts';
 import { warnOfNoMechanism } from './no-mechanism.ts';
@@ -188,6 +189,10 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const stopLogging = options.core.observe?.({
     onAudit: (entry) => logAudit(options.log, recordOf(entry)),
     onLinkFailure: (failure) => logLinkFailure(options, failure),
+    onConversationLimit: rateLimitedWarning(
+      options.log,
+      'an account has reached the limit on unread conversations with other servers; the oldest leave its count',
+    ),
   });
   let stopping: Promise<void> | undefined;
   const stop = async (): Promise<void> => {

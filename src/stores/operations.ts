@@ -8,6 +8,7 @@ import type { EventOperations } from '../core/store/event-operations.ts';
 import type { SurveyOperations } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
 import type { NoteOperations } from '../core/shards.ts';
+import type { OfflineOperations } from '../core/store/offline-operations.ts';
 import type { AllOperations } from '../core/store/operations.ts';
 import type { OriginOperations } from '../core/store/origin.ts';
 import type { RoomOperations } from '../core/store/room-operations.ts';
@@ -17,7 +18,7 @@ import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
  *  @internal */
 export interface KnownOperations
   extends AllOperations, PagingOperations, SurveyOperations, NoteOperations, OriginOperations, EventOperations,
-    BackendOperations, ConversationOperations, RoomOperations {}
+    BackendOperations, ConversationOperations, OfflineOperations, RoomOperations {}
 
 /** The name of an operation, those for archives and nodes included.
  *  @internal */
@@ -63,6 +64,8 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'offline.append': true,
   'offline.read': false,
   'offline.remove': true,
+  'offline.find': false,
+  'offline.replace': true,
   'document.read': false,
   'document.write': true,
   'privacy.read': false,

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NatsConnection, Subscription } from '@nats-io/transport-node';
 import { dial, type DialOptions } from './nats-dial.ts';
 import type { NodeOptions } from './options.ts';
-import { rateLimitedWarning } from './rate-limited-log.ts';
+import { rateLimitedWarning } from '../../runtime/rate-limited-log.ts';
 
 type Options = DialOptions & Pick<NodeOptions, 'nats' | 'log'>;
 

@@ -4,7 +4,7 @@ import type { Member } from '../node/cluster.ts';
 import type { NatsTransport } from './nats-transport.ts';
 import type { NodeOptions } from './options.ts';
 import { FrameCipher } from './frame-cipher.ts';
-import { rateLimitedWarning } from './rate-limited-log.ts';
+import { rateLimitedWarning } from '../../runtime/rate-limited-log.ts';
 
 const marks = { frame: 'f', ping: '?', echo: '!', change: 'n' } as const;
 /** The limit, in characters, on frames from senders that are not yet known as members. */

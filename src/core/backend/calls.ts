@@ -4,6 +4,7 @@ import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import type { AnyCall, Call, CallResult, RoomsCall } from '../call.ts';
+import { eraseWaiting, findWaiting } from '../erasure/chat.ts';
 import { announce } from '../features/administration/announcements.ts';
 import { dismiss } from '../features/administration/accounts.ts';
 import { online, profileOf } from '../features/administration/overview.ts';
@@ -74,6 +75,10 @@ function valueOf(kernel: Kernel, call: AnyCall): Task<unknown> {
       return submitMessage(kernel, call);
     case 'position.publish':
       return withAccount(kernel, call.address, () => publishPosition(kernel, addressOf(call), call));
+    case 'waiting.find':
+      return findWaiting(kernel, call);
+    case 'waiting.erase':
+      return eraseWaiting(kernel, call);
     case 'room.request':
       return askRoom(kernel, call);
     case 'roster.set':

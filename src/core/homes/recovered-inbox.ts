@@ -6,7 +6,7 @@ import { marked } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { UnreceivedNote } from '../kernel/notes.ts';
-import { NO_LIMIT, noteKept, offerStored } from '../messages/offline.ts';
+import { NO_LIMIT, noteKept, offerStored, roomOf } from '../messages/offline.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { ArchivePage } from '../store/archive-operations.ts';
 import { ask } from '../store/task.ts';
@@ -52,8 +52,9 @@ export function* storeUnreceived(
     const owed = unreceived.filter(({ id }) => !stored.has(id));
     conversations.push(...unreceived.flatMap(({ id }, index) => (stored.has(id) ? [] : (missedIn[index] ?? []))));
     // They were accepted, so there is no limit. All are asked for at once, and the store answers in order.
-    const requests = owed.map(function* ({ id, at }): Task {
-      yield* ask({ op: 'offline.append', account, at, xml: '', archived: id, limit: NO_LIMIT, screened: true });
+    const requests = owed.map(function* ({ id, at, message }): Task {
+      const terms = { limit: NO_LIMIT, screened: true, ...roomOf(kernel, message) };
+      yield* ask({ op: 'offline.append', account, at, xml: '', archived: id, ...terms });
       stored.add(id);
     });
     if (requests.length > 0) noteKept(kernel, account);

@@ -30,6 +30,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import { copier, deliverWritten } from '../routing/arrive.ts';
 import { answerHome, mayBelieve, presenceCopier, showNeighbours } from '../presence/neighbours.ts';
 import { hasGone } from '../presence/directed.ts';
+import { endMembership, takeErased } from '../rooms/account-updates.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { noRooms } from '../rooms/survey.ts';
 import { ask } from '../store/task.ts';
@@ -67,6 +68,16 @@ export const copiers: { readonly [K in Copying['type']]: (kernel: Kernel, reques
   'stanza.copy': (kernel, { stanza, doubtedSince }) => copier(kernel, unpack(stanza), doubtedSince),
   'presence.copy': presenceCopier,
   'node.tell': (kernel, request) => nodesOf(kernel).copier(request),
+  'room.erased': (kernel, erasure) => (recipients) => {
+    for (const { bare } of recipients) takeErased(kernel, bare, erasure);
+    return kernel.untilStored();
+  },
+  // A repetition must not remove the invitation to a later membership.
+  'membership.ended': (kernel, request) => (recipients) => {
+    const { bare } = recipients[0] as Jid;
+    if (request.doubtedSince === undefined) return endMembership(kernel, bare, request.room);
+    return void kernel.missed.groups.removed(bare, request.room);
+  },
 };
 
 /** The handlers. A request with a `to` must not wait for another request with a `to`: two homes would wait for each

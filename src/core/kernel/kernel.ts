@@ -155,6 +155,7 @@ export class Kernel extends TaskRunner implements Host {
   /** Told of administrators' actions and of abuse reports (audit.ts). */
   onAudit: ((entry: AuditEntry) => void) | undefined;
   onLinkFailure: ((failure: LinkFailureReport) => void) | undefined;
+  onConversationLimit: ((reached: { readonly account: string; readonly limit: number }) => void) | undefined;
   /** How far the end of this core has come (homes/leaving.ts). */
   shutdown = stepShutdown.initial;
   /** No step is running, so nobody would carry out an effect. */

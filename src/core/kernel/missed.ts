@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig } from '../config.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Unread } from '../state/parcel.ts';
+import type { Position, Unread } from '../state/parcel.ts';
 import type { Entry, Resource } from '../state/resources.ts';
 import type { Task } from '../store/task.ts';
 import type { MissedMessage } from './shard-request.ts';
@@ -17,6 +17,7 @@ export interface Missed {
   readonly chats: {
     miss(account: BareJid, message: Element, entry: Entry | undefined): void;
     recover(account: BareJid, messages: readonly Element[]): Task<readonly (string | undefined)[]>;
+    retracted(account: BareJid, conversation: string, position: Position): void;
     left(entry: Entry): void;
     receivedStored(account: BareJid): void;
     unacknowledged(account: BareJid, device: string, messages: readonly Unread[], wake: () => void): void;
@@ -26,6 +27,8 @@ export interface Missed {
   readonly groups: {
     take(missed: MissedMessage): Task;
     takeRemote(account: BareJid, message: Element): void;
+    retracted(account: BareJid, room: BareJid, position: Position): void;
+    removed(account: BareJid, room: BareJid): void;
   };
   /** What its user reads, enters and leaves (missed/positions.ts). */
   readonly positions: {

@@ -36,6 +36,9 @@ export interface Observer {
   onAudit?(entry: AuditEntry): void;
   /** Told of each link to another server that could not be brought up. */
   onLinkFailure?(failure: LinkFailureReport): void;
+  /** Told when an account's oldest unread conversation leaves its count, because it has `limit` of them with other
+   *  servers and with occupants of rooms. */
+  onConversationLimit?(reached: { readonly account: string; readonly limit: number }): void;
 }
 
 /** A link that could not be brought up. */

@@ -10,6 +10,7 @@ import type { NoteOperations } from '../shards.ts';
 import type { Packed } from '../xml/packed.ts';
 import type { Credentials, RoomListing } from '../store/store.ts';
 import type { Source } from './authority.ts';
+import type { Position } from '../state/parcel.ts';
 import type { RoomBatch } from '../state/removal.ts';
 import type { AuditEntry, Removal } from './observer.ts';
 
@@ -84,6 +85,16 @@ export interface MissedMessage {
   readonly id?: string | undefined;
   readonly archiveId?: string | undefined;
   readonly members: readonly GroupMember[];
+}
+
+/** A message that a room has erased. */
+export interface RoomErasure {
+  readonly room: BareJid;
+  /** As XML: the `<stanza-id/>` of each version, and what takes the place of their content. */
+  readonly stanzaIds: readonly string[];
+  readonly marks: readonly string[];
+  /** The versions that may count as unread. */
+  readonly unread: readonly Position[];
 }
 
 /** An account's details, for administrators. */
@@ -226,6 +237,10 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'room.returned': { request: { readonly key: string }; reply: boolean };
   /** Wakes the devices that have missed a group's message; answered once their notifications have notes. */
   'members.wake': { request: MissedMessage; reply: null };
+  /** The accounts drop what they keep of a room's message; answered once the store has their earlier events. */
+  'room.erased': { request: RoomErasure & Pick<Copies, 'recipients'>; reply: null };
+  /** The accounts are no longer members of a room. */
+  'membership.ended': { request: { readonly room: BareJid } & Pick<Copies, 'recipients'>; reply: null };
   /** A session in the room `to` has been detached or resumed. It takes its turn among the stanzas for that room. */
   'visit.connection': {
     request: { readonly to: BareJid; readonly session: string; readonly isDetached: boolean };

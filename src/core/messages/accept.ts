@@ -27,7 +27,7 @@ import { attachEvent, reportOutcome, reportUnarchived, reportUnlessRefused } fro
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive, untilErrorKept } from './returned.ts';
-import { exemptionOf, noteKept } from './offline.ts';
+import { exemptionOf, noteKept, roomOf } from './offline.ts';
 import { noteLeft, updateLater, watchOver } from './unreceived.ts';
 
 /** Takes a message for an address of an account, or from an account.
@@ -136,7 +136,7 @@ function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string, positi
   // Without `offline`, the store would not tell of privacy lists that nobody has asked.
   if (isArchiveOnly(kernel, to)) return { ...entry, offline: { limit: 0, screened } };
   const offline = { limit: kernel.config.offlineLimit, screened, required: true, ...exemptionOf(kernel, message) };
-  return { ...entry, offline };
+  return { ...entry, offline: { ...offline, ...roomOf(kernel, message) } };
 }
 
 const isArchiveOnly = ({ config }: Kernel, { bare }: Jid): boolean => config.archiveOnly?.includes(bare) === true;

@@ -69,7 +69,7 @@ export const isInvitation = (x: Element): boolean =>
   ownChildren(x, 'invite').length + ownChildren(x, 'decline').length > 0;
 
 /** The messages that a notification carries: some rooms speak so to who is not in them. */
-const messagesIn = (element: Element): readonly Element[] =>
+export const messagesIn = (element: Element): readonly Element[] =>
   childElements(element).flatMap((child) => (child.name === 'message' ? [child] : messagesIn(child)));
 
 /** The rule by which a message is not kept for who is not there; undefined for one that is. Its sender is told nothing:

@@ -40,6 +40,20 @@ export function exemptionOf({ config }: InboxHost, message: Element) {
   return isOwn ? ({ limit: NO_LIMIT, isExempt: true } as const) : undefined;
 }
 
+/** The `room` under which the store is to keep a message, if it is the server's own invitation or a room's event. */
+export function roomOf(host: InboxHost, message: Element): { readonly room: BareJid } | undefined {
+  const { from = '' } = message.attrs;
+  if (!isOwnRoom(host, from)) return undefined;
+  const isInvitation = childIn(message, 'x', NS.mucUser)?.getChild('invite')?.attrs.from === host.config.domain;
+  return isInvitation || childIn(message, 'event', NS.pubsubEvent) ? { room: from as BareJid } : undefined;
+}
+
+const isOwnRoom = ({ config: { indexesOffline, rooms } }: InboxHost, sender = ''): boolean =>
+  indexesOffline === true && sender.endsWith(`@${rooms?.domain}`) && !sender.includes('/');
+
+const roomOfEntry = (host: InboxHost, { senders, xml }: Entry): ReturnType<typeof roomOf> =>
+  isOwnRoom(host, senders[0]) && xml !== '' ? roomOf(host, parse(xml)) : undefined;
+
 /** Keeps a message, stamped with the time (XEP-0160 §2, XEP-0203).
  *  @returns `guarded` when the account has privacy lists that nobody has asked; `failed` when the store does: the
  *   message has a fate then too (DESIGN D7) */
@@ -49,7 +63,7 @@ export function* keep(host: InboxHost, account: BareJid, message: Element): Task
   const screened = host.accounts.get(account)?.exists !== undefined;
   const limit = archived === undefined ? host.config.offlineLimit : NO_LIMIT;
   const at = sinceOf(host, message);
-  const exemption = exemptionOf(host, message);
+  const exemption = { ...exemptionOf(host, message), ...roomOf(host, message) };
   // A replay compares requests as text, so recorded traces depend on the order of these fields.
   const entryOf = (xml: string) => ({ account, at, xml, limit, ...(screened && { screened }), ...exemption });
   if (archived === undefined) return yield* append(host, entryOf(stamped(host, message)));
@@ -112,7 +126,9 @@ export function markDisplaced(host: InboxHost, { written, waiting }: Outbox): vo
     .filter(isCopy)
     .filter(({ entry }) => entry.state.hasTag('seen') && entry.copies.length === 1 && entry.isArchived);
   const kept = Math.max(host.config.offlineLimit, host.sizes.releaseBatch);
-  for (const { entry } of aside.slice(0, -kept)) entry.isDisplaced = true;
+  if (aside.length <= kept) return;
+  const kinds = Map.groupBy(aside, ({ entry }) => roomOfEntry(host, entry) === undefined);
+  for (const copies of kinds.values()) for (const { entry } of copies.slice(0, -kept)) entry.isDisplaced = true;
 }
 
 /** Prepares to have the store keep a message for the first client that becomes available; undefined if it can't. */
@@ -129,12 +145,13 @@ export function prepareAside(host: InboxHost, entry: Entry) {
   const sessions = [...account.resources.values()];
   // Whom a privacy list has kept it from is not to have it later.
   const denied = sessions.filter((session) => account.privacy !== undefined && !admits(host, session, message));
+  const more = { ...(archived !== undefined && { archived }), ...roomOfEntry(host, entry) };
   const store = (had: readonly string[]): void => {
     const aside = asideOf(host, had);
     inbox.asideLength += xml.length;
     const done = (): void => void (inbox.asideLength -= xml.length);
     const stored = { account: jid, at: sinceOf(host, message, accepted), xml, limit: aside.limit, screened: true };
-    host.ask({ op: 'offline.append', ...stored, aside, ...(archived !== undefined && { archived }) }, done, done);
+    host.ask({ op: 'offline.append', ...stored, aside, ...more }, done, done);
   };
   return { denied: denied.map(({ resourcepart }) => resourcepart), store };
 }

@@ -5,7 +5,10 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import type { Unread } from '../state/parcel.ts';
+import { isPrivate } from '../messages/carbons.ts';
+import { meaningOf } from '../messages/meaning.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import type { Position, Unread } from '../state/parcel.ts';
 import type { Entry, Resource } from '../state/resources.ts';
 import type { Task } from '../store/task.ts';
 import type { Conversations } from './conversations.ts';
@@ -35,7 +38,19 @@ export class Chats {
     // Only a message that has had copies knows what observers call it.
     const type = entry?.about === undefined ? 'message.missed' : 'copy.lost';
     if (unread !== undefined) this.#documents.use(account, (all) => all && this.#add(all, unread, type));
+    else this.#takeRetraction(account, message);
     settle(entry, unread?.conversation);
+  }
+
+  #takeRetraction(account: BareJid, message: Element): void {
+    const { kind, target: id } = meaningOf(message);
+    const sender = kind === 'retraction' ? parseJid(message.attrs.from ?? '') : undefined;
+    if (sender !== undefined) this.retracted(account, (isPrivate(message) && sender.full) || sender.bare, { id });
+  }
+
+  /** A message of a chat is retracted or erased. */
+  retracted(account: BareJid, conversation: string, position: Position): void {
+    this.#documents.use(account, (all) => all?.retract('chat', conversation, position));
   }
 
   /** A former core may not have delivered these messages, nor have woken anybody for them.
@@ -56,6 +71,7 @@ export class Chats {
       }
       for (const client of due) push?.recovered(account, { type: 'push', client, isSilent: false });
     });
+    for (const message of messages) this.#takeRetraction(account, message);
     return lost.map((unread) => unread?.conversation);
   }
 

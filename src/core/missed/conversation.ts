@@ -2,22 +2,25 @@
  *  that were woken. Not here: who advances the machine (conversations.ts). @module */
 import { stepMissed } from '../../../machines/account/missed.ts';
 import type { MissedEvent } from '../../../machines/account/missed.ts';
-import type { Unread } from '../state/parcel.ts';
+import type { Position, Unread } from '../state/parcel.ts';
 import { numberOf } from './unread.ts';
 
 /** So many of the last messages can be named by a read position or a receipt. */
 const MOST_NAMED = 16;
 
-/** A read position, or the message of a receipt: by its `id`, its number in the archive, or both. */
-export interface Position {
-  readonly id?: string | undefined;
-  readonly number?: number | undefined;
-}
-
 /** One of the last messages, and how many are unread up to it. */
 interface Named extends Position {
   readonly count: number;
+  readonly originId?: string | undefined;
+  /** The message itself doesn't count, only the earlier ones that it stands for. */
+  readonly isRetracted?: true;
 }
+
+/** Whether a retraction names a message. */
+export const isNamedBy = ({ id, number }: Position, message: Omit<Named, 'count'>): boolean =>
+  number !== undefined && message.number !== undefined
+    ? message.number === number
+    : id !== undefined && (message.id === id || message.originId === id);
 
 /** The events that lead to each state in which a conversation is stored. */
 const ways = {
@@ -94,14 +97,15 @@ export class Conversation {
    *  @param count how many it stands for, with the earlier ones of its round
    *  @returns whether it is new */
   add(unread: Unread, at: number, count = 1): boolean {
-    const [{ id }, number] = [unread, numberOf(unread)];
+    const [{ id, originId }, number] = [unread, numberOf(unread)];
     const isKnown =
       number === undefined
         ? id !== undefined && this.named.some((each) => each.id === id)
         : this.named.some((each) => (each.number ?? 0) >= number);
     if (isKnown) return false;
     this.at = at;
-    this.named = [...this.named.slice(1 - MOST_NAMED), { id, number, count: Math.max(1, this.count + count) }];
+    const named = { id, number, count: Math.max(1, this.count + count), originId };
+    this.named = [...this.named.slice(1 - MOST_NAMED), named];
     return true;
   }
 
@@ -110,6 +114,23 @@ export class Conversation {
     const isBefore = (each: Named): boolean =>
       number !== undefined && each.number !== undefined ? each.number <= number : id !== undefined && each.id === id;
     return this.named.findLast(isBefore)?.count;
+  }
+
+  /** Takes a retracted message out of the count. One without a name of its own is found by its number.
+   *  @returns whether it has counted */
+  retract(position: Position): boolean {
+    const { named } = this;
+    const own = named.findLastIndex((each) => isNamedBy(position, each));
+    const index = own >= 0 ? own : named.findIndex(({ number = 0 }) => number > (position.number ?? Infinity));
+    const found = named[index];
+    if (found === undefined) return false;
+    const share = found.count - (named[index - 1]?.count ?? 0);
+    const unnamed = found.isRetracted ? share : share - 1;
+    if (share === 0 || (own >= 0 ? found.isRetracted : unnamed === 0)) return false;
+    const rest = share === 1 ? [] : [own >= 0 ? { ...found, isRetracted: true as const } : found];
+    const later = [...rest, ...named.slice(index + 1)].map((each) => ({ ...each, count: each.count - 1 }));
+    this.named = [...named.slice(0, index), ...later];
+    return true;
   }
 
   /** No notification stands any more. */

@@ -6,9 +6,9 @@ import type { MissedEvent } from '../../../machines/account/missed.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isReported } from '../kernel/missed.ts';
-import type { Unread } from '../state/parcel.ts';
-import { Conversation, keyOf } from './conversation.ts';
-import type { Position } from './conversation.ts';
+import type { Position, Unread } from '../state/parcel.ts';
+import { Conversation, isNamedBy, keyOf } from './conversation.ts';
+import { numberOf } from './unread.ts';
 
 /** A conversation is kept for so long after its last message. Forgetting one lowers the unread count, and repeats a
  *  notification. */
@@ -17,6 +17,8 @@ const KEPT_MS = 7 * 86_400_000;
 const MOST_FOREIGN = 1_000;
 /** A document is written whole, so where the store has no rows, the limit is lower and counts all. */
 export const MOST_IN_DOCUMENT = 100;
+/** So many retractions in rooms are remembered. */
+const MOST_RETRACTED = 16;
 
 export class Conversations {
   readonly account: BareJid;
@@ -28,6 +30,8 @@ export class Conversations {
   readonly #all = new Map<string, Conversation>();
   /** Those that count against the limit. */
   #limited: Set<Conversation> | undefined;
+  /** A room's retraction can overtake the round that tells of its message, and the loss of a copy. */
+  #retracted: readonly (readonly [room: string, position: Position])[] | undefined;
   #count = 0;
   /** No conversation has had its last message before this time. */
   #oldestAt = Infinity;
@@ -79,6 +83,8 @@ export class Conversations {
   advance(conversation: Conversation, event: MissedEvent, unread?: Unread): boolean {
     const { account } = this;
     const before = conversation.phase;
+    const retraction = unread && this.#retractionOf(unread);
+    if (retraction !== undefined && before === 'caughtUp' && conversation.count <= 1) return false;
     const name = `${account} ${conversation.address}`;
     const { state, effects } = this.#kernel.transit('missed', name, stepMissed, conversation.state, event);
     conversation.state = state;
@@ -90,6 +96,7 @@ export class Conversations {
       if (type === 'forget') this.#remove(conversation);
       if (type === 'report' && unread !== undefined) this.#report(conversation, unread);
     }
+    if (retraction !== undefined) this.#retract(conversation, retraction);
     return effects.some(({ type }) => type === 'wake');
   }
 
@@ -109,6 +116,30 @@ export class Conversations {
     this.#count -= count;
     this.isChanged = true;
     this.advance(conversation, { type: 'position.read', isLast: conversation.count === 0 });
+  }
+
+  /** A message is retracted or erased. */
+  retract(type: Unread['type'], address: string, position: Position): void {
+    const conversation = this.find(type, address);
+    if (conversation !== undefined) this.#retract(conversation, position);
+    if (type === 'groupchat')
+      this.#retracted = [...(this.#retracted ?? []).slice(1 - MOST_RETRACTED), [address, position]];
+  }
+
+  /** Nobody can mark a retracted message, so it counts as read. A notification stands on only while the last message
+   *  has a name, by which a read position can end it. */
+  #retract(conversation: Conversation, position: Position): void {
+    if (conversation.phase === 'caughtUp' || !conversation.retract(position)) return;
+    this.#count -= 1;
+    this.isChanged = true;
+    this.#noteUnsaved(conversation);
+    const isLast = conversation.count === 0;
+    if (isLast || conversation.named.at(-1)?.isRetracted) this.advance(conversation, { type: 'position.read', isLast });
+  }
+
+  #retractionOf(unread: Unread): Position | undefined {
+    const isNamed = (position: Position): boolean => isNamedBy(position, { id: unread.id, number: numberOf(unread) });
+    return this.#retracted?.find(([room, position]) => room === unread.conversation && isNamed(position))?.[1];
   }
 
   /** A session has entered a room, and its client reads the archive. */
@@ -142,6 +173,7 @@ export class Conversations {
     if (this.#limited !== undefined && this.#limited.size >= most && this.#isLimited(conversation)) {
       const oldest = [...this.#limited].reduce((one, other) => (other.at < one.at ? other : one));
       this.advance(oldest, { type: 'conversation.expired' });
+      this.#kernel.onConversationLimit?.({ account: this.account, limit: most });
     }
     this.#insert(conversation);
   }
@@ -165,7 +197,7 @@ export class Conversations {
     this.#count -= conversation.count;
   }
 
-  #report(conversation: Conversation, unread: Unread): void {
+  #report(conversation: Conversation, { originId: _, ...unread }: Unread): void {
     const { account: user } = this;
     const { events } = this.#kernel;
     if (isReported(this.#kernel)) events.reportMissed({ user, absent: [user], ...unread });

@@ -15,7 +15,7 @@ import { admits, isAllowed } from '../privacy/filter.ts';
 import { autojoinOf } from '../pubsub/bookmarks.ts';
 import { Recent } from '../recent.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import type { Unread } from '../state/parcel.ts';
+import type { Position, Unread } from '../state/parcel.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
@@ -33,7 +33,7 @@ import { keptId, unreadOf } from './unread.ts';
 
 /** After so long a notification no longer stands for a device that has not come: one can get lost. */
 const REMINDER_MS = 3_600_000;
-/** How many ended sessions are remembered. */
+/** How many ended sessions and memberships are remembered. */
 const MOST_ENDED = 10_000;
 
 /** A session that has ended, with the names of the last copies that it has lost. */
@@ -63,6 +63,9 @@ export class Groups {
   readonly #positions: Positions;
   /** By full JID, since a round may name a session that has ended. */
   readonly #ended = new Recent<Ended>(MOST_ENDED);
+  /** By account and room, the number of the last removal. One can overtake a round that waits for the store. */
+  readonly #removals = new Recent<number>(MOST_ENDED);
+  #lastRemoval = 0;
 
   constructor(kernel: Kernel, documents: Documents, receipts: GroupReceipts, positions: Positions, followed: Followed) {
     this.#kernel = kernel;
@@ -100,10 +103,25 @@ export class Groups {
     this.#kernel.run(this.#tell({ member, author: unread.conversation as BareJid, message, unread, id: unread.id }));
   }
 
+  /** A message of a room is retracted or erased. */
+  retracted(account: BareJid, room: BareJid, position: Position): void {
+    this.#documents.use(account, (all) => all?.retract('groupchat', room, position));
+  }
+
+  /** An account is no longer a member of a room, or the room is gone. */
+  removed(account: BareJid, room: BareJid): void {
+    this.#removals.set(`${account} ${room}`, (this.#lastRemoval += 1));
+    this.#receipts.cancel(account, room);
+    this.#documents.use(account, (all) => {
+      const conversation = all?.find('groupchat', room);
+      if (conversation !== undefined) all?.advance(conversation, { type: 'conversation.left' });
+    });
+  }
+
   *#tell(given: Omit<Said, 'devices'>): Task {
     const kernel = this.#kernel;
     const { member, author, message, unread, id } = given;
-    const { account } = member;
+    const [{ account }, lastRemoval] = [member, this.#lastRemoval];
     if (this.#positions.hasRead(account, unread)) return;
     const readers = id === undefined ? [] : this.#readersOf(given).filter((each) => !isDiscarding(each));
     const isWatched = this.#documents.mayMatter(account) || kernel.events.wants('session.ended');
@@ -118,6 +136,7 @@ export class Groups {
     const [wanted, follows] = [{ ...said, devices: devices ?? [] }, devices !== undefined];
     const owner = yield* acquire(kernel, account);
     try {
+      if ((this.#removals.get(`${account} ${unread.conversation}`) ?? 0) > lastRemoval) return;
       yield* this.#documents.using(account, (all) => all && this.#notify(all, wanted, owner, follows));
     } finally {
       release(kernel, owner);

@@ -8,6 +8,7 @@ import type { CoreConfig } from '../config.ts';
 import { isNews } from '../features/push/push-summary.ts';
 import { isPrivate } from '../messages/carbons.ts';
 import { passesBy } from '../messages/content.ts';
+import { namesOf } from '../messages/meaning.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Unread } from '../state/parcel.ts';
 import { detached } from '../xml/detached.ts';
@@ -27,12 +28,14 @@ export function unreadOf({ rooms }: CoreConfig, message: Element, account: BareJ
   // Only this server's archives number their messages.
   const archiveId =
     isRoom && sender.domain !== rooms?.domain ? undefined : idIn(message, isRoom ? sender.bare : account);
+  const originId = isRoom ? undefined : keptId(namesOf(message).find((name) => name !== message.attrs.id));
   return {
     type: isRoom ? 'groupchat' : 'chat',
     conversation: detached(!isRoom && isPrivate(message) ? (sender.full ?? sender.bare) : sender.bare),
     from: isRoom ? undefined : detached(sender.bare),
     id: keptId(message.attrs.id),
     archiveId: keptId(archiveId),
+    ...(originId !== undefined && { originId }),
   };
 }
 

@@ -35,6 +35,8 @@ export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
     ...changeAffiliation(room, user, { affiliation: 'none' }, {}),
     ...(isOwner ? transferOwnership(room) : []),
   ];
+  // All that the account keeps of the room is deleted with it.
+  room.formerMembers?.delete(user);
   if (room.subject?.by === user) room.subject = { ...room.subject, by: room.jid.bare };
   if (room.creator === user) room.creator = withAffiliation(room, 'owner')[0]?.[0] ?? room.jid.bare;
   noteChange(room);

@@ -42,7 +42,7 @@ export interface MovedRoom {
 
 type InRecord = 'jid' | 'creator' | 'configuration' | 'affiliations' | 'registered' | 'subject' | 'card';
 type WorkedOut = 'surroundings' | 'key' | 'archiveIds' | 'sessions' | 'isLocked' | 'isDestroyed';
-type NothingAtRest = 'unkept' | 'changedUsers' | 'destruction';
+type NothingAtRest = 'unkept' | 'changedUsers' | 'formerMembers' | 'destruction';
 export type RoomFields = NoneUndecided<Exclude<keyof Room, keyof MovedRoom | InRecord | WorkedOut | NothingAtRest>>;
 export type OccupantFields = NoneUndecided<Exclude<keyof Occupant, keyof MovedOccupant | 'id'>>;
 

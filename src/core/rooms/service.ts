@@ -23,6 +23,7 @@ import { retentionOf } from '../features/archive-expiry.ts';
 import { refuse } from './state/answer.ts';
 import { answerLater } from './use-cases/archive.ts';
 import { isCreation } from './use-cases/backend.ts';
+import { tellErased, tellFormerMembers } from './account-updates.ts';
 import { Archiving } from './archiving.ts';
 import { creatorRefusal, isCounted, limitRefusal, nameRefusal } from './creation.ts';
 import { RoomDirectory } from './directory.ts';
@@ -116,6 +117,7 @@ class Rooms implements Service, RoomsAtHome {
       },
       grantRefusal: (users) => grantRefusal(kernel, users),
       removalsOf: (user) => removalsOf(kernel.config, user),
+      erased: (room, erasure) => tellErased(kernel, room, erasure),
       // What the server does in its own name is reported as the command that has asked for it.
       audit: (actor, change) => void (actor.local !== undefined && audit(kernel, actor, change)),
     };
@@ -362,6 +364,7 @@ class Rooms implements Service, RoomsAtHome {
     const sent = this.#retracted.get(received) ?? receive(room, received);
     this.#inbox.report(received, sent);
     if (received.stanza.attrs.type !== 'groupchat') noteOccupants(this.#kernel, room);
+    tellFormerMembers(this.#kernel, room);
     const isKept = this.#directory.save(room, (isDurable) => {
       for (const each of sent) if (each.isResult === true) this.#inbox.send(isDurable ? [each] : refuse(received, 'internal-server-error'));
     });
@@ -374,6 +377,7 @@ class Rooms implements Service, RoomsAtHome {
   #afterRemoval(room: Room, sent: readonly Sent[]): void {
     noteOccupants(this.#kernel, room);
     endIfEmpty(room);
+    tellFormerMembers(this.#kernel, room);
     this.#directory.save(room);
     this.#inbox.send(sent);
   }

@@ -31,6 +31,14 @@ export interface Unread {
   readonly from?: string | undefined;
   readonly id?: string | undefined;
   readonly archiveId?: string | undefined;
+  /** In a chat, its origin id (XEP-0359) if that differs from its `id`. A retraction may name it by either. */
+  readonly originId?: string | undefined;
+}
+
+/** A read position, or the message of a receipt or retraction: by its `id`, its number in the archive, or both. */
+export interface Position {
+  readonly id?: string | undefined;
+  readonly number?: number | undefined;
 }
 
 /** One message that is worth a notification. It goes along when the message is decided about again, so that no device

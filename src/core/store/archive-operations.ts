@@ -28,6 +28,7 @@ export interface ArchiveEntry {
     readonly aside?: Aside;
     readonly required?: boolean;
     readonly isExempt?: true;
+    readonly room?: BareJid;
   };
 }
 

@@ -21,6 +21,7 @@ export const optInCapabilities = {
   pagesAccounts: true,
   indexesRooms: true,
   indexesConversations: true,
+  indexesOffline: true,
   offlineRanges: true,
 } as const satisfies Flags;
 
@@ -69,6 +70,7 @@ export const losses: Readonly<Record<Capability, string>> = {
   offlineRanges: 'a client without presence gets kept messages again under each new name',
   indexesRooms: 'the list of rooms and every loaded room stay in memory',
   indexesConversations: 'an account has unread counts for at most 100 conversations',
+  indexesOffline: "a stored message that the archive lacks can't be erased, and invitations outlive their rooms",
   pagesAccounts: 'each page of accounts reads all accounts',
 };
 

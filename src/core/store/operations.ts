@@ -25,6 +25,9 @@ export interface FullStore extends ArchivingStore, NodeStore {
   /** True if the store also keeps a row for each conversation of an account and for each member of a large room, and
    *  follows `isExempt`. A wrapper doesn't inherit this: it sets the flag itself, or is asked for whole documents. */
   readonly indexesConversations?: true;
+  /** True if the store also finds and replaces stored messages, and follows the `room` of `offline.append`. A wrapper
+   *  doesn't inherit this: it sets the flag itself. */
+  readonly indexesOffline?: true;
   /** True if the store follows the `ranges` of `offline.remove`. */
   readonly offlineRanges?: true;
   /** True if the store also answers `origin.read`, which tells the defaults that it was created with. */

@@ -192,6 +192,9 @@ export interface StoreOperations {
       /** The message doesn't count against the `limit` of later ones. Only a store with `indexesConversations` is
        *  given this, and never with `aside`. */
       readonly isExempt?: true;
+      /** The room that has sent it, as the server's invitation or as an event. Such messages are counted apart from the
+       *  others for the `limit` of {@link Aside}. Only a store with `indexesOffline` is given this. */
+      readonly room?: BareJid;
     };
     reply: 'stored' | 'full' | 'no-account' | 'guarded';
   };

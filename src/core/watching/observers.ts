@@ -16,6 +16,7 @@ export interface Watched {
   onRemoval: ((removal: Removal) => void) | undefined;
   onAudit: ((entry: AuditEntry) => void) | undefined;
   onLinkFailure: Observer['onLinkFailure'];
+  onConversationLimit: Observer['onConversationLimit'];
 }
 
 /** Gives the function that adds an observer, and gives back the one that takes it away again.
@@ -38,6 +39,7 @@ export function observing(watched: Watched): (observer: Observer) => () => void 
     watched.onRemoval = toEach(all.flatMap((each) => each.onRemoval?.bind(each) ?? []));
     watched.onAudit = toEach(all.flatMap((each) => each.onAudit?.bind(each) ?? []));
     watched.onLinkFailure = toEach(all.flatMap((each) => each.onLinkFailure?.bind(each) ?? []));
+    watched.onConversationLimit = toEach(all.flatMap((each) => each.onConversationLimit?.bind(each) ?? []));
   };
   return (observer) => {
     observers.add(observer);

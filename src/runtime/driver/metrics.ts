@@ -26,6 +26,7 @@ export interface Metric {
 /** The counters: what they count, and by what. */
 const counters = {
   waystate_connections_refused_total: ['Connections refused because of a limit.', 'reason'],
+  waystate_conversations_forgotten_total: ['Unread conversations that have left a count because of its limit.', ''],
   waystate_elements_received_total: ['First-level elements received from peers.', 'name'],
   waystate_elements_sent_total: ['First-level elements sent to peers.', 'name'],
   waystate_file_bytes_total: ['Bytes of files that users have sent and received.', 'direction'],
@@ -81,7 +82,10 @@ export class Metrics {
   constructor(core: Pick<Core, 'census' | 'observe'>, monitors?: Judged) {
     this.#core = core;
     this.#monitors = monitors;
-    core.observe({ onFate: ({ fate }) => this.#add('waystate_messages_total', fate) });
+    core.observe({
+      onFate: ({ fate }) => this.#add('waystate_messages_total', fate),
+      onConversationLimit: () => this.#add('waystate_conversations_forgotten_total', ''),
+    });
   }
 
   /** Every metric, with as many samples as there is something to say of. */

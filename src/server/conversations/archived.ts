@@ -10,6 +10,7 @@ import { parseJid } from '../../core/stanzas/jid.ts';
 import { childIn } from '../../core/stanzas/stanza.ts';
 import type { ArchivedMessage, ArchiveQuery, ArchivingStore } from '../../core/store/archive-operations.ts';
 import { runTask } from '../../core/store/run-task.ts';
+import type { Store } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { readRemovals, type RemovalTimes } from '../../core/accounts/predecessors.ts';
@@ -68,7 +69,7 @@ export function identityOf(entry: Unchecked, owner: BareJid): string {
 }
 
 /** When accounts with the address of an author were removed. */
-export const removalsIn = async ({ store }: Archives, author: BareJid): Promise<RemovalTimes> =>
+export const removalsIn = async ({ store }: { readonly store: Store }, author: BareJid): Promise<RemovalTimes> =>
   'keepsNodes' in store ? runTask(store, readRemovals(author)) : [];
 
 /** The conversation to which an entry belongs. */

@@ -38,11 +38,16 @@ export interface EngineParts {
   readonly atStop: (end: () => unknown) => void;
 }
 
-/** An archive's entry as its event names it. `at` is in milliseconds since the epoch. */
+/** A message as its event names it. `at` is in milliseconds since the epoch. */
 export interface ErasedMessage {
+  /** Or its {@link unarchivedName}. */
   readonly archiveId: string;
   readonly at: number;
 }
+
+/** What names the event of a message that no archive has. */
+export const unarchivedName = ({ from, to, id }: { from: string; to: string; id?: string | undefined }): string =>
+  JSON.stringify([from, to, id]);
 
 export interface Engine {
   /** The options that the engine gives to the runtime. */

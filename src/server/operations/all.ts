@@ -6,6 +6,7 @@ import { conversationOperations, history } from './conversations.ts';
 import { createConversation } from './create-conversation.ts';
 import { deviceOperations } from './devices.ts';
 import { editOperations } from './edits.ts';
+import { erase } from './erase.ts';
 import { fileOperations } from './files.ts';
 import { find } from './find-account.ts';
 import { groupOperations } from './groups.ts';
@@ -31,7 +32,7 @@ export const operations = {
   invitations: invitationOperations,
   rooms: roomOperations,
   links: linkOperations,
-  messages: { ...messageOperations, send, ...editOperations, history },
+  messages: { ...messageOperations, send, ...editOperations, erase, history },
   conversations: { ...conversationOperations, create: createConversation, markRead },
   files: fileOperations,
   contacts: contactOperations,

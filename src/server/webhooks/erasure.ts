@@ -10,7 +10,7 @@ import type { Store } from '../../core/store/store.ts';
 import { AccountQueue } from '../../runtime/account-queue.ts';
 import type { Archives } from '../conversations/archived.ts';
 import { checkedEvents } from '../conversations/events.ts';
-import type { Engine, EngineParts, ErasedMessage } from '../engine/engine.ts';
+import { unarchivedName, type Engine, type EngineParts, type ErasedMessage } from '../engine/engine.ts';
 import { batchMaker, groupsOf, pageLength } from './batches.ts';
 
 /** An archive may move the time of an entry by a few seconds from that of its event (store/archive-operations.ts). */
@@ -60,14 +60,14 @@ export class EventEraser {
   }
 
   /** @returns undefined if the batch has just expired */
-  async #eraseIn(batch: BatchSummary, ids: ReadonlySet<string | undefined>): Promise<Span | undefined> {
+  async #eraseIn(batch: BatchSummary, ids: ReadonlySet<string>): Promise<Span | undefined> {
     const { store } = this.#outbox;
     const stored = await store.perform({ op: 'batch.read', id: batch.id });
     if (stored === null) return undefined;
     const parsed = JSON.parse(stored) as { data: { events: ChatEvent[] } };
     const { events } = parsed.data;
     const erased = events.filter(
-      ({ type, data }) => type === 'message.sent' && ids.has(data.archiveId) && hasText(data),
+      ({ type, data }) => type === 'message.sent' && ids.has(data.archiveId ?? unarchivedName(data)) && hasText(data),
     );
     if (erased.length > 0) {
       for (const { data } of erased) Object.assign(data, withoutText, { isErased: true });

@@ -23,8 +23,9 @@ import { newOrigin } from '../../core/store/origin.ts';
 
 /** A message that waits; where an archive has it too, its text is there. */
 interface Waiting extends Omit<OfflineMessage, 'archived'> {
-  readonly kept?: Kept;
+  readonly kept?: Kept | undefined;
   readonly isExempt?: true;
+  readonly room?: BareJid | undefined;
 }
 
 interface Account extends ConversationRows {
@@ -198,6 +199,21 @@ function offlineOperations(memory: Memory): OperationsOf<'offline'> {
       tidy(found, aside);
       return null;
     },
+    'offline.find': ({ account: only, room, part }) =>
+      (only === undefined ? [...memory.accounts.keys()] : [only]).flatMap((account) =>
+        (memory.accounts.get(account)?.offline ?? [])
+          .filter((message) => message.room === room)
+          .map(read)
+          .filter(({ xml, archived }) => (room !== undefined || archived === undefined) && xml.includes(part))
+          .map(({ sequence }) => ({ account, sequence })),
+      ),
+    'offline.replace': ({ account, sequence, xml }) => {
+      const offline = memory.accounts.get(account)?.offline ?? [];
+      const message = offline.find((each) => each.sequence === sequence);
+      if (message === undefined || read(message).archived !== undefined) return false;
+      offline[offline.indexOf(message)] = { ...message, xml, kept: undefined };
+      return true;
+    },
   };
 }
 
@@ -211,11 +227,12 @@ function skippedIn(messages: readonly Waiting[], resource: string): { start?: nu
 type Appended = Omit<Parameters<Operations['offline.append']>[0], 'account' | 'archived'>;
 
 function append(account: Account | undefined, given: Appended, kept?: Kept): ReturnType<Operations['offline.append']> {
-  const { at, xml, limit, screened, aside, isExempt } = given;
+  const { at, xml, limit, screened, aside, isExempt, room } = given;
   if (account === undefined) return 'no-account';
   if (account.privacy !== null && screened !== true) return 'guarded';
   if (isFull(account, { limit, ...(aside && { aside }) })) return 'full';
-  const message = { sequence: ++account.offlineSequence, at, xml, ...(kept && { kept }), ...(isExempt && { isExempt }) };
+  const sequence = ++account.offlineSequence;
+  const message = { sequence, at, xml, room, ...(kept && { kept }), ...(isExempt && { isExempt }) };
   if (isExempt) account.exempt += 1;
   account.offline.push(aside === undefined ? message : setAside(message, aside));
   if (aside !== undefined) tidy(account, aside);
@@ -238,7 +255,8 @@ const setAside = (message: Waiting, { had, at }: Aside): Waiting =>
 /** Counts what is set aside, and forgets of it what is too old or too much. */
 function tidy(account: Account, { since, limit }: Pick<Aside, 'since' | 'limit'> = { since: -Infinity, limit: Infinity }): void {
   const young = account.offline.filter(({ aside }) => aside !== undefined && aside.at >= since);
-  const kept = new Set(young.slice(Math.max(0, young.length - limit)));
+  const kinds = [young.filter(({ room }) => room === undefined), young.filter(({ room }) => room !== undefined)];
+  const kept = new Set(kinds.flatMap((all) => all.slice(Math.max(0, all.length - limit))));
   account.offline = account.offline.filter((message) => message.aside === undefined || kept.has(message));
   account.aside = kept.size;
   account.exempt &&= account.offline.filter(({ isExempt, aside }) => isExempt && aside === undefined).length;

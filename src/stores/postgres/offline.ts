@@ -4,8 +4,16 @@ import { exemptSql } from '../conversations.ts';
 import type { OfflinePage } from '../../core/store/store.ts';
 import { notArchived, pageOf } from '../operations.ts';
 import type { Reply } from '../operations.ts';
-import { accountId, define, paging, planning, refuse } from './procedure.ts';
+import { accountId, define, found, paging, planning, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
+
+/** @param order that of the index which is to be used */
+const finding = (scope: string, order: string): string => `
+  RETURN to_jsonb(ARRAY(
+    SELECT jsonb_build_object('account', (SELECT jid FROM account WHERE id = offline.account), 'sequence', sequence)
+    FROM offline WHERE ${scope}
+      AND strpos(coalesce((SELECT archive.xml FROM archive WHERE id = archived), xml), r->>'part') > 0
+    ORDER BY ${order}));`;
 
 /** @internal */
 export const offlineFunctions = [
@@ -35,10 +43,17 @@ export const offlineFunctions = [
   define(
     'expire_aside(_account bigint, r jsonb) RETURNS void',
     `
+    DECLARE
+      _young bigint[] := ARRAY(SELECT sequence FROM aside WHERE account = _account AND at >= (r->'since')::bigint);
+      _limit bigint := (r->'limit')::bigint; _of_rooms bigint[]; _excess bigint[];
     BEGIN
-      DELETE FROM offline WHERE account = _account AND sequence = ANY (ARRAY(
-        SELECT sequence FROM aside WHERE account = _account AND at < (r->'since')::bigint
-        UNION ALL (SELECT sequence FROM aside WHERE account = _account AND at >= (r->'since')::bigint ORDER BY sequence DESC OFFSET (r->'limit')::bigint)));
+      IF cardinality(_young) > _limit THEN
+        _of_rooms := ARRAY(SELECT sequence FROM offline WHERE account = _account AND room LIKE '%@%');
+        _excess := ARRAY(SELECT unnest(_young) EXCEPT SELECT unnest(_of_rooms) ORDER BY 1 DESC OFFSET _limit)
+          || ARRAY(SELECT unnest(_young) INTERSECT SELECT unnest(_of_rooms) ORDER BY 1 DESC OFFSET _limit);
+      END IF;
+      DELETE FROM offline WHERE account = _account AND sequence = ANY (
+        _excess || ARRAY(SELECT sequence FROM aside WHERE account = _account AND at < (r->'since')::bigint));
     END`,
   ),
   define(`exempt_of(_account bigint) RETURNS bigint ${planning}`, `BEGIN RETURN ${exemptSql('_account')}; END`),
@@ -55,6 +70,18 @@ export const offlineFunctions = [
         SELECT sequence FROM offline_exempt WHERE account = _account ORDER BY sequence DESC LIMIT 1);
     END`,
   ),
+  // archive.ts says why a condition has `= ANY`.
+  define(
+    `find_offline(r jsonb) RETURNS jsonb ${planning}`,
+    `
+    DECLARE _account bigint := ${accountId}; _room text := r->>'room';
+    BEGIN
+      IF _room IS NULL THEN ${finding('account = _account AND archived IS NULL AND room IS NULL', 'sequence')}
+      ELSIF r ? 'account' THEN ${finding('room = ANY (ARRAY[_room]) AND account = _account', 'room, sequence')}
+      ELSE ${finding('room = ANY (ARRAY[_room])', 'room, account, sequence')}
+      END IF;
+    END`,
+  ),
   // Answers as `offline.append` does; `r` has its `limit`, `screened` and `aside`.
   define(
     'enqueue(_jid text, _at bigint, _xml text, _archived bigint, r jsonb) RETURNS text',
@@ -68,7 +95,8 @@ export const offlineFunctions = [
       IF NOT FOUND THEN
         RETURN coalesce((SELECT CASE WHEN guarded > _screened THEN 'guarded' ELSE 'full' END FROM account WHERE jid = _jid), 'no-account');
       END IF;
-      INSERT INTO offline (account, sequence, at, xml, archived) VALUES (_account, _sequence, _at, _xml, _archived);
+      INSERT INTO offline (account, sequence, at, xml, archived, room)
+      VALUES (_account, _sequence, _at, _xml, _archived, r->>'room');
       IF r ? 'isExempt' THEN INSERT INTO offline_exempt VALUES (_account, _sequence, exempt_of(_account) + 1); END IF;
       IF _aside THEN
         PERFORM set_aside(_account, _sequence, _sequence, r->'aside');
@@ -144,5 +172,11 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
         UPDATE account SET offline_waiting = offline_waiting - _waited WHERE id = _account AND _waited > 0;
         RETURN NULL;
       END`,
+  },
+  'offline.find': { sql: 'BEGIN RETURN find_offline(r); END' },
+  'offline.replace': {
+    sql: found(`
+      UPDATE offline SET xml = r->>'xml'
+      WHERE account = ${accountId} AND sequence = (r->'sequence')::bigint AND archived IS NULL`),
   },
 };

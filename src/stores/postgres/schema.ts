@@ -4,6 +4,7 @@
 import { conversationRows } from './schema-conversations.ts';
 import { accountCounts } from './schema-accounts.ts';
 import { nodePeople } from './schema-nodes.ts';
+import { offlineRooms } from './schema-offline.ts';
 import { roomIndexes } from './schema-rooms.ts';
 
 /** The scripts that lead from an empty schema to the present one. Names compare by their bytes, as in SQLite, so no
@@ -204,6 +205,7 @@ export const migrations: readonly string[] = [
   WHERE length(jid) <> octet_length(jid);
   `,
   conversationRows,
+  offlineRooms,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

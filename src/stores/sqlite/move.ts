@@ -89,6 +89,7 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
     WHERE account IN (SELECT id FROM account WHERE is_new(jid)) AND NOT is_new(jid) AND record ->> 'subscription' <> 'none'`);
   const messages =
     change('UPDATE offline SET xml = new_xml(xml) WHERE xml <> new_xml(xml)') + waitingInArchives(database);
+  change('UPDATE offline SET room = new_jid(room) WHERE room IS NOT NULL');
   moveArchives(change);
   moveNotes(change);
   change('UPDATE document SET xml = new_xml(xml) WHERE xml <> new_xml(xml)');

@@ -3,6 +3,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { exemptSql } from '../conversations.ts';
 import type { Ranges } from '../../../machines/messages/ranges.ts';
+import type { OfflineKey } from '../../core/store/offline-operations.ts';
 import type { Aside, OfflineMessage, OfflinePage } from '../../core/store/store.ts';
 import { namesOf, notArchived, pageOf } from '../operations.ts';
 import type { Operations, OperationsOf } from '../operations.ts';
@@ -14,7 +15,7 @@ type Message = Parameters<Operations['offline.append']>[0];
  *  @internal */
 export interface OfflineQueue {
   reserve(message: Omit<Message, 'at' | 'xml'>): Place | Exclude<ReturnType<Operations['offline.append']>, 'stored'>;
-  fill(place: Place, message: Pick<Message, 'at' | 'xml' | 'aside' | 'archived' | 'isExempt'>): void;
+  fill(place: Place, message: Pick<Message, 'at' | 'xml' | 'aside' | 'archived' | 'isExempt' | 'room'>): void;
 }
 
 interface Place {
@@ -30,7 +31,9 @@ export function offlineQueue(database: DatabaseSync): OfflineQueue {
     'SELECT id, guarded, offline_sequence + 1 AS sequence, offline_waiting AS waiting FROM account WHERE jid = ?',
   );
   const count = database.prepare('UPDATE account SET offline_sequence = ?, offline_waiting = ? WHERE id = ?');
-  const append = database.prepare('INSERT INTO offline (account, sequence, at, xml, archived) VALUES (?, ?, ?, ?, ?)');
+  const append = database.prepare(
+    'INSERT INTO offline (account, sequence, at, xml, archived, room) VALUES (?, ?, ?, ?, ?, ?)',
+  );
   const setAside = asideOperation(database);
   const countExempt = exemptCounter(database);
   const exempt = database.prepare('INSERT INTO offline_exempt (account, sequence, total) VALUES (?, ?, ?)');
@@ -44,8 +47,8 @@ export function offlineQueue(database: DatabaseSync): OfflineQueue {
       count.run(place.sequence, place.waiting + (aside === undefined ? 1 : 0), place.id);
       return place;
     },
-    fill: ({ id, sequence }, { at, xml, aside, archived, isExempt }) => {
-      append.run(id, sequence, at, xml, archived ?? null);
+    fill: ({ id, sequence }, { at, xml, aside, archived, isExempt, room }) => {
+      append.run(id, sequence, at, xml, archived ?? null, room ?? null);
       if (isExempt) exempt.run(id, sequence, countExempt(id) + 1);
       if (aside !== undefined) setAside(id, [{ after: sequence - 1, upTo: sequence }], aside);
     },
@@ -75,6 +78,9 @@ export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): 
   const remove = database.prepare('DELETE FROM offline WHERE account = ? AND sequence > ? AND sequence <= ?');
   const release = database.prepare('UPDATE account SET offline_waiting = offline_waiting - ? WHERE id = ?');
   const setAside = asideOperation(database);
+  const replace = database.prepare(`
+    UPDATE offline SET xml = ?
+    WHERE account = (SELECT id FROM account WHERE jid = ?) AND sequence = ? AND archived IS NULL`);
   const releaseExempt = exemptRelease(database);
   const skippedFor = skipOperation(database);
   /** @returns how many of the messages had waited */
@@ -107,6 +113,24 @@ export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): 
       releaseExempt(id, ranges);
       return null;
     },
+    'offline.find': findOperation(database),
+    'offline.replace': ({ account, sequence, xml }) => replace.run(xml, account, sequence).changes === 1,
+  };
+}
+
+function findOperation(database: DatabaseSync): Operations['offline.find'] {
+  const finding = (scope: string) =>
+    database.prepare(`
+      SELECT (SELECT jid FROM account WHERE id = offline.account) AS jid, sequence FROM offline ${scope}
+      AND instr(coalesce((SELECT xml FROM archive WHERE id = archived), xml), ?) ORDER BY account, sequence`);
+  const ofAccount = 'account = (SELECT id FROM account WHERE jid = ?)';
+  const byRoom = finding('INDEXED BY offline_room WHERE room = ?');
+  const byBoth = finding(`INDEXED BY offline_room WHERE room = ? AND ${ofAccount}`);
+  const byAccount = finding(`WHERE ${ofAccount} AND archived IS NULL AND room IS NULL`);
+  return ({ room, account, part }) => {
+    const statement = room === undefined ? byAccount : account === undefined ? byRoom : byBoth;
+    const rows = statement.all(...[room, account, part].filter((value) => value !== undefined));
+    return rows.map(({ jid, sequence }) => ({ account: jid, sequence }) as OfflineKey);
   };
 }
 
@@ -158,10 +182,18 @@ function asideOperation(database: DatabaseSync): (account: number, ranges: Range
   const write = database.prepare(
     'INSERT INTO aside (account, sequence, at, had) VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET had = excluded.had',
   );
-  const tidy = database.prepare(`
-    DELETE FROM offline WHERE account = :account AND sequence IN (
-      SELECT sequence FROM aside WHERE account = :account AND at < :since
-      UNION SELECT * FROM (SELECT sequence FROM aside WHERE account = :account AND at >= :since ORDER BY sequence DESC LIMIT -1 OFFSET :limit))`);
+  const ofRooms = 'SELECT 1 FROM offline INDEXED BY offline_of_rooms WHERE account = :account AND room IS NOT NULL';
+  const hasOfRooms = database.prepare(`${ofRooms} LIMIT 1`);
+  const isOfRoom = `EXISTS (${ofRooms} AND sequence = aside.sequence)`;
+  const beyondLimit = (kind: string): string => `
+    UNION SELECT * FROM (
+      SELECT sequence FROM aside WHERE account = :account AND at >= :since AND ${kind}
+      ORDER BY sequence DESC LIMIT -1 OFFSET :limit)`;
+  const tidying = (...kinds: readonly string[]) =>
+    database.prepare(`
+      DELETE FROM offline WHERE account = :account AND sequence IN (
+        SELECT sequence FROM aside WHERE account = :account AND at < :since ${kinds.map(beyondLimit).join('')})`);
+  const [tidy, tidyApart] = [tidying('true'), tidying(isOfRoom, `NOT ${isOfRoom}`)];
   return (account, ranges, { had, at, since, limit }) => {
     const rows = ranges.flatMap(({ after, upTo }) => read.all(account, after, upTo)) as unknown as readonly {
       readonly sequence: number;
@@ -173,7 +205,7 @@ function asideOperation(database: DatabaseSync): (account: number, ranges: Range
       if (row.had === null || had.some((name) => !before.includes(name)))
         write.run(account, row.sequence, row.at ?? at, JSON.stringify(namesOf(before, had)));
     }
-    tidy.run({ account, since, limit });
+    (hasOfRooms.get({ account }) === undefined ? tidy : tidyApart).run({ account, since, limit });
     return rows.filter((row) => row.had === null).length;
   };
 }

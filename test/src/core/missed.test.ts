@@ -359,3 +359,54 @@ test('chat between connected clients steps no machine, and touches no document',
   expect([machines.has('inbox'), machines.has('missed')]).toEqual([true, false]);
   expect(JSON.stringify(venue.world.effects)).not.toMatch(/urn:waystate:missed|missed\.(read|write)/);
 });
+
+const retract = (id: string): string => `<retract xmlns="${NS.retraction}" id="${id}"/>`;
+
+describe.each([
+  [ROMEO, JULIET],
+  [room, room],
+])('a retraction to %s', (to, conversation) => {
+  test('of all that is missed has the next message notified, also by the next core', async () => {
+    const { say, restart } = await open();
+    await say(to, `<body>Dinner</body><origin-id xmlns="${NS.stanzaIds}" id="first"/>`);
+    await say(to);
+    for (const id of ['m2', 'first']) expect(await say(to, retract(id))).toEqual(nothing);
+    await restart();
+    expect(await say(to)).toMatchObject(missedIn(conversation, '1'));
+  });
+
+  test('of a part lowers the count once, and the notification stands for the rest', async () => {
+    const { say } = await open();
+    for (const content of [undefined, undefined, retract('m2'), retract('m2'), retract('unknown')])
+      await say(to, content);
+    expect((await say(to)).events).toEqual([]);
+    expect((await say(ROMEO, undefined, 'nurse')).counts).toEqual(['3']);
+  });
+
+  test('of more messages than have names has the next one notified', async () => {
+    const { say } = await open();
+    for (let n = 1; n <= 18; n += 1) await say(to);
+    for (let n = 18; n >= 3; n -= 1) await say(to, retract(`m${n}`));
+    expect((await say(to)).events).toHaveLength(1);
+  });
+});
+
+test("a retraction that overtakes its message's round leaves no notification", async () => {
+  const { venue, say, told } = await open();
+  for (const id of ['a', 'b'])
+    await venue.send('juliet', message(room, '<body>Oops</body>', id), message(room, retract(id)));
+  expect((await told()).events).not.toContainEqual(expect.objectContaining({ id: 'b' }));
+  expect(await say(room)).toMatchObject(missedIn(room, '1'));
+});
+
+test.each([
+  ['her removal', affiliate('romeo', 'none')],
+  ['her ban', affiliate('romeo', 'outcast')],
+  ['its destruction', `<iq id="d" type="set" to="${room}"><query xmlns="${NS.mucOwner}"><destroy/></query></iq>`],
+])("a group leaves a member's stored count with %s", async (_, request) => {
+  const { venue, say, restart } = await open();
+  await say(room);
+  await venue.send('juliet', request);
+  await restart();
+  expect((await say(ROMEO)).counts).toEqual(['1']);
+});

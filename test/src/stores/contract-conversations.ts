@@ -168,4 +168,38 @@ export function conversationContract(perform: NodeStore['perform']): void {
     expect(await perform({ op: 'account.read', account })).toMatchObject({ offline: 2, exempt: 1 });
     expect(await keep()).toBe('full');
   });
+
+  const store = (xml: string, more = {}) => perform({ op: 'offline.append', account, at: 1, xml, limit: 9, ...more });
+  const stored = async () =>
+    (await perform({ op: 'offline.read', account, after: 0, maxBytes: 999 })).messages.map(({ xml }) => xml);
+
+  test('offline: what rooms have sent is set aside under a limit of its own', async () => {
+    await create(perform);
+    const aside = { had: ['page'], at: 1, since: 0, limit: 2 };
+    for (const xml of ['a', 'b', 'c']) await store(xml);
+    for (const xml of ['1', '2', '3']) await store(xml, { room });
+    await perform({ op: 'offline.remove', account, upTo: Number.MAX_SAFE_INTEGER, aside });
+    await store('4', { room, aside });
+    expect(await stored()).toEqual(['b', 'c', '3', '4']);
+  });
+
+  test('offline: messages are found by room, account and text, and replaced unless the archive has them', async () => {
+    await Promise.all([create(perform), create(perform, romeo)]);
+    await Promise.all([
+      store('x own'),
+      store('other'),
+      store('x event', { room }),
+      store('x', { room, account: romeo }),
+    ]);
+    for (const offline of [{ limit: 9 }, { limit: 9, room }])
+      await perform({ op: 'archive.append', entries: [{ owner: account, peer: room, at: 1, xml: 'x', offline }] });
+    const search = { op: 'offline.find', part: 'x' } as const;
+    expect(await perform({ ...search, room })).toHaveLength(3);
+    const keys = [...(await perform({ ...search, account })), ...(await perform({ ...search, account, room }))];
+    const replacing = [...keys, { account, sequence: 0 }].map((key) =>
+      perform({ op: 'offline.replace', ...key, xml: '-' }),
+    );
+    expect(await Promise.all(replacing)).toEqual([true, true, false, false]);
+    expect(await stored()).toEqual(['-', 'other', '-', 'x', 'x']);
+  });
 }

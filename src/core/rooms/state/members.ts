@@ -5,7 +5,7 @@ import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
 import { comparableNickname } from '../../stanzas/precis.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { rights } from './access.ts';
-import { isAdministrator } from './affiliations.ts';
+import { isAbove, isAdministrator } from './affiliations.ts';
 import { advanceOccupant } from './occupants.ts';
 import type { Word } from './presence.ts';
 import { addressesOf, affiliationOf, roleOf } from './room.ts';
@@ -39,6 +39,7 @@ export function changeAffiliation(room: Room, user: BareJid, to: Affiliated, wor
   const before = room.affiliations.get(user)?.affiliation ?? 'none';
   const wasShown = concerned.some(({ occupant }) => occupant.user === user && occupant.isShown);
   record(room, user, to);
+  if (isAbove(before, 'none') && !isAbove(to.affiliation, 'none')) (room.formerMembers ??= new Set()).add(user);
   const presence = concerned.flatMap(({ occupant, from }) => {
     const now = affiliationOf(room, occupant.user);
     return now === from ? [] : advanceOccupant(room, occupant, { type: 'affiliation.changed', from, to: now, moderated, membersOnly }, word);

@@ -24,6 +24,7 @@ import { Recent } from '../../recent.ts';
 import type { Sizes } from '../../sizes.ts';
 import type { StanzaError } from '../../stanzas/error.ts';
 import type { RemovalTimes } from '../../accounts/predecessors.ts';
+import type { RoomErasure } from '../../kernel/shard-request.ts';
 import type { Task } from '../../store/task.ts';
 
 /** Something to be sent: one stanza, to one or to many. */
@@ -119,6 +120,8 @@ export interface Surroundings {
   /** Why these users can't get an affiliation now; undefined if they can. */
   grantRefusal?(users: readonly BareJid[]): StanzaError | undefined;
   removalsOf?(user: BareJid): Task<RemovalTimes>;
+  /** Erases a message from what accounts keep of a room. */
+  erased?(room: Room, erasure: RoomErasure): Task;
   /** Reports what a user has done to a room as an administrator of the server. */
   audit?(actor: Jid, change: AuditedChange): void;
   /** Reports joins and leaves to the application. */
@@ -161,6 +164,8 @@ export class Room {
   unkept: 'write' | 'remove' | undefined;
   /** Whose affiliations have changed since the last write; undefined while it is unknown which the store has. */
   changedUsers: Set<BareJid> | undefined;
+  /** The users whose memberships have ended, and whose accounts have yet to be told. */
+  formerMembers: Set<BareJid> | undefined;
   /** Set when an owner has destroyed it. */
   destruction: (Destruction & { readonly by: BareJid }) | undefined;
   /** How many stanzas have got an identifier (XEP-0359). */

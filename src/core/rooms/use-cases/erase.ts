@@ -2,13 +2,15 @@
  *  repeat the text, so they go with it. Spec: XEP-0424 §4, §5, XEP-0425 §4. Not here: who may ask for that
  *  (retraction.ts). @module */
 import { parse, type Element } from 'ltx';
-import { namesOf, tombstoneOf } from '../../messages/meaning.ts';
+import { meaningOf, namesOf, tombstoneOf } from '../../messages/meaning.ts';
+import { keptId } from '../../missed/unread.ts';
 import { childIn, ownText } from '../../stanzas/stanza.ts';
 import type { ArchiveQuery } from '../../store/archive-operations.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
+import { isUnarchivedId, stanzaIdElement } from '../state/identifiers.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import type { Occupant, Room } from '../state/room.ts';
 import { isSubjectChange } from '../state/subject.ts';
@@ -28,6 +30,8 @@ interface Kept {
   readonly message: Element;
 }
 
+type Version = Pick<Kept, 'id'> & Partial<Kept>;
+
 interface Archived extends Kept {
   readonly author: BareJid | undefined;
   readonly at: number;
@@ -46,6 +50,9 @@ export function* erase(room: Room, named: string, tombstone: readonly Element[],
     ...versionsOf(id, yield* archivedAround(room, id, author !== undefined)),
   ];
   const versions = new Map(found.filter((each) => isPermitted(each.author)).map((each) => [each.id, each]));
+  // An unarchived message may have left the history while its events wait. Its author is unknown then.
+  const isForgotten = versions.size === 0 && author === undefined && isUnarchivedId(id);
+  yield* eraseInAccounts(room, isForgotten ? [{ id }] : [...versions.values()], tombstone);
   for (const each of versions.values()) {
     yield* replaceInArchive(room, each, tombstone);
     room.history.forget(each.id);
@@ -69,9 +76,24 @@ export function* eraseEach(room: Room, ids: readonly string[], tombstone: readon
   for (const id of ids) {
     const number = yield* numberOf(room, id);
     const [kept] = number === undefined ? [] : yield* read(room, { ids: [number], isLast: false });
+    if (kept !== undefined) yield* eraseInAccounts(room, [kept], tombstone);
     if (kept !== undefined) yield* replaceInArchive(room, kept, tombstone);
     room.history.forget(issuedIdOf(room, id));
   }
+}
+
+/** This goes before the archive, which tells a repeated request whether anything is left to do. */
+function* eraseInAccounts(room: Room, versions: readonly Version[], tombstone: readonly Element[]): Task {
+  if (versions.length === 0) return;
+  const { jid, archiveIds, surroundings } = room;
+  const stanzaIds = versions.map(({ id }) => serialize(stanzaIdElement(jid.bare, id)));
+  const unread = versions.flatMap(({ id, message }) =>
+    message && meaningOf(message).kind === 'message'
+      ? { id: keptId(message.attrs.id), number: archiveIds.numberOf(id) }
+      : [],
+  );
+  const marks = tombstone.map((mark) => serialize(mark));
+  yield* surroundings.erased?.(room, { room: jid.bare, stanzaIds, marks, unread }) ?? [];
 }
 
 /** An id as this room's archive issues it. In the replay of a trace, a request has only the number of the id. */

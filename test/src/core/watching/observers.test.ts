@@ -45,6 +45,7 @@ test('observers: while nobody watches nothing is set that the core would have to
   const watched: Watched = {
     onTransition: undefined, onDecision: undefined, onFate: undefined,
     onFollowUp: undefined, onRefusal: undefined, onRemoval: undefined, onAudit: undefined, onLinkFailure: undefined,
+    onConversationLimit: undefined,
     onMessage: undefined, onCallResult: undefined, onLogin: undefined, onEvent: undefined,
   };
   const observe = observing(watched);

@@ -7,6 +7,7 @@ import { conversationRows } from '../../../../src/stores/postgres/schema-convers
 import { migrations } from '../../../../src/stores/postgres/schema.ts';
 import { expectSameLists } from '../../../system/backend/rows.ts';
 import { create, juliet as account, withAllOperations } from '../fixtures.ts';
+import { earlierMessages, invitationKeys, invitationSearch } from '../offline-migration.ts';
 import { earlierRooms, largeRoom, writeRooms } from '../room-migration.ts';
 import { start } from '../sqlite/kill.ts';
 import { withPostgres } from './suite.ts';
@@ -39,6 +40,13 @@ withPostgres('postgres, the rows of conversations', (cluster, open) => {
     const store = withAllOperations(await open({ url }));
     await create((request) => store.perform(request));
     expect(await store.perform(page)).toMatchObject({ isFirst: true });
+  });
+
+  test('the invitations of schema 13 are found by their room', async () => {
+    const url = await cluster.database('invited');
+    const tables = `SET ROLE waystate; CREATE SCHEMA waystate; ${migrations.slice(0, 13).join(';')}`;
+    await cluster.sql(`${tables}; UPDATE waystate_version SET migrations = 13; ${earlierMessages}`, 'invited');
+    expect(await withAllOperations(await open({ url })).perform(invitationSearch)).toEqual(invitationKeys);
   });
 
   test('beside a node of an earlier release, all stays where that node reads it', async () => {

@@ -5,6 +5,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { migrate, migrations } from '../../../../src/stores/sqlite/schema.ts';
 import { sqliteOperations } from '../../../../src/stores/sqlite/sqlite-operations.ts';
 import { juliet, verona } from '../fixtures.ts';
+import { earlierMessages, invitationKeys, invitationSearch } from '../offline-migration.ts';
 import { largeRoom } from '../room-migration.ts';
 
 let database: DatabaseSync;
@@ -133,4 +134,11 @@ test('schema: a newer file is refused and left as it was', () => {
   migrate(database, newer);
   expect(() => migrate(database)).toThrow(`a newer release of Waystate wrote it (schema ${newer.length}; this release supports up to ${migrations.length})`);
   expect([version(), database.isTransaction]).toEqual([newer.length, false]);
+});
+
+test('schema: the invitations in a file of schema 16 are found by their room', () => {
+  migrate(database, migrations.slice(0, 16));
+  database.exec(earlierMessages);
+  migrate(database);
+  expect(sqliteOperations(database)['offline.find'](invitationSearch)).toEqual(invitationKeys);
 });

@@ -1,14 +1,14 @@
 /** A rate-limited log entry, for warnings that others can cause as often as they like. @module */
-import type { Log } from '../../runtime/log.ts';
+import type { Log } from './log.ts';
 
 /** @returns a function that logs the sentence at most once a minute, with the total count
  *  @internal */
-export function rateLimitedWarning(log: Log, sentence: string): () => void {
+export function rateLimitedWarning(log: Log, sentence: string): (facts?: object) => void {
   let [count, next] = [0, 0];
-  return () => {
+  return (facts) => {
     count += 1;
     if (performance.now() < next) return;
     next = performance.now() + 60_000;
-    log.warn({ count }, sentence);
+    log.warn({ ...facts, count }, sentence);
   };
 }

@@ -1,0 +1,54 @@
+/** Reads and rewrites the messages that wait for an account with a text of their own. Any other refers to the archive
+ *  for its text. Not here: which are erased (chat.ts, room-events.ts). @module */
+import { parse, type Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Entry } from '../state/resources.ts';
+import { askOfflineStore, type OfflineKey, type OfflineScope } from '../store/offline-operations.ts';
+import type { OfflineMessage } from '../store/store.ts';
+import { ask, type Task } from '../store/task.ts';
+import { serialize } from '../xml/writer.ts';
+
+/** So many stored messages are in memory at a time. */
+const BATCH = 64;
+
+/** Takes a message and the time of its acceptance, and returns its new children; undefined leaves it as it is. */
+export type Visitor = (message: Element, at: number) => Element['children'] | undefined;
+
+/** Visits the messages in an account's inbox whose XML contains `part`. The copies that sessions have stay. */
+export function visitInInbox(kernel: Kernel, account: BareJid, part: string, visit: Visitor): void {
+  for (const entry of kernel.accounts.get(account)?.inbox.entries() ?? []) {
+    if (entry.isArchived || !entry.xml.includes(part)) continue;
+    const message = queuedMessageOf(entry) ?? parse(entry.xml);
+    const children = visit(message, entry.at);
+    if (children !== undefined) entry.xml = serialize(Object.assign(message, { children }));
+  }
+}
+
+/** A message that waits for its first turn is delivered from this element, and not from its entry's text. */
+function queuedMessageOf(entry: Entry): Element | undefined {
+  const held = entry.account.inbox.waiting.lastBefore(entry.senders[0] ?? '', entry.position + 1);
+  return held?.type === 'queued' && held.entry === entry ? held.message : undefined;
+}
+
+/** Visits the stored messages whose XML contains `part`, if the store can find them.
+ *  @throws StoreFailure */
+export function* visitInStore(kernel: Kernel, scope: OfflineScope, part: string, visit: Visitor): Task {
+  if (kernel.config.indexesOffline !== true) return;
+  const keys = yield* askOfflineStore({ op: 'offline.find', ...scope, part });
+  function* visitOne(key: OfflineKey): Task {
+    const stored = yield* read(key);
+    if (stored === undefined) return;
+    const message = parse(stored.xml);
+    const children = visit(message, stored.at);
+    if (children === undefined) return;
+    yield* askOfflineStore({ op: 'offline.replace', ...key, xml: serialize(Object.assign(message, { children })) });
+  }
+  for (let from = 0; from < keys.length; from += BATCH) yield* kernel.all(keys.slice(from, from + BATCH).map(visitOne));
+}
+
+/** @returns undefined if a client has received the message meanwhile */
+function* read({ account, sequence }: OfflineKey): Task<OfflineMessage | undefined> {
+  const { messages } = yield* ask({ op: 'offline.read', account, after: sequence - 1, maxBytes: 1 });
+  return messages.find((each) => each.sequence === sequence);
+}

@@ -1,0 +1,111 @@
+/** What an absent user gets, and what her application is told, when messages are erased and memberships end. With two
+ *  shards, her name and the sender's have different homes, and the rooms have both. @module */
+import { expect } from 'vitest';
+import { conversationName } from '../../../src/core/rooms/creation.ts';
+import { shardOf } from '../../../src/core/shards.ts';
+import { nameAt } from '../../src/cluster/workers/serving.ts';
+import { drain, until } from '../../src/embedded/embedded.ts';
+import { eventually, type Receiver } from '../../src/server/webhooks/receiver.ts';
+import type { Connection } from '../../support/world/connection.ts';
+import { correction, say, type backendOf } from './backend.ts';
+
+export const offline = { limit: 12 };
+export const unarchived = '<no-permanent-store xmlns="urn:xmpp:hints"/>';
+
+/** A server with that limit and with `webhooks.missed`. The token has all scopes. */
+export interface Site extends ReturnType<typeof backendOf> {
+  readonly receiver: Receiver;
+  readonly connect: () => Promise<Connection>;
+}
+
+export async function addUser({ call }: Site, name: string, shard = 1): Promise<string> {
+  const account = `${nameAt(shard, name)}@localhost`;
+  await call('accounts.add', { account, password: 'a long secret' });
+  return account;
+}
+
+export async function logIn({ connect }: Site, account: string, resource = 'app'): Promise<Connection> {
+  const client = await connect();
+  await client.logIn(account.replace(/@.*/, ''), 'a long secret', resource);
+  return client;
+}
+
+/** All that a new client with presence reads before a new message. */
+async function storedFor(site: Site, account: string, from: string): Promise<string> {
+  const client = await logIn(site, account);
+  client.send('<presence/>');
+  let read = await drain(client);
+  await site.send({ from, to: account, body: 'The end' });
+  while (!read.includes('The end')) read += await client.element();
+  client.drop();
+  return read;
+}
+
+/** An id for a conversation at the other home than hers. */
+const farId = (id: string): string =>
+  shardOf(`${conversationName(id)}@rooms.localhost`, 2) === 0 ? id : farId(`${id}x`);
+
+const create = async ({ call }: Site, id: string, ...members: readonly string[]): Promise<string> =>
+  ((await call('conversations.create', { id, members })) as unknown as { room: string }).room;
+
+export async function eraseWhatWaits(site: Site): Promise<void> {
+  const [from, other, to] = [await addUser(site, 'rude', 0), await addUser(site, 'kind'), await addUser(site, 'away')];
+  const [rude, kind] = [await logIn(site, from), await logIn(site, other)];
+  const erase = (id: string) => site.call('messages.erase', { from, to, id });
+  await say(rude, to, `<body>insult</body>${unarchived}`, 'a');
+  await say(rude, to, correction('a', 'insult') + unarchived, 'a2');
+  await say(rude, to, correction('a2', 'insult') + unarchived, 'a3');
+  await say(kind, to, `<body>same id as ${from}</body>${unarchived}`, 'a');
+  await say(rude, to, `<body>harmless</body>${unarchived}`, 'h');
+  for (const id of ['b', 'c']) {
+    await say(rude, to, '<body>insult</body>', id);
+    await say(rude, to, correction(id, 'insult') + unarchived, `${id}2`);
+  }
+  const counts = [await erase('a'), await erase('a'), await erase('b'), await erase('c2'), await erase('c')];
+  expect(counts).toEqual([3, 0, 2, 2, 0].map((erased) => ({ erased })));
+  await expect(erase('unknown')).rejects.toThrow(/^404/);
+  const read = await storedFor(site, to, other);
+  expect(read.match(/(?<=<body>)\w+/g)).toEqual(['same', 'harmless', 'The']);
+  expect(read.match(/(?<=<retract [^>]*id=")\w+/g)).toEqual(['a', 'b', 'c']);
+}
+
+export async function keepBesideInvitations(site: Site): Promise<void> {
+  const [from, to] = [await addUser(site, 'caller', 0), await addUser(site, 'busy')];
+  const invite = async (prefix: string): Promise<void> => {
+    for (let n = 0; n <= offline.limit; n += 1) await create(site, `${prefix}${n}`, to);
+  };
+  await site.send({ from, to, body: 'Call me' });
+  await invite('stored');
+  const page = await logIn(site, to, 'page');
+  await invite('live');
+  await until(page, `live${offline.limit}`);
+  await drain(page);
+  const read = await storedFor(site, to, from);
+  expect(read).toContain('Call me');
+  expect(read).toContain(`live${offline.limit}`);
+}
+
+export async function mailAgain(site: Site): Promise<void> {
+  const { call, send, receiver } = site;
+  const [from, seller] = [await addUser(site, 'buyer', 0), await addUser(site, 'seller')];
+  const order = farId('order');
+  const room = await create(site, order, from, seller);
+  async function mailed(to: string) {
+    const { id } = await send({ from, to, body: 'Hello' });
+    await eventually(() => receiver.dataOf('message.missed').map((data) => data.id)).toContain(id);
+    return { from, to, id };
+  }
+  for (const to of [seller, room])
+    for (const operation of ['messages.retract', 'messages.erase']) await call(operation, await mailed(to));
+  await Promise.all([mailed(seller), mailed(room)]);
+  await call('rooms.setMember', { room, account: seller, affiliation: 'none' });
+  await mailed(await create(site, order, from, seller));
+  await call('rooms.destroy', { room });
+  await mailed(await create(site, order, from, seller));
+
+  const [banning, gone] = [await create(site, 'banning', seller), await create(site, 'gone', seller)];
+  await call('rooms.setMember', { room: banning, account: seller, affiliation: 'outcast' });
+  await call('rooms.destroy', { room: gone });
+  const read = await storedFor(site, seller, from);
+  expect(read.match(/(?<=<message [^>]*from=")[^"]*@rooms[^"]*/g)).toEqual([room]);
+}
