@@ -3,6 +3,7 @@
  *  route. Not here: the route's generation, which the core keeps with it; who is eligible
  *  (whether.ts). @module */
 import { assign, setup } from 'xstate';
+import { hostDefaults } from './engine/delays.ts';
 import { stepOf } from './engine/step.ts';
 import type { Cite } from './engine/step.ts';
 
@@ -75,7 +76,7 @@ export const routeMachine = setup({
     isLast: ({ context }) => context.owed <= 1,
     isReplaced: ({ context }) => context.isReplaced === true,
   },
-  delays: { drainTimeout: 0 },
+  delays: hostDefaults({ drainTimeout: 5_000 }),
 }).createMachine({
   id: 'route',
   context: { owed: 0, isReplaced: false },

@@ -2,6 +2,7 @@
  *  stream or, where it is resumable, over several. Spec: RFC 6120 §7, XEP-0198 §5.
  *  Not here: the resource's presence (presence.ts), its route (route.ts), acknowledgements. @module */
 import { assign, setup } from 'xstate';
+import { hostDefaults } from './engine/delays.ts';
 import { stepOf } from './engine/step.ts';
 import type { Cite } from './engine/step.ts';
 
@@ -83,7 +84,7 @@ export const sessionMachine = setup({
     isAcknowledged: ({ context }) => context.isAcknowledged === true,
     isPastLastAck: ({ context }) => context.isAcknowledged === true && context.isSuspended !== true,
   },
-  delays: { resumptionTimeout: 0 },
+  delays: hostDefaults({ resumptionTimeout: 600_000 }),
 }).createMachine({
   id: 'session',
   context: { isAcknowledged: false, isSuspended: false },

@@ -7,6 +7,7 @@ try {
   const { run } = await import('./prove/command.ts');
   process.exitCode = (await run()) ? 0 : 1;
 } catch (error) {
-  console.error(`Nothing is proved. ${error instanceof Error ? error.message : String(error)}`);
+  const cause = (await import('../src/machine-formats/source/targets.ts')).refusalBehind(error) ?? error;
+  console.error(`Nothing is proved. ${cause instanceof Error ? cause.message : String(cause)}`);
   process.exitCode = 1;
 }

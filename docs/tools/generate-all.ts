@@ -1,9 +1,8 @@
 /** `npm run generate`: writes all committed files that follow from the machines, except the long reports. @module */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { checkMachines } from '../../src/machine-formats/source/derived.ts';
+import '../../src/build/load-machines.ts';
 import { UnsupportedMachineError } from '../../src/machine-formats/source/refusal.ts';
-import { writeMatrices } from './matrices.ts';
 
 /** Each has a process of its own, since it imports what those before it write. */
 const commands = [
@@ -14,8 +13,8 @@ const commands = [
 ];
 
 try {
-  checkMachines();
-  writeMatrices();
+  (await import('../../src/machine-formats/source/derived.ts')).checkMachines();
+  (await import('./matrices.ts')).writeMatrices();
   // The pages are written for a machine that breaks a statement too, since they help to see why.
   for (const command of commands) {
     console.log(`node ${command.join(' ')}`);

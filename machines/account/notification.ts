@@ -2,6 +2,7 @@
  *  may be detached. Spec: XEP-0357 §7, XEP-0198 §4, §5. Not here: which messages are worth a
  *  notification, and devices without a session, which are notified at once (src/core/features/push). @module */
 import { assign, setup } from 'xstate';
+import { hostDefaults } from '../engine/delays.ts';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
 
@@ -73,7 +74,7 @@ export const notificationMachine = setup({
     isUrgent: ({ event }) => event.type === 'message.sent' && event.isUrgent,
     isLast: ({ event }) => event.type === 'message.acknowledged' && event.isLast,
   },
-  delays: { pushDelay: 0, resumptionTimeout: 0 },
+  delays: hostDefaults({ pushDelay: 15_000, resumptionTimeout: { asIn: 'session' } }),
 }).createMachine({
   id: 'notification',
   context: { isOverflowed: false },

@@ -1,17 +1,19 @@
 /** One user as a pure step: her resources, and her messages from acceptance to receipt. It is the step that the core
  *  runs, on states that are JSON. Not here: that step (advance.ts), the states (saved.ts, versions.ts). @module */
 import { defaultsOf } from '../editions.ts';
+import { defaultDelay } from '../engine/delays.ts';
+import { deliveryMachine } from '../messages/delivery.ts';
 import type { ResourceObserver } from '../resource/api.ts';
 import { MAX_DELAY_MS } from '../resource/clock.ts';
+import { resourceDelays } from '../resource/timers.ts';
 import type { AccountEvent, AccountOptions, AccountSettings, AccountState, AccountStep } from './api.ts';
 import { AccountRecord } from './records.ts';
 import { save } from './saved.ts';
 import { checkOut, commit } from './versions.ts';
 
 const defaults: AccountSettings = {
-  drainTimeout: 5_000,
-  resumptionTimeout: 600_000,
-  offlineWait: 3_000,
+  ...resourceDelays,
+  offlineWait: defaultDelay(deliveryMachine, 'offlineWait'),
   pageSize: 100,
   queueLimit: 1_000,
 };

@@ -4,6 +4,7 @@
  *  states with named guards and actions; the interpreter takes those. @module */
 import type { AnyStateMachine, AnyStateNode, EventObject, StateValue } from 'xstate';
 import { ALWAYS, ComputedParams, cycleOf, flatten } from './flat.ts';
+import { guardsOf, isInlineGuard } from './guards.ts';
 import { nodesOf, surroundings } from './interpreter.ts';
 import type { Ordered, Snapshot } from './interpreter.ts';
 import type { EngineStep } from './probe.ts';
@@ -55,7 +56,7 @@ export function compile(machine: AnyStateMachine, initial: Snapshot): EngineStep
   if (initial.status === 'error' || !hasPlainImplementations(machine) || !nodes.every(isPlain)) return undefined;
   const flat = flatten(machine);
   if (machine.root.always !== undefined || cycleOf(machine, flat) !== undefined) return undefined;
-  const guards = machine.implementations.guards as Readonly<Record<string, Guard>>;
+  const guards = guardsOf(machine) as Readonly<Record<string, Guard>>;
   const actions = machine.implementations.actions as Readonly<Record<string, Action>>;
 
   const events: ReadonlySet<string> = new Set(machine.events);
@@ -150,6 +151,7 @@ function hasPlainImplementations({ implementations: { guards, actions, delays, a
 function isPlain({ config, type, initial, after, always = [], transitions, machine }: AnyStateNode): boolean {
   const { entry, exit, invoke, output } = config;
   const isNamed = (action: unknown): boolean => typeof action !== 'function';
+  const hasName = (guard: unknown): boolean => guard === undefined || typeof guard === 'string' || isInlineGuard(guard);
   return (
     type !== 'parallel'
     && type !== 'history'
@@ -158,9 +160,7 @@ function isPlain({ config, type, initial, after, always = [], transitions, machi
     // XState takes a transition at once if its delay has no value.
     && after.every(({ delay }) => typeof delay === 'number' || String(delay) in machine.implementations.delays)
     && [...transitions.keys()].every((event) => !event.includes('*') && !event.startsWith('xstate.done.'))
-    && [...transitions.values(), always]
-      .flat()
-      .every(({ guard, actions }) => (guard === undefined || typeof guard === 'string') && actions.every(isNamed))
+    && [...transitions.values(), always].flat().every(({ guard, actions }) => hasName(guard) && actions.every(isNamed))
   );
 }
 

@@ -3,6 +3,7 @@
  *  construction. The compiled step, the exported tables and the proofs all use this. Spec: DESIGN D21. @module */
 import { createMachine } from 'xstate';
 import type { AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
+import { guardsOf, inlineGuardsOf } from './guards.ts';
 import { valueOf } from './states.ts';
 import { interpret, nodesOf } from './interpreter.ts';
 import type { Ordered } from './interpreter.ts';
@@ -65,29 +66,31 @@ export function cycleOf(machine: AnyStateMachine, flat = flatten(machine)): AnyS
 
 /** The machine with guards that answer as they are told to, and actions that only say that it was their turn. */
 function shadowOf(machine: AnyStateMachine, ask: (guard: string) => boolean): AnyStateMachine {
-  const { guards, actions, delays } = machine.implementations;
+  const { actions, delays } = machine.implementations;
   const implementations = {
-    guards: Object.fromEntries(Object.keys(guards).map((guard) => [guard, () => ask(guard)])),
+    guards: Object.fromEntries(Object.keys(guardsOf(machine)).map((guard) => [guard, () => ask(guard)])),
     actions: Object.fromEntries(Object.keys(actions).map((action) => [action, () => {}])),
     delays,
   };
-  return createMachine(shadowConfig(machine.config) as never, implementations as never) as unknown as AnyStateMachine;
+  const config = shadowConfig(machine.config, inlineGuardsOf(machine));
+  return createMachine(config as never, implementations as never) as unknown as AnyStateMachine;
 }
 
 /** The configuration of a state, a transition or an action, with `always` as an event and `params` wrapped. */
-function shadowConfig(config: unknown): unknown {
-  if (Array.isArray(config)) return config.map(shadowConfig);
+function shadowConfig(config: unknown, guardNames: ReadonlyMap<unknown, string>): unknown {
+  if (Array.isArray(config)) return config.map((part) => shadowConfig(part, guardNames));
   if (typeof config !== 'object' || config === null) return config;
   const { always, ...rest } = config as Readonly<Record<string, object | undefined>>;
-  const { states, on, after, actions, params } = rest;
+  const { states, on, after, guard, actions, params } = rest;
   const each = (parts: object): object =>
-    Object.fromEntries(Object.entries(parts).map(([key, part]) => [key, shadowConfig(part)]));
+    Object.fromEntries(Object.entries(parts).map(([key, part]) => [key, shadowConfig(part, guardNames)]));
   return {
     ...rest,
     ...(states && { states: each(states) }),
     ...((on ?? always) && { on: each({ ...on, ...(always && { [ALWAYS]: always }) }) }),
     ...(after && { after: each(after) }),
-    ...(actions && { actions: shadowConfig(actions) }),
+    ...(actions && { actions: shadowConfig(actions, guardNames) }),
+    ...(guardNames.has(guard) && { guard: guardNames.get(guard) }),
     ...(typeof params === 'function' && { params: new ComputedParams(params as ComputedParams['compute']) }),
   };
 }

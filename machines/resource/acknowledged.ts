@@ -3,6 +3,7 @@
  *  order. One stream of a client has one, and so has a link to another server. Spec: XEP-0198 §4, §5. Not here: who may
  *  resume a stream (session.ts), what becomes of stanzas that were never acknowledged (core). @module */
 import { assign, setup } from 'xstate';
+import { hostDefaults } from '../engine/delays.ts';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
 
@@ -143,7 +144,7 @@ export const acknowledgedMachine = setup({
     isAwaited: ({ context }) => context.isAwaited === true,
     isAll: ({ context, event }) => 'h' in event && event.h === context.sent,
   },
-  delays: { ackDelay: 0 },
+  delays: hostDefaults({ ackDelay: 1_000 }),
 }).createMachine({
   id: 'acknowledged',
   context: { range: null, sent: 0, acked: 0, asked: 0, handled: 0, isAwaited: false },

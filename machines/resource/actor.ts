@@ -2,7 +2,7 @@
  *  no rule of its own. Not here: the children that an inspector draws (children.ts). @module */
 import { createActor } from 'xstate';
 import type { ActorLogic, ActorRef, AnyActorRef, AnyActorScope, InspectionEvent, Observer, Snapshot } from 'xstate';
-import { fixedTimers, fixedTimersIn } from './timers.ts';
+import { fixedTimers, fixedTimersIn, resourceDelays } from './timers.ts';
 import { hasTag } from '../engine/states.ts';
 import { routeMachine } from '../route.ts';
 import { sessionMachine } from '../session.ts';
@@ -48,7 +48,7 @@ export function fromResource<Event extends ResourceEvent = ResourceEvent>(
   ) => void,
   delays: Readonly<Partial<Record<ResourceTimer, number>>> = {},
 ): ActorLogic<ResourceSnapshot, Event, ResourceState | undefined> {
-  const { drainTimeout = 5_000, resumptionTimeout = 600_000 } = delays;
+  const { drainTimeout = resourceDelays.drainTimeout, resumptionTimeout = resourceDelays.resumptionTimeout } = delays;
   const delaysMs = { drainTimeout, resumptionTimeout };
   for (const [timer, ms] of Object.entries(delaysMs)) {
     if (!(ms >= 0 && ms <= MAX_DELAY_MS)) throw new RangeError(`${timer} must be 0 to ${MAX_DELAY_MS} milliseconds.`);

@@ -8,6 +8,7 @@ import { routeMachine } from '../route.ts';
 import type { ResourceState, ResourceTimer } from './api.ts';
 import { snapshotOf, steppers, visitsOf } from './saved.ts';
 import type { AnyPlainState, MachineName } from './saved.ts';
+import { fixedTimers } from './timers.ts';
 
 interface Family {
   readonly scope: AnyActorScope;
@@ -51,8 +52,10 @@ function machinesOf(state: ResourceState): readonly (readonly [id: string, Machi
   ];
 }
 
+const fixedDelays = Object.fromEntries(Array.from(fixedTimers.values(), ({ name, delayMs }) => [name, delayMs]));
+
 function startChild(family: Family, id: string, name: MachineName, state?: AnyPlainState): AnyActorRef {
-  const machine = steppers[name].machine.provide({ delays: family.delaysMs });
+  const machine = steppers[name].machine.provide({ delays: { ...fixedDelays, ...family.delaysMs } });
   const snapshot = state && machine.getPersistedSnapshot(snapshotOf(name, state));
   const child = createActor(machine, { id, parent: family.scope.self, ...(snapshot && { snapshot }) });
   actorsOf(family.children)[id] = child;

@@ -2,6 +2,7 @@
  *  Spec: RFC 6120 §8.2.3. Not here: the requests that the server answers itself, which are answered
  *  in the step that carries them out, or when the store has replied (core). @module */
 import { setup } from 'xstate';
+import { hostDefaults } from '../engine/delays.ts';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
 
@@ -23,7 +24,7 @@ export const iqMachine = setup({
     /** Nothing is awaited any more: the answer has come, or its time is up. */
     settle: () => {},
   },
-  delays: { requestTimeout: 0 },
+  delays: hostDefaults({ requestTimeout: 60_000 }),
 }).createMachine({
   id: 'iq',
   initial: 'pending',

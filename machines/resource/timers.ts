@@ -1,6 +1,6 @@
 /** The timers of session, presence and route, as their files declare them. The host sets the lengths of two. Any other
  *  has a fixed length, and is named by its event. Spec: DESIGN D5, D6, D21. @module */
-import { delaysIn, runsIn } from '../engine/delays.ts';
+import { defaultDelay, delaysIn, runsIn } from '../engine/delays.ts';
 import type { Delay } from '../engine/delays.ts';
 import { presenceMachine } from '../presence.ts';
 import { routeMachine } from '../route.ts';
@@ -32,6 +32,12 @@ export const timers = {
   drainTimeout: configured('route', 'drainTimeout'),
   resumptionTimeout: configured('session', 'resumptionTimeout'),
 } as const;
+
+/** Their lengths, in milliseconds, unless the host is given others. */
+export const resourceDelays: Readonly<Record<ResourceTimer, number>> = {
+  drainTimeout: defaultDelay(routeMachine, 'drainTimeout'),
+  resumptionTimeout: defaultDelay(sessionMachine, 'resumptionTimeout'),
+};
 
 /** All other timers, by name. */
 export const fixedTimers: ReadonlyMap<string, LifecycleTimer> = new Map(

@@ -2,6 +2,7 @@
  *  session ends. Spec: XEP-0124 §8 to §14, XEP-0206. Not here: the connection on top of it, for which it stands in for
  *  a socket (transport.ts); the order of requests and the lengths of the delays (src/runtime/bosh). @module */
 import { setup } from 'xstate';
+import { hostDefaults } from '../engine/delays.ts';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
 
@@ -35,9 +36,6 @@ export const boshExamples: readonly BoshEvent[] = [
   { type: 'terminate.received' },
   { type: 'terminate.received', keepsHeld: true },
 ];
-
-/** The milliseconds of this server unless it is configured otherwise. */
-export const boshDelays = { waitTimeout: 45_000, inactivityTimeout: 90_000 } as const;
 
 const sending = { spec: 'XEP-0124 §8' } as const;
 const acknowledging = { spec: 'XEP-0124 §9.2' } as const;
@@ -91,7 +89,8 @@ export const boshMachine = setup({
     needsAck: ({ event }) => event.type === 'output.ready' && event.needsAck,
     keepsHeld: ({ event }) => event.type === 'terminate.received' && event.keepsHeld === true,
   },
-  delays: { waitTimeout: 0, inactivityTimeout: 0, lingerTimeout: 0 },
+  // The server pings a WebSocket after `waitTimeout` too, and gives any silent peer `inactivityTimeout`.
+  delays: hostDefaults({ waitTimeout: 45_000, inactivityTimeout: 90_000, lingerTimeout: { asIn: 'transport' } }),
 }).createMachine({
   id: 'bosh',
   initial: 'open',

@@ -1,6 +1,7 @@
 /** The stream of a component, which serves a domain of its own. Spec: XEP-0114 §3. Not here: which components there are,
  *  and whether a handshake is good (core). @module */
 import { setup } from 'xstate';
+import { hostDefaults } from '../engine/delays.ts';
 import { closingStates } from './closing.ts';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
@@ -60,7 +61,7 @@ export const componentMachine = setup({
   guards: {
     isPermitted: ({ event }) => event.type === 'handshake.received' && event.permitted,
   },
-  delays: { unauthenticatedTimeout: 0, closeTimeout: 0 },
+  delays: hostDefaults({ unauthenticatedTimeout: { asIn: 'stream' }, closeTimeout: { asIn: 'stream' } }),
 }).createMachine({
   id: 'component',
   initial: 'negotiating',

@@ -3,6 +3,7 @@
  *  Not here: what waits for the link and its order, addresses (core); streams that other servers open
  *  (peer.ts). @module */
 import { setup, stateIn } from 'xstate';
+import { hostDefaults } from '../engine/delays.ts';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
 
@@ -106,7 +107,7 @@ export const linkMachine = setup({
     isExternalNext: (args) => offers('external')(args),
     isDialbackNext: (args) => offers('dialback')(args),
   },
-  delays: { linkTimeout: 0, closeTimeout: 0 },
+  delays: hostDefaults({ linkTimeout: 30_000, closeTimeout: { asIn: 'stream' } }),
 }).createMachine({
   id: 'link',
   initial: 'idle',

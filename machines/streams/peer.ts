@@ -3,6 +3,7 @@
  *  Not here: for which pairs of domains it may speak, and whether a proof is good (core); streams that this server
  *  opens (link.ts). @module */
 import { assign, setup } from 'xstate';
+import { hostDefaults } from '../engine/delays.ts';
 import { closingStates } from './closing.ts';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
@@ -99,7 +100,7 @@ export const peerMachine = setup({
     isPermitted: ({ event }) => event.type === 'auth.requested' && event.permitted,
     isLastProof: ({ context }) => context.failures + 1 >= MAX_PROOF_FAILURES,
   },
-  delays: { unauthenticatedTimeout: 0, closeTimeout: 0 },
+  delays: hostDefaults({ unauthenticatedTimeout: { asIn: 'stream' }, closeTimeout: { asIn: 'stream' } }),
 }).createMachine({
   id: 'peer',
   context: { failures: 0 },

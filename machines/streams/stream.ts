@@ -3,6 +3,7 @@
  *  Not here: the SASL mechanisms (runtime), the session and the route that a bound stream has
  *  (session.ts, route.ts), XML (core). @module */
 import { assign, setup } from 'xstate';
+import { hostDefaults } from '../engine/delays.ts';
 import { closingStates } from './closing.ts';
 import type { SaslFailureCondition, StanzaErrorCondition, StreamErrorCondition, StreamErrorContent } from '../vocabulary.ts';
 import { stepOf } from '../engine/step.ts';
@@ -178,7 +179,7 @@ export const streamMachine = setup({
     isExpelled: ({ context }) => context.owed !== null,
     isLastAttempt: ({ context }) => context.failures + 1 >= MAX_SASL_FAILURES,
   },
-  delays: { unauthenticatedTimeout: 0, closeTimeout: 0 },
+  delays: hostDefaults({ unauthenticatedTimeout: 30_000, closeTimeout: 2_000 }),
 }).createMachine({
   id: 'stream',
   context: { failures: 0, refusals: 0, owed: null },

@@ -2,6 +2,7 @@
  *  the server goes on writing to a peer that reads slowly. Spec: RFC 6120 §4.4, §4.6. Not here: the stream on top of
  *  it (stream.ts, link.ts, peer.ts, component.ts), sockets and the lengths of the delays (src/runtime). @module */
 import { assign, setup } from 'xstate';
+import { hostDefaults } from '../engine/delays.ts';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
 import type { StreamErrorCondition } from '../vocabulary.ts';
@@ -39,9 +40,6 @@ export interface TransportContext {
   /** Whether the core is told what the peer sends: not after a fault, and not once the server is leaving. */
   readonly isListening: boolean;
 }
-
-/** The milliseconds that this server gives a slow reader unless it is configured otherwise. */
-export const lingerDelays = { lingerTimeout: 60_000, stallTimeout: 20_000 } as const;
 
 const closing = { spec: 'RFC 6120 §4.4' } as const;
 const silence = { spec: 'RFC 6120 §4.6' } as const;
@@ -97,7 +95,7 @@ export const transportMachine = setup({
     noteDeaf: assign({ isListening: () => false }),
   },
   guards: { isListening: ({ context }) => context.isListening },
-  delays: { lingerTimeout: 0, stallTimeout: 0, closeTimeout: 0 },
+  delays: hostDefaults({ lingerTimeout: 60_000, stallTimeout: 20_000, closeTimeout: { asIn: 'stream' } }),
 }).createMachine({
   id: 'transport',
   context: { isListening: true },

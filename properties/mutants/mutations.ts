@@ -1,6 +1,7 @@
 /** Mutation operators: small wrong versions of a machine, made from its own definition. Each operator
  *  takes one transition, or one state, and gets it wrong in one way. Not here: which of the machines so
  *  made differ (operators.ts), and what refutes them (run.ts). @module */
+import { guardText } from '../../machines/engine/guards.ts';
 import { not } from 'xstate';
 
 /** A transition, as XState's configuration has it. */
@@ -134,9 +135,9 @@ function guards(place: Place): readonly Mutation[] {
   const { guard } = place.transition;
   if (guard === undefined) return [];
   return [
-    mutation(`remove the guard ${labelOf(guard)}`, place, ({ guard: _guard, ...rest }) => [rest]),
-    mutation(`never ${labelOf(guard)}`, place, (transition) => [{ ...transition, guard: () => false }]),
-    mutation(`negate ${labelOf(guard)}`, place, (transition) => [{ ...transition, guard: not(guard as never) }]),
+    mutation(`remove the guard ${guardText(guard)}`, place, ({ guard: _guard, ...rest }) => [rest]),
+    mutation(`never ${guardText(guard)}`, place, (transition) => [{ ...transition, guard: () => false }]),
+    mutation(`negate ${guardText(guard)}`, place, (transition) => [{ ...transition, guard: not(guard as never) }]),
   ];
 }
 

@@ -48,8 +48,9 @@ export function wrongServer(name: string): WrongServer {
   };
 }
 
-/** The functions in a definition, each with its path. */
+/** The computed parameters of the actions in a definition, each with its path. */
 function functionsIn(value: unknown, path: readonly string[] = []): readonly (readonly [unknown, string])[] {
+  if (path.at(-1) === 'guard') return [];
   if (typeof value === 'function') return [[value, path.join('/')]];
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, part]) => functionsIn(part, [...path, key]));

@@ -14,6 +14,7 @@ if (!isBuilt && !process.features.typescript) {
   console.error('Run "npm ci --ignore-scripts=false", which installs Node 24 here, or use Node 22.18 or later.');
   process.exit(1);
 }
+if (!isBuilt) await import('./load-machines.ts');
 if (!isBuilt && (command === 'serve' || command === 'inspect') && !process.argv.includes('--help')) {
   // Only the inspector needs these files. The command itself says why a machine is refused.
   await import('../machine-formats/source/derived.ts')

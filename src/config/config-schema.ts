@@ -4,6 +4,7 @@
 import { urlText } from '../stores/postgres/url.ts';
 import { printable } from '../printable.ts';
 import schema from './config.schema.json' with { type: 'json' };
+import { delayDefaults } from './delay-defaults.ts';
 
 /** The part of JSON Schema that config.schema.json uses. */
 export interface SchemaNode {
@@ -38,7 +39,14 @@ export interface SchemaNode {
 export type KeyPath = readonly (string | number)[];
 
 /** The document itself. */
-export const configSchema: SchemaNode = schema as SchemaNode;
+export const configSchema: SchemaNode = withDelays(schema as SchemaNode, []);
+
+function withDelays(node: SchemaNode, path: readonly string[]): SchemaNode {
+  const delay = delayDefaults[path.join('.')];
+  if (node.properties === undefined) return delay === undefined ? node : { ...node, default: delay };
+  const members = Object.entries(node.properties).map(([name, child]) => [name, withDelays(child, [...path, name])]);
+  return { ...node, properties: Object.fromEntries(members) };
+}
 
 const definitions: Readonly<Record<string, SchemaNode>> = schema.$defs;
 

@@ -1,5 +1,6 @@
 /** What the core is told about itself. Not here: what it offers beside chat (config-services.ts), addresses, certificates, limits of the sockets
  *  (runtime), the configuration file (cli). @module */
+import { machineDelays } from '../../machines/server/delays.ts';
 import type { Edition } from '../../machines/editions.ts';
 import type { ArchiveConfig, CallsConfig, FilesConfig, PubsubConfig, RoomsConfig } from './config-services.ts';
 import type { OfferedOperation } from './operation.ts';
@@ -296,8 +297,15 @@ export const defaultFederation: FederationConfig = { deny: [], tlsRequired: true
 /** In milliseconds. */
 export const defaultDelays: Required<Delays> = {
   slowLoginTimeout: 0,
-  unauthenticatedTimeout: 30_000, closeTimeout: 2_000, drainTimeout: 5_000, resumptionTimeout: 600_000, ackDelay: 1_000, requestTimeout: 60_000, linkTimeout: 30_000, idleTimeout: 600_000,
-  returnTimeout: 10_000, pushDelay: 15_000, pushResumptionTimeout: 259_200_000, checkInterval: 900_000,
+  unauthenticatedTimeout: machineDelays.unauthenticatedTimeout,
+  closeTimeout: machineDelays.closeTimeout,
+  drainTimeout: machineDelays.drainTimeout,
+  resumptionTimeout: machineDelays.resumptionTimeout,
+  ackDelay: machineDelays.ackDelay,
+  requestTimeout: machineDelays.requestTimeout,
+  linkTimeout: machineDelays.linkTimeout,
+  idleTimeout: 600_000,
+  returnTimeout: 10_000, pushDelay: machineDelays.pushDelay, pushResumptionTimeout: 259_200_000, checkInterval: 900_000,
 };
 
 /** The defaults of everything but the domain.
@@ -310,7 +318,7 @@ export const defaultConfig: Omit<CoreConfig, 'domain'> = {
   delays: defaultDelays,
   offlineLimit: 1_000,
   asideTime: 2_592_000_000,
-  offlineWait: 3_000,
+  offlineWait: machineDelays.offlineWait,
   rosterLimit: 5_000,
   resourceLimit: 20,
   directedLimit: 1_000,

@@ -2,6 +2,7 @@
  *  with event, guard, effects and section. Plain data. Not here: where anything stands and what it looks like
  *  (diagram/). @module */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
+import { inlineGuardsOf } from '../../machines/engine/guards.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import type { Cite } from '../../machines/engine/step.ts';
 import { historyTargetsOf } from './history.ts';
@@ -262,8 +263,8 @@ export const embeddingOf = (meta: unknown): Pick<Cite, 'isForEmbedding'> =>
   (meta as Cite | undefined)?.isForEmbedding === true ? { isForEmbedding: true } : {};
 
 /** The name of a transition's guard, if it has one. */
-export const guardOf = ({ guard }: AnyTransitionDefinition): string | undefined =>
-  guard === undefined ? undefined : nameOf(guard as Named);
+export const guardOf = ({ guard, source }: AnyTransitionDefinition): string | undefined =>
+  guard === undefined ? undefined : (inlineGuardsOf(source.machine).get(guard) ?? nameOf(guard as Named));
 
 /** The id of a transition in models and drawings. */
 export function transitionId(transition: AnyTransitionDefinition): string {

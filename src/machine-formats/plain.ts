@@ -3,6 +3,7 @@
  *  Not here: what the names stand for (source/). @module */
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
+import { guardsOf, inlineGuardsOf } from '../../machines/engine/guards.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import type { MachineExpressions } from './expression.ts';
 import { checkMachines } from './source/derived.ts';
@@ -23,7 +24,9 @@ export function expressionsOf({ name }: Pick<CatalogueEntry, 'name'>): MachineEx
  *  @example
  *  JSON.stringify(plainConfig(catalogue[0])) */
 export function plainConfig(entry: CatalogueEntry, { params } = expressionsOf(entry)): PlainConfig {
+  const guardNames = inlineGuardsOf(entry.step.machine);
   const plain = (value: unknown, path: readonly (string | number)[]): unknown => {
+    if (guardNames.has(value)) return guardNames.get(value);
     if (typeof value === 'function') return definitionOf(params, path.join('/'));
     if (Array.isArray(value)) return value.map((part, index) => plain(part, [...path, index]));
     if (typeof value !== 'object' || value === null) return value;
@@ -34,7 +37,8 @@ export function plainConfig(entry: CatalogueEntry, { params } = expressionsOf(en
 
 /** The machine of that definition, to be read and not run. */
 export function plainMachine(entry: CatalogueEntry, expressions = expressionsOf(entry)): AnyStateMachine {
-  const { implementations } = entry.step.machine;
+  const { machine } = entry.step;
+  const implementations = { ...machine.implementations, guards: guardsOf(machine) };
   const config = plainConfig(entry, expressions);
   return createMachine(config as never, implementations as never) as unknown as AnyStateMachine;
 }

@@ -1,16 +1,13 @@
 /** A machine compiled to a table: for each state and event the branches in the order in which they are tried, each with
  *  its guard, what it does in order, and the next state. It is the flattened machine (machines/engine/flat.ts), with
  *  `always` folded into the branches that lead to it. docs/reference/export.md describes the format. @module */
-import { boshDelays } from '../../machines/streams/bosh.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { delaysIn } from '../../machines/engine/delays.ts';
 import { ALWAYS, flatten } from '../../machines/engine/flat.ts';
 import type { FlatMachine } from '../../machines/engine/flat.ts';
 import { pathOf, snapshotAt, valueOf } from '../../machines/engine/states.ts';
-import { loginMachine } from '../../machines/messages/login.ts';
 import { fixedTimers } from '../../machines/resource/timers.ts';
-import { lingerDelays } from '../../machines/streams/transport.ts';
-import { defaultConfig, defaultDelays } from '../core/config.ts';
+import { machineDelays } from '../../machines/server/delays.ts';
 import { evaluate, operation, pathsOf, substitute } from './expression.ts';
 import type { Expression, MachineExpressions, Named } from './expression.ts';
 import { modelOf } from './model.ts';
@@ -137,13 +134,10 @@ function deedOf(effect: unknown): Deed {
 
 /** How long a machine's timers run, by name. */
 export function delaysOf({ step }: CatalogueEntry): Readonly<Record<string, number>> {
-  const { offlineWait = 0 } = defaultConfig;
-  const ofLogin = Object.fromEntries(delaysIn(loginMachine).map(({ name, delayMs }) => [name, delayMs]));
-  const defaults: Record<string, number> = { ...defaultDelays, offlineWait, ...ofLogin, ...lingerDelays, ...boshDelays };
   return Object.fromEntries(
     delaysIn(step.machine).map(({ name, event }) => [
       name,
-      fixedTimers.get(event.type)?.delayMs ?? definitionOf(defaults, name),
+      fixedTimers.get(event.type)?.delayMs ?? definitionOf(machineDelays, name),
     ]),
   );
 }

@@ -2,7 +2,7 @@
  *  §13.12, XEP-0205. Not here: the time a stream has to authenticate and the number of messages kept
  *  for an account, which the core counts (its configuration); the sums that apply these numbers
  *  (rate.ts, admission.ts, connection.ts). @module */
-import { lingerDelays } from '../../machines/streams/transport.ts';
+import { machineDelays } from '../../machines/server/delays.ts';
 import type { PeerKind } from '../core/input.ts';
 import type { ReaderLimits } from '../core/xml/reader.ts';
 import type { Allowance } from './rate.ts';
@@ -63,7 +63,17 @@ export interface Limits {
   readonly lingerMs?: number;
 }
 
-const defaultLingerMs = lingerDelays.lingerTimeout;
+const defaultLingerMs = machineDelays.lingerTimeout;
+const answerMs = Math.round(machineDelays.inactivityTimeout / 3);
+
+/** The limits whose defaults are delays of the machines. */
+export const timeLimits = {
+  silenceMs: machineDelays.inactivityTimeout - answerMs,
+  answerMs,
+  webSocketPingMs: machineDelays.waitTimeout,
+  closeTimeoutMs: machineDelays.closeTimeout,
+  lingerMs: defaultLingerMs,
+};
 
 /** The limits that hold where nothing else is configured.
  *  @public
@@ -87,14 +97,10 @@ export const defaultLimits: Limits = {
   bytesPerSecondOfServers: 16 * 1024 * 1024,
   burstMs: 2_000,
   maxQueuedBytes: 4 * 1024 * 1024,
-  silenceMs: 60_000,
-  answerMs: 30_000,
-  webSocketPingMs: 45_000,
   tlsHandshakeTimeoutMs: 10_000,
   connectTimeoutMs: 5_000,
   connectTotalTimeoutMs: 20_000,
-  closeTimeoutMs: 2_000,
-  lingerMs: defaultLingerMs,
+  ...timeLimits,
 };
 
 /** The default where a login may carry a token of 8 KiB, which has 11,000 bytes in base64. */

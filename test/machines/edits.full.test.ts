@@ -62,6 +62,55 @@ test('a delay without a length does not become another timer', async () => {
   );
 });
 
+test('an edited delay is the default of the server, the core, the account, the actor and the export', async () => {
+  using copy = new EditedCheckout();
+  copy.save('machines/route.ts', ['hostDefaults({ drainTimeout: 5_000', 'hostDefaults({ drainTimeout: 700']);
+  copy.write(
+    'read.ts',
+    `import { catalogue, initialAccount } from './machines/index.ts';
+    import { resourceDelays } from './machines/resource/timers.ts';
+    import { defaults } from './src/config/config-schema.ts';
+    import { defaultConfig } from './src/core/config.ts';
+    import { tableOf } from './src/machine-formats/table.ts';
+    const table = tableOf(catalogue.find(({ name }) => name === 'route'));
+    const all = [defaultConfig.delays, initialAccount().settings, resourceDelays, table.delays];
+    console.log(defaults.drainTimeoutMs, ...all.map((each) => each.drainTimeout));`,
+  );
+  expect(await copy.run('node read.ts')).toEqual({ code: 0, said: '700 700 700 700 700\n' });
+});
+
+test.each([
+  ['streams/link', "closeTimeout: { asIn: 'stream' }", 'closeTimeout: 1', 'Change it in the machine stream'],
+  ['route', "target: 'draining'", "target: 'drainig'", "no state 'drainig'"],
+  ['presence', '(event.priority ?? 0) < 0', '!(event.priority >= 0)', 'gives true, but false'],
+])('in %s, %s as %s is refused with its line', async (name, before, after, reason) => {
+  using copy = new EditedCheckout();
+  const file = `machines/${name}.ts`;
+  copy.save(file, [before, after]);
+  const line = copy.read(file).split(after)[0]!.split('\n').length;
+  for (const command of ['src/build/start.js export --format table --out out', 'properties/prove.ts'])
+    expect((await copy.run(`node ${command}`)).said).toMatch(new RegExp(`${file}:${line}: .*${reason}`));
+});
+
+test('inline guards are exported in each format, and reach the proofs', async () => {
+  using copy = new EditedCheckout();
+  for (const [least, code] of [
+    [0, 0],
+    [1, 1],
+  ]) {
+    copy.save(
+      'machines/route.ts',
+      ['{ assign,', '{ and, assign,'],
+      behind('guards: {', 'isAbove: ({ context }, { least }: { least: number }) => context.owed > least,'),
+      ["guard: 'isOwed'", `guard: and(['isOwed', { type: 'isAbove', params: { least: ${least} } }])`],
+    );
+    expect(await copy.run('node properties/prove.ts --theorem T2.c')).toMatchObject({ code });
+  }
+  const formats = ['table', 'scxml', 'json', 'mermaid', 'dot'].map((format) => `--format ${format}`).join(' ');
+  expect(await copy.run(`${waystate} export ${formats} --machine route --out out`)).toEqual(passed);
+  expect(copy.read('out/route.scxml')).toContain('and(isOwed, isAbove(least: 1))');
+});
+
 function withDelaysChildrenAndAlways(): EditedCheckout {
   const copy = new EditedCheckout();
   const leave = `target: '#presence.connected', ${meta}, actions: ['broadcastUnavailable', 'endDirected']`;
@@ -80,7 +129,7 @@ test('delays, child states and `always` work in each host, and in SCXML', async 
   const limit = `after: { sessionLimit: { target: 'ended', ${meta}, actions: draining } },`;
   copy.save(
     'machines/session.ts',
-    behind('delays: { ', 'sessionLimit: 3_600_000,'),
+    behind('hostDefaults({ ', 'sessionLimit: 3_600_000,'),
     behind('    connected: {\n', limit),
   );
   expect(await copy.run('node test/machines/edited-hosts.ts')).toEqual(passed);

@@ -28,7 +28,7 @@ type Source = Pick<SourceMutant, 'machine' | 'source'>;
 export function exportOf({ machine, source }: Source, entry = entryOf(machine)): Table {
   const own = machineFile(machine);
   const read = (name: string): string => (name === own ? source : readFileSync(join(root, name), 'utf8'));
-  return tableOf(entry, readExpressions(own, read));
+  return tableOf(entry, readExpressions(own, read, entry.step.machine));
 }
 
 /** Runs a text in place of a machine's file, beside the real machine. */

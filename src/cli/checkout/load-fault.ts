@@ -4,7 +4,7 @@ import { join, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import type { LoadFault } from '../../inspector/data/checkout.ts';
-import { UnsupportedMachineError } from '../../machine-formats/source/refusal.ts';
+import { refusalBehind } from '../../machine-formats/source/targets.ts';
 import { root } from '../../server/processes/built.ts';
 
 const withinCheckout = (text: string): string =>
@@ -15,9 +15,8 @@ const withinCheckout = (text: string): string =>
 /** Node begins the stack of a syntax error with its place. Of other errors, the outermost frame in `machines` is the
  *  statement that was loading; the inner ones are in code that all machines share. */
 export function faultOf(error: unknown): LoadFault {
-  if (error instanceof UnsupportedMachineError) {
-    return { place: error.place, message: error.message.replace(`${error.place}: `, '') };
-  }
+  const refusal = refusalBehind(error);
+  if (refusal) return { place: refusal.place, message: refusal.message.replace(`${refusal.place}: `, '') };
   const { message = String(error), stack = '' } = error instanceof Error ? error : {};
   const [text, frames] = [withinCheckout(message).trim(), withinCheckout(stack)];
   const inMachines = frames.match(/(?<![\w/])machines\/[\w/.-]+:\d+/g)?.at(-1);

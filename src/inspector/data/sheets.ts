@@ -4,7 +4,7 @@ import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xst
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { wires } from '../../../machines/wires.ts';
-import { definedIn, embeddingOf, escapeKey, pathOf, transitionId } from '../../machine-formats/model.ts';
+import { definedIn, embeddingOf, escapeKey, guardOf, pathOf, transitionId } from '../../machine-formats/model.ts';
 import { takenOf as takenIn } from '../page/shared/taken.js';
 import { wiresFrom } from './wiring.ts';
 
@@ -110,13 +110,14 @@ function tagsOf(node: AnyStateNode | undefined): string[] {
 }
 
 function transitionOf(transition: AnyTransitionDefinition): TransitionSheet {
-  const { source, eventType, target, guard, actions, meta } = transition;
+  const { source, eventType, target, actions, meta } = transition;
+  const guard = guardOf(transition);
   return {
     id: transitionId(transition),
     source: pathOf(source),
     event: eventType,
     ...(target?.[0] !== undefined && { target: pathOf(target[0]) }),
-    ...(guard !== undefined && { guard: nameOf(guard as Named) }),
+    ...(guard !== undefined && { guard }),
     // What only keeps something in the context orders nothing (machines/engine/step.ts).
     effects: (actions as readonly Named[]).map(nameOf).filter((name) => !name.startsWith('note')),
     spec: sectionsOf(meta),

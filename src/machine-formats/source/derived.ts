@@ -4,10 +4,14 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { catalogue, machineFile } from '../../../machines/catalogue.ts';
+import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import type { MachineExpressions } from '../expression.ts';
+import { differencesOf } from './agreement.ts';
 import { placeIn, readExpressions } from './machine.ts';
+import { parseSource } from './parse.ts';
 import { refuse } from './refusal.ts';
 import { violationsOf } from './supported.ts';
+import type { Violation } from './supported.ts';
 
 type ByMachine = Readonly<Record<string, MachineExpressions>>;
 
@@ -23,13 +27,10 @@ export function checkMachines(): ByMachine {
   if (checked !== undefined) return checked;
   const folder = 'src/machine-formats/source';
   const own = readdirSync(join(root, folder)).filter((name) => /^[\w-]+\.ts$/.test(name));
-  const translator = digestOf([...own, '../expression.ts'].map((name) => read(`${folder}/${name}`)));
-  const all = Object.fromEntries(catalogue.map(({ name }) => [name, cachedExpressions(machineFile(name), translator)]));
-  for (const entry of catalogue) {
-    for (const [path, reason] of violationsOf(entry, all[entry.name] as MachineExpressions))
-      refuse(placeIn(machineFile(entry.name), read, path), reason);
-  }
-  return (checked = all);
+  const translator = digestOf(
+    [...own, '../expression.ts', '../../../machines/engine/guards.ts'].map((name) => read(`${folder}/${name}`)),
+  );
+  return (checked = Object.fromEntries(catalogue.map((entry) => [entry.name, checkMachine(entry, translator)])));
 }
 
 const digestOf = (texts: readonly string[]): string => createHash('sha256').update(texts.join('\0')).digest('hex');
@@ -41,17 +42,28 @@ interface Cached {
   readonly expressions: MachineExpressions;
 }
 
-/** Parsing would delay each start of a server, so its result is kept until something that it depends on changes. */
-function cachedExpressions(file: string, translator: string): MachineExpressions {
-  const path = join(root, 'node_modules/.cache/waystate/expressions', `${digestOf([translator, read(file)])}.json`);
+function cachedAt(path: string): MachineExpressions | undefined {
   try {
     const { files, digest, expressions } = JSON.parse(readFileSync(path, 'utf8')) as Cached;
-    if (digestOf(files.map(read)) === digest) return expressions;
+    return digestOf(files.map(read)) === digest ? expressions : undefined;
   } catch {
     // An entry that is missing or half written is derived again.
+    return undefined;
   }
+}
+
+/** Parsing and comparing would delay each start of a server, so their result is kept until its sources change. */
+function checkMachine(entry: CatalogueEntry, translator: string): MachineExpressions {
+  const file = machineFile(entry.name);
+  const refuseAny = ([first]: Iterable<Violation>) => first && refuse(placeIn(file, read, first[0]), first[1]);
+  const path = join(root, 'node_modules/.cache/waystate/expressions', `${digestOf([translator, read(file)])}.json`);
+  const known = cachedAt(path);
   const texts = new Map<string, string>();
-  const expressions = readExpressions(file, (each) => texts.set(each, read(each)).get(each) as string);
+  const noting = (each: string) => texts.set(each, read(each)).get(each) as string;
+  const expressions = known ?? readExpressions(file, noting, entry.step.machine);
+  refuseAny(violationsOf(entry, expressions));
+  if (known !== undefined) return known;
+  refuseAny(differencesOf(entry, expressions, parseSource(file, read(file))));
   const cached: Cached = { files: [...texts.keys()], digest: digestOf([...texts.values()]), expressions };
   try {
     mkdirSync(dirname(path), { recursive: true });

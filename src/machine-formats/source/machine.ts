@@ -1,5 +1,7 @@
 /** The guards, updates and parameters of a machine as expressions, derived from the text of its file.
  *  Spec: DESIGN D21. Not here: the translation of a function (translate.ts). @module */
+import type { AnyStateMachine } from 'xstate';
+import { inlineGuardsOf } from '../../../machines/engine/guards.ts';
 import { operation } from '../expression.ts';
 import type { Expression, MachineExpressions, Named } from '../expression.ts';
 import { readModule } from './modules.ts';
@@ -11,7 +13,7 @@ import { expressionOf, expressionOfMember, membersOf, objectOf, scalar } from '.
 import type { Member, Members, Value } from './values.ts';
 
 /** The arguments of `setup` and of `createMachine`, for the machine that the file passes to `stepOf`. */
-function argumentsOf(file: string, read: ReadSource): { place: string; setup: Value; config: Value } {
+export function argumentsOf(file: string, read: ReadSource): { place: string; setup: Value; config: Value } {
   const { scope, constants } = readModule(file, read);
   const calls = constants.filter((node) => node.type === 'CallExpression' && dottedName(node.callee) === 'stepOf');
   const call = calls.length === 1 ? calls[0] : undefined;
@@ -24,17 +26,20 @@ function argumentsOf(file: string, read: ReadSource): { place: string; setup: Va
 }
 
 /** @param file within the checkout, such as `machines/route.ts`
+ *  @param machine the one that the file makes; it gives the names of the inline guards
  *  @throws UnsupportedMachineError; SyntaxError */
-export function readExpressions(file: string, read: ReadSource): MachineExpressions {
+export function readExpressions(file: string, read: ReadSource, machine: AnyStateMachine): MachineExpressions {
   const { place, setup, config } = argumentsOf(file, read);
   const [guards, actions] = ['guards', 'actions'].map((key) => {
     const part = membersOf(setup, place).get(key);
     return part === undefined ? new Map() : membersOf(part.value(), part.place);
   }) as [Members, Members];
+  const complete = [...guards].filter(([, { value }]) => !needsParams(value()));
+  const all = new Map([...complete, ...inlineGuardsIn(config, machine)]);
   return {
-    guards: mapMembers(guards, (guard) => guardOf(guard.value(), guards, guard.place)),
+    guards: mapMembers(all, (guard) => guardOf(guard.value(), guards, guard.place)),
     updates: mapMembers(new Map([...actions].filter(([name]) => name.startsWith('note'))), updateOf),
-    params: Object.fromEntries(paramsIn(config, [])),
+    params: Object.fromEntries(paramsIn(config)),
   };
 }
 
@@ -57,15 +62,28 @@ const mapMembers = <T>(members: Members, map: (member: Member, key: string) => T
   Object.fromEntries([...members].map(([key, member]) => [key, map(member, key)]));
 
 /** What XState takes a value for: a function is called with the context and the event. */
-function resolved(value: Value, place: string): Value {
+function resolved(value: Value, place: string, params = scalar(null)): Value {
   const args = objectOf({ context: scalar({ var: 'context' }), event: scalar({ var: 'event' }) }, place);
-  return value.kind === 'function' ? value.call([args], place) : value;
+  return value.kind === 'function' ? value.call([args, params], place) : value;
+}
+
+/** Such a guard has an expression for each of its uses, and none of its own. */
+const needsParams = (guard: Value): boolean => guard.kind === 'function' && (guard.arity ?? 0) > 1;
+
+/** @param guard a name, or `{ type, params }` */
+function namedGuardOf(guard: Value, all: Members, place: string): Expression {
+  const partOf = (key: string) => (guard.kind === 'object' ? guard.members.get(key)?.value() : undefined);
+  const [name, params] = [expressionOf(partOf('type') ?? guard, place), partOf('params')];
+  const named = all.get(name as string) ?? refuse(place, `Declare the guard ${JSON.stringify(name)} in \`setup\`.`);
+  const value = named.value();
+  if (value.kind !== 'function') return guardOf(value, all, named.place);
+  if (params === undefined && needsParams(value)) refuse(place, 'This guard needs `params`. Write `{ type, params }`.');
+  return expressionOf(resolved(value, named.place, params && resolved(params, place)), named.place);
 }
 
 function guardOf(guard: Value, all: Members, place: string): Expression {
   if (guard.kind === 'function') return expressionOf(resolved(guard, place), place);
-  const named = guard.kind === 'expression' && typeof guard.expression === 'string' && all.get(guard.expression);
-  if (named) return guardOf(named.value(), all, named.place);
+  if (guard.kind === 'expression' || guard.kind === 'object') return namedGuardOf(guard, all, place);
   const { name, args: [first] = [] } = guard.kind === 'call' ? guard : {};
   if (name === 'stateIn' && first) return { '===': [{ var: 'state' }, stateOf(first, place)] };
   if (name === 'not' && first) return operation('!', guardOf(first, all, place));
@@ -92,18 +110,34 @@ function updateOf({ value, place }: Member): Named {
   });
 }
 
-/** No transition has its parameters below these keys. */
-const withoutParams = new Set(['meta', 'description', 'context', 'tags', 'target', 'guard', 'invoke', 'entry', 'exit']);
+/** Below these keys there is no state, transition or action. */
+const leaves = new Set(['meta', 'description', 'context', 'tags', 'target', 'guard', 'invoke', 'entry', 'exit']);
 
-function* paramsIn(value: Value, path: readonly string[]): Generator<readonly [string, Named]> {
+/** Each member of a state, a transition or an action that has a key, with its path. */
+function* membersAt(wanted: string, value: Value, path: readonly string[] = []): Generator<[string[], Member]> {
   if (value.kind === 'array')
-    for (const [index, item] of value.items.entries()) yield* paramsIn(item, [...path, String(index)]);
+    for (const [index, item] of value.items.entries()) yield* membersAt(wanted, item, [...path, String(index)]);
   for (const [key, member] of value.kind === 'object' ? value.members : []) {
-    if (withoutParams.has(key) && path.at(-1) !== 'states') continue;
-    const part = member.value();
-    if (key === 'params' && part.kind === 'function') {
-      const members = membersOf(resolved(part, member.place), member.place);
-      yield [[...path, key].join('/'), mapMembers(members, (each) => expressionOfMember(each))];
-    } else yield* paramsIn(part, [...path, key]);
+    const isState = path.at(-1) === 'states';
+    if (key === wanted && !isState) yield [[...path, key], member];
+    else if (isState || !leaves.has(key)) yield* membersAt(wanted, member.value(), [...path, key]);
+  }
+}
+
+function* paramsIn(config: Value): Generator<readonly [string, Named]> {
+  for (const [path, { value, place }] of membersAt('params', config)) {
+    if (value().kind !== 'function') continue;
+    yield [path.join('/'), mapMembers(membersOf(resolved(value(), place), place), (each) => expressionOfMember(each))];
+  }
+}
+
+function* inlineGuardsIn(config: Value, machine: AnyStateMachine): Generator<readonly [string, Member]> {
+  for (const [path, member] of membersAt('guard', config)) {
+    const guard = path.reduce<unknown>(
+      (part, key) => (part as Record<string, unknown> | undefined)?.[key],
+      machine.config,
+    );
+    const name = inlineGuardsOf(machine).get(guard);
+    if (name !== undefined) yield [name, member];
   }
 }

@@ -1,17 +1,21 @@
 /** The part of XState that a machine of the catalogue may use: what the server, the proofs, the exports and the
  *  pictures all follow. Spec: DESIGN D21. Not here: the code inside guards and updates (translate.ts). @module */
-import type { AnyStateNode } from 'xstate';
+import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
-import { delaysIn } from '../../../machines/engine/delays.ts';
+import { delaysIn, writtenDelay } from '../../../machines/engine/delays.ts';
 import { cycleOf } from '../../../machines/engine/flat.ts';
+import { isInlineGuard } from '../../../machines/engine/guards.ts';
 import { nodesOf } from '../../../machines/engine/interpreter.ts';
 import { MAX_DELAY_MS } from '../../../machines/resource/clock.ts';
 import { expansions, innerEffects } from '../../../machines/resource/expansions.ts';
-import { fixedTimers } from '../../../machines/resource/timers.ts';
+import { fixedTimers, timers } from '../../../machines/resource/timers.ts';
+import { delayOwners } from '../../../machines/server/delays.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wiring } from '../../../machines/wires.ts';
 import { pathsOf } from '../expression.ts';
-import type { Expression, MachineExpressions } from '../expression.ts';
+import type { MachineExpressions } from '../expression.ts';
+import { guardOf } from '../model.ts';
+import { itemsAt, pathOfGuard, pathTo } from './transitions.ts';
 
 /** Where in the arguments of `setup` or `createMachine`, and what to write instead. */
 export type Violation = readonly [path: readonly string[], reason: string];
@@ -50,12 +54,6 @@ const remedies: Readonly<Partial<Record<string, string>>> = {
   cond: 'Write `guard`.',
   ...{ on: onParent, after: onParent, always: onParent, tags: onParent },
 };
-
-const pathTo = (names: readonly string[]): string[] => ['config', ...names.flatMap((name) => ['states', name])];
-
-/** One item or a list of them, each with its path. */
-const itemsAt = (path: readonly string[], value: unknown): (readonly [readonly string[], unknown])[] =>
-  Array.isArray(value) ? value.map((item, index) => [[...path, String(index)], item]) : value ? [[path, value]] : [];
 
 function* unknownKeys(path: readonly string[], config: Config, known: readonly string[]): Generator<Violation> {
   for (const [key, value] of Object.entries(config)) {
@@ -112,8 +110,10 @@ function* ofTransition({ step }: CatalogueEntry, path: readonly string[], transi
   const { target, guard, actions } = transition as Config;
   yield* unknownKeys(path, transition as Config, transitionKeys);
   if (Array.isArray(target)) yield [[...path, 'target'], 'A list of targets is not supported. Name one state.'];
-  if (guard !== undefined && !(typeof guard === 'string' && Object.hasOwn(guards, guard)))
-    yield [[...path, 'guard'], 'Declare the guard under `guards` in `setup`, and write only its name here.'];
+  if (guard !== undefined && !isInlineGuard(guard) && !(typeof guard === 'string' && Object.hasOwn(guards, guard)))
+    yield [[...path, 'guard'], 'Declare the guard under `guards` in `setup`, and write its name here.'];
+  if (typeof guard === 'string' && (guards[guard]?.length ?? 0) > 1 && !isInlineGuard(guards[guard]))
+    yield [[...path, 'guard'], 'This guard needs `params`. Write `{ type, params }`.'];
   for (const [at, action] of itemsAt([...path, 'actions'], actions)) {
     const { type, params } = typeof action === 'object' ? (action as Config) : { type: action, params: undefined };
     if (typeof type !== 'string' || !Object.hasOwn(declared, type))
@@ -148,11 +148,24 @@ function* ofDelays({ name: machine, step }: CatalogueEntry): Generator<Violation
     if (!lifecycles.includes(machine) && hostDelays[machine]?.includes(name) !== true) {
       const remedy = 'Let the host send an event, or time the delay there and list it in `hostDelays`.';
       yield [path, `The host of this machine has no timer for the delay ${name}. ${remedy}`];
-    } else if (fixedTimers.has(event.type) && !(Number.isInteger(delayMs) && delayMs > 0 && delayMs <= MAX_DELAY_MS)) {
+    } else if (fixedTimers.has(event.type) && (name in timers || !isLength(delayMs))) {
       const remedy = `Write 1 to ${MAX_DELAY_MS} milliseconds, here or for a new name under \`delays\` in \`setup\`.`;
       yield [path, `The delay ${name} has no length in this state. ${remedy}`];
-    }
+    } else if (!fixedTimers.has(event.type)) yield* ofDefault(step.machine, name);
   }
+}
+
+const isLength = (ms: unknown): boolean => Number.isInteger(ms) && Number(ms) > 0 && Number(ms) <= MAX_DELAY_MS;
+
+/** A length that no host would read is refused, so that no edit is ignored. */
+function* ofDefault(machine: AnyStateMachine, name: string): Generator<Violation> {
+  const [path, written] = [['setup', 'delays'], writtenDelay(machine, name)];
+  const owner = (delayOwners as Partial<Record<string, AnyStateMachine>>)[name]?.id;
+  if (owner === undefined) yield [path, `No host reads the length of ${name}. Add it to machines/server/delays.ts.`];
+  else if (owner === machine.id) {
+    if (!isLength(written)) yield [path, `Give the delay ${name} a length of 1 to ${MAX_DELAY_MS} milliseconds.`];
+  } else if (typeof written !== 'object' || written.asIn !== owner)
+    yield [path, `The server has one ${name}. Change it in the machine ${owner}, and write { asIn: '${owner}' } here.`];
 }
 
 function* ofAlways({ step }: CatalogueEntry, { guards }: MachineExpressions): Generator<Violation> {
@@ -161,7 +174,7 @@ function* ofAlways({ step }: CatalogueEntry, { guards }: MachineExpressions): Ge
   if (cycle) yield [[...pathTo(cycle.path), 'always'], `\`always\` transitions lead back to this state. ${remedy}`];
   for (const { path, always = [] } of nodesOf(step.machine.root)) {
     // An actor tries these guards again at an event that no transition takes, and a table does not.
-    const read = always.flatMap(({ guard }) => (typeof guard === 'string' ? pathsOf(guards[guard] as Expression) : []));
+    const read = always.flatMap((each) => pathsOf(guards[guardOf(each) ?? ''] ?? null));
     if (read.some((each) => each.startsWith('event.')))
       yield [
         [...pathTo(path), 'always'],
@@ -179,7 +192,7 @@ function* ofVariables(
 ): Generator<Violation> {
   const ofEvents = alphabet.flatMap((event) => Object.keys(event as object));
   const functions = [
-    ...Object.entries(guards).map(([name, guard]) => [['setup', 'guards', name], [guard]] as const),
+    ...Object.entries(guards).map(([name, guard]) => [pathOfGuard(step.machine, name), [guard]] as const),
     ...Object.entries(updates).map(([name, update]) => [['setup', 'actions', name], Object.values(update)] as const),
   ];
   for (const [path, expressions] of functions) {

@@ -108,7 +108,7 @@ const itemsOf = (nodes: readonly (t.Node | null)[], scope: Scope): Value[] =>
     return spread.kind === 'array' ? spread.items : unsupported(node, scope, 'Spread only a constant array.');
   });
 
-function objectLiteral({ properties }: t.ObjectExpression, scope: Scope): Value {
+function objectLiteral({ properties, loc }: t.ObjectExpression, scope: Scope): Value {
   const members = new Map<string, Member>();
   for (const property of properties) {
     const place = placeOf(property, scope);
@@ -122,7 +122,11 @@ function objectLiteral({ properties }: t.ObjectExpression, scope: Scope): Value 
       members.set(keyOf(property.key, property.computed, scope), { place, isPresent: true, value });
     }
   }
-  return { kind: 'object', members };
+  return {
+    kind: 'object',
+    members,
+    ...(loc && { span: { file: scope.file, first: loc.start.line, last: loc.end.line } }),
+  };
 }
 
 /** Gives the names of a pattern their parts of a value. */
@@ -160,7 +164,13 @@ function functionOf(node: t.Function, outer: Scope): Value {
       active.delete(node);
     }
   };
-  return { kind: 'function', call };
+  return { kind: 'function', call, arity: node.params.filter(({ type }) => type !== 'AssignmentPattern').length };
+}
+
+function isEventAssertion(node: t.Statement, scope: Scope): boolean {
+  if (node.type !== 'ExpressionStatement' || node.expression.type !== 'CallExpression') return false;
+  const value = translate(node.expression, scope);
+  return value.kind === 'call' && value.name === 'assertEvent';
 }
 
 /** What some statements return.
@@ -174,8 +184,10 @@ function resultOf([node, ...others]: readonly t.Statement[], scope: Scope, after
     const branch = (statement?: t.Statement | null): Value => resultOf(statement ? [statement] : [], scope, rest);
     return choice(operand(node.test, scope), branch(node.consequent), branch(node.alternate), placeOf(node, scope));
   }
+  // The comparison with the code (agreement.ts) refuses an assertion that can fail.
+  if (isEventAssertion(node, scope)) return rest();
   if (node.type !== 'VariableDeclaration' || node.kind !== 'const')
-    unsupported(node, scope, 'Use only the statements `const`, `if` and `return`.');
+    unsupported(node, scope, 'Use only the statements `const`, `if` and `return`, and `assertEvent`.');
   for (const { id, init } of node.declarations) {
     const value = translate(init as t.Node, scope);
     bind(id, () => value, scope);

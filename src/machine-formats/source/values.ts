@@ -13,14 +13,22 @@ export interface Member {
   readonly value: Lazy;
 }
 
+/** The lines of an object literal, from 1. */
+export interface Span {
+  readonly file: string;
+  readonly first: number;
+  readonly last: number;
+}
+
 export type Members = ReadonlyMap<string, Member>;
 
 export type Value =
   | { readonly kind: 'expression'; readonly expression: Expression }
   /** `isSpreadOnly`: the result of `condition && { … }`, which is no object if the condition fails. */
-  | { readonly kind: 'object'; readonly members: Members; readonly isSpreadOnly?: true }
+  | { readonly kind: 'object'; readonly members: Members; readonly isSpreadOnly?: true; readonly span?: Span }
   | { readonly kind: 'array'; readonly items: readonly Value[] }
-  | { readonly kind: 'function'; readonly call: (args: readonly Value[], place: string) => Value }
+  /** `arity`: the number of its parameters that have no default. */
+  | { readonly kind: 'function'; readonly arity?: number; call(args: readonly Value[], place: string): Value }
   /** The result of a function of XState, or of `stepOf`. */
   | { readonly kind: 'call'; readonly name: string; readonly args: readonly Value[] };
 

@@ -2,6 +2,7 @@
  *  out that machine's effects. Spec: RFC 6120 §4.4. Not here: the rules of its end (machines/streams/transport.ts),
  *  when it is read from (flow-control.ts) and written to (writer.ts), bytes and handshakes (tcp.ts, websocket.ts,
  *  ../bosh), what any of it means (src/core). @module */
+import { machineDelays } from '../../../machines/server/delays.ts';
 import type { ServerHeader } from '../../core/effect.ts';
 import type { Channel, PeerKind, StreamId } from '../../core/input.ts';
 import type { Transition } from '../../core/kernel/observer.ts';
@@ -165,7 +166,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     const { limits, driver } = this.surroundings;
     if (delay === 'lingerTimeout') return lingerOf(limits);
     // Linux reports room when a third of its buffer is free: a peer that takes longer for that would not finish.
-    if (delay === 'stallTimeout') return lingerOf(limits) / 3;
+    if (delay === 'stallTimeout') return (lingerOf(limits) * machineDelays.stallTimeout) / machineDelays.lingerTimeout;
     // The peer's time to close begins when it can have read the closing tag.
     const now = driver.turn.clock.now();
     this.#closeBy ??= Math.max(now, this.writer.output.readBy) + limits.closeTimeoutMs;

@@ -3,7 +3,7 @@
  *  heard of is asked for a sign of life, and given up when none comes. Who is not written to is not woken. Spec: RFC 6120 §4.6.1, RFC 7395 §3.8.
  *  Not here: what is asked (tcp.ts, websocket.ts, `stream.silent` of `Core.order`). @module */
 import type { Clock, Timeout } from '../clock.ts';
-import { defaultLimits } from '../limits.ts';
+import { timeLimits } from '../limits.ts';
 import type { Limits } from '../limits.ts';
 
 /** A connection, to whoever watches it. */
@@ -97,8 +97,8 @@ export interface LivenessTimes {
 
 /** The times of these limits, with a default for each that is missing. */
 export function livenessTimesOf(limits: Limits): LivenessTimes {
-  const { silenceMs = 60_000, answerMs = 30_000, webSocketPingMs: keepOpenMs = 45_000 } = { ...defaultLimits, ...limits };
-  return { silenceMs, answerMs, keepOpenMs };
+  const { silenceMs = timeLimits.silenceMs, answerMs = timeLimits.answerMs } = limits;
+  return { silenceMs, answerMs, keepOpenMs: limits.webSocketPingMs ?? timeLimits.webSocketPingMs };
 }
 
 /** Watches connections, all by one timer, which runs while there are any. */

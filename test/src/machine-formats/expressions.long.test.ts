@@ -1,5 +1,6 @@
 /** What the expressions say is what the machines' functions say. docs/reference/export.md. @module */
 import { describe, expect, test } from 'vitest';
+import { guardsOf as allGuardsOf } from '../../../machines/engine/guards.ts';
 import { pathOf } from '../../../machines/engine/states.ts';
 import { catalogue } from '../../../machines/catalogue.ts';
 import { ecmaScript, evaluate } from '../../../src/machine-formats/expression.ts';
@@ -12,15 +13,31 @@ type Guard = ((args: { context: object; event: Event }, params: undefined) => bo
   readonly check?: (state: Snapshot, args: object, guard: Guard) => boolean;
 };
 
+/** A guard with `params` counts once for each use. */
 const guardsOf = ({ step }: (typeof catalogue)[number]) =>
-  step.machine.implementations.guards as unknown as Readonly<Record<string, Guard>>;
+  Object.fromEntries(
+    Object.entries(allGuardsOf(step.machine) as Readonly<Record<string, Guard>>).filter(
+      ([, guard]) => guard.check !== undefined || guard.length < 2,
+    ),
+  );
+
+/** A guard with `assertEvent` answers only its own events. */
+function answerOf(guard: Guard, state: Snapshot, event: Event): boolean | undefined {
+  const given = { context: state.context, event };
+  try {
+    return guard.check === undefined ? guard(given, undefined) : guard.check(state, given, guard);
+  } catch (error) {
+    if ((error as Error).message.startsWith('Expected event')) return undefined;
+    throw error;
+  }
+}
 
 describe('export: expressions', () => {
   test.each(catalogue)(
     '$name: every guard and every update has an expression, and no expression is left over',
     (entry) => {
       const { guards, updates } = expressionsOf(entry);
-      expect(Object.keys(guards)).toEqual(Object.keys(guardsOf(entry)));
+      expect(Object.keys(guards).sort()).toEqual(Object.keys(guardsOf(entry)).sort());
       expect(Object.keys(updates)).toEqual(
         Object.keys(entry.step.machine.implementations.actions).filter((name) => name.startsWith('note')),
       );
@@ -31,16 +48,15 @@ describe('export: expressions', () => {
     '$name: every guard answers as its function does, in every state and to every event',
     (entry) => {
       const { guards } = expressionsOf(entry);
+      const functions = Object.entries(guardsOf(entry));
       const answers = new Map<string, Set<boolean>>();
       const differences: unknown[] = [];
       for (const state of reachedBy(entry)) {
         for (const event of eventsOf(entry)) {
-          for (const [name, guard] of Object.entries(guardsOf(entry))) {
+          for (const [name, guard] of functions) {
             const { context } = state;
-            const actual =
-              guard.check === undefined
-                ? guard({ context, event }, undefined)
-                : guard.check(state, { context, event }, guard);
+            const actual = answerOf(guard, state, event);
+            if (actual === undefined) continue;
             const here = Boolean(evaluate(guards[name] ?? null, { event, context, state: pathOf(state.value) }));
             answers.set(name, (answers.get(name) ?? new Set()).add(actual));
             if (here !== actual) differences.push({ name, event, context, actual, here });

@@ -2,14 +2,18 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as xstate from 'xstate';
-import { stepOf } from '../../../machines/engine/step.ts';
+import { compile } from '../../../machines/engine/compiled.ts';
+import { interpreted, stepOf } from '../../../machines/engine/step.ts';
 import { evaluate } from '../../../src/machine-formats/expression.ts';
+import { differencesOf } from '../../../src/machine-formats/source/agreement.ts';
+import { parseSource } from '../../../src/machine-formats/source/parse.ts';
+import { misspeltTargetIn } from '../../../src/machine-formats/source/targets.ts';
 import { placeIn, readExpressions } from '../../../src/machine-formats/source/machine.ts';
 import { violationsOf } from '../../../src/machine-formats/source/supported.ts';
 import { branchOf, tableOf } from '../../../src/machine-formats/table.ts';
 import { pathOf } from '../../../machines/engine/states.ts';
 
-const [file, imports] = ['machines/route.ts', 'and, assign, not, or, raise, setup, stateIn'];
+const [file, imports] = ['machines/route.ts', 'and, assertEvent, assign, not, or, raise, setup, stateIn'];
 const alphabet = [-1, 0, 2].flatMap((n) => [{ type: 'go', n, is: n > 0 }, { type: 'go' }, { type: 'back', n }]);
 
 /** Each part has its own line: 2 to 5. */
@@ -21,13 +25,13 @@ const textOf = ({ top = '', guards = '', actions = '', a = '', others = '' }) =>
   initial: 'a', states: { a: { tags: 'open', ${a} }, b: { tags: 'open', on: { back: 'a' } }, ${others} } });
   const step = stepOf(machine);`;
 
-function load(parts: Parameters<typeof textOf>[0], name = 'route') {
+function load(parts: Parameters<typeof textOf>[0], name = 'route', types = '') {
   const text = textOf(parts);
-  const expressions = readExpressions(file, () => text);
   const step = new Function(`{ ${imports} }`, 'stepOf', `${text.replace(/.*/, '')} return step;`)(xstate, stepOf);
+  const expressions = readExpressions(file, () => text, step.machine);
   const entry = { name, about: '', spec: '', step, alphabet };
-  for (const [path, reason] of violationsOf(entry, expressions))
-    throw new Error(`${placeIn(file, () => text, path)}: ${reason}`);
+  for (const found of [violationsOf(entry, expressions), differencesOf(entry, expressions, parseSource(file, types))])
+    for (const [path, reason] of found) throw new Error(`${placeIn(file, () => text, path)}: ${reason}`);
   return { entry, expressions };
 }
 
@@ -50,7 +54,8 @@ test.each([
 });
 
 test('a file with a byte order mark and the line ends of Windows gives the same expressions and lines', () => {
-  const read = (guards: string) => readExpressions(file, () => `\ufeff${textOf({ guards }).replaceAll('\n', '\r\n')}`);
+  const read = (guards: string) =>
+    readExpressions(file, () => `\ufeff${textOf({ guards }).replaceAll('\n', '\r\n')}`, xstate.createMachine({}));
   expect(read('g: ({ context }) => context.x').guards).toEqual({ g: { var: 'context.x' } });
   expect(() => read('g: () => Date.now()')).toThrow(`${file}:3: \`Date\``);
 });
@@ -88,6 +93,53 @@ test('with nested states and chains of `always`, the step and the table do what 
   expect([...reached]).toEqual(expect.arrayContaining(['c.d 0', 'b 1', 'b 2']));
 });
 
+test.each([
+  ["and(['isSet', not('isGo')])", 'and(isSet, not(isGo))'],
+  ["or([stateIn('b'), 'isSet', ({ event }) => event.is])", "or(stateIn('b'), isSet, …) in a"],
+  ["{ type: 'isAbove', params: { least: 1 } }", 'isAbove(least: 1)'],
+  ["not({ type: 'isAbove', params: ({ context }) => ({ least: context.x }) })", 'not(isAbove(…))'],
+  ["{ type: 'isAbove', params: ({ context }) => ({ least: context.x }) }", 'isAbove(…) #2'],
+])('the inline guard %s is compiled and exported as %s, and answers as in XState', (guard, name) => {
+  const { entry, expressions } = load({
+    guards: `isSet: ({ context }) => context.x > 0, isAbove: ({ event }, { least }) => (event.n ?? 0) > least,
+      isGo: ({ event }) => { assertEvent(event, 'go'); return event.is === true; }`,
+    a: `on: { back: { guard: { type: 'isAbove', params: () => ({ least: -5 }) } },
+      go: { target: 'b', guard: ${guard} } }`,
+  });
+  const { machine, initial } = entry.step;
+  const [table, compiled] = [tableOf(entry, expressions), compile(machine, initial)!];
+  expect(table.cells['a']?.['go']?.[0]?.guard).toBe(name);
+  const cases = alphabet.flatMap((event) => [-1, 0, 2].map((x) => ({ event, context: { x }, state: 'a' })));
+  const targetsBy = (step: typeof compiled) =>
+    cases.map(({ event, context }) => step({ ...initial, context }, event).state.value);
+  const targets = targetsBy(interpreted(machine) as typeof compiled);
+  expect([targetsBy(compiled), cases.map((each) => branchOf(table, each)?.next ?? 'a')]).toEqual([targets, targets]);
+  expect(new Set(targets).size).toBe(2);
+});
+
+test('a guard may compare a field that its type requires, or that an earlier guard has found', () => {
+  const guards = 'g: ({ event }) => event.n >= 0, lacks: ({ event }) => event.n === undefined';
+  const parts = { guards, a: "on: { back: { guard: 'g' } }" };
+  const typeWith = (field: string) => `type Event = { type: 'back'; ${field} } | { type: 'go'; n: number };`;
+  expect(() => load(parts, 'route', typeWith('n: number'))).not.toThrow();
+  expect(() => load({ guards, a: "on: { back: [{ guard: 'lacks' }, { guard: 'g' }] }" })).not.toThrow();
+  for (const field of ['n?: number', 'n: number | undefined'])
+    expect(() => load(parts, 'route', typeWith(field))).toThrow(
+      /:3: For the event { type: 'back' } .* false, but true/,
+    );
+});
+
+test.each([
+  "on: { go: [{ target: 'b' }, {\ntarget: 'c' }] }",
+  "on: { back: '#route.b',\ngo: '#route.c' }",
+  "after: {\n1: '.b' }",
+  "always: {\ntarget: '#rout.b' }",
+  "states: { d: {} },\ninitial: 'b'",
+])('the misspelt target in %j gets its line', (a) => {
+  expect(misspeltTargetIn(file, () => textOf({ a }))?.place).toBe(`${file}:6`);
+  expect(misspeltTargetIn(file, () => textOf({}))).toBeUndefined();
+});
+
 describe('what is refused, with its line', () => {
   test.each([
     [{ top: 'const most = { n: 1 }; most.n = 2;' }, 2, 'only declarations'],
@@ -110,6 +162,12 @@ describe('what is refused, with its line', () => {
     [{ a: "exit: 'closeRoute'" }, 5, 'each transition out of'],
     [{ others: "c: { invoke: { src: 'load' } }" }, 5, 'as an event'],
     [{ a: "type: 'parallel', states: { c: {} }" }, 5, 'parallel'],
+    [{ guards: 'g: (_, { n }) => n > 0', a: "on: { go: { guard: 'g' } }" }, 5, 'needs `params`'],
+    [{ a: "on: { go: { guard: not('unknown') } }" }, 5, 'Declare the guard'],
+    [{ a: 'on: { go: { guard: not(({ context, event }) => context.x > 90 && event.n < 1) } }' }, 5, 'but false'],
+    [{ guards: "g: ({ event }) => { assertEvent(event, 'back'); }", a: "on: { go: { guard: 'g' } }" }, 3, 'throws'],
+    [{ actions: 'noteX: assign({ x: ({ event }) => event.n + 1 })', a: "on: { go: { actions: 'noteX' } }" }, 4, 'NaN'],
+    [{ a: "on: { go: { actions: { type: 'closeRoute', params: ({ event }) => ({ n: -event.n }) } } }" }, 5, 'NaN'],
     [{ a: 'after: 3000' }, 5, '{ 3000: { target } }'],
     [{ others: 'c: {}' }, 5, 'Give it `tags` from: open'],
     [{ a: "on: { '*': 'b' }" }, 5, 'Name each event'],

@@ -139,7 +139,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     const faults = [
       [ROUTE, [initial, "initial: 'open' oops,"], lineOf(ROUTE, initial), "Expected ','"],
       [ROUTE, [imported, "from './stop.ts'"], lineOf(ROUTE, imported), "Cannot find module 'machines/stop.ts'"],
-      [ROUTE, ["target: 'draining'", "target: 'nowhere'"], lineOf(ROUTE, '.createMachine('), 'nowhere'],
+      [ROUTE, ["target: 'draining'", "target: 'nowhere'"], lineOf(ROUTE, "target: 'draining'"), 'nowhere'],
       [ROUTE, [state, `${state} entry: () => {},`], lineOf(ROUTE, state), 'setup'],
       [WIRES, ['  visit,', '  visits,'], lineOf(WIRES, '  visit,'), 'visits is not defined'],
     ] as const;
