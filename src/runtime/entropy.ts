@@ -7,14 +7,21 @@ import { randomFillSync } from 'node:crypto';
 const pool = Buffer.alloc(4_096);
 let used = pool.length;
 
-/** Gives bytes that nobody else gets.
- *  @param count at most 4096 */
-export function freshBytes(count: number): Uint8Array {
+/** Reads the next bytes of the pool, and wipes them. */
+function draw<T>(count: number, read: (start: number, end: number) => T): T {
   if (used + count > pool.length) {
     randomFillSync(pool);
     used = 0;
   }
-  const bytes = new Uint8Array(pool.subarray(used, used + count));
+  const drawn = read(used, used + count);
   pool.fill(0, used, (used += count));
-  return bytes;
+  return drawn;
 }
+
+/** Gives bytes that nobody else gets.
+ *  @param count at most 4096 */
+export const freshBytes = (count: number): Uint8Array =>
+  draw(count, (start, end) => new Uint8Array(pool.subarray(start, end)));
+
+/** The same as base64url, without a copy of the bytes. */
+export const freshText = (count: number): string => draw(count, (start, end) => pool.toString('base64url', start, end));

@@ -27,14 +27,16 @@ const tagEnd = 0x3e;
 const whiteSpace: ReadonlySet<number> = new Set([0x20, 0x09, 0x0d, 0x0a]);
 
 export class TcpConnection extends Connection {
+  override readonly address: string;
   readonly #tcp: TcpSurroundings;
   #socket: Socket;
   #reader: StreamReader;
   /** A TLS handshake was asked for: nothing that comes before it counts (RFC 6120 §5.4.3.3). */
   #securing = false;
 
-  private constructor(surroundings: TcpSurroundings, socket: Socket, security: Security) {
+  private constructor(surroundings: TcpSurroundings, socket: Socket, security: Security, address?: string) {
     super(surroundings, tcpFraming(surroundings.peer), security);
+    this.address = plainAddress(address ?? socket.remoteAddress ?? '');
     this.#tcp = surroundings;
     this.#socket = socket;
     this.#reader = new StreamReader(this.regime.reader);
@@ -47,9 +49,9 @@ export class TcpConnection extends Connection {
   }
 
   /** Takes in a socket after its handshake, where TLS begins at once (XEP-0368). */
-  static secure(surroundings: TcpSurroundings, { socket, security }: Secured, asked?: StreamId): void {
+  static secure(surroundings: TcpSurroundings, { socket, security, address }: Secured, asked?: StreamId): void {
     // What is gone by now tells nobody any more.
-    if (!socket.destroyed) new TcpConnection(surroundings, socket, security).#begin(asked);
+    if (!socket.destroyed) new TcpConnection(surroundings, socket, security, address).#begin(asked);
   }
 
   #begin(asked: StreamId | undefined): void {
@@ -148,10 +150,6 @@ export class TcpConnection extends Connection {
 
   get carrier(): Carrier {
     return { transport: 'tcp', tls: tlsVersionOf(this.#socket) };
-  }
-
-  override get address(): string {
-    return plainAddress(this.#socket.remoteAddress ?? '');
   }
 
   override get isDestroyed(): boolean {

@@ -16,7 +16,7 @@ import { tell } from '../../core/traces/recording.ts';
 import type { Authenticator } from '../authenticator.ts';
 import { systemClock } from '../clock.ts';
 import type { Clock } from '../clock.ts';
-import { freshBytes } from '../entropy.ts';
+import { freshText } from '../entropy.ts';
 import type { Log } from '../log.ts';
 import { LoginGuard } from '../logins/guard.ts';
 import type { LoginProtection } from '../logins/guard.ts';
@@ -181,7 +181,8 @@ class CoreDriver implements StartableDriver {
 
   #fresh(): string {
     // What is more than the core must have makes the secret of a session that can be resumed (XEP-0198 §5).
-    return Buffer.from(this.#options.entropy?.(24) ?? freshBytes(48)).toString('base64url');
+    const given = this.#options.entropy?.(24);
+    return given === undefined ? freshText(48) : Buffer.from(given).toString('base64url');
   }
 
   feed(input: Input | AnyOrder): void {

@@ -327,7 +327,7 @@ class Ports implements Listeners {
     const secured = peer === 'client' ? securedForClients : securedForServers;
     const plain = peer === 'client' ? plainSecurity(policy, identity.isThere) : peerSecurity(policy, false, identity.isThere);
     const secure = identity.isThere ? secured(means) : undefined;
-    return { ...surroundings, plain, secure: secure && (this.#receiver?.keepingAddress(secure) ?? secure) };
+    return { ...surroundings, plain, secure };
   }
 
   /** Counts a socket in until it closes, unless it can't be let in. */

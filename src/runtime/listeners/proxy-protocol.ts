@@ -7,7 +7,6 @@ import { plainAddress } from '../address.ts';
 import type { Clock } from '../clock.ts';
 import type { Limits } from '../limits.ts';
 import type { Log } from '../log.ts';
-import type { Secure } from '../tls/securing.ts';
 import { TrustedProxies } from './proxies.ts';
 import { lacksProxyHeader, parseProxyHeader, type ProxyHeader } from './proxy-header.ts';
 
@@ -52,15 +51,6 @@ export class ProxyProtocolReceiver {
     server.prependListener('secureConnection', (socket: TLSSocket & { readonly _parent: Socket }) =>
       setAddress(socket, socket._parent.remoteAddress),
     );
-  }
-
-  /** A handshake whose TLS socket has the client's address, too. */
-  keepingAddress(secure: Secure): Secure {
-    return async (plain, protocol) => {
-      const secured = await secure(plain, protocol);
-      setAddress(secured.socket, plain.remoteAddress);
-      return secured;
-    };
   }
 
   /** Closes the connections whose header is not complete. */

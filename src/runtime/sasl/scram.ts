@@ -10,7 +10,7 @@ import type { ScramFamily } from './credentials.ts';
 import { protection } from './downgrade.ts';
 import { clientFirst, failure } from './exchange.ts';
 import type { Failure, Step, Turn } from './exchange.ts';
-import { H, HMAC } from './hash.ts';
+import { H, storedHMAC } from './hash.ts';
 import { accountOf, mayActAs } from './identity.ts';
 import { readClientFinal, readClientFirst } from './message.ts';
 import type { ClientFirst } from './message.ts';
@@ -104,11 +104,11 @@ function conclude(challenged: Challenged): Step {
     }
     const { account, family, verifier: { keys, genuine } } = challenged;
     const authMessage = `${challenged.authMessage},${final.withoutProof}`;
-    const clientSignature = HMAC(hashOf[family], Buffer.from(keys.storedKey, 'base64'), authMessage);
+    const clientSignature = storedHMAC(hashOf[family], keys.storedKey, authMessage);
     const clientKey = xor(clientSignature, final.proof);
     const proven = timingSafeEqual(H(hashOf[family], clientKey), Buffer.from(keys.storedKey, 'base64'));
     if (!proven || !genuine || final.proof.length !== clientSignature.length) return failure('not-authorized');
-    const serverSignature = HMAC(hashOf[family], Buffer.from(keys.serverKey, 'base64'), authMessage);
+    const serverSignature = storedHMAC(hashOf[family], keys.serverKey, authMessage);
     return { type: 'success', account, message: `v=${encodeBase64(serverSignature)}` };
   };
 }

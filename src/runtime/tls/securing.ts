@@ -16,6 +16,8 @@ import type { CertificateFault } from '../../core/input.ts';
 export interface Secured {
   readonly socket: TLSSocket;
   readonly security: Security;
+  /** That of an accepted socket before the handshake. The TLS socket would ask the kernel again, and name a proxy. */
+  readonly address?: string | undefined;
 }
 
 /** Turns a socket into a secure one.
@@ -35,8 +37,10 @@ export function securedForClients({ policy, identity, timeoutMs }: Means): Secur
     // The one that this handshake begins with: there may be another when it is over.
     const { certificate } = identity;
     const socket = await handshake(plain, { identity, timeoutMs, ...(protocol !== undefined && { protocol }) });
-    if (isLoopback(plain.remoteAddress ?? '')) answerLater(socket);
-    return { socket, security: tlsSecurity(policy, channelBindings(socket, certificate), toleratedBindings(socket)) };
+    const address = plain.remoteAddress;
+    if (isLoopback(address ?? '')) answerLater(socket);
+    const security = tlsSecurity(policy, channelBindings(socket, certificate), toleratedBindings(socket));
+    return { socket, security, address };
   };
 }
 
@@ -55,7 +59,8 @@ export function securedForServers({ policy, identity, timeoutMs }: Means): Secur
     const socket = await handshake(plain, { identity, timeoutMs, peer: 'server', ...(protocol !== undefined && { protocol }) });
     const chain = chainOf(socket);
     const { isTrusted } = await import('./certificate-path.ts');
-    return { socket, security: await certified(policy, isTrusted(chain, identity.authorities, new Date()) ? chain[0] : undefined) };
+    const security = await certified(policy, isTrusted(chain, identity.authorities, new Date()) ? chain[0] : undefined);
+    return { socket, security, address: plain.remoteAddress };
   };
 }
 
