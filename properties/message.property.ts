@@ -1,4 +1,5 @@
 /** What holds of messages: T1, T3 and T4 of THEOREMS. @module */
+import type { Element } from 'ltx';
 import { Ledger } from '../src/judges/ledger.ts';
 import { OrderJudge } from '../src/judges/order.ts';
 import { bareOf } from '../src/judges/presence.ts';
@@ -95,16 +96,34 @@ function toConnected({ sessions }: Run, history: History): readonly { readonly i
   });
 }
 
+type Session = Run['sessions'][number];
+
+/** Whether a session reads, with a delay stamp and behind its presence, what another of its user has had. It has passed
+ *  that message over while it had no presence, so it may have newer ones (DESIGN D19). */
+function isKeptForPresence({ sessions }: Run, session: Session, message: Element): boolean {
+  if (message.getChild('delay') === undefined) return false;
+  const stanzasOf = ({ heard }: Session): Element[] => heard.filter((item) => item !== 'closed');
+  const own = stanzasOf(session);
+  const isEcho = ({ name, attrs }: Element): boolean =>
+    name === 'presence' && attrs.from === session.jid && attrs.type === undefined;
+  const isSame = (stanza: Element): boolean => messageIn(stanza, session.jid)?.message.attrs.id === message.attrs.id;
+  const others = sessions.filter((each) => each !== session && bareOf(each.jid) === bareOf(session.jid));
+  return own.slice(0, own.indexOf(message) + 1).some(isEcho) && others.flatMap(stanzasOf).some(isSame);
+}
+
 /** T4, with the store in play. */
 export const inOrder: Theorem = {
   name: 'what one sends to another arrives in order',
-  statement: 'What one stream sends to one account comes out of each of its streams in that order, also when some of it was stored.',
+  statement:
+    'What one stream sends to one account comes out of each of its streams in that order, also when some of it was '
+    + 'stored. Only what another client has had may follow a later presence, with a delay stamp.',
   formula: '□ ∀ i, u : in(i, s₁) before in(i, s₂) ⇒ out(s₁) before out(s₂)',
   spec: ['RFC 6120 §10.1'],
   bounds: '3 users, 2 resources each, 50 steps, a store that may be slow; no negative priorities, which say themselves that something is to come later',
   given: histories({ steps: 50, negative: false }),
   fault: (run) => {
-    for (const { jid, heard } of run.sessions) {
+    for (const session of run.sessions) {
+      const { jid, heard } = session;
       const [order, ledger] = [new OrderJudge(), new Ledger()];
       for (const [index, { by, to }] of run.messages.entries()) {
         order.sent(`${by} ${bareOf(to)}`, String(index + 1));
@@ -115,7 +134,10 @@ export const inOrder: Theorem = {
         // Who reads an archive hears what is past.
         if (message === undefined || message.how === 'archive' || message.message.attrs.type === 'error') continue;
         const { id = '' } = message.message.attrs;
-        const fault = order.read(jid, id) ?? ledger.read(jid, id);
+        const isKept = isKeptForPresence(run, session, message.message);
+        // The kept messages have an order among themselves, and one that is in time counts for both.
+        const late = order.read(jid, id);
+        const fault = (isKept ? order.read(`${jid} (kept)`, id) : late) ?? ledger.read(jid, id);
         if (fault !== undefined) return fault;
       }
     }

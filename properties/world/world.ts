@@ -37,9 +37,6 @@ const ACCOUNTS = NAMES.map((name) => `${name}@localhost` as BareJid);
 export const historyConfig: CoreConfig = {
   ...defaultConfig,
   edition: NEWEST_EDITION,
-  // With ranges, a client gets with its presence what it has passed over (DESIGN D19). The theorem of order here knows
-  // no such exception; the simulation's specification does.
-  offlineRanges: false,
   domain: 'localhost',
   secret: 'what nobody outside this run knows',
 };

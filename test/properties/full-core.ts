@@ -57,7 +57,13 @@ export function fullCore(mutation: Mutation = {}): TestedServer {
   const contents = contentsOf(['juliet', 'romeo', 'nurse'].map((name) => `${name}@localhost` as BareJid));
   contents.perform(writeRoom(offers.room, 'prince@localhost' as BareJid));
   const settings = { domain: 'localhost', secret: 'what nobody outside this run knows' };
-  const config = { ...defaultConfig, ...settings, rooms: { domain: 'rooms.localhost' }, ...mutation.config };
+  const config = {
+    ...defaultConfig,
+    edition: '0.7' as const,
+    ...settings,
+    rooms: { domain: 'rooms.localhost' },
+    ...mutation.config,
+  };
   const perform = (request: StoreRequest) => contents.perform(request);
   const deadlines = new Map<string, number>();
   let now = 0;

@@ -1,5 +1,6 @@
 /** One core of a cluster by itself, without a node. Not here: what it is asked (requests.ts, logins.ts). @module */
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { defaultConfig } from '../../../src/core/config.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
@@ -36,7 +37,8 @@ export class Home {
   constructor(store: FullStore, backlogLimit: number, shard = 0) {
     this.store = store;
     const config = { ...defaultConfig, domain: 'verona.test', archive: {}, secret: 'x'.repeat(32), backlogLimit };
-    this.#core = createCore({ ...config, home: { shards: 2, shard, epoch: 1 } }, standardFeatures);
+    const home = { shards: 2, shard, epoch: 1 };
+    this.#core = createCore({ ...config, edition: NEWEST_EDITION, home }, standardFeatures);
   }
 
   feed(told: Input | AnyOrder): void {

@@ -19,7 +19,11 @@ test('the cores of a node whose clock is an hour ahead have the time of the stor
   const note = (_: unknown, at: number): [] => (times.add(at), []);
   const member = new RunningMember(
     cluster,
-    (home) => ({ ...createCore({ domain: 'localhost', ...defaultConfig, home }, []), step: note, order: note }),
+    (home) => ({
+      ...createCore({ domain: 'localhost', ...defaultConfig, edition: '0.7', home }, []),
+      step: note,
+      order: note,
+    }),
     0,
   );
   member.feed = (input) => member.step(input, 3_600_007);
