@@ -106,8 +106,6 @@ export interface Known {
   readonly hasCarbons: boolean;
   readonly isDetached: boolean;
   readonly isStalled: boolean;
-  /** It is detached, and must acknowledge a page of stored messages before it gets anything else. */
-  readonly isAwayBetweenPages: boolean;
 }
 
 /** How a client has read a connection, at its worst. */

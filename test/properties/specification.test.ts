@@ -114,7 +114,6 @@ describe('what an account knows', () => {
     hasCarbons: false,
     isDetached: false,
     isStalled: false,
-    isAwayBetweenPages: false,
   };
   const knows = (ofPhone: Partial<Known>, ofDesk: Partial<Known> = {}): Event => ({
     type: 'known',

@@ -114,12 +114,11 @@ export class Recorder {
       let key = '';
       const open = [...(accounts.get(account)?.resources.values() ?? [])].filter(({ hasEnded }) => !hasEnded);
       const sessions = open.map((resource) => {
-        const { jid, stream, hasCarbons, isDetached, isStalled, delivery } = resource;
+        const { jid, stream, hasCarbons, isDetached, isStalled } = resource;
         const priority = resource.isAvailable ? resource.priority : undefined;
-        const isAwayBetweenPages = isDetached && delivery.hasTag('confirming');
-        key += [stream.id, priority, hasCarbons, isDetached, isStalled, isAwayBetweenPages].join();
+        key += [stream.id, priority, hasCarbons, isDetached, isStalled].join();
         const connection = connections.get(stream.id);
-        return { jid, connection, priority, hasCarbons, isDetached, isStalled, isAwayBetweenPages };
+        return { jid, connection, priority, hasCarbons, isDetached, isStalled };
       });
       if (key !== (last.get(account) ?? '')) events.push({ type: 'known', account, sessions });
       last.set(account, key);
