@@ -89,6 +89,8 @@ export interface AffiliationRecord {
   /** The member has left a members-only room on purpose, or was kicked, and has not entered it since. Or it has
    *  never entered since another user has made it a member. */
   readonly exit?: 'left' | 'kicked' | 'never-entered';
+  /** The user who has made it a member unasked, until it enters. Rooms of 0.6.0 and earlier lack this. */
+  readonly grantedBy?: BareJid;
   /** Whether a member has got the membership by registering a nick, or from such a member. Only the others can inherit
    *  the room. It may be left out for a member without a nick, and is missing in rooms of earlier releases. */
   readonly isSelfAppointed?: boolean;

@@ -18,6 +18,7 @@ import { unbounded } from '../../core/store/server-list.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { Conversation } from './archived.ts';
+import { Blocks } from './blocked.ts';
 import { readCache, writeCache, type Cache, type Summaries } from './cache.ts';
 import { entriesOf } from './entries.ts';
 import { summarize, type Summary } from './summary.ts';
@@ -153,7 +154,11 @@ async function roomsOf(server: ArchiveServer, account: BareJid, joined: readonly
   const also = [...joined, ...(await itemsOf(store, account, NS.bookmarks)).keys()];
   const found = await runTask(store, askBackendStore({ op: 'conversation.rooms', account, also }));
   const rooms = hasCapability(store, 'indexesRooms') ? found : await withOwnRecords(store, found);
-  return rooms.flatMap(({ record, first, last }) => {
+  const blocks = await Blocks.read(store, account);
+  const shown = [];
+  for (const room of rooms)
+    if (!(await blocks?.hides(room.record)) || also.includes(room.record.room)) shown.push(room);
+  return shown.flatMap(({ record, first, last }) => {
     const { name, isReadable } = roomFor(server, account, record, joined);
     return isReadable ? { address: record.room, conversation: { owner: record.room }, first, last, name } : [];
   });

@@ -11,6 +11,7 @@ import { parseBare } from '../../core/stanzas/jid.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { cutPage, type Page } from '../calls/page.ts';
+import { Blocks, unaskedIn } from './blocked.ts';
 import { emptyCache, readCache, writeCache, type Cache } from './cache.ts';
 import { concurrency, isRoom, itemsOf, rankOf, refreshed, roomFor } from './list.ts';
 import type { ArchiveServer, Listed } from './list.ts';
@@ -33,6 +34,7 @@ interface Reader {
   /** The rooms in which she has a session, and these with her bookmarks. */
   readonly joined: ReadonlySet<string>;
   readonly followed: ReadonlySet<string>;
+  readonly blocks: Blocks | undefined;
   /** At her first list: the summaries from before the rows. */
   readonly cached?: ReadonlyMap<BareJid, Summary>;
 }
@@ -69,8 +71,9 @@ export async function pageFromRows(
   { after, limit }: { readonly after: string; readonly limit: number },
 ): Promise<Page<Listed> | undefined> {
   const [{ store, log }, config] = [server, server.config()];
-  const terms = JSON.stringify([config.domain, config.rooms.domain, config.archive?.rooms, revision]);
   const known = await readerOf(server, account, joined);
+  const settings = [config.domain, config.rooms.domain, config.archive?.rooms];
+  const terms = JSON.stringify([...settings, revision, known.blocks?.version]);
   const also = [...known.followed].filter((address) => isRoom(config, address as BareJid));
   const request = { op: 'conversation.page', account, terms, also, after, limit: limit + 1 } as const;
   const page = await runTask(store, askConversationStore(request));
@@ -107,7 +110,9 @@ export async function listedFromRow(
   ]);
   const positions = await itemsOf(store, account, NS.displayed, [address]);
   const renewed = await renewAll({ ...known, cached: summariesIn(cache) }, { found, positions });
-  const rows = renewed.rows.filter(({ rank }) => rank !== null);
+  // The terms of her last whole list may have other blocks.
+  const state = found.some(({ record }) => record && unaskedIn(record, account)) && ({ state: 'stale' } as const);
+  const rows = renewed.rows.flatMap((row) => (row.rank === null ? [] : { ...row, ...state }));
   runTask(store, askConversationStore({ op: 'conversation.save', account, rows })).catch((err: unknown) =>
     log.warn({ err, account }, 'conversations are not cached'),
   );
@@ -115,8 +120,9 @@ export async function listedFromRow(
 }
 
 async function readerOf(server: ArchiveServer, account: BareJid, joined: readonly string[]): Promise<Reader> {
-  const bookmarks = await itemsOf(server.store, account, NS.bookmarks);
-  return { server, account, joined: new Set(joined), followed: new Set([...joined, ...bookmarks.keys()]) };
+  const { store } = server;
+  const [bookmarks, blocks] = await Promise.all([itemsOf(store, account, NS.bookmarks), Blocks.read(store, account)]);
+  return { server, account, blocks, joined: new Set(joined), followed: new Set([...joined, ...bookmarks.keys()]) };
 }
 
 const summariesIn = ({ chats, rooms }: Cache): ReadonlyMap<BareJid, Summary> => new Map([...chats, ...rooms]);
@@ -159,7 +165,7 @@ async function renewAll(reader: Reader, { found, positions }: Due) {
 }
 
 /** How a conversation stands to the list, whatever messages it has. */
-function standingOf(reader: Reader, facts: ConversationFacts) {
+async function standingOf(reader: Reader, facts: ConversationFacts) {
   const [{ server, account, joined, followed }, { address, record, last, position }] = [reader, facts];
   if (record === null) {
     // Under the address of a room, her own archive has invitations and private messages. They are no chat.
@@ -168,8 +174,11 @@ function standingOf(reader: Reader, facts: ConversationFacts) {
   }
   const [inside, outside] = [roomFor(server, account, record, [address]), roomFor(server, account, record, [])];
   const { name, isReadable } = joined.has(address) ? inside : outside;
+  // Her bookmark makes the row of a hidden room due.
+  const isHidden = (await reader.blocks?.hides(record)) === true;
+  if (isHidden && !followed.has(address)) return { isShown: false, state: 'current' } as const;
   const isMember = record.affiliations.some(({ jid }) => jid === account);
-  if (isMember && inside.isReadable === outside.isReadable)
+  if (isMember && !isHidden && inside.isReadable === outside.isReadable)
     return { name, isShown: isReadable, state: 'current' } as const;
   if (isMember || followed.has(address)) return { name, isShown: isReadable, state: 'stale' } as const;
   return { isShown: false, state: position === null ? 'gone' : 'current' } as const;
@@ -177,7 +186,7 @@ function standingOf(reader: Reader, facts: ConversationFacts) {
 
 async function renew(reader: Reader, facts: ConversationFacts): Promise<ConversationRow> {
   const [{ server, account, cached }, { address, record, first, last, version }] = [reader, facts];
-  const { name, isShown, state } = standingOf(reader, facts);
+  const { name, isShown, state } = await standingOf(reader, facts);
   const row = { address, version, state };
   if (!isShown || first === null || last === null) return { ...row, rank: null, summary: null, since: null };
   const conversation = record ? { owner: address } : { owner: account, with: address };

@@ -6,7 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import type { NodeRecord } from '../../core/store/node-operations.ts';
-import type { RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
+import type { AffiliationRecord, RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
 
 /** Attributes that hold an address, of a stanza (RFC 6120 §8.1), a bookmark (XEP-0048 §3) or an item of a privacy list
  *  (XEP-0016 §2.1). */
@@ -56,7 +56,7 @@ export class Addresses {
   }
 
   room({ subject, ...record }: RoomRecord): RoomRecord {
-    const affiliations = record.affiliations.map((each) => ({ ...each, jid: this.jid(each.jid) }));
+    const affiliations = record.affiliations.map((each) => this.affiliation(each));
     return {
       ...record,
       room: this.jid(record.room),
@@ -64,6 +64,11 @@ export class Addresses {
       affiliations,
       ...(subject && { subject: { ...subject, by: this.jid(subject.by) } }),
     };
+  }
+
+  affiliation(record: AffiliationRecord): AffiliationRecord {
+    const { jid, grantedBy } = record;
+    return { ...record, jid: this.jid(jid), ...(grantedBy !== undefined && { grantedBy: this.jid(grantedBy) }) };
   }
 
   listing(listing: RoomListing): RoomListing {

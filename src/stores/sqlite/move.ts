@@ -62,6 +62,7 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
     new_xml: (text: string) => addresses.xml(text),
     new_contact: json((record: RosterRecord) => addresses.contact(record)),
     new_room: json(addresses.room.bind(addresses)),
+    new_affiliation: json(addresses.affiliation.bind(addresses)),
     new_listing: json(addresses.listing.bind(addresses)),
     new_node: json(addresses.node.bind(addresses)),
     is_new: (jid: string) => Number(addresses.isNew(jid as BareJid)),
@@ -103,7 +104,7 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   change('UPDATE room SET jid = new_jid(jid), record = new_room(record), listing = new_listing(listing)');
   change(`
     UPDATE OR REPLACE room_affiliation
-    SET room = new_jid(room), jid = new_jid(jid), record = json_set(record, '$.jid', new_jid(jid))`);
+    SET room = new_jid(room), jid = new_jid(jid), record = new_affiliation(record)`);
   moveConversations(change);
   return { accounts, rooms, contacts, messages, strangers };
 }

@@ -3,21 +3,25 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { EmbeddedServerOptions } from '../../../src/index.ts';
 import { performAt } from '../../../src/server/control/control.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { ownerOf } from '../../../src/stores/sqlite/owner.ts';
 import { Served } from '../../src/cluster/workers/serving.ts';
 import { Client } from '../../src/console/client.ts';
 import { temporaryFolder, until } from '../../src/embedded/embedded.ts';
 import { eventually, Receiver } from '../../src/server/webhooks/receiver.ts';
+import { jid } from '../../src/stores/fixtures.ts';
 import { withPostgres } from '../../src/stores/postgres/suite.ts';
 import { freePorts } from '../../support/free-port.ts';
-import { eraseWhatWaits, keepBesideInvitations, mailAgain, offline, unarchived, type Site } from './absent.ts';
+import { eraseWhatWaits, hideRoomsOfBlocked, keepBesideInvitations, mailAgain } from './absent.ts';
+import { offline, unarchived, type Site } from './absent.ts';
 import { backendOf, say, scopes, upload, withBackend, withWebhooks } from './backend.ts';
 
 const everything = { name: 'all', scopes: ['admin', ...scopes] } as const;
 const juliet = 'juliet@localhost';
 const insult = { from: 'romeo', to: juliet, id: 'a' };
 
-const play = (site: Site) => Promise.all([eraseWhatWaits(site), keepBesideInvitations(site), mailAgain(site)]);
+const scenarios = [eraseWhatWaits, keepBesideInvitations, mailAgain, hideRoomsOfBlocked];
+const play = (site: Site) => Promise.all(scenarios.map((scenario) => scenario(site)));
 
 async function playEmbedded(options: EmbeddedServerOptions): Promise<void> {
   const receiver = await Receiver.open();
@@ -91,4 +95,20 @@ test('conversations beyond the limit are counted, and logged once', async () => 
   await eventually(() => server.metrics()).toMatch(/^waystate_conversations_forgotten_total 3$/m);
   const lines = log.lines.filter(({ sentence }) => sentence.includes('unread conversations'));
   expect(lines).toMatchObject([{ level: 'warn', facts: { account: juliet, limit: 1_000 } }]);
+});
+
+test.each([true, false])("a membership of 0.6.0 counts as its creator's doing (with rows: %s)", async (hasRows) => {
+  const store = hasRows ? memoryStore() : { ...memoryStore() };
+  const affiliations = [{ jid: jid(juliet), affiliation: 'member', exit: 'never-entered' }] as const;
+  for (const name of ['romeo', 'shop']) {
+    const room = { room: jid(`${name}@rooms.localhost`), creator: jid(`${name}@localhost`) };
+    const record = { ...room, options: {}, affiliations };
+    await store.perform({ op: 'room.write', record, listing: { ...room, name, isPublic: false } });
+  }
+  const { online, send, lines } = await withBackend({ store });
+  for (const from of ['romeo', 'shop']) await send({ from, to: `${from}@rooms.localhost`, body: 'Pay' });
+  const client = await online('juliet');
+  client.send('<iq type="set" id="b"><block xmlns="urn:xmpp:blocking"><item jid="romeo@localhost"/></block></iq>');
+  await until(client, 'id="b"');
+  expect(await lines('juliet')).toEqual(['shop 1 Pay']);
 });

@@ -3,11 +3,12 @@
 import { expect } from 'vitest';
 import { conversationName } from '../../../src/core/rooms/creation.ts';
 import { shardOf } from '../../../src/core/shards.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
 import { nameAt } from '../../src/cluster/workers/serving.ts';
-import { drain, until } from '../../src/embedded/embedded.ts';
+import { drain, joining, until } from '../../src/embedded/embedded.ts';
 import { eventually, type Receiver } from '../../src/server/webhooks/receiver.ts';
 import type { Connection } from '../../support/world/connection.ts';
-import { correction, say, type backendOf } from './backend.ts';
+import { correction, publish, say, type backendOf } from './backend.ts';
 
 export const offline = { limit: 12 };
 export const unarchived = '<no-permanent-store xmlns="urn:xmpp:hints"/>';
@@ -108,4 +109,51 @@ export async function mailAgain(site: Site): Promise<void> {
   await call('rooms.destroy', { room: gone });
   const read = await storedFor(site, seller, from);
   expect(read.match(/(?<=<message [^>]*from=")[^"]*@rooms[^"]*/g)).toEqual([room]);
+}
+
+export async function hideRoomsOfBlocked(site: Site): Promise<void> {
+  const [pest, friend] = [await addUser(site, 'pest', 0), await addUser(site, 'friend')];
+  const account = await addUser(site, 'shy');
+  const [his, friends, hers] = [await logIn(site, pest), await logIn(site, friend), await logIn(site, account)];
+  const set = async (client: Connection, to: string, payload: string): Promise<void> => {
+    client.send(`<iq type="set" id="set" to="${to}">${payload}</iq>`);
+    expect((await until(client, 'id="set"')).attrs.type).toBe('result');
+  };
+  const blocking = (verb: string) =>
+    set(hers, account, `<${verb} xmlns="${NS.blocking}"><item jid="${pest}"/></${verb}>`);
+  const listed = async (more = {}) =>
+    (await site.list({ account, ...more })).items
+      .map(({ last }) => last.body)
+      .sort()
+      .join();
+  await site.send({ from: pest, to: await create(site, 'real', account, pest), body: 'backend' });
+  for (const [name, by] of Object.entries({ unasked: his, entered: his, marked: his, friendly: friends })) {
+    const room = `${name}@rooms.localhost`;
+    await site.call('rooms.create', { room, membersOnly: true });
+    for (const owner of [pest, friend])
+      await site.call('rooms.setMember', { room, account: owner, affiliation: 'owner' });
+    for (const affiliation of ['member', 'admin'])
+      await set(
+        by,
+        room,
+        `<query xmlns="${NS.mucAdmin}"><item jid="${account}" affiliation="${affiliation}"/></query>`,
+      );
+    await site.send({ from: pest, to: room, body: name });
+  }
+  const unasked = { with: 'unasked@rooms.localhost' };
+  hers.send(`<message to="${unasked.with}"><x xmlns="${NS.mucUser}"><decline to="${pest}"/></x></message>`);
+  await until(his, '<decline');
+  expect(await listed()).toBe('backend,entered,friendly,marked,unasked');
+  await blocking('block');
+  expect([await listed(), await listed(unasked)]).toEqual(['backend,friendly', '']);
+  expect((await site.list({ account })).total).toBe(2);
+  await blocking('unblock');
+  expect(await listed(unasked)).toBe('unasked');
+  await blocking('block');
+  hers.send(`${joining('entered', 'Shy')}<presence to="entered@rooms.localhost/Shy" type="unavailable"/>`);
+  await until(hers, 'type="unavailable"');
+  await publish(hers, NS.bookmarks, 'marked@rooms.localhost', `<conference xmlns="${NS.bookmarks}"/>`);
+  await eventually(listed).toBe('backend,entered,friendly,marked');
+  await blocking('unblock');
+  expect(await listed()).toContain('unasked');
 }

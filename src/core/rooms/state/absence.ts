@@ -54,7 +54,7 @@ export function asGranted(room: Room, user: BareJid, to: Affiliated, by: BareJid
   const { serverDomain } = room.surroundings;
   const isNew = (room.affiliations.get(user)?.affiliation ?? 'outcast') === 'outcast';
   const isUnasked = isNew && by !== serverDomain && user.endsWith(`@${serverDomain}`);
-  return isUnasked && sessionsOf(room, user).length === 0 ? { ...to, exit: 'never-entered' } : to;
+  return isUnasked && sessionsOf(room, user).length === 0 ? { ...to, exit: 'never-entered', grantedBy: by } : to;
 }
 
 /** Records that a member has left or was kicked. The end of a session changes nothing about that.
@@ -64,10 +64,10 @@ export function noteExit(room: Room, user: BareJid, exit: Affiliated['exit']): v
   const isForAnybody = exit === undefined || (exit === 'kicked' && isGroup(room));
   const member = isForAnybody ? room.affiliations.get(user) : localMemberOf(room, user);
   if (member === undefined) return;
-  const { exit: before, ...rest } = member;
+  const { exit: before, grantedBy: _, ...rest } = member;
   // Some clients answer a kick with a leave.
   if (before === exit || (before === 'kicked' && exit === 'left')) return;
-  room.affiliations.set(user, exit === undefined ? rest : { ...rest, exit });
+  room.affiliations.set(user, exit === undefined ? rest : { ...member, exit });
   room.changedUsers?.add(user);
   noteChange(room);
 }

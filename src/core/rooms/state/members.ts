@@ -15,6 +15,7 @@ import type { Affiliated, Occupant, Room, Sent } from './room.ts';
 export function record(room: Room, user: BareJid, affiliated: Affiliated): void {
   const { affiliation, nick, reason, isSelfAppointed, exit = room.affiliations.get(user)?.exit } = affiliated;
   const { wantsOffline = room.affiliations.get(user)?.wantsOffline } = affiliated;
+  const { grantedBy = room.affiliations.get(user)?.grantedBy } = affiliated;
   const former = room.affiliations.get(user)?.nick;
   const formerKey = former === undefined ? undefined : comparableNickname(former) ?? former;
   // One request can give the former nick to another member first.
@@ -22,7 +23,8 @@ export function record(room: Room, user: BareJid, affiliated: Affiliated): void 
   const isSomething = affiliation === 'member' || affiliation === 'admin' || affiliation === 'owner';
   const offline = wantsOffline === true && { wantsOffline };
   const kept = isSomething && nick !== undefined ? { affiliation, nick, ...offline } : { affiliation };
-  const details = { ...(reason !== undefined && { reason }), ...(isSomething && exit && { exit }) };
+  const absence = isSomething && exit && { exit, ...(grantedBy !== undefined && { grantedBy }) };
+  const details = { ...(reason !== undefined && { reason }), ...absence };
   const hasOrigin = affiliation === 'member' && isSelfAppointed !== undefined && (isSelfAppointed || 'nick' in kept);
   room.changedUsers?.add(user);
   if (affiliation === 'none') room.affiliations.delete(user);

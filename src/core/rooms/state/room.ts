@@ -88,7 +88,7 @@ export interface Asked {
 }
 
 /** What lasts between a user and the room. */
-export interface Affiliated extends Pick<AffiliationRecord, 'exit' | 'isSelfAppointed' | 'wantsOffline'> {
+export interface Affiliated extends Pick<AffiliationRecord, 'exit' | 'grantedBy' | 'isSelfAppointed' | 'wantsOffline'> {
   readonly affiliation: Affiliation;
   /** The registered nick (XEP-0045 §7.10). */
   readonly nick?: string;
