@@ -11,7 +11,8 @@ export type { HistoryMessage, HistoryOptions, HistoryPage, ServerArchive } from 
 export { BackendError } from './server/calls/backend-error.ts';
 export type { Contact, ServerContacts } from './server/changes/contacts.ts';
 export type { ServerEvents } from './embedded/events.ts';
-export type { Message, MessageContent, MessageFilter, OutgoingMessage, SentMessage } from './embedded/messages.ts';
+export type { Message, MessageFilter } from './server/plugins/extensions.ts';
+export type { MessageContent, OutgoingMessage, SentMessage } from './embedded/messages.ts';
 export type { RoomSettings } from './server/changes/room-settings.ts';
 export type { RoomDescription, RoomSummary, ServerRooms } from './embedded/rooms.ts';
 

@@ -88,7 +88,7 @@ export const wholeOfCore = ['src/core/server.ts', 'src/core/secrets.ts', 'src/co
 export const partsOfServer = [
   'cleanup.ts', 'reload.ts', 'running-server.ts', 'young-generation.ts', 'calls', 'data', 'logging', 'network',
   'engine', 'server-parts.ts', 'shared-groups', 'changes', 'logins', 'control', 'monitoring', 'conversations',
-  'webhooks', 'check', 'operations', 'program-parts.ts', 'pages', 'administration', 'start.ts', 'processes',
+  'webhooks', 'plugins', 'check', 'operations', 'program-parts.ts', 'pages', 'administration', 'start.ts', 'processes',
 ];
 
 /** The imports of a file of `src/server` that lead to a later part, or to one that `partsOfServer` lacks. */

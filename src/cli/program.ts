@@ -1,12 +1,13 @@
 /** The command line: it puts the commands together, and has those of the server itself. Not here: the others (syntax/),
  *  which Node runs it (main.ts). @module */
+import { fileURLToPath } from 'node:url';
 import { Command, CommanderError } from 'commander';
 import { UnsupportedMachineError } from '../machine-formats/source/refusal.ts';
 import { banner, demoBanner, invocationOf, linkLines } from '../server/logging/banner.ts';
 import { commandFor } from '../server/processes/built.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { demoConfig } from '../config/config-demo.ts';
-import { loadConfig, type ConfigArguments } from '../config/config.ts';
+import { loadConfig, type Config, type ConfigArguments } from '../config/config.ts';
 import { loadCounterexamples } from '../counterexamples/load.ts';
 import { adminText, checkText, exitCodesText, programText, serveText, statusText } from './help.ts';
 import { LogFile } from '../server/logging/log-file.ts';
@@ -93,6 +94,24 @@ addToolCommands(program);
 async function runServer(args: ConfigArguments): Promise<Outcome> {
   const warnings: string[] = [];
   const config = loadConfig(args, (sentence) => warnings.push(sentence));
+  return (config.plugins?.length ? serveWithPlugins : serveConfig)(config, args, warnings);
+}
+
+/** A plugin imports the package's modules, and the server's bundle has other copies of their classes. So those modules
+ *  serve, in the workers too. In the bundle, a module's URL is that of its original (src/build/bundle.ts). */
+async function serveWithPlugins(...parameters: Parameters<typeof serveConfig>): Promise<Outcome> {
+  const url = import.meta.url;
+  const original = (await import(/* @vite-ignore */ url)) as { readonly serveConfig: typeof serveConfig };
+  (await import('../cluster/workers/child.ts')).forkFrom(fileURLToPath(url.replace(/program(?=\.\w+$)/, 'main')));
+  const outcome = await original.serveConfig(...parameters);
+  // A plugin's timers and connections would keep the process alive. The delay lets the last output leave.
+  setTimeout(() => process.exit(), 500).unref();
+  return outcome;
+}
+
+/** Serves until a signal ends it.
+ *  @param warnings about the configuration, for the log */
+export function serveConfig(config: Config, args: ConfigArguments, warnings: readonly string[]): Promise<Outcome> {
   const invocation = invocationOf(commandFor(process.argv[1] ?? ''), process.cwd(), args);
   const logFile = new LogFile(2);
   const log = createLog({ level: config.logLevel, plain: process.stderr.isTTY, destination: logFile });

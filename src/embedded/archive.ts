@@ -10,7 +10,7 @@ import { serialize } from '../core/xml/writer.ts';
 import { addressOf, localOf } from '../server/calls/addresses.ts';
 import { BackendError } from '../server/calls/backend-error.ts';
 import type { Calls } from '../server/calls/calls.ts';
-import type { Message } from './messages.ts';
+import type { Message } from '../server/plugins/extensions.ts';
 
 /** Which page of an archive is wanted. Without `after`, it is the newest that fits.
  *  @public */

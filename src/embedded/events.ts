@@ -7,7 +7,7 @@ import { pack, unpack } from '../core/xml/packed.ts';
 import type { Log } from '../runtime/log.ts';
 import { checkedEvent, hasClaim } from '../server/conversations/events.ts';
 import type { ServerParts } from '../server/server-parts.ts';
-import { viewOf, type Message } from './messages.ts';
+import { viewOf, type Message } from '../server/plugins/extensions.ts';
 
 /** The events, each with what its listeners get.
  *  @public */

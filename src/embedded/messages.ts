@@ -1,37 +1,13 @@
-/** Messages, for backend code: those that it sends, and those that it filters or listens to. Not here: how a filter
- *  waits (src/core/kernel/promised.ts), how a fate is found (src/core/backend/fates.ts). @module */
+/** The messages that backend code sends. Not here: how a fate is found (src/core/backend/fates.ts), the messages that it
+ *  filters or listens to (src/server/plugins/extensions.ts). @module */
 import { randomUUID } from 'node:crypto';
 import { Element } from 'ltx';
-import type { MessageType } from '../../machines/vocabulary.ts';
-import type { AsyncFeature, StanzaVerdict } from '../core/kernel/feature.ts';
-import type { EnteringMessage, Fate } from '../core/kernel/observer.ts';
-import { messageTypeOf, ownChildren } from '../core/stanzas/stanza.ts';
+import type { Fate } from '../core/kernel/observer.ts';
 import { serialize } from '../core/xml/writer.ts';
 import { stanzaOf } from '../runtime/stanza-of.ts';
 import { addressOf, localOf } from '../server/calls/addresses.ts';
 import type { Calls } from '../server/calls/calls.ts';
-import { isDuration } from './duration.ts';
-
-/** A message from a client, another server or a component.
- *  @public */
-export interface Message {
-  readonly id: string | undefined;
-  readonly type: MessageType;
-  /** The sender's bare address, such as `juliet@capulet.lit`. The server has checked it. */
-  readonly from: string;
-  /** The bare address of the recipient, or of the room. */
-  readonly to: string;
-  /** The text; undefined for a receipt, a chat state and the like. Of texts in several languages, the first. */
-  readonly body: string | undefined;
-  /** The whole stanza, with the full addresses. */
-  readonly stanza: Element;
-}
-
-/** Decides about a message before anybody gets it. It returns nothing to pass the message (with any changes to its
- *  `stanza`), a `StanzaError` to refuse it, `null` to drop it silently, or another `<message/>` to replace it. Later
- *  stanzas of the same sender wait, so their order stays. If it throws or is late, the message is refused.
- *  @public */
-export type MessageFilter = (message: Message) => StanzaVerdict | void | Promise<StanzaVerdict | void>;
+import { isDuration } from '../server/calls/duration.ts';
 
 /** What a message says; it has a `body`, `children` or both.
  *  @public */
@@ -63,25 +39,6 @@ export interface SentMessage extends Omit<Fate, 'fate' | 'id'> {
   /** `pending`: it has no fate yet, mostly because it waits for a client that is away. It stays on its way, and the
    *  event `fate` reports its end. */
   readonly fate: Fate['fate'] | 'pending';
-}
-
-/** @internal */
-export function viewOf({ stanza, from, to }: EnteringMessage): Message {
-  const body = ownChildren(stanza, 'body')[0]?.getText();
-  return { id: stanza.attrs['id'], type: messageTypeOf(stanza), from: from.bare, to: to.bare, body, stanza };
-}
-
-/** The extension that asks a filter about each message.
- *  @internal */
-export function filterExtension(filter: MessageFilter, timeoutMs: number | undefined): AsyncFeature {
-  // As a promise, what a synchronous filter throws refuses one message, and doesn't end the sender's stream.
-  const ask = async (message: EnteringMessage): Promise<StanzaVerdict | void> => filter(viewOf(message));
-  return {
-    name: 'filter',
-    ...(timeoutMs !== undefined && { stanzaTimeoutMs: timeoutMs }),
-    stanza: (_host, { stanza, from, to }) =>
-      stanza.name === 'message' && to !== undefined ? ask({ stanza, from, to }) : undefined,
-  };
 }
 
 /** @throws TypeError when the content is empty or malformed

@@ -16,8 +16,7 @@ import type { Store } from '../core/store/store.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
 import { longLoginLimits } from '../runtime/limits.ts';
 import type { Log } from '../runtime/log.ts';
-import { isDuration } from './duration.ts';
-import type { MessageFilter } from './messages.ts';
+import { extensionChecks, type MessageFilter } from '../server/plugins/extensions.ts';
 
 /** The options of {@link createServer}. Relative paths begin in the current directory.
  *  @public */
@@ -68,12 +67,7 @@ const checks: Readonly<Record<OwnKey, readonly [isAllowed: (value: unknown) => b
     'an Authenticator, or a function that makes one of the store',
   ],
   http: [(value) => value instanceof NetServer, 'a server of node:http or node:https, such as app.listen() returns'],
-  extensions: [
-    (value) => Array.isArray(value) && value.every((each?: { name?: unknown }) => typeof each?.name === 'string'),
-    'a list of extensions, each with a name',
-  ],
-  filter: [(value) => typeof value === 'function', 'a function'],
-  filterTimeoutMs: [isDuration, 'an integer from 1 to 600000'],
+  ...extensionChecks,
   log: [(value) => hasFunctions(value, 'debug', 'info', 'warn', 'error'), 'an object with debug, info, warn and error'],
   metrics: [(value) => typeof value === 'boolean', 'true or false'],
 };

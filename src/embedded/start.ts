@@ -24,7 +24,8 @@ import { serverArchive } from './archive.ts';
 import type { Calls } from '../server/calls/calls.ts';
 import { serverContacts } from '../server/changes/contacts.ts';
 import { listen } from './events.ts';
-import { filterExtension, sendMessage } from './messages.ts';
+import { extensionsOf } from '../server/plugins/extensions.ts';
+import { sendMessage } from './messages.ts';
 import { configOf, splitOptions, type EmbeddedServerOptions, type OwnOptions } from './options.ts';
 import { serverRooms } from './rooms.ts';
 import type { EmbeddedServer } from './server.ts';
@@ -66,9 +67,9 @@ function defaultLog({ logLevel: level }: Config): Pick<Started, 'log' | 'setLeve
 }
 
 function programOf(own: OwnOptions): Omit<Program, 'onStarted'> {
-  const { extensions = [], filter, authenticator, store, http, metrics = false } = own;
+  const { authenticator, store, http, metrics = false } = own;
   return {
-    extensions: filter === undefined ? extensions : [...extensions, filterExtension(filter, own.filterTimeoutMs)],
+    extensions: extensionsOf(own, 'filter'),
     authenticator: typeof authenticator === 'object' ? () => authenticator : authenticator,
     http: http && describeHttp(http),
     isCounted: metrics,

@@ -29,6 +29,7 @@ import type { Health } from './monitoring/health.ts';
 import type { MachineState } from './monitoring/queries.ts';
 import { withWarnings } from './logging/warnings.ts';
 import { isExposed } from '../config/secret.ts';
+import { loadPlugins } from './plugins/load.ts';
 import type { Program } from './program-parts.ts';
 import { reloadableOf } from './reload.ts';
 import type { RunningServer } from './running-server.ts';
@@ -108,6 +109,7 @@ export async function startServer(config: Config, surroundings: Surroundings): P
 async function startParts(config: Config, surroundings: Surroundings, store: OpenedStore, { phase, atStop }: Pick<EngineParts, 'phase' | 'atStop'>): Promise<Omit<RunningServer, 'stop'>> {
   const log = withWarnings(surroundings.log);
   const { observer, cluster, servesOperators = true, fileStorage, ownCertificate, program, loadTraces } = surroundings;
+  const plugins = await loadPlugins(config.plugins ?? [], log);
   const files = Files.of(config, log, program?.http);
   const recovers = cluster === undefined && !config.memory && keepsNotes(store);
   if (recovers) await reshardNotes(store, 1);
@@ -120,7 +122,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
   // The core takes asynchronous extensions; to the recorder, which needs only names, they are like others.
-  const extensions = (program?.extensions ?? []) as readonly Feature[];
+  const extensions = [...plugins, ...(program?.extensions ?? [])] as readonly Feature[];
   const features = [...featuresOf(config, program?.authenticator !== undefined), ...extensions];
   const isCounted = hasHealthPort(config) || program?.isCounted === true;
   const isDisabled = async (account: string) => isDisabledMark(await store.perform(readDisabled(account as BareJid)));

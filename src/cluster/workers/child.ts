@@ -16,6 +16,11 @@ export interface Child {
   kill(): void;
 }
 
+/** Has workers begin with another file than this process has. `setupPrimary` would fix the scheduling policy too. */
+export function forkFrom(file: string): void {
+  if (cluster.isPrimary) cluster.settings.exec = file;
+}
+
 /** Starts this program again, with the same arguments and flags: so a worker runs the sources or the built code, as its
  *  primary does. */
 export function forkWorker(env: Readonly<Record<string, string>>): Child {

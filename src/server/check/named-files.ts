@@ -1,5 +1,5 @@
-/** Checks the files that a configuration names: secrets, groups and trusted authorities. Not here: the server's own
- *  certificate (certificate.ts), the keys for JWTs (jwt.ts). @module */
+/** Checks the files that a configuration names: secrets, groups, plugins and trusted authorities. Not here: the
+ *  server's own certificate (certificate.ts), the keys for JWTs (jwt.ts). @module */
 import { accessSync, constants, statSync } from 'node:fs';
 import type { Groups } from '../../core/groups.ts';
 import { pathText, type KeyPath } from '../../config/config-schema.ts';
@@ -36,7 +36,7 @@ export const groupsOf = ({ groups = {} }: Config): Groups =>
 
 function filesIn(value: unknown, path: KeyPath): readonly (readonly [key: string, file: string])[] {
   const key = pathText(path);
-  if (typeof value === 'string') return /File$|^groups$|^s2s\.ca$/.test(key) ? [[key, value]] : [];
+  if (typeof value === 'string') return /File$|^groups$|^plugins\[|^s2s\.ca$/.test(key) ? [[key, value]] : [];
   if (Array.isArray(value)) return value.flatMap((item, index) => filesIn(item, [...path, index]));
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([name, inner]) => filesIn(inner, [...path, name]));

@@ -102,7 +102,7 @@ test.each([true, false])("a membership of 0.6.0 counts as its creator's doing (w
   const affiliations = [{ jid: jid(juliet), affiliation: 'member', exit: 'never-entered' }] as const;
   for (const name of ['romeo', 'shop']) {
     const room = { room: jid(`${name}@rooms.localhost`), creator: jid(`${name}@localhost`) };
-    const record = { ...room, options: {}, affiliations };
+    const record = { ...room, options: { 'muc#roomconfig_persistentroom': ['1'] }, affiliations };
     await store.perform({ op: 'room.write', record, listing: { ...room, name, isPublic: false } });
   }
   const { online, send, lines } = await withBackend({ store });

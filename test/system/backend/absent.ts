@@ -93,7 +93,9 @@ export async function mailAgain(site: Site): Promise<void> {
   const room = await create(site, order, from, seller);
   async function mailed(to: string) {
     const { id } = await send({ from, to, body: 'Hello' });
-    await eventually(() => receiver.dataOf('message.missed').map((data) => data.id)).toContain(id);
+    await eventually(() => JSON.stringify(receiver.events.filter(({ type }) => type.endsWith('.missed')))).toContain(
+      id,
+    );
     return { from, to, id };
   }
   for (const to of [seller, room])

@@ -1,0 +1,76 @@
+/** What a plugin or an embedding program adds to the core: extensions, and a filter of messages. Not here: how a filter
+ *  waits (src/core/kernel/promised.ts). @module */
+import type { Element } from 'ltx';
+import type { MessageType } from '../../../machines/vocabulary.ts';
+import type { AsyncFeature, StanzaVerdict } from '../../core/kernel/feature.ts';
+import type { EnteringMessage } from '../../core/kernel/observer.ts';
+import { messageTypeOf, ownChildren } from '../../core/stanzas/stanza.ts';
+import { isDuration } from '../calls/duration.ts';
+
+/** A message from a client, another server or a component.
+ *  @public */
+export interface Message {
+  readonly id: string | undefined;
+  readonly type: MessageType;
+  /** The sender's bare address, such as `juliet@capulet.lit`. The server has checked it. */
+  readonly from: string;
+  /** The bare address of the recipient, or of the room. */
+  readonly to: string;
+  /** The text; undefined for a receipt, a chat state and the like. Of texts in several languages, the first. */
+  readonly body: string | undefined;
+  /** The whole stanza, with the full addresses. */
+  readonly stanza: Element;
+}
+
+/** Decides about a message before anybody gets it. It returns nothing to pass the message (with any changes to its
+ *  `stanza`), a `StanzaError` to refuse it, `null` to drop it silently, or another `<message/>` to replace it. Later
+ *  stanzas of the same sender wait, so their order stays. If it throws or is late, the message is refused.
+ *  @public */
+export type MessageFilter = (message: Message) => StanzaVerdict | void | Promise<StanzaVerdict | void>;
+
+/** The exports of a plugin, which are also options of `createServer`.
+ *  @internal */
+export interface ExtensionOptions {
+  readonly extensions?: readonly AsyncFeature[] | undefined;
+  readonly filter?: MessageFilter | undefined;
+  readonly filterTimeoutMs?: number | undefined;
+}
+
+type Check = readonly [isAllowed: (value: unknown) => boolean, allowed: string];
+
+/** For each of them: its check, and what it allows in words.
+ *  @internal */
+export const extensionChecks: Readonly<Record<keyof ExtensionOptions, Check>> = {
+  extensions: [
+    (value) => Array.isArray(value) && value.every((each?: { name?: unknown }) => typeof each?.name === 'string'),
+    'a list of extensions, each with a name',
+  ],
+  filter: [(value) => typeof value === 'function', 'a function'],
+  filterTimeoutMs: [isDuration, 'an integer from 1 to 600000'],
+};
+
+/** The extensions, and then the filter as one more.
+ *  @param filterName what the log and the fates of messages call the filter
+ *  @internal */
+export function extensionsOf(options: ExtensionOptions, filterName: string): readonly AsyncFeature[] {
+  const { extensions = [], filter, filterTimeoutMs } = options;
+  return filter === undefined ? extensions : [...extensions, filterExtension(filterName, filter, filterTimeoutMs)];
+}
+
+/** @internal */
+export function viewOf({ stanza, from, to }: EnteringMessage): Message {
+  const body = ownChildren(stanza, 'body')[0]?.getText();
+  return { id: stanza.attrs['id'], type: messageTypeOf(stanza), from: from.bare, to: to.bare, body, stanza };
+}
+
+/** The extension that asks a filter about each message. */
+function filterExtension(name: string, filter: MessageFilter, timeoutMs: number | undefined): AsyncFeature {
+  // As a promise, what a synchronous filter throws refuses one message, and doesn't end the sender's stream.
+  const ask = async (message: EnteringMessage): Promise<StanzaVerdict | void> => filter(viewOf(message));
+  return {
+    name,
+    ...(timeoutMs !== undefined && { stanzaTimeoutMs: timeoutMs }),
+    stanza: (_host, { stanza, from, to }) =>
+      stanza.name === 'message' && to !== undefined ? ask({ stanza, from, to }) : undefined,
+  };
+}
