@@ -232,7 +232,10 @@ export const byOperator: Performers<OfOperator> = {
       // Nobody writes from this address, so the position changes no notification that is owed.
       const [address, peer] = [call.address as BareJid, `nobody@${site.domain}` as BareJid];
       const read = { type: 'position.publish', address, with: peer, owner: address, archiveId: id, number: 1 } as const;
-      noteAnswer(world, site, read.type, operated.calls.make(read));
+      // Likewise the erasure searches her inbox, and must leave all of it as it is.
+      const find = { type: 'waiting.find', address, from: peer, ids: [id], corrected: [] } as const;
+      for (const each of [read, find, { ...find, type: 'waiting.erase', retraction: id } as const])
+        noteAnswer(world, site, each.type, operated.calls.make(each));
     }
     // An administrator's list of sessions asks the connections too, in whatever state they are.
     if (act.what === 'sessions') for (const { stream } of core.sessions?.() ?? []) driver.connectionOf(stream);
