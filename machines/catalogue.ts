@@ -31,6 +31,7 @@ import { stepSubscription } from './account/subscription.ts';
 import { stepTransport, transportExamples } from './streams/transport.ts';
 import { stepVisit, visitExamples } from './resource/visit.ts';
 import type { Stepper, TimerEvent } from './engine/step.ts';
+import { stepSubscriber, subscriberExamples } from './rooms/subscriber.ts';
 
 /** One machine of the house. */
 export interface CatalogueEntry<M extends AnyStateMachine = AnyStateMachine> {
@@ -165,6 +166,11 @@ export const catalogue: readonly CatalogueEntry[] = [
     examples: residenceExamples,
   }),
   entry({
+    name: 'subscriber', about: 'Whether a user gets the messages of a room without being in it.',
+    spec: 'XEP-0045 §7.2', step: stepSubscriber,
+    examples: subscriberExamples,
+  }),
+  entry({
     name: 'missed', about: 'Whether an account has missed something in one conversation, and has been notified.',
     spec: 'XEP-0357 §7', step: stepMissed,
     examples: missedExamples,
@@ -189,7 +195,7 @@ const folders = Object.entries({
   'messages/': ['delivery', 'inbox', 'login', 'receiver', 'stall'],
   'account/': ['missed', 'notification', 'removal', 'subscription'],
   'streams/': ['bosh', 'component', 'link', 'peer', 'stream', 'transport'],
-  'rooms/': ['occupant', 'residence', 'room'],
+  'rooms/': ['occupant', 'residence', 'room', 'subscriber'],
   'server/': ['home', 'shutdown'],
   'compat/': ['farewell'],
 });

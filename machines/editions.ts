@@ -29,6 +29,7 @@ export const editions = {
       keepsFollowed: true,
       storesLastSeen: true,
       storesRemovals: true,
+      roomSubscriptions: true,
     },
     /** Settings of a core that are on if its store has the named flag. */
     store: {

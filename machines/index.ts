@@ -88,6 +88,8 @@ export { removalMachine, stepRemoval } from './account/removal.ts';
 export type { RemovalEvent } from './account/removal.ts';
 export { residenceMachine, stepResidence } from './rooms/residence.ts';
 export type { ResidenceEvent } from './rooms/residence.ts';
+export { stepSubscriber, subscriberMachine } from './rooms/subscriber.ts';
+export type { SubscriberEvent } from './rooms/subscriber.ts';
 export { shutdownMachine, stepShutdown } from './server/shutdown.ts';
 export type { ShutdownEvent } from './server/shutdown.ts';
 export { stepStream, streamMachine } from './streams/stream.ts';

@@ -12,15 +12,15 @@ import { Obligations, guarantee } from './guarantees/check.ts';
 import { ROOMS, histories } from './guarantees/history.ts';
 import type { History } from './guarantees/history.ts';
 import { isOver, play } from './guarantees/play.ts';
-import type { Message, Rest, Session } from './guarantees/play.ts';
-import { contentOf, isDelayed, knows, messagesOf, presenceFrom, readersOf } from './guarantees/reading.ts';
+import type { Message, Rest, Session, Speech } from './guarantees/play.ts';
+import { contentOf, eventsOf, isDelayed, knows, messagesOf, presenceFrom, readersOf } from './guarantees/reading.ts';
 import { receivedBefore, roomsOf, timesHeard, timesRequeued, usersWith, wasWithAnother } from './guarantees/reading.ts';
 import type { ServersOptions } from './guarantees/servers.ts';
 import { SILENT_ROOM } from './guarantees/silent-room.ts';
 import { withoutPresence } from './guarantees/without-presence.ts';
 
 const ofMessages = ['arrivals', 'unchanged', 'once', 'not again', 'in order', 'independent'] as const;
-export const delivery = new Obligations(...ofMessages, 'carbons', 'said in rooms');
+export const delivery = new Obligations(...ofMessages, 'carbons', 'said in rooms', 'subscribed');
 
 /** A history is played with its presence and without. Both times all arrives, and the same users have the same. */
 export const first = (options?: ServersOptions) =>
@@ -46,6 +46,7 @@ const deliver = (history: History, options: ServersOptions): Promise<Rest> =>
     lastStep: ({ hasOptedOut }) => (hasOptedOut ? 'replace' : 'logIn'),
     atRest(rest) {
       for (const message of rest.messages) arrives(message, rest);
+      for (const speech of rest.speeches) reachesSubscribers(speech, rest);
       for (const session of rest.sessions) readsWhatWasSent(session, rest);
       for (const session of rest.sessions) readsCopies(session, rest);
     },
@@ -76,6 +77,22 @@ function arrives(message: Message, rest: Rest): void {
   if (taker) delivery.expect('arrivals', { id, to: user, taker }, usersWith(message, rest)).toContain(user);
   else if (eligible.length > 0) allow('later-login');
   else allow(connected.length > 0 ? 'negative-priority' : detached.length > 0 ? 'connection-lost' : 'no-recipient');
+}
+
+/** What is said in a room reaches each subscriber as soon as a client can take it. No session reads it twice. */
+function reachesSubscribers({ id, subscribers }: Speech, rest: Rest): void {
+  for (const user of subscribers) {
+    const sessions = rest.sessions.filter((session) => session.user === user);
+    const timesRead = (session: Session): number => timesHeard(session, id) + eventsOf(session, id).length;
+    const readers = sessions.filter((session) => timesRead(session) > 0);
+    const taker = sessions.find(({ state, hasOptedOut }) => state === 'connected' && !hasOptedOut)?.client;
+    if (taker) delivery.expect('subscribed', { id, to: user, taker }, readers.length).toBeGreaterThan(0);
+    for (const session of readers) {
+      const isRequeued = eventsOf(session, id).some(({ attrs }) => timesRequeued(String(attrs.id), rest) > 0);
+      if (isRequeued) delivery.allow('requeued', id, session.nick);
+      else delivery.expect('once', { id, to: session }, timesRead(session)).toBe(1);
+    }
+  }
 }
 
 /** Each message that a session reads was sent to its user just so, comes once, and comes in its sender's order. */

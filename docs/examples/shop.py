@@ -61,7 +61,7 @@ def account_of(role):
 def room_of(order):
     nicks = {account_of(role): role for role in ("buyer", "seller")}
     wanted = {"id": f"order-{order}", "name": f"Order {order}", "members": list(nicks), "nicks": nicks}
-    return call("conversations/create", wanted)["room"]
+    return call("conversations/create", {**wanted, "subscribe": True})["room"]
 
 
 def login_of(role, order):

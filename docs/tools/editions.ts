@@ -34,6 +34,7 @@ const without: Readonly<Record<Switch, string>> = {
   keepsFollowed: 'the store has no record of the rooms that wake a device',
   storesLastSeen: 'the time at which a user was last seen ends with the core',
   storesRemovals: 'a failure of the store during a removal leaves the account in use, without some of its data',
+  roomSubscriptions: 'nobody can subscribe to a room',
   storesGroups: "an account's groups and display name outlive it",
   recordsRemovals: "the next account of a name is taken for the author of its predecessor's messages",
   confirmsWrites: "a new client doesn't get at once what is stuck in an old one's socket",

@@ -8,6 +8,10 @@ const PHONE = 'juliet@verona.test/phone';
 export const CLIENTS = [PHONE, 'romeo@verona.test/phone', 'juliet@verona.test/desk', 'nurse@mantua.test/desk'];
 export const USERS = ['romeo@verona.test', 'juliet@verona.test', 'nurse@mantua.test'];
 export const ROOMS = ['hall@rooms.mantua.test', 'garden@rooms.verona.test', SILENT_ROOM];
+/** By room, the users who have subscribed to it. They get its messages, and may speak, without joining. */
+export const SUBSCRIBERS: Readonly<Record<string, readonly string[]>> = {
+  'garden@rooms.verona.test': ['romeo@verona.test', 'juliet@verona.test'],
+};
 
 /** The first client does most and gets most, so that its steps meet. */
 const by = fc.oneof(fc.constant(PHONE), fc.constantFrom(...CLIENTS));
@@ -88,7 +92,7 @@ const messageAfterPresence = fc
     { ...sent, to: bareOf(client), type: 'chat' },
   ]);
 
-/** Only an occupant is heard. */
+/** Only an occupant or a subscriber is heard. */
 const joinAndSpeak = speech.map((step): Step[] => [{ ...step, does: 'join' }, step]);
 
 /** Goodbyes must also reach a client whose socket is full. */

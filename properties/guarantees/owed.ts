@@ -61,6 +61,10 @@ const words = {
   'said in rooms': {
     sentence: ({ who, id, actual }) => `${who} was owed the room’s message ${id} once, and read it ${actual} times.`,
   },
+  subscribed: never(
+    ({ id }) => `the subscribed room’s message ${id}`,
+    ({ id }) => `The room’s message ${id}`,
+  ),
   'in order': { sentence: ({ who, id }) => `${who} was owed messages in order, and read ${id} behind a later one.` },
   independent: {
     sentence: ({ who, id, actual }) =>

@@ -1,7 +1,7 @@
 /** Plays a history, and tells at each rest what the clients have sent and read. Nothing is judged here. @module */
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Client, Stream, Trait } from './client.ts';
-import { CLIENTS, possibleFor } from './history.ts';
+import { CLIENTS, SUBSCRIBERS, possibleFor } from './history.ts';
 import type { History, MessageStep, Step } from './history.ts';
 import { startServers } from './servers.ts';
 import type { ServersOptions } from './servers.ts';
@@ -47,6 +47,8 @@ export interface Speech {
   readonly id: string;
   /** The nicks of the sessions that were surely in the room then; none unless the speaker was. */
   readonly listeners: readonly string[];
+  /** The users who have subscribed to the room; none unless the speaker has, or was surely in it. */
+  readonly subscribers: readonly string[];
 }
 
 /** All that has happened before a rest. */
@@ -157,7 +159,9 @@ export interface PlayOptions extends ServersOptions {
  *  @throws (rejects) what `atRest` or `Servers.settle` throws */
 export async function play({ traits, rounds }: History, { lastStep, atRest, ...options }: PlayOptions): Promise<Rest> {
   const rooms = [...new Set(rounds.flat().flatMap((step) => ('room' in step ? step.room : [])))];
-  await using servers = await (options.start ?? startServers)(CLIENTS, { ...options, traits, rooms });
+  // Another server need not have subscriptions.
+  const subscribers = options.start === undefined ? SUBSCRIBERS : {};
+  await using servers = await (options.start ?? startServers)(CLIENTS, { ...options, traits, rooms, subscribers });
   const done: Step[] = [];
   let messages: Message[] = [];
   const speeches: Speech[] = [];
@@ -182,8 +186,12 @@ export async function play({ traits, rounds }: History, { lastStep, atRest, ...o
         const facts = { ...step, user: bareOf(step.to), sender: nick, ...circumstancesOf(step, before, round) };
         messages.push(...send(servers, step, messages.length).map((each) => ({ ...facts, ...each })));
       } else perform(servers, step, nick, id);
-      if (step.does === 'speak')
-        speeches.push({ id, listeners: listenersOf(step.room, before, round, index).map(nickNow) });
+      if (step.does === 'speak') {
+        const listeners = listenersOf(step.room, before, round, index).map(nickNow);
+        const users = subscribers[step.room] ?? [];
+        const isHeard = listeners.length > 0 || users.includes(bareOf(step.by));
+        speeches.push({ id, listeners, subscribers: isHeard ? users : [] });
+      }
       if (step.does === 'stop') messages = messages.map((message) => afterStop(message, step, before));
     }
     await servers.settle();

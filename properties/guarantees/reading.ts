@@ -2,7 +2,7 @@
 import type { Element } from 'ltx';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { bareOf, presenceOf } from '../../src/judges/presence.ts';
-import { messageIn } from '../world/copies.ts';
+import { messageIn, publishedMessageIn } from '../world/copies.ts';
 import type { Message, Rest, Session } from './play.ts';
 
 /** Whether a message is neither a room's nor one that a server has returned (RFC 6121 §8.5). */
@@ -27,6 +27,10 @@ export const knows = ({ read, user }: Session, id: string): boolean =>
 /** How often a session has read what was said in a room, apart from the room's history. */
 export const timesHeard = ({ read }: Session, id: string): number =>
   read.filter((stanza) => stanza.attrs.id === id && stanza.attrs.type === 'groupchat' && !isDelayed(stanza)).length;
+
+/** The events in which a session has read what was said in a room. */
+export const eventsOf = ({ read }: Session, id: string): Element[] =>
+  read.filter((stanza) => publishedMessageIn(stanza)?.getChildText('body') === id);
 
 /** The ids of the messages that a session's client has received at its earlier logins. */
 export const receivedBefore = (session: Session, { sessions }: Rest): string[] =>

@@ -21,6 +21,8 @@ export { Client };
 
 /** `SILENT_ROOM` may be among the `rooms`. */
 export interface ServersOptions extends SimulatedServersOptions {
+  /** By room, the bare JIDs of the users who are subscribed to its messages from the start. */
+  readonly subscribers?: Readonly<Record<string, readonly string[]>>;
   /** Starts another server for a history, in place of {@link startServers}. */
   readonly start?: (jids: readonly string[], options: ServersOptions) => Promise<Servers>;
 }
@@ -57,7 +59,7 @@ const asOpenfire: CoreWrapper = (core) => rewire(core, openfireWires);
 /** `startServers` of index.ts, with all that the clients and servers can do. */
 export async function startServers(
   jids: readonly string[],
-  { scheduler, tamper, traits = {}, rooms = [], extensions, store }: ServersOptions = {},
+  { scheduler, tamper, traits = {}, rooms = [], subscribers = {}, extensions, store }: ServersOptions = {},
 ): Promise<Servers> {
   const stray = jids.find((jid) => !/^[a-z\d]+@(verona|mantua)\.test\/\w+$/.test(jid));
   if (stray !== undefined) throw new Error(`${stray} is not like juliet@verona.test/phone or romeo@mantua.test/desk`);
@@ -74,7 +76,9 @@ export async function startServers(
   world.hasDefaultRooms = true;
   for (const jid of jids) await world.siteOf(jid)?.addAccount(jid.replace(/\/.*/, ''));
   for (const room of rooms.filter((each) => each !== SILENT_ROOM))
-    await world.siteOf(room)?.disk.direct.perform(writeRoom(room, 'prince@verona.test' as BareJid));
+    await world
+      .siteOf(room)
+      ?.disk.direct.perform(writeRoom(room, 'prince@verona.test' as BareJid, undefined, subscribers[room]));
   await world.loop.rest(bounds.restMs.value);
   if (rooms.includes(SILENT_ROOM)) connectSilentRoom(world);
   const options = { traits, ...(scheduler && { scheduler }) };

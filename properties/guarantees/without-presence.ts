@@ -1,8 +1,11 @@
 /** The twin of a history, with which the first guarantee compares it. @module */
+import { bareOf } from '../../src/judges/presence.ts';
+import { SUBSCRIBERS } from './history.ts';
 import type { History, Step } from './history.ts';
 import { outcomesOf } from './status.ts';
 
-/** The same history, in which clients send presence only to opt out, and unavailable presence to opt in again. */
+/** The same history, in which clients send presence only to opt out, and unavailable presence to opt in again.
+ *  Nobody joins a room, so only subscribers speak. */
 export function withoutPresence({ traits, rounds }: History): History {
   const done: Step[] = [];
   const hasOptedOut = (client: string): boolean => outcomesOf(done, client).at(-1)?.hasOptedOut === true;
@@ -10,6 +13,7 @@ export function withoutPresence({ traits, rounds }: History): History {
     const { by, does } = step;
     const hadOptedOut = hasOptedOut(by);
     done.push(step);
+    if (step.does === 'speak' && SUBSCRIBERS[step.room]?.includes(bareOf(by))) return step;
     const isPresence = 'room' in step || ['available', 'unavailable', 'invisible', 'hide', 'reveal'].includes(does);
     if (!isPresence || (does === 'available' && hasOptedOut(by))) return step;
     return hadOptedOut && !hasOptedOut(by) ? { by, does: 'unavailable' } : { by, does: 'logIn' };

@@ -61,6 +61,9 @@ export class Conditions {
   readonly flooded = new Map<string, number>();
   /** The accounts of which a client has left the first room on purpose. */
   readonly leavers = new Set<string>();
+  /** The requests that begin or end a subscription to the market, and by their ids the messages to it. */
+  readonly marketChanges: { readonly user: string; readonly is: boolean; readonly doneAt: number }[] = [];
+  readonly marketPosts = new Map<string, { readonly from: string; readonly sentAt: number }>();
   /** The read markers that were sent to the group, each with the message that it names. */
   readonly groupMarkers: { readonly marker: Message; readonly read: Message }[] = [];
   readonly groupBookmarks: BookmarkChange[] = [];

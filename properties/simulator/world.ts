@@ -43,6 +43,8 @@ import type { Judge } from './judge.ts';
 export const DOMAINS = ['verona.test', 'mantua.test'] as const;
 /** The first room, which `Settings.hasGroup` makes a group. */
 export const GROUP = `hall@rooms.${DOMAINS[0]}`;
+/** The room of `Settings.hasMarket`. */
+export const MARKET = `market@rooms.${DOMAINS[0]}`;
 
 export const adminOf = (domain: string): string => `admin@${domain}`;
 
@@ -210,9 +212,10 @@ export class World implements DeviceHost {
 
   /** Makes the accounts, and the subscriptions that they begin with. */
   async populate(): Promise<void> {
-    const { contacts, hasGroup } = this.settings;
+    const { contacts, hasGroup, hasMarket } = this.settings;
     const [owner, ...members] = this.accounts as [BareJid, ...BareJid[]];
     if (hasGroup === true) await this.siteOf(GROUP)?.disk.direct.perform(writeRoom(GROUP, owner, members));
+    if (hasMarket === true) await this.siteOf(MARKET)?.disk.direct.perform(writeRoom(MARKET, members[0] ?? owner));
     for (const account of this.accounts) {
       const site = this.siteOf(account) as Site;
       await site.addAccount(account);

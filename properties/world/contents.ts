@@ -85,11 +85,21 @@ export function writeContact(account: string, jid: string, subscription: RosterR
 
 /** The request that stores a persistent, public room.
  *  @param members with them, it is members-only */
-export function writeRoom(jid: string, creator: BareJid, members?: readonly BareJid[]): StoreRequest {
+export function writeRoom(
+  jid: string,
+  creator: BareJid,
+  members?: readonly BareJid[],
+  subscribers: readonly string[] = [],
+): StoreRequest {
   const room = jid as BareJid;
   const options = { 'muc#roomconfig_persistentroom': ['1'], ...(members && { 'muc#roomconfig_membersonly': ['1'] }) };
   const others = (members ?? []).map((member) => ({ jid: member, affiliation: 'member' as const }));
-  const record = { room, creator, options, affiliations: [{ jid: creator, affiliation: 'owner' as const }, ...others] };
+  const subscribed = subscribers.map((user) => {
+    const subscription = { nick: user.replace(/@.*/, ''), nodes: ['messages'] };
+    return { jid: user as BareJid, affiliation: 'none' as const, subscription };
+  });
+  const affiliations = [{ jid: creator, affiliation: 'owner' as const }, ...others, ...subscribed];
+  const record = { room, creator, options, affiliations };
   return { op: 'room.write', record, listing: { room, creator, name: '', isPublic: true } };
 }
 

@@ -32,6 +32,10 @@ export function messageIn(stanza: Element | 'closed', owner: string): Heard | un
   };
 }
 
+/** The message of a room within a subscriber's event (MUC/Sub); undefined for any other stanza. */
+export const publishedMessageIn = (stanza: Element): Element | undefined =>
+  stanza.getChild('event')?.getChild('items')?.getChild('item')?.getChild('message');
+
 /** The ids of the messages of which a sender was told that it has blocked their recipient itself: its server has not
  *  taken them (XEP-0191 §3.3). */
 export function refusedIn({ sessions }: Run): ReadonlySet<string> {

@@ -243,6 +243,8 @@ export interface CoreConfig extends AccountLimits {
    *  a failure of the store; with `recovery` or `home` also in the next core. Otherwise a failure leaves the account in
    *  use, without some of its contacts and rooms. False unless given. */
   readonly storesRemovals?: boolean;
+  /** Whether users can subscribe to rooms (MUC/Sub), and get their messages without entering. False unless given. */
+  readonly roomSubscriptions?: boolean;
   /** Whether the store has an index of rooms (`indexesRooms` of the package's own stores). Then no list of the rooms
    *  stays in memory, and an empty room leaves it. False unless given. */
   readonly indexesRooms?: boolean;

@@ -6,6 +6,7 @@ import type { Accounts, Job, Outcome, Restarted } from './load/job.ts';
 import type { Sizes } from './plan.ts';
 import { spawnChild, start } from './server.ts';
 import type { Ensemble, Pin, Recipe, Running, Terms } from './server.ts';
+import { scenarios } from './plan.ts';
 
 const GENERATOR = fileURLToPath(new URL('load/main.ts', import.meta.url));
 const DEADLINE_MS = 600_000;
@@ -29,6 +30,7 @@ export class Contestant {
 
   /** Whether the server can take part in a scenario. */
   knows(scenario: string): boolean {
+    if (scenarios.find(({ name }) => name === scenario)?.notFor?.includes(this.name) === true) return false;
     return this.#recipe.scenarios?.includes(scenario) ?? true;
   }
 

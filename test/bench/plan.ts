@@ -31,6 +31,8 @@ export interface Scenario {
   readonly fresh?: boolean;
   /** What the generator does on each server before, once: the server is started afresh afterwards. */
   readonly before?: string;
+  /** The peers that lack what it measures. */
+  readonly notFor?: readonly string[];
   /** Whether it says something over TLS only. */
   readonly tls?: boolean;
   /** Whether it leaves its sessions open, so that the server is killed afterwards. */
@@ -135,6 +137,20 @@ export const scenarios: readonly Scenario[] = [
     about: `messages of one occupant told to ${OCCUPANTS}`,
     accounts: () => ({ user: OCCUPANTS }),
     rows: [{ measure: 'room', unit: 'µs per delivery' }],
+  },
+  {
+    name: 'subscribers',
+    about: `messages of a room told to ${OCCUPANTS} connected subscribers`,
+    accounts: ({ size = OCCUPANTS }) => ({ user: size }),
+    rows: [{ measure: 'subscribers', unit: 'µs per delivery', ...ofEjabberd(0.5) }],
+    notFor: ['Prosody'],
+  },
+  {
+    name: 'subscribers-kept',
+    about: 'the same without presence, so each event is also kept for a client with presence',
+    accounts: ({ size = OCCUPANTS }) => ({ mute: size }),
+    rows: [{ measure: 'subscribers-kept', unit: 'µs per delivery' }],
+    notFor: ['Prosody', 'ejabberd'],
   },
   {
     name: 'login-scram',

@@ -111,6 +111,8 @@ test.for<[string, typeof first, Step[][], Tamper]>([
   ['not again', first, [[order], [{ by: romeo, does: 'close' }], [order]], where(isFromUser, repeating())],
   ['carbons', first, [[order]], noCarbons],
   ['said in rooms', first, [[join, { by, does: 'speak', room }]], where(({ id }) => id === 's1', never)],
+  ['subscribed', first, [[{ by, does: 'speak', room }]], where(({ from }) => from === room, never)],
+  ['once', first, [[{ by, does: 'speak', room }]], where(({ from }) => from === room, twice)],
   ['goodbyes of rooms', second, [[join], [stop]], noGoodbye],
   ['goodbyes of rooms', second, [[join], [{ by, does: 'hide' }]], noGoodbye],
 ])(
@@ -137,8 +139,10 @@ test.for([
   ['second', second, farewell],
 ] as const)('the %s guarantee holds on docs/examples/xmpp-server.ts', async ([, property, obligations]) => {
   await check(property({ start: asServers(source) }), obligations, undefined, 15);
-  // The example has no carbons.
-  expect([...obligations.counts].filter(([kind, count]) => count === 0 && kind !== 'carbons')).toEqual([]);
+  // The example has no carbons, and no subscriptions to rooms.
+  expect(
+    [...obligations.counts].filter(([kind, count]) => count === 0 && kind !== 'carbons' && kind !== 'subscribed'),
+  ).toEqual([]);
 });
 
 const resending = variant('send: (event) =>', "send: (event) => event.type === 'messages.received' ||");

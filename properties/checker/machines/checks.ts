@@ -29,6 +29,7 @@ import { streamCheck } from './stream.ts';
 import { transportCheck } from './transport.ts';
 import { visitCheck } from './visit.ts';
 import { wellFormedChecks } from './well-formed.ts';
+import { subscriberCheck } from './subscriber.ts';
 
 /** The machines that are checked alone; the order is that of the catalogue. */
 export const aloneChecks: readonly Check[] = [
@@ -36,6 +37,7 @@ export const aloneChecks: readonly Check[] = [
   deliveryCheck, loginCheck, receiverCheck, inboxCheck, acknowledgedCheck, stallCheck, notificationCheck,
   linkCheck, peerCheck, componentCheck,
   transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, missedCheck, removalCheck, homeCheck,
+  subscriberCheck,
   shutdownCheck,
 ];
 

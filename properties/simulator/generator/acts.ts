@@ -97,6 +97,13 @@ const parameters = {
   mark: { by: device, isGroup: fc.boolean(), isLast: oneOf(true, true, false) },
   /** The bookmark of the group gets `autojoin`, loses it, or is removed. */
   bookmark: { by: device, how: oneOf('follow', 'mute', 'remove') },
+  /** A user's subscription to a room (MUC/Sub), and her visit there. Romeo has the nick that she may try to take. */
+  follow: {
+    by: device,
+    how: oneOf('subscribe', 'unsubscribe', 'take a nick', 'be a member', 'be banned', 'list', 'enter'),
+  },
+  /** A message to that room. */
+  post: { by: sender },
   /** More than is kept for a device that has slept for long. */
   chatter: { by: sender, room },
   push: { by: device, is: oneOf(true, true, true, false) },

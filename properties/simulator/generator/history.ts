@@ -11,6 +11,7 @@ import { races } from './races.ts';
 import { lastsDays, oneOf, settings } from './settings.ts';
 import type { Profile, Settings } from './settings.ts';
 import { withUnconfirmedWrites } from './unconfirmed.ts';
+import { withSubscribers } from './subscriptions.ts';
 
 /** All that decides a run. It is plain JSON, and the same history gives the same bytes. */
 export interface History {
@@ -141,6 +142,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
     .map(withVerdicts)
     .map(withGroup)
     .map(withConversations)
+    .map(withSubscribers)
     .map(withClaims)
     .map(withSuccessor)
     .map(withJwts)

@@ -57,6 +57,8 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly isPushDiscreet?: boolean;
   /** The first room is persistent and members-only from the beginning, and everybody is a member. */
   readonly hasGroup?: boolean;
+  /** There is an open, persistent room to which users subscribe. */
+  readonly hasMarket?: boolean;
   /** The localparts of each server's administrators. They need no accounts. */
   readonly admins?: readonly string[];
   /** The servers take the JWTs of an application, beside passwords. */

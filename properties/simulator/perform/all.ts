@@ -8,8 +8,16 @@ import { byClients } from './clients.ts';
 import { inConversations } from './conversations.ts';
 import { injected } from './injected.ts';
 import { byOperator } from './operator.ts';
+import { bySubscribers } from './subscriptions.ts';
 
-const performers: Performers<Kind> = { ...byClients, ...injected, ...byOperator, ...claims, ...inConversations };
+const performers: Performers<Kind> = {
+  ...byClients,
+  ...injected,
+  ...byOperator,
+  ...claims,
+  ...inConversations,
+  ...bySubscribers,
+};
 
 /** @param number the place of the act in its history */
 export function perform(world: World, act: Act, number: number): void {

@@ -61,7 +61,7 @@ export function enter(session: Session, room: string, nick: string): void {
   session.send(`<presence to="${room}/${nick}"><x xmlns="${NS.muc}"><history maxstanzas="0"/></x></presence>`);
 }
 
-type Elsewhere = 'claim' | 'mark' | 'bookmark' | keyof typeof injected | keyof typeof byOperator;
+type Elsewhere = 'claim' | 'mark' | 'bookmark' | 'follow' | 'post' | keyof typeof injected | keyof typeof byOperator;
 
 export const byClients: Performers<Exclude<Kind, Elsewhere>> = {
   login: (world, { by }) => deviceOf(world, by).online(() => {}),

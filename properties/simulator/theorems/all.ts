@@ -16,10 +16,12 @@ import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts
 import { answers, continuity, liveness, resumption } from './sessions.ts';
 import { specified } from './specified.ts';
 import { occupants, roomMessages, rosters } from './views.ts';
+import { subscribers } from './subscribers.ts';
 
 /** The specification first, then the other judges by number. At a rest they are judged in this order. */
 export const theorems: readonly Theorem[] = [
   ...specified,
+  subscribers,
   nothingStranded,
   answers,
   operationsAnswered,

@@ -32,6 +32,7 @@ import type { Task } from '../store/task.ts';
 import { abandonHandoffState, restoreHandoffState } from './handoff-state.ts';
 import { storeUnreceived } from './recovered-inbox.ts';
 import { isRemovalNote } from './removed-while-stopped.ts';
+import { recoverEvents } from './room-events.ts';
 
 /** How far a recovery has come, so that another attempt does nothing twice. */
 export interface Progress {
@@ -89,6 +90,8 @@ const isHandoff = ({ key }: Note): boolean => key === HANDOFF_KEY;
 
 const isOutbound = (note: Note): boolean => !isHandoff(note) && contentOf(note).type === 'outbound';
 
+const isOfEvents = (note: Note): boolean => !isHandoff(note) && contentOf(note).type === 'room-events';
+
 /** Settles the notes of accounts and rooms, each owner's by themselves. */
 function* settleAll(kernel: Kernel, notes: Notes, progress: Progress, until?: number): Task {
   const { left = new Set<Note>() } = progress;
@@ -115,6 +118,7 @@ function* settleAll(kernel: Kernel, notes: Notes, progress: Progress, until?: nu
   }
   const byOwner = new Map<BareJid, Note[]>();
   for (const note of [...left].filter((each) => !isHandoff(each) && !isOutbound(each) && !isRemovingNote(each))) {
+    if (isOfEvents(note)) continue;
     const owed = byOwner.get(note.owner);
     if (owed === undefined) byOwner.set(note.owner, [note]);
     else owed.push(note);
@@ -123,6 +127,7 @@ function* settleAll(kernel: Kernel, notes: Notes, progress: Progress, until?: nu
     yield* kernel.all([...byOwner].map(settleOwner));
     // A removal empties the roster, which says who is owed a goodbye.
     yield* recoverRemovals(kernel, left);
+    yield* recoverEvents(kernel, notes, left, [...left].filter(isOfEvents));
   } finally {
     // Another server may dial back at once, so links come last. A room would refuse a message behind the goodbye.
     sendOutbound(kernel, notes, left);
@@ -191,6 +196,10 @@ function debtorOf(
         : undefined;
     case 'unreceived':
       return (resources?.size ?? 0) > 0 ? [watchOn(kernel, notes, owner, content), ''] : undefined;
+    case 'room-events': {
+      const debtor = content.users ? undefined : roomsOf(kernel)?.events.unreceived.debtorOf(owner, content.room);
+      return debtor && [debtor, content.room];
+    }
     case 'push':
       return resource?.push && [resource, 'push'];
     case 'end-event': {

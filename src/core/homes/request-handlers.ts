@@ -49,6 +49,7 @@ import { motdOf, tellAll } from '../features/administration/announcements.ts';
 import { fence, isBeingRemoved, liftFence } from '../accounts/removal-fence.ts';
 import { withPredecessors } from '../kernel/predecessor-count.ts';
 import { recordRemoval } from '../accounts/predecessors.ts';
+import { eventCopier } from './room-events.ts';
 
 type Result<R> = [R] extends [null] ? Task | void : Task<R> | R;
 
@@ -66,6 +67,7 @@ export type Copier = (recipients: readonly Jid[]) => Task | undefined;
 
 export const copiers: { readonly [K in Copying['type']]: (kernel: Kernel, request: ShardRequest<K>) => Copier } = {
   'stanza.copy': (kernel, { stanza, doubtedSince }) => copier(kernel, unpack(stanza), doubtedSince),
+  'event.copy': eventCopier,
   'presence.copy': presenceCopier,
   'node.tell': (kernel, request) => nodesOf(kernel).copier(request),
   'room.erased': (kernel, erasure) => (recipients) => {
@@ -107,6 +109,7 @@ export const handlers: {
     if (isConnected) reconciler?.noteConnected(domain);
   },
   'room.returned': (kernel, { key }) => takeRoomMessage(kernel, key),
+  'events.recover': (kernel, { to, note }) => roomsOf(kernel)?.events.recovery.recover(to, note),
   'members.wake': ({ missed }, message) => missed.groups.take(message),
   'visit.connection'(kernel, { to, session, isDetached }) {
     const visit = roomsOf(kernel)?.loaded.get(to)?.sessions.get(session)?.sessions.get(session);

@@ -9,8 +9,10 @@ import { Fetched } from '../archive/fetched.ts';
 import { Recent } from '../recent.ts';
 import type { SavedCursor, SessionCursor } from '../state/session-cursor.ts';
 import type { OfflineMessage } from '../store/store.ts';
+import { messageNameOf } from '../messages/report.ts';
 
 const nameOf = (archived: number): string => `archived ${archived}`;
+const eventNameOf = (room = '', id = ''): string => `event ${room} ${id}`;
 
 export class CoreCursor extends StoreCursor implements SessionCursor {
   /** Stored messages of which it has had a carbon while it took no messages. */
@@ -20,7 +22,10 @@ export class CoreCursor extends StoreCursor implements SessionCursor {
   override hasHad(message: OfflineMessage): boolean {
     const { archived } = message;
     if (super.hasHad(message) || this.hasFetched(archived)) return true;
-    return archived !== undefined && this.#copied?.has(nameOf(archived)) === true;
+    if (this.#copied === undefined) return false;
+    if (archived !== undefined) return this.#copied.has(nameOf(archived));
+    const { from, id } = messageNameOf(message.xml, '');
+    return this.#copied.has(eventNameOf(from, id));
   }
 
   hasFetched(archived: number | undefined): boolean {
@@ -29,6 +34,10 @@ export class CoreCursor extends StoreCursor implements SessionCursor {
 
   noteCarbon(archived: number, offlineLimit: number): void {
     this.#remember(nameOf(archived), offlineLimit);
+  }
+
+  noteEvent(room: string, id: string | undefined, offlineLimit: number): void {
+    this.#remember(eventNameOf(room, id), offlineLimit);
   }
 
   noteFetched(after: number, upTo: number): void {

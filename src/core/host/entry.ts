@@ -14,6 +14,7 @@ export class CoreEntry extends EntryOf<Copy> implements Entry {
   about: About | undefined;
   notice: Notice | undefined;
   archived: number | undefined;
+  event: Entry['event'];
   isDisplaced = false;
   isMissed = false;
   onSettled: Entry['onSettled'];

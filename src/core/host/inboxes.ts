@@ -21,6 +21,8 @@ import type { Entry, Stream } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
 import { CoreCursor } from './cursor.ts';
 import { CoreEntry } from './entry.ts';
+import { claimedNumberOf } from '../archive/ids.ts';
+import { publishedIn } from '../stanzas/room-event.ts';
 
 /** So many characters gather in a socket that doesn't confirm by itself before the core asks for its count. */
 const MOST_UNASKED = 262_144;
@@ -61,6 +63,10 @@ export class CoreInboxes extends Schedule implements Inboxes {
     };
     const entry = account.inbox.add(new CoreEntry(account, position, to, at, arrival));
     entry.archived = shared?.number ?? numberIn(host, message, to.bare);
+    if (publishedIn(host.config, message) !== undefined) {
+      entry.event = { room: message.attrs.from as BareJid, number: claimedNumberOf(message.attrs.id ?? '') };
+      host.roomEvents?.unreceived.entered(entry);
+    }
     return entry;
   }
 

@@ -30,6 +30,7 @@ import { serialize } from '../xml/writer.ts';
 import { Effects } from './effects.ts';
 import { CoreInboxes, socketOf } from './inboxes.ts';
 import { cancelTimer, startTimer } from './timers.ts';
+import { occupantCopyOf } from '../messages/room-events.ts';
 
 /** In characters. The configuration can change while the server runs. */
 const limitsOf = (host: Kernel): Limits => ({
@@ -54,6 +55,8 @@ const portsOf = (host: Kernel): Kernel['ports'] => ({
   keep: (entry: Entry, message: Element) => heldOf(host, entry, message),
   repeat(entry: Entry, isOutdated) {
     const message = parse(entry.xml);
+    // The sessions in the room have had their copies.
+    delete entry.event?.occupants;
     return prepareRepeat(host, message, entry, isOutdated) ? message : undefined;
   },
   contentOf: (entry: Entry, message: Element, holders: readonly Resource[], isForAnybody) =>
@@ -63,7 +66,8 @@ const portsOf = (host: Kernel): Kernel['ports'] => ({
     stamp(host, message, at);
     return { message, content: parcelOf(message) };
   },
-  copyOf: (entry: Entry, route: Resource, content: Parcel, mark) => copyOf(host, entry, route, content, mark),
+  copyOf: (entry: Entry, route: Resource, content: Parcel, mark) =>
+    copyOf(host, entry, route, occupantCopyOf(host, entry, route) ?? content, mark),
   write: (resource: Resource, parcel: Parcel) => write(host, resource, parcel),
   sizeOf: ({ xml }: Parcel) => xml.length,
   requestAck: (resource: Resource) => advanceOutbox(host, resource, { type: 'ack.wanted' }),
@@ -94,6 +98,7 @@ const portsOf = (host: Kernel): Kernel['ports'] => ({
   left(entry: Entry) {
     const { account, archived } = entry;
     host.missed.chats.left(entry);
+    if (entry.event !== undefined) host.roomEvents?.unreceived.left(entry);
     noteLeft(host, account.jid, archived);
     letGo(host, account);
   },

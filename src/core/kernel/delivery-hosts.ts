@@ -31,6 +31,7 @@ export type RefusalHost = ChoiceHost & ReportHost & Readonly<Pick<Kernel, 'deliv
 export type InboxHost = WriteHost
   & Omit<ArchiveHost, 'accounts'>
   & RefusalHost
+  & Readonly<Pick<Kernel, 'roomEvents'>>
   & Readonly<
     Pick<Kernel, 'advance' | 'ask' | 'run' | 'throttle' | 'shutdown' | 'push' | 'missed' | 'extensions' | 'ports'>
   >;

@@ -41,6 +41,7 @@ import type { Secrets } from './secrets.ts';
 import type { Service } from './service.ts';
 import type { PeerStream, Push, Reconciliation, Wiring } from './wiring.ts';
 import { TaskRunner } from './task-runner.ts';
+import type { RoomEvents } from './room-events.ts';
 
 /** Accounts of which it is remembered when they were there last. */
 const MOST_REMEMBERED = 10_000;
@@ -79,6 +80,8 @@ export class Kernel extends TaskRunner implements Host {
   readonly notes: Notes | undefined;
   /** With notes: a stanza for a room counts as handled only when the room is done with it. */
   rooms: RoomsAtHome | undefined;
+  /** Absent where there are no rooms. */
+  roomEvents: RoomEvents | undefined;
   /** What the server has asked, by whom it has asked and the request's `id`. `isAnswered` tells an empty result from
    *  no answer. */
   readonly questions = new Map<string, (result: Element | undefined, error?: Element, isAnswered?: true) => void>();

@@ -8,6 +8,7 @@ import type { HomeConfig, Note, NoteRequest } from '../shards.ts';
 import type { StoreRequest } from '../store/store.ts';
 import type { Home } from './home.ts';
 import type { TaskRunner } from './task-runner.ts';
+import type { RoomEventsNote } from './shard-request.ts';
 
 /** The content of a note from which the next core recovers. */
 export type RecoveryNote =
@@ -20,6 +21,7 @@ export type RecoveryNote =
   | UnreceivedNote
   | PushNote
   | WakeNote
+  | RoomEventsNote
   /** The account's sessions in this group may not have received its last message (missed/group-receipts.ts). */
   | { readonly type: 'missed'; readonly room: string }
   /** The application is owed the event that this session, or its visit to a room, has ended (events.ts). */

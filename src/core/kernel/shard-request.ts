@@ -97,6 +97,19 @@ export interface RoomErasure {
   readonly unread: readonly Position[];
 }
 
+/** Subscribers may lack the events of a room's archived messages. */
+export interface RoomEventsNote {
+  readonly type: 'room-events';
+  readonly room: BareJid;
+  /** The lowest number of such a message. */
+  readonly first: number;
+  /** Their earliest time, in milliseconds since the epoch; that of the message `first` unless given. */
+  readonly since?: number;
+  /** For whom the store or another home has failed. Otherwise a room's note is about all its subscribers, and an
+   *  account's about the events in its inbox. */
+  readonly users?: readonly string[];
+}
+
 /** An account's details, for administrators. */
 export interface Profile {
   /** The time of the last login, in milliseconds since the epoch. */
@@ -219,6 +232,13 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'call.run': { request: { readonly call: Call }; reply: CallResult };
   /** A stanza of a room or a service, for several recipients. */
   'stanza.copy': { request: Copies; reply: null };
+  /** A room's message for subscribers. Each one's bare JID is followed by her sessions in the room. */
+  'event.copy': {
+    request: Copies & { readonly room: BareJid; readonly id: string; readonly author: BareJid | undefined };
+    reply: null;
+  };
+  /** Makes a subscriber's events anew from the room's archive. */
+  'events.recover': { request: { readonly to: BareJid; readonly note: RoomEventsNote }; reply: null };
   /** A resource's presence, for several recipients. */
   'presence.copy': { request: Copies & { readonly manner: Manner }; reply: null };
   /** A resource probes the presence of these accounts or resources. */

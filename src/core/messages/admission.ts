@@ -28,6 +28,7 @@ import { isRefusal, reachOf } from './reach.ts';
 import { copyOf, tracked } from './receipts.ts';
 import { deliveredTo, lostOn } from './report.ts';
 import { ensureSender, isSigned } from './returned.ts';
+import { publishedIn } from '../stanzas/room-event.ts';
 
 /** Delivers a message in its turn, or does what the rules say instead; a task when it takes the store.
  *  @param message its `from` is stamped
@@ -147,6 +148,7 @@ export function parcelOfError(kernel: Kernel, sender: Resource, error: Element):
 /** Decides about a message once the account's privacy lists are at hand, and bounces it if they can't be loaded. */
 export function* whenScreenable(kernel: Kernel, message: Element, to: Jid, goOn: () => Task | undefined): Task {
   const account = yield* unlessFailed(acquireInOrder(kernel, to.bare));
+  if (account === undefined && publishedIn(kernel.config, message)) kernel.roomEvents?.retry(to.bare, message);
   if (account === undefined) return bounceUnstored(kernel, message, to);
   try {
     yield* goOn() ?? [];

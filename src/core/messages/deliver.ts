@@ -24,6 +24,8 @@ import type { Refusing, Verdict } from './reach.ts';
 import { tracked } from './receipts.ts';
 import { followUp, lostOn, superfluous } from './report.ts';
 import { mayBeReturn } from './returned.ts';
+import { occupantCopiesOf, sendToOccupants } from './room-events.ts';
+import { publishedIn } from '../stanzas/room-event.ts';
 
 /** Where a message can go as things stand; undefined if it has been bounced or dropped instead. */
 export function reachOrRefuse(host: InboxHost, entry: Entry, message: Element): Exclude<Verdict, Refusing> | undefined {
@@ -66,6 +68,7 @@ export function carbonsOf(
   const { account } = entry;
   entry.xml = xml;
   host.extensions.hasReached(account.jid, message, isForAll(message, isForAnybody) ? undefined : routes[0]);
+  if (entry.event?.occupants !== undefined) return occupantCopiesOf(host, entry, message, routes);
   return account.resources.size > routes.length ? copiesOf(host, account, message, routes, xml) : [];
 }
 
@@ -132,6 +135,7 @@ export function* store(
   entry: Entry | undefined,
   whenGuarded?: () => Task,
 ): Task {
+  if (entry?.event !== undefined) sendToOccupants(host, entry, message);
   const rule = passesBy(message);
   if (rule !== undefined) {
     const reason = { code: 'not-storable', kind: unstorableKindOf(message) } as const;
@@ -143,10 +147,17 @@ export function* store(
   if (outcome === 'stored') return hasBeenStored(host, message, to, entry);
   noteMessage(host, entry, 'store.refused');
   if (outcome === 'guarded' && whenGuarded !== undefined) return yield* whenGuarded();
+  const isEvent = outcome !== 'no-account' && publishedIn(host.config, message) !== undefined;
   if (outcome === 'full') bounceOverLimit(host, message, to);
   else if (outcome === 'no-account') refuseUnknown(host, message, to);
   else bounceUnstored(host, message, to);
+  if (isEvent && outcome === 'full') {
+    // She has missed it all the same, and finds it in the room's archive.
+    host.missed.chats.miss(to.bare, message, entry);
+    host.push?.reached(to.bare, message, { routes: [], isForAll: true });
+  } else if (isEvent) host.roomEvents?.retry(to.bare, message);
   noteMessage(host, entry, 'message.refused');
+  if (isEvent && outcome === 'full') yield* host.roomEvents?.overflow.tell(to.bare, message) ?? [];
 }
 
 /** A message has been stored, also by who has archived it. Clients that get no messages by themselves have copies of

@@ -18,6 +18,7 @@ import { isOfDomain, returnError } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { linkFailureText } from '../kernel/link-cause.ts';
 import type { About } from '../state/parcel.ts';
+import { publishedIn } from '../stanzas/room-event.ts';
 
 /** What the code that decides says about the end of a message. */
 export type Ending = Pick<Fate, 'fate' | 'routes' | 'rule' | 'condition'> & { readonly reason: FateReason };
@@ -25,6 +26,7 @@ export type Ending = Pick<Fate, 'fate' | 'routes' | 'rule' | 'condition'> & { re
 type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
 
 const neverAnswered = 'RFC 6120 §8.3.1: an error is not answered';
+const neverReturned = 'XEP-0045 §7.4: the event of a room is not returned to its author';
 
 /** Ends a message that can be neither delivered nor stored. */
 export function refuse(kernel: RefusalHost, message: Element, to: Jid, reach: Refusing): undefined {
@@ -61,6 +63,8 @@ export function bounce(
   reason: FateReason,
   condition: StanzaErrorCondition = 'service-unavailable',
 ): undefined {
+  if (publishedIn(kernel.config, message) !== undefined)
+    return settle(kernel, message, to, { fate: 'dropped', rule: neverReturned, reason });
   const answer = bounceOf(message, new StanzaError(condition, textOf(reason)));
   settle(kernel, message, to, refusalOf(message, condition, reason));
   const sender = message.attrs.from === undefined ? undefined : parseJid(message.attrs.from);

@@ -21,6 +21,7 @@ import type { StoreOperations, StoreReply } from '../store/store.ts';
 import { ask, unlessFailed } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
+import { publishedIn } from '../stanzas/room-event.ts';
 
 /** How much may be on its way to the store of what was delivered to an account; more is not kept. */
 const COPYING_LENGTH = 8_388_608;
@@ -66,13 +67,33 @@ export function* keep(host: InboxHost, account: BareJid, message: Element): Task
   const exemption = { ...exemptionOf(host, message), ...roomOf(host, message) };
   // A replay compares requests as text, so recorded traces depend on the order of these fields.
   const entryOf = (xml: string) => ({ account, at, xml, limit, ...(screened && { screened }), ...exemption });
-  if (archived === undefined) return yield* append(host, entryOf(stamped(host, message)));
+  const ofEvent = publishedIn(host.config, message) && eventLimitOf(host);
+  if (archived === undefined) return yield* append(host, { ...entryOf(stamped(host, message)), ...ofEvent });
   const outcome = yield* append(host, { ...entryOf(''), archived });
   // A session can hold a message for longer than the archive does, and the store refuses a reference to that.
   if (outcome !== 'failed' || !(yield* hasExpired(account, archived))) return outcome;
   const again = yield* append(host, entryOf(stamped(host, message)));
   offerStored(host, account);
   return again;
+}
+
+/** A room's event waits only while less than half of the limit does, and leaves the whole limit to direct messages. A
+ *  store that can't count it apart leaves them the other half. */
+function eventLimitOf({ config }: InboxHost) {
+  const limit = Math.ceil(config.offlineLimit / 2);
+  const countsApart = config.indexesConversations === true && config.indexesOffline === true;
+  return countsApart ? ({ limit, isExempt: true, countsExempt: true } as const) : { limit };
+}
+
+/** Keeps a room's notice that events were beyond their limit. There is one for each subscription at most. */
+export function* keepNotice(host: InboxHost, account: BareJid, notice: Element): Task<Kept> {
+  const { offlineLimit, indexesConversations, indexesOffline } = host.config;
+  const isExempt = indexesConversations === true && offlineLimit > 0;
+  const limit = isExempt ? { limit: NO_LIMIT, isExempt } : { limit: offlineLimit };
+  const room = indexesOffline === true && { room: notice.attrs.from as BareJid };
+  const outcome = yield* append(host, { account, at: host.at, xml: stamped(host, notice), screened: true, ...limit, ...room });
+  offerStored(host, account);
+  return outcome;
 }
 
 type Kept = StoreReply<'offline.append'> | 'failed';

@@ -107,6 +107,7 @@ export function removeStored(host: InboxHost, resource: Resource, removal: Remov
   );
   const { upTo, ranges, isAside = false, isPartial = false } = removal;
   if (!isPartial) host.missed.chats.receivedStored(account.jid);
+  host.roomEvents?.overflow.forget(account.jid);
   const aside = isAside && asideOfStored(host, resource);
   const request = {
     op: 'offline.remove',

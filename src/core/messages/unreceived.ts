@@ -7,7 +7,8 @@ import type { Notes, Unreceived, UnreceivedNote } from '../kernel/notes.ts';
 import type { Copy, Entry } from '../state/resources.ts';
 
 const TIMER = 'unreceived';
-const PAUSE = 500;
+/** A note is brought up to date so long after a change. */
+export const NOTE_PAUSE_MS = 500;
 
 /** To be called before the archive is asked to keep a message that stays in the inbox afterwards. */
 export function watchOver({ at, notes }: InboxHost, owner: BareJid): void {
@@ -38,29 +39,36 @@ export function updateLater(host: InboxHost, owner: BareJid): Unreceived | undef
   const watch = host.notes?.unreceived.get(owner);
   if (watch === undefined) return undefined;
   watch.isStale = true;
-  if (!host.hasTimer(TIMER)) host.startTimer(TIMER, '', () => updateNotes(host), PAUSE);
+  if (!host.hasTimer(TIMER)) host.startTimer(TIMER, '', () => updateNotes(host), NOTE_PAUSE_MS);
   return watch;
 }
 
 /** A socket that has to be asked for its count updates the note with its answer; if that takes long, the next round
  *  does. */
 function updateNotes(host: InboxHost): void {
-  const isUnasked = ({ sequence, route: { socket } }: Copy): boolean =>
-    sequence !== undefined && socket?.confirms === false && !socket.isAsked;
   for (const [owner, { isStale }] of host.notes?.unreceived ?? []) {
     if (!isStale) continue;
-    const entries = host.accounts.get(owner)?.inbox.entries();
-    const written = entries?.filter(({ copies }) => copies.some(isUnasked)) ?? [];
-    const unasked = written.flatMap(({ copies }) => copies.filter(isUnasked));
-    for (const { route } of unasked) host.inboxes.add('toAsk', route);
-    if (unasked.length > 0) updateLater(host, owner);
+    if (askSockets(host, owner)) updateLater(host, owner);
     else updateNote(host, owner);
   }
+}
+
+/** Asks the sockets of an account that have copies and don't confirm by themselves.
+ *  @returns whether there are any */
+export function askSockets(host: InboxHost, owner: BareJid): boolean {
+  const isUnasked = ({ sequence, route: { socket } }: Copy): boolean =>
+    sequence !== undefined && socket?.confirms === false && !socket.isAsked;
+  const entries = host.accounts.get(owner)?.inbox.entries();
+  const written = entries?.filter(({ copies }) => copies.some(isUnasked)) ?? [];
+  const unasked = written.flatMap(({ copies }) => copies.filter(isUnasked));
+  for (const { route } of unasked) host.inboxes.add('toAsk', route);
+  return unasked.length > 0;
 }
 
 /** Brings the notes up to date. */
 export function noteReceived(host: InboxHost, notes: Notes): void {
   host.cancelTimer(TIMER);
+  host.roomEvents?.unreceived.update();
   for (const owner of notes.unreceived.keys()) updateNote(host, owner);
 }
 

@@ -34,7 +34,7 @@ export class Chats {
     if (entry?.isMissed === true || message.attrs.type === 'groupchat') return;
     if (entry !== undefined) entry.isMissed = true;
     if (!this.#isOfInterest(account, entry)) return;
-    const unread = unreadOf(this.#kernel.config, message, account);
+    const unread = unreadOf(this.#kernel, message, account);
     // Only a message that has had copies knows what observers call it.
     const type = entry?.about === undefined ? 'message.missed' : 'copy.lost';
     if (unread !== undefined) this.#documents.use(account, (all) => all && this.#add(all, unread, type));
@@ -58,7 +58,7 @@ export class Chats {
    *  @throws StoreFailure */
   *recover(account: BareJid, messages: readonly Element[]): Task<readonly (string | undefined)[]> {
     const { config, push } = this.#kernel;
-    const lost = messages.map((message) => unreadOf(config, message, account));
+    const lost = messages.map((message) => unreadOf(this.#kernel, message, account));
     if (lost.every((unread) => unread === undefined)) return lost.map(() => undefined);
     const devices = config.keepsMissed === true ? yield* devicesOf(this.#kernel, account) : [];
     const due = new Set<string>();
@@ -78,6 +78,8 @@ export class Chats {
   /** @returns whether the conversation had not counted the message */
   #add(all: Conversations, unread: Unread, type: 'message.missed' | 'copy.lost'): boolean {
     const conversation = all.of(unread);
+    // A room's messages come here only as events, and then a receipt ends the conversation as it ends a chat.
+    conversation.isGroup = false;
     const isNew = all.add(conversation, unread);
     all.isChanged ||= isNew;
     all.advance(conversation, { type }, unread);
@@ -86,14 +88,17 @@ export class Chats {
 
   /** A message has left its inbox. */
   left(entry: Entry): void {
-    const { account, senders, archived: number } = entry;
+    const { account, senders, event, archived: number = event?.number } = entry;
     if (entry.onSettled !== undefined) settle(entry, undefined);
     if (!entry.traits.isStorable || !isReceived(entry) || !this.#documents.mayBeBehind(account.jid)) return;
     const [sender = ''] = senders;
     const [id, bare] = [entry.about?.id, sender.split('/', 1)[0] ?? ''];
     this.#documents.use(account.jid, (all) => {
-      const chat = all?.find('chat', sender) ?? all?.find('chat', bare);
-      if (chat === undefined || chat.phase === 'sent' || chat.countUpTo({ id, number }) !== chat.count) return;
+      const chat = event ? all?.find('groupchat', bare) : (all?.find('chat', sender) ?? all?.find('chat', bare));
+      if (chat === undefined || chat.phase === 'sent') return;
+      // An event has an id of its own, so without a number its place is unknown.
+      const isUnplaced = event !== undefined && number === undefined;
+      if (!isUnplaced && chat.countUpTo({ id, number }) !== chat.count) return;
       all?.advance(chat, { type: 'message.received' });
     });
   }
@@ -103,7 +108,7 @@ export class Chats {
     if (!this.#documents.mayBeBehind(account)) return;
     this.#documents.use(account, (all) => {
       for (const each of all?.all ?? [])
-        if (each.type === 'chat' && each.phase !== 'sent') all?.advance(each, { type: 'message.received' });
+        if (!each.isGroup && each.phase !== 'sent') all?.advance(each, { type: 'message.received' });
     });
   }
 

@@ -97,7 +97,7 @@ export class Groups {
   /** Takes what a room elsewhere sends to the bare JID of a member who is not in it. Anybody can send that, so only a
    *  bookmark or her own request makes it her group. */
   takeRemote(account: BareJid, message: Element): void {
-    const unread = this.#documents.mayMatter(account) ? unreadOf(this.#kernel.config, message, account) : undefined;
+    const unread = this.#documents.mayMatter(account) ? unreadOf(this.#kernel, message, account) : undefined;
     if (unread === undefined) return;
     const member = { account, hasLeft: true, isNew: false, readers: [] };
     this.#kernel.run(this.#tell({ member, author: unread.conversation as BareJid, message, unread, id: unread.id }));

@@ -23,7 +23,7 @@ export function missedOf(kernel: Kernel): Missed {
     chats,
     groups,
     positions,
-    unreadOf: (message, account) => unreadOf(kernel.config, message, account),
+    unreadOf: (message, account) => unreadOf(kernel, message, account),
     isToldAfterCrash: (account) => kernel.config.keepsMissed === true && documents.mayMatter(account),
     requesting: (account, iq, to) => followed.requesting(account, iq, to),
     bound(session) {

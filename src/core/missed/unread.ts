@@ -12,6 +12,8 @@ import { namesOf } from '../messages/meaning.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Unread } from '../state/parcel.ts';
 import { detached } from '../xml/detached.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { publishedIn } from '../stanzas/room-event.ts';
 
 /** A longer `id` is not kept: its sender chooses it. */
 const LONGEST_ID = 128;
@@ -21,7 +23,17 @@ export const keptId = (id: string | undefined): string | undefined =>
   id === undefined || id.length > LONGEST_ID ? undefined : detached(id);
 
 /** What is kept of a message for an account; undefined if it gives her nothing to read later. */
-export function unreadOf({ rooms }: CoreConfig, message: Element, account: BareJid): Unread | undefined {
+export function unreadOf({ config, roomEvents }: Kernel, message: Element, account: BareJid): Unread | undefined {
+  const published = publishedIn(config, message);
+  const unread = unreadIn(config, published ?? message, account);
+  if (published === undefined || unread === undefined) return unread;
+  const from = roomEvents?.authorOf(message);
+  // A room without an archive gives ids too, and these have no number.
+  const archiveId = numberOf(unread) === undefined ? undefined : unread.archiveId;
+  return from === account ? undefined : { ...unread, from, archiveId };
+}
+
+function unreadIn({ rooms }: CoreConfig, message: Element, account: BareJid): Unread | undefined {
   const sender = parseJid(message.attrs.from ?? '');
   if (sender === undefined || sender.bare === account || !isNews(message) || passesBy(message)) return undefined;
   const isRoom = message.attrs.type === 'groupchat';

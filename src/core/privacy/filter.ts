@@ -12,6 +12,7 @@ import { StanzaError } from '../stanzas/error.ts';
 import { relayedAuthorsOf } from './author.ts';
 import { denialBy, isBlock, subscriptionOf, unknownContact } from '../state/privacy-list.ts';
 import type { PrivacyItem, PrivacyKind, PrivacyList } from '../state/privacy-list.ts';
+import { publishedIn } from '../stanzas/room-event.ts';
 
 /** For whom the filter is asked: a session, or the account as a whole (XEP-0016 §2.2: the default list). */
 export type Asked = Pick<Resource, 'account' | 'activeList'> | Account;
@@ -52,7 +53,8 @@ export function denyingItemOf(kernel: Server, asked: Asked, kind: PrivacyKind, p
 /** The item that keeps an incoming stanza out; undefined when it may pass. */
 export function itemAgainst(kernel: Server, asked: Asked, stanza: Element): DenyingItem | undefined {
   if (accountOf(asked).privacy === undefined) return undefined;
-  const from = parseJid(stanza.attrs.from ?? '');
+  // The event of a room counts as the message within it, so the block of one occupant holds.
+  const from = parseJid((publishedIn(kernel.config, stanza) ?? stanza).attrs.from ?? '');
   const ofSender = from && denyingItemOf(kernel, asked, incomingKind(stanza), from);
   const ofAuthor = (author: Jid): DenyingItem | never[] => denyingItemOf(kernel, asked, 'message', author) ?? [];
   return ofSender ?? relayedAuthorsOf(stanza).flatMap(ofAuthor)[0];

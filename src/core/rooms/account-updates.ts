@@ -14,7 +14,11 @@ import type { Room } from './state/room.ts';
 
 /** The users whose accounts may keep something of a room's messages. */
 const audienceOf = (room: Room): ReadonlySet<BareJid> =>
-  new Set([...room.affiliations.keys(), ...[...room.occupants.values()].map(({ user }) => user)]);
+  new Set([
+    ...room.affiliations.keys(),
+    ...room.subscribers.keys(),
+    ...[...room.occupants.values()].map(({ user }) => user),
+  ]);
 
 /** Ends when the store has no event with the text. The room doesn't wait for other homes, since one may be down.
  *  @throws StoreFailure */

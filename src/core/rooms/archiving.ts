@@ -10,6 +10,8 @@ import type { Room, Sent } from './state/room.ts';
 /** The callbacks into the room service. */
 interface ServiceCallbacks {
   readonly send: (sent: readonly Sent[]) => void;
+  /** Called before the archive is asked to keep a message. */
+  readonly expect: (room: Room, message: Sent, at: number) => void;
   /** Called when no message of a room waits for the archive any more. */
   readonly resume: (room: BareJid) => void;
 }
@@ -75,6 +77,7 @@ export class Archiving {
       }
       this.#awaiting.get(behind)?.forEach((done) => done());
     };
+    this.#service.expect(room, message, at);
     this.#kernel.ask(
       { op: 'archive.append', entries: [entry] },
       ([outcome]) => archived(typeof outcome === 'object' ? outcome.id : undefined),

@@ -8,6 +8,7 @@ import { changeAffiliation, isAppointed, needsOwner, withAffiliation } from './s
 import { advanceOccupant } from './state/occupants.ts';
 import { recordOf } from './state/record.ts';
 import { sessionsOf, type Room, type Sent } from './state/room.ts';
+import { cancelSubscription, reviewSubscribers } from './state/subscribers.ts';
 
 /** Whether a room's stored record mentions a user. */
 export function isKnownTo({ creator, affiliations, subject }: RoomRecord, user: BareJid): boolean {
@@ -30,6 +31,7 @@ export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
     bare === user || key.startsWith(`${user} `) || !key.includes(' ');
   for (const pending of [room.invitations, room.underWay]) pending.forget(isTheirs);
   if (!isKnownTo(recordOf(room), user)) return [];
+  cancelSubscription(room, user);
   const isOwner = room.affiliations.get(user)?.affiliation === 'owner';
   const sent = [
     ...changeAffiliation(room, user, { affiliation: 'none' }, {}),
@@ -58,5 +60,6 @@ function transferOwnership(room: Room): readonly Sent[] {
   if (users.length > 0) room.creator = room.jid.domain as BareJid;
   if (users.length > 0 || !room.state.hasTag('persistent')) return [];
   room.configuration = { ...room.configuration, isPersistent: false };
+  reviewSubscribers(room);
   return advanceRoom(room, { type: 'configuration.submitted', persistent: false, occupied: room.occupants.size > 0 });
 }

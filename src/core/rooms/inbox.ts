@@ -14,7 +14,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
 import { refuse } from './state/answer.ts';
 import { addressOf } from './state/room.ts';
-import type { Received, Sent } from './state/room.ts';
+import type { Received, Room, Sent } from './state/room.ts';
 
 /** What the service does with a stanza. */
 interface Receiver {
@@ -22,6 +22,8 @@ interface Receiver {
   readonly dispatch: (received: Received) => void;
   /** The stanza has been processed or refused. */
   readonly finished: (received: Received) => void;
+  /** Delivers a message of a room that has subscribers. */
+  readonly publish: (room: Room, sent: Sent) => void;
   /** Whether its sender is in its room. */
   readonly isOfOccupant: (received: Received) => boolean;
 }
@@ -128,7 +130,10 @@ export class RoomInbox {
     const wasBusy = this.#isBusy;
     this.#isBusy = true;
     try {
-      for (const each of sent) this.#deliver(each);
+      for (const each of sent) {
+        if (each.publisher === undefined) this.#deliver(each);
+        else this.#receiver.publish(each.publisher, each);
+      }
     } finally {
       if (!wasBusy) this.#isBusy = false;
     }

@@ -40,7 +40,8 @@ export interface MovedRoom {
   readonly isUnsaved?: true;
 }
 
-type InRecord = 'jid' | 'creator' | 'configuration' | 'affiliations' | 'registered' | 'subject' | 'card';
+type InRecord =
+  'jid' | 'creator' | 'configuration' | 'affiliations' | 'registered' | 'subscribers' | 'subject' | 'card';
 type WorkedOut = 'surroundings' | 'key' | 'archiveIds' | 'sessions' | 'isLocked' | 'isDestroyed';
 type NothingAtRest = 'unkept' | 'changedUsers' | 'formerMembers' | 'destruction';
 export type RoomFields = NoneUndecided<Exclude<keyof Room, keyof MovedRoom | InRecord | WorkedOut | NothingAtRest>>;

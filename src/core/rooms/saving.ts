@@ -35,7 +35,8 @@ export class Saving {
   /** The store has a room as it is now, or is about to. */
   trackChanges(room: Room): void {
     const { indexesRooms, indexesConversations } = this.#kernel.config;
-    const hasRows = indexesRooms === true && indexesConversations === true && room.affiliations.size > mostInRecord;
+    const users = Math.max(room.affiliations.size, room.subscribers.size);
+    const hasRows = indexesRooms === true && indexesConversations === true && users > mostInRecord;
     room.changedUsers = hasRows ? new Set() : undefined;
   }
 
@@ -141,10 +142,10 @@ export class Saving {
 
   /** Of a large room, only the affiliations that have changed are written. */
   *#store(room: Room): Task {
-    const { changedUsers, affiliations } = room;
+    const { changedUsers, affiliations, subscribers } = room;
     this.trackChanges(room);
     if (changedUsers !== undefined) {
-      const removed = [...changedUsers].filter((user) => !affiliations.has(user));
+      const removed = [...changedUsers].filter((user) => !affiliations.has(user) && !subscribers.has(user));
       const update = { record: recordOf(room, changedUsers), listing: listingOf(room), removed };
       if ((yield* askRoomStore({ op: 'room.update', ...update })) || !room.state.hasTag('persistent')) return;
     }

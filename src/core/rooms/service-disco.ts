@@ -14,7 +14,7 @@ export const serviceName = 'Chatrooms';
 
 /** A stanza for the service itself.
  *  @param page the rooms that {@link pageAskedBy} names */
-export function receiveForService(received: Received, page: RoomPage): readonly Sent[] {
+export function receiveForService(received: Received, page: RoomPage, hasSubscriptions = false): readonly Sent[] {
   const { stanza } = received;
   const { type } = stanza.attrs;
   if (stanza.name === 'presence' || type === 'error' || type === 'result') return [];
@@ -25,16 +25,23 @@ export function receiveForService(received: Received, page: RoomPage): readonly 
   if (xmlns !== NS.discoInfo && xmlns !== NS.discoItems) return refuse(received, 'service-unavailable');
   if (payload.attrs.node === reservedNickNode) return refuse(received, 'feature-not-implemented'); // §7.12: it is the room's to say
   if (payload.attrs.node !== undefined) return refuse(received, 'item-not-found');
-  return answer(received, xmlns === NS.discoInfo ? info() : items(payload, page));
+  return answer(received, xmlns === NS.discoInfo ? info(hasSubscriptions) : items(payload, page));
 }
 
-const info = (): Element => infoElement([{ category: 'conference', type: 'text', name: serviceName }], [...features.filter((each) => each !== NS.register), NS.resultSets]);
+const info = (hasSubscriptions: boolean): Element => infoElement(
+  [{ category: 'conference', type: 'text', name: serviceName }],
+  [...features.filter((each) => each !== NS.register), NS.resultSets, ...(hasSubscriptions ? [NS.mucSub] : [])],
+);
 
 /** The public rooms that a stanza asks for, if it does; page by page where they are many (XEP-0059 §2.1, §2.2).
  *  @param most how many are listed at a time */
 export function pageAskedBy({ stanza }: Received, most: number): { after: string; limit: number } | undefined {
   const payload = childIn(stanza, 'query', NS.discoItems);
-  if (payload === undefined) return undefined;
+  return payload && rangeIn(payload, most);
+}
+
+/** The page that the payload of a request asks for. */
+export function rangeIn(payload: Element, most: number): { after: string; limit: number } {
   const set = childIn(payload, 'set', NS.resultSets);
   const asked = set === undefined ? '' : ownText(set, 'max');
   const after = set === undefined ? '' : ownText(set, 'after');

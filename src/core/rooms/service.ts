@@ -46,6 +46,10 @@ import type { WakeNote } from '../kernel/notes.ts';
 import { WakeRounds } from './wake-rounds.ts';
 import { grantRefusal } from '../accounts/removal-fence.ts';
 import { removalsOf } from '../accounts/predecessors.ts';
+import { EventDelivery } from './subscriptions/delivery.ts';
+import { listAskedBy } from './subscriptions/list.ts';
+import { Publisher } from './subscriptions/publisher.ts';
+import { subscriptionOf } from './subscriptions/requests.ts';
 
 /** How long a new room waits to be configured. */
 const defaultOpenAfterMs = 300_000;
@@ -74,6 +78,7 @@ class Rooms implements Service, RoomsAtHome {
   readonly domain: string;
   readonly name = serviceName;
   readonly reportsFates = true;
+  readonly events: EventDelivery;
   readonly #kernel: Kernel;
   readonly #limits: RoomLimits;
   readonly #surroundings: Surroundings;
@@ -86,21 +91,25 @@ class Rooms implements Service, RoomsAtHome {
   readonly #counts = new WeakMap<Received, Survey>();
   readonly #pages = new WeakMap<Received, RoomPage>();
   readonly #lookedUp = new WeakSet<Received>();
-  /** What is to be sent for a retraction whose text has been erased. */
-  readonly #retracted = new WeakMap<Received, readonly Sent[]>();
+  /** What is to be sent for a stanza whose task has ended: a retraction, or a request about subscriptions. */
+  readonly #prepared = new WeakMap<Received, readonly Sent[]>();
 
   constructor(kernel: Kernel, { domain, openAfterMs = defaultOpenAfterMs }: RoomsConfig, limits: RoomLimits, secret: string) {
     this.#kernel = kernel;
     this.domain = domain;
     this.#limits = limits;
     if (kernel.notes !== undefined) kernel.rooms = this;
+    kernel.roomEvents = this.events = new EventDelivery(kernel);
+    const publisher = new Publisher(kernel, this.events);
     this.#archiving = new Archiving(kernel, {
+      expect: (room, message, at) => publisher.expect(room, message, at),
       send: (sent) => this.#inbox.send(sent),
       resume: (room) => this.#inbox.resume(room),
     });
     this.#wakeRounds = new WakeRounds(kernel, this.#archiving);
     this.#inbox = new RoomInbox(kernel, limits.waiting, {
       dispatch: (received) => this.#dispatch(received),
+      publish: (room, sent) => publisher.publish(room, sent),
       isOfOccupant: ({ from, to }) => this.loaded.get(to.bare)?.sessions.has(addressOf(from)) === true,
       finished: ({ to, done }) => done && this.#archiving.whenSent(to.bare, done),
     });
@@ -109,7 +118,7 @@ class Rooms implements Service, RoomsAtHome {
       limits, openAfterMs, secret, secrets, hasArchive: archive !== undefined && archive.rooms !== false,
       retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config), sizes: kernel.sizes,
       transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event),
-      serverDomain: kernel.config.domain,
+      serverDomain: kernel.config.domain, hasSubscriptions: kernel.config.roomSubscriptions === true,
       events: kernel.events,
       privilegeOf({ stanza, from }) {
         if (isServer(kernel.config, from, sourceOf(stanza))) return 'server';
@@ -141,7 +150,9 @@ class Rooms implements Service, RoomsAtHome {
     let done = (): void => void (isDone = true);
     // A private message or an invitation is durable once the archive of its recipient has it.
     const isForAccount = stanza.name === 'message' && stanza.attrs.type !== 'groupchat';
-    const finished = (): void => (isForAccount ? this.#kernel.whenStored(() => done()) : done());
+    // Its sender also waits for the events of absent subscribers, so that he can't outrun the store.
+    const isStored = (): boolean => isForAccount || (this.loaded.get(to.bare)?.subscribers.size ?? 0) > 0;
+    const finished = (): void => (isStored() ? this.#kernel.whenStored(() => done()) : done());
     this.#inbox.push({ stanza, from, to, at: this.#kernel.at, done: finished });
     return isDone ? undefined : this.#kernel.until((resume) => (isDone ? resume() : void (done = resume)));
   }
@@ -275,18 +286,19 @@ class Rooms implements Service, RoomsAtHome {
     if (fault !== undefined) return this.#inbox.send(refuse(received, fault));
     // A join or a request that has waited could still make its sender an owner or a member.
     const mayGrant = stanza.name === 'presence' ? stanza.attrs.type === undefined : stanza.attrs.type === 'set';
-    const fenced = mayGrant && !this.#retracted.has(received) && grantRefusal(this.#kernel, [received.from.bare]);
+    const fenced = mayGrant && !this.#prepared.has(received) && grantRefusal(this.#kernel, [received.from.bare]);
     if (fenced) return this.#inbox.answer(received, refuse(received, fenced));
     if (!this.#directory.isListed || this.#inbox.isWaitingFor(this.domain)) {
       return this.#waitForStore(this.domain, received, this.#directory.readList());
     }
     if (to.local === undefined) return this.#answerForService(received);
     const room = this.#directory.loaded.get(to.bare);
-    const retraction = room && !this.#retracted.has(received) ? retractionOf(room, received) : undefined;
+    const isUnprepared = room !== undefined && !this.#prepared.has(received);
+    const task = isUnprepared ? retractionOf(room, received) ?? subscriptionOf(room, received) : undefined;
     // What is said is archived before it goes out, and what others do then is told behind it.
-    const isBehindArchive = this.#archiving.has(to.bare) && (stanza.attrs.type !== 'groupchat' || !!retraction);
+    const isBehindArchive = this.#archiving.has(to.bare) && (stanza.attrs.type !== 'groupchat' || !!task);
     if (isBehindArchive || this.#inbox.isWaitingFor(to.bare)) return this.#inbox.wait(to.bare, received);
-    if (retraction !== undefined) return this.#retract(received, retraction);
+    if (task !== undefined) return this.#prepare(received, task);
     if (room !== undefined) return this.#operate(room, received);
     const mayBeStored = !this.#lookedUp.has(received) && this.#directory.mayHave(to.bare);
     if (mayBeStored || this.#directory.residences.isAsking(to.bare))
@@ -302,10 +314,10 @@ class Rooms implements Service, RoomsAtHome {
     for (const received of this.#inbox.waitingFor(room)) this.#lookedUp.add(received);
   }
 
-  /** Holds a room's stanzas while text is erased, so that nobody who asks after the retraction gets the text. */
-  #retract(received: Received, task: Task<readonly Sent[]>): void {
+  /** Holds a room's stanzas during a task, so that nobody who asks after a retraction gets the text. */
+  #prepare(received: Received, task: Task<readonly Sent[]>): void {
     const end = (sent = refuse(received, 'internal-server-error', { code: 'store-failed' })): void => {
-      this.#retracted.set(received, sent);
+      this.#prepared.set(received, sent);
       this.#inbox.resume(received.to.bare);
     };
     this.#inbox.wait(received.to.bare, received, () => this.#kernel.run(task, end, () => end()));
@@ -316,8 +328,12 @@ class Rooms implements Service, RoomsAtHome {
     const key = `${NS.discoItems} ${received.from.bare}`;
     const [asked, page] = [pageAskedBy(received, this.#limits.items), this.#pages.get(received)];
     if (this.#inbox.isWaitingFor(key)) return this.#inbox.wait(key, received);
+    const [list, listed] = [listAskedBy(this.#kernel, received), this.#prepared.get(received)];
+    if (listed !== undefined) return this.#inbox.answer(received, listed);
+    if (list !== undefined) return this.#waitForStore(key, received, keep(this.#prepared, received, list));
+    const { hasSubscriptions } = this.#surroundings;
     if (asked === undefined || page !== undefined)
-      return this.#inbox.answer(received, receiveForService(received, page ?? noPage));
+      return this.#inbox.answer(received, receiveForService(received, page ?? noPage, hasSubscriptions));
     this.#waitForStore(key, received, keep(this.#pages, received, this.#surveys.page({ ...asked, onlyPublic: true })));
   }
 
@@ -361,7 +377,7 @@ class Rooms implements Service, RoomsAtHome {
     const later = answerLater(room, received);
     if (later !== undefined) this.#directory.residences.use(room);
     if (later !== undefined) return this.#kernel.run(later, (answers) => this.#archiving.send(room, answers, received.at), () => this.#inbox.send(refuse(received, 'internal-server-error')));
-    const sent = this.#retracted.get(received) ?? receive(room, received);
+    const sent = this.#prepared.get(received) ?? receive(room, received);
     this.#inbox.report(received, sent);
     if (received.stanza.attrs.type !== 'groupchat') noteOccupants(this.#kernel, room);
     tellFormerMembers(this.#kernel, room);

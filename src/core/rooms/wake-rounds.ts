@@ -20,6 +20,7 @@ import { isGroup, localMemberOf } from './state/absence.ts';
 import { addressOf } from './state/room.ts';
 import type { Received, Room, Sent } from './state/room.ts';
 import { isArchiving, isReplayed } from './use-cases/archive.ts';
+import { getsEvents } from './state/subscribers.ts';
 
 /** The pause after a batch, for each member in it. Without it a round would fill the link to a push service. */
 const MEMBER_MS = 2;
@@ -234,6 +235,7 @@ function membersAmong(
     const member = localMemberOf(room, account);
     if (member === undefined || member.exit === 'kicked' || account === author || markers?.has(account) === true)
       continue;
+    if (getsEvents(room, account)) continue;
     members.set(account, {
       account,
       hasLeft: member.exit === 'left',

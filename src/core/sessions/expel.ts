@@ -86,6 +86,7 @@ export function expel(kernel: Kernel, account: BareJid): void {
     if (jid === account) forgetSocket(kernel, stream);
   for (const times of [kernel.lastLogin, kernel.lastUnavailable]) times.take(account);
   kernel.missed.forget(account);
+  kernel.roomEvents?.overflow.forget(account);
   kernel.noteDeparture(account);
   partFrom(kernel, account);
   home?.sendToOthers({ type: 'account.gone', account });

@@ -3,6 +3,7 @@
 import type { CopyOf, EntryOf, Recipient } from '../../../machines/messages/entry.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { About, Notice, Parcel } from './parcel.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 
 interface Owned extends Recipient {
   readonly account: unknown;
@@ -11,6 +12,15 @@ interface Owned extends Recipient {
 /** A message, or a carbon of it, on its way to one session. */
 export interface StanzaCopy<R extends Owned> extends Parcel, Pick<CopyOf<R>, 'route' | 'mark'> {
   readonly entry: StanzaEntry<R>;
+}
+
+/** What an inbox knows of a room's event (stanzas/room-event.ts). */
+interface EventOrigin<R> {
+  readonly room: BareJid;
+  /** The number of its message in the room's archive. */
+  readonly number: number | undefined;
+  /** The sessions that were in the room. Their copy is the message itself, which `write` writes for a full JID. */
+  occupants?: { readonly sessions: readonly R[]; readonly write: (to: string) => string };
 }
 
 /** The host makes it (host/entry.ts). */
@@ -27,6 +37,7 @@ export interface StanzaEntry<R extends Owned> extends EntryOf<StanzaCopy<R>> {
   notice: Notice | undefined;
   /** Its number in the account's archive. */
   archived: number | undefined;
+  event: EventOrigin<R> | undefined;
   /** So many are set aside behind it in the same step that the store would forget it at once. */
   isDisplaced: boolean;
   /** No client was connected to get it, and its conversation has been told. */

@@ -32,6 +32,8 @@ export interface SessionCursor extends StoreCursor {
   hasFetched(archived: number | undefined): boolean;
   /** @param offlineLimit the store has so many messages at most, and as many that are set aside */
   noteCarbon(archived: number, offlineLimit: number): void;
+  /** The same for a room's event, whose message it has read as an occupant. */
+  noteEvent(room: string, id: string | undefined, offlineLimit: number): void;
   /** The client has read the archive behind one number and up to another. */
   noteFetched(after: number, upTo: number): void;
   /** @param renumber gives what a position is in the next inbox */

@@ -96,6 +96,14 @@ export interface AffiliationRecord {
   readonly isSelfAppointed?: boolean;
   /** With its nick, a member of another server has asked for the room's messages while it is not in the room. */
   readonly wantsOffline?: boolean;
+  /** The user has subscribed to the room (MUC/Sub). Only then can `affiliation` be `none`. */
+  readonly subscription?: {
+    readonly nick: string;
+    /** Any of `messages` and `subject`. */
+    readonly nodes: readonly string[];
+    /** How many removed accounts have had her address, if any have. Her occupant id depends on it. */
+    readonly predecessors?: number;
+  };
 }
 
 /** The subject of a room, one text for each language. */
@@ -191,6 +199,8 @@ export interface StoreOperations {
     request: {
       readonly account: BareJid; readonly at: number; readonly xml: string; readonly limit: number;
       readonly screened?: boolean; readonly aside?: Aside; readonly archived?: number;
+      /** Exempt messages count against this `limit` too. Only a store with `indexesOffline` is given this. */
+      readonly countsExempt?: true;
       /** The message doesn't count against the `limit` of later ones. Only a store with `indexesConversations` is
        *  given this, and never with `aside`. */
       readonly isExempt?: true;

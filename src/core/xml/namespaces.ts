@@ -34,6 +34,8 @@ export const NS = {
   mucAdmin: 'http://jabber.org/protocol/muc#admin',
   /** Requests that only the server itself sends to its rooms. */
   roomsBackend: 'urn:waystate:rooms',
+  mucSub: 'urn:xmpp:mucsub:0', // ejabberd's MUC/Sub
+  roomOverflow: 'urn:waystate:mucsub:0',
   mucOwner: 'http://jabber.org/protocol/muc#owner',
   mucRequest: 'http://jabber.org/protocol/muc#request',
   mucRoomConfig: 'http://jabber.org/protocol/muc#roomconfig',

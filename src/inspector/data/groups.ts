@@ -9,7 +9,7 @@ const members: Readonly<Record<string, readonly string[]>> = {
   Messages: ['inbox', 'receiver', 'delivery', 'login'],
   Account: ['subscription', 'missed', 'notification', 'removal'],
   Streams: ['stream', 'transport', 'stall', 'bosh', 'link', 'peer', 'component'],
-  Rooms: ['room', 'occupant', 'residence'],
+  Rooms: ['room', 'occupant', 'residence', 'subscriber'],
   Server: ['home', 'shutdown'],
 };
 

@@ -112,6 +112,7 @@ export class Roll {
       return this.#owner('room', of.slice(0, slash), of.slice(slash + 1), at);
     }
     const space = of.indexOf(' ');
+    if (machine === 'subscriber') return this.#owner('room', of.slice(0, space), of.slice(space + 1), at);
     if (ofAccount.has(machine)) return this.#owner('account', of.slice(0, space), of.slice(space + 1), at);
     return this.#ownerByJid(of);
   }

@@ -104,10 +104,20 @@ export class Rooms {
     settings: RoomSettings,
     members: readonly BareJid[],
     nicks: ReadonlyMap<BareJid, string>,
+    subscription?: { readonly predecessors: readonly number[] },
   ): Promise<boolean> {
-    const items = members.map((jid) => new Element('item', { jid, nick: nicks.get(jid) }));
+    const items = members.map((jid, index) => {
+      const predecessors = subscription?.predecessors[index];
+      return new Element('item', {
+        jid,
+        nick: nicks.get(jid),
+        ...(predecessors && { predecessors: `${predecessors}` }),
+      });
+    });
     const children = [formOf({ ...settings, persistent: true }), ...items];
-    return (await this.#ask(room, elementOf('ensure', NS.roomsBackend, children))) !== null;
+    const request = elementOf('ensure', NS.roomsBackend, children);
+    if (subscription !== undefined) request.attrs['subscribe'] = 'true';
+    return (await this.#ask(room, request)) !== null;
   }
 
   async configure(room: string, settings: RoomSettings): Promise<void> {

@@ -180,9 +180,13 @@ export function roomFor(
 ): { readonly name: string; readonly isReadable: boolean } {
   const { rooms, archive, domain } = config();
   const configuration = restored(defaultConfiguration(0, 0), options, rooms.limits);
-  const affiliationOf = (address: string) => affiliations.find(({ jid }) => jid === address)?.affiliation;
+  // A subscriber has a record even without an affiliation, and has given the password.
+  const affiliationOf = (address: string) =>
+    affiliations.find(({ jid, affiliation }) => jid === address && affiliation !== 'none')?.affiliation;
   const affiliation = affiliationOf(account) ?? affiliationOf(domain) ?? 'none';
-  const mayRead = rights.content(configuration, { affiliation, role: joined.includes(room) ? 'visitor' : 'none' });
+  const isInside =
+    joined.includes(room) || affiliations.some(({ jid, subscription }) => jid === account && subscription);
+  const mayRead = rights.content(configuration, { affiliation, role: isInside ? 'visitor' : 'none' });
   const isArchived = isRoom(config(), room) && archive?.rooms === true && configuration.isArchived;
   return { name: configuration.name, isReadable: mayRead && isArchived };
 }

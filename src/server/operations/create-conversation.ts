@@ -12,12 +12,14 @@ import { accountIn } from './addresses.ts';
 import { operation, type Context } from './operation.ts';
 import { roomIn, roomsOf, roomSettings } from './rooms.ts';
 import { anyObject, boolean, listOf, object, text } from '../calls/schema.ts';
+import { removalsIn } from '../conversations/archived.ts';
 
 export const createConversation = operation({
   title: 'Create a conversation',
   description:
     'Creates a hidden, archived room for its members only, and invites them. No user owns it. A request with the same '
-    + 'id gives the same room: it adds the members that the room lacks, reserves the nicks, and changes nothing else. '
+    + 'id gives the same room: it adds the members that the room lacks, reserves the nicks, subscribes on request, '
+    + 'and changes nothing else. '
     + 'With the key jwt, it creates the accounts of members who have never logged in.',
   scope: 'conversations',
   writes: true,
@@ -33,13 +35,14 @@ export const createConversation = operation({
       name: roomSettings.name,
       whois: roomSettings.whois,
       nicks: anyObject('For any of the members, a nick that nobody else can take, as in {"juliet": "Seller"}.'),
+      subscribe: boolean('Subscribes the members instead of inviting them: they get its messages without joining.'),
     },
   ),
   output: object({
     room: text('The address of the room.'),
     isNew: boolean('False if an earlier request had created it.'),
   }),
-  async run(context, { id, members: names, name, whois = 'moderators', nicks: wanted = {} }) {
+  async run(context, { id, members: names, name, whois = 'moderators', nicks: wanted = {}, subscribe = false }) {
     const room = roomOf(context, id);
     const { fieldCharacters, affiliations } = context.config().rooms.limits;
     if (name !== undefined && name.length > fieldCharacters)
@@ -50,7 +53,9 @@ export const createConversation = operation({
     const nicks = nicksIn(context, wanted, new Set(members));
     await provideAccounts(context, members);
     const settings = { ...(name !== undefined && { name }), whois, membersOnly: true, public: false };
-    const isNew = await roomsOf(context).ensure(room, settings, members, nicks);
+    const removals = subscribe ? await Promise.all(members.map((each) => removalsIn(context, each))) : undefined;
+    const subscription = removals && { predecessors: removals.map(({ length }) => length) };
+    const isNew = await roomsOf(context).ensure(room, settings, members, nicks, subscription);
     const [removed] = await roomsOf(context).dropMissing(room, members);
     if (removed !== undefined) throw new BackendError('conflict', `The account ${removed} has just been removed.`);
     return { room, isNew };

@@ -230,7 +230,8 @@ function append(account: Account | undefined, given: Appended, kept?: Kept): Ret
   const { at, xml, limit, screened, aside, isExempt, room } = given;
   if (account === undefined) return 'no-account';
   if (account.privacy !== null && screened !== true) return 'guarded';
-  if (isFull(account, { limit, ...(aside && { aside }) })) return 'full';
+  const most = given.countsExempt ? limit - account.exempt : limit;
+  if (isFull(account, { limit: most, ...(aside && { aside }) })) return 'full';
   const sequence = ++account.offlineSequence;
   const message = { sequence, at, xml, room, ...(kept && { kept }), ...(isExempt && { isExempt }) };
   if (isExempt) account.exempt += 1;

@@ -90,7 +90,7 @@ export const offlineFunctions = [
     BEGIN
       UPDATE account SET offline_sequence = offline_sequence + 1, offline_waiting = offline_waiting + (NOT _aside)::integer
       WHERE jid = _jid AND guarded <= _screened AND (_aside OR offline_waiting < (r->'limit')::bigint
-        OR offline_waiting - exempt_of(id) < (r->'limit')::bigint)
+        OR NOT r ? 'countsExempt' AND offline_waiting - exempt_of(id) < (r->'limit')::bigint)
       RETURNING id, offline_sequence INTO _account, _sequence;
       IF NOT FOUND THEN
         RETURN coalesce((SELECT CASE WHEN guarded > _screened THEN 'guarded' ELSE 'full' END FROM account WHERE jid = _jid), 'no-account');

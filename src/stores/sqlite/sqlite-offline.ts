@@ -38,11 +38,15 @@ export function offlineQueue(database: DatabaseSync): OfflineQueue {
   const countExempt = exemptCounter(database);
   const exempt = database.prepare('INSERT INTO offline_exempt (account, sequence, total) VALUES (?, ?, ?)');
   return {
-    reserve: ({ account, limit, screened = false, aside }) => {
+    reserve: ({ account, limit, screened = false, aside, countsExempt }) => {
       const place = find.get(account) as (Place & { guarded: number; waiting: number }) | undefined;
       if (place === undefined) return 'no-account';
       if (place.guarded > Number(screened)) return 'guarded';
-      if (aside === undefined && place.waiting >= limit && place.waiting - countExempt(place.id) >= limit)
+      if (
+        aside === undefined
+        && place.waiting >= limit
+        && (countsExempt || place.waiting - countExempt(place.id) >= limit)
+      )
         return 'full';
       count.run(place.sequence, place.waiting + (aside === undefined ? 1 : 0), place.id);
       return place;

@@ -12,14 +12,19 @@ import { Cluster } from '../../src/stores/postgres/cluster.ts';
 import { grownStore } from '../population.ts';
 import { show, table } from '../report.ts';
 import { inTurns, roundOf, rowOf, type Comparison } from './compare.ts';
-import { Subject, type Case } from './subject.ts';
+import { ask, ping, Subject, type Case } from './subject.ts';
 
 const settings = { rooms: { limits: { affiliations: 20_000 } } };
 const roomOf = (number: number): string => `room${number}@rooms.localhost`;
 /** The seller is a member of all rooms, and all users are members of the hall. */
 const [seller, hall] = ['hoarder', roomOf(0)];
 
-async function filled({ database, folder }: Comparison, size: number, root?: string): Promise<Subject> {
+async function filled(
+  { database, folder }: Comparison,
+  size: number,
+  root?: string,
+  isSubscribed = false,
+): Promise<Subject> {
   const data = join(mkdtempSync(join(folder, 'axes-')), 'data');
   mkdirSync(data, { recursive: true });
   const cluster = database === 'postgres' ? new Cluster([]) : undefined;
@@ -31,14 +36,14 @@ async function filled({ database, folder }: Comparison, size: number, root?: str
   await subject.start().then(() => subject.stop());
   using file = cluster ? undefined : new DatabaseSync(databaseFile(data));
   const sql = async (script: string) => (cluster ? cluster.sql(script) : file?.exec(script));
-  function admitting(names: readonly string[]): string {
-    const members = names.map((name) => JSON.stringify({ jid: `${name}@localhost`, affiliation: 'member' }));
+  function admitting(names: readonly string[], more = {}): string {
+    const members = names.map((name) => JSON.stringify({ jid: `${name}@localhost`, affiliation: 'member', ...more }));
     return `UPDATE room SET record = replace(record, '"affiliations":[', '"affiliations":[${members.join()},')`;
   }
   // The population expects to number the nodes itself.
   await sql(cluster ? 'TRUNCATE node RESTART IDENTITY CASCADE' : 'DELETE FROM node');
   for await (const script of grownStore(size, Date.now())) await sql(script);
-  await sql(admitting([seller]));
+  await sql(admitting([seller], isSubscribed ? { subscription: { nick: seller, nodes: ['messages'] } } : {}));
   await sql(`${admitting(Array.from({ length: size - 3 }, (_, n) => `user${n + 3}`))} WHERE jid = '${hall}'`);
   await cluster?.sql('VACUUM ANALYZE');
   return subject;
@@ -72,6 +77,16 @@ function casesOf(placeOf: (subject: Subject, n: number) => readonly [string, str
   };
 }
 
+/** The seller logs in, and is connected until she has read a message of one of her rooms. */
+const login: Case = (subject, n) => async () => {
+  const client = await subject.client().login(seller, 'SCRAM-SHA-1');
+  const read = new Promise<void>((resolve) => (client.onStanza = (xml) => xml.includes('mucsub') && resolve()));
+  client.send('<presence/>');
+  await ask(client, 'get', ping);
+  await Promise.all([read, send(subject, roomOf(subject.stored(n)))]);
+  await client.close();
+};
+
 const axes = {
   'conversations of an account': (subject: Subject, n: number) => [seller, roomOf(subject.stored(n))] as const,
   'members of a room': (subject: Subject, n: number) => [`user${subject.stored(n)}`, hall] as const,
@@ -96,7 +111,7 @@ export async function compareAxes(comparison: Comparison, before: string | undef
   const webhooks = { url, secret: `whsec_${'A'.repeat(44)}`, missed: true };
   try {
     for (const size of sizes) {
-      const subject = await filled(comparison, size);
+      const subject = await filled(comparison, size, undefined, true);
       own.push(subject);
       await subject.start(settings);
       const began = performance.now();
@@ -105,6 +120,7 @@ export async function compareAxes(comparison: Comparison, before: string | undef
     }
     // The first list has warmed up only the larger server.
     for (const subject of own) await subject.stop().then(() => subject.start(settings));
+    await measure(work, 'subscriptions of an account: a login', 2, own, login);
     for (const [axis, placeOf] of Object.entries(axes))
       for (const [name, each] of Object.entries(casesOf(placeOf)))
         await measure(work, `${axis}: ${name}`, 2, own, each);

@@ -17,6 +17,7 @@ import { realistic } from './realistic.ts';
 import { room, vanish } from './room.ts';
 import { register } from './sessions.ts';
 import { storm } from './storm.ts';
+import { subscribers } from './subscribers.ts';
 
 const LATENCY_PER_SECOND = 2_000;
 
@@ -32,6 +33,8 @@ const scenarios: Readonly<Record<string, (job: Job) => Promise<Outcome>>> = {
   settle: async (job) => (await settle(job), {}),
   'login-nodes': async (job) => ({ 'login-nodes': await returns(job) }),
   room: async (job) => ({ room: await room(job) }),
+  subscribers: async (job) => ({ subscribers: await subscribers(job, 'user') }),
+  'subscribers-kept': async (job) => ({ 'subscribers-kept': await subscribers(job, 'mute') }),
   'login-scram': async (job) => {
     const { login, logout } = await logins(job, 'SCRAM-SHA-1');
     return { 'login-scram': login, logout };

@@ -17,11 +17,12 @@ const VANISH_MS = 10_000;
 export const roomsOf = (domain: string): string => `rooms.${domain}`;
 
 /** Only a persistent room has an archive. */
-const persistent = "<field var='FORM_TYPE'><value>http://jabber.org/protocol/muc#roomconfig</value></field><field var='muc#roomconfig_persistentroom'><value>1</value></field>";
+export const persistent = "<field var='FORM_TYPE'><value>http://jabber.org/protocol/muc#roomconfig</value></field>"
+  + "<field var='muc#roomconfig_persistentroom'><value>1</value></field>";
 
 /** Accepts the configuration of a room that a client has just made (XEP-0045 §10.1.3). */
-export async function unlock(job: Job, owner: Client, jid: string): Promise<void> {
-  const form = `<x xmlns='jabber:x:data' type='submit'>${job.archive === true ? persistent : ''}</x>`;
+export async function unlock(job: Job, owner: Client, jid: string, fields?: string): Promise<void> {
+  const form = `<x xmlns='jabber:x:data' type='submit'>${fields ?? (job.archive === true ? persistent : '')}</x>`;
   const answer = await owner.iq('set', `<query xmlns='http://jabber.org/protocol/muc#owner'>${form}</query>`, jid);
   if (!/\stype=['"]result['"]/.test(answer)) throw new Error(`the room stays locked: ${answer}`);
 }
@@ -64,7 +65,8 @@ export async function room(job: Job): Promise<Measure> {
   return measure;
 }
 
-async function assertArchived(owner: Client, jid: string): Promise<void> {
+/** Throws unless a room's archive has a message. */
+export async function assertArchived(owner: Client, jid: string): Promise<void> {
   owner.onBytes = undefined;
   owner.onStanza = () => {};
   const answer = await owner.iq('set', "<query xmlns='urn:xmpp:mam:2'><set xmlns='http://jabber.org/protocol/rsm'><max>1</max></set></query>", jid);

@@ -69,6 +69,7 @@ const photo = {
 };
 
 const shownOn = (page: Page) => eventually(() => page.locator('li, output').allTextContents());
+const otherOrdersOn = (page: Page) => eventually(() => page.locator('nav div').allTextContents());
 const photoWidthOn = (page: Page) =>
   eventually(() => page.getByAltText('A photo').evaluate((image: { naturalWidth: number }) => image.naturalWidth));
 
@@ -86,13 +87,22 @@ test.runIf(hasAll || process.env['WAYSTATE_REQUIRE_ALL'])(
     writeFileSync(join(cwd, 'token.json'), await admin(`tokens create shop --scopes ${scopes} --json`));
     const [shop, browser] = await Promise.all([startShop(), launch()]);
     onTestFinished(() => browser.close());
-    async function open(role: string): Promise<Page> {
+    const frames: string[] = [];
+    async function open(role: string, order = 17): Promise<Page> {
       const page = await browser.newPage();
-      await page.goto(`${url}${role}/17`);
+      page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => frames.push(String(payload))));
+      await page.goto(`${url}${role}/${order}`);
       await eventually(() => page.locator('p').textContent()).toBe(`You are the ${role}.`);
       return page;
     }
     const [buyer, seller] = await Promise.all([open('buyer'), open('seller')]);
+
+    const another = await open('buyer', 18);
+    await write(another, 'And the table?');
+    await otherOrdersOn(seller).toEqual(['Order 18: And the table?']);
+    expect(frames.join()).toContain('And the table?');
+    expect(frames.join()).not.toContain('<presence');
+    await another.close();
 
     await buyer.getByLabel('Photo').setInputFiles(photo);
     await shownOn(seller).toEqual(['They: ', '1 unread']);
@@ -151,7 +161,8 @@ async function busySeller(settings: object): Promise<void> {
     (await fetch(`${url}${role}/${order}/login`, { method: 'POST' })).json() as Promise<{ jid: string }>;
   const members = [(await logIn('buyer', 0)).jid, (await logIn('seller', 0)).jid];
   async function writeTo(order: number, body: string): Promise<void> {
-    const { room } = (await perform('conversations.create', { id: `order-${order}`, members })) as { room: string };
+    const wanted = { id: `order-${order}`, members, subscribe: true };
+    const { room } = (await perform('conversations.create', wanted)) as { room: string };
     await perform('messages.send', { from: members[0], to: room, body });
   }
   async function writeToAll(body: string): Promise<void> {
@@ -180,6 +191,8 @@ async function busySeller(settings: object): Promise<void> {
   await page.getByRole('button', { name: 'Mark as read' }).click();
   await write(page, 'Yes.');
   await shownOn(page).toEqual(['They: Hello', 'They: Is it there?', 'You: Yes.', '0 unread']);
+  await writeTo(orders - 1, 'And mine?');
+  await otherOrdersOn(page).toContain(`Order ${orders - 1}: And mine?`);
 }
 
 const testBusySeller = (settings: () => object) =>

@@ -29,6 +29,7 @@ import type { Change, Enabled } from '../../accounts/push-services.ts';
 import type { Notice, Parcel } from '../../state/parcel.ts';
 import { deviceOf, PushSession } from './push-session.ts';
 import { isWorthwhile, noticeOf, plainNotice } from './push-summary.ts';
+import { publishedIn } from '../../stanzas/room-event.ts';
 
 /** The devices that a former core has left to be woken have a moment to come by themselves. Then 100 a second are. */
 const FIRST_RECOVERED_MS = 1_000;
@@ -218,9 +219,11 @@ export class Notifier implements Push {
     const known = this.#repeated.get(message);
     if (known !== undefined) return known ?? undefined;
     this.#publisher.hear(account, message);
-    if (!isWorthwhile(message) || !this.#isFromOther(account, message, routes)) return undefined;
-    const { config, missed } = this.#kernel;
-    const notice = noticeOf(message, account, config.pushText?.includes(account) === true);
+    const { config, missed, roomEvents } = this.#kernel;
+    const published = publishedIn(config, message);
+    if (!isWorthwhile(published ?? message) || !this.#isFromOther(account, message, routes)) return undefined;
+    if (published !== undefined && roomEvents?.authorOf(message) === account) return undefined;
+    const notice = noticeOf(published ?? message, account, config.pushText?.includes(account) === true);
     return Object.assign(notice, { unread: missed.unreadOf(message, account) });
   }
 

@@ -6,6 +6,7 @@ import type { Jid } from '../../stanzas/jid.ts';
 import { noteChange } from './lifecycle.ts';
 import { sessionsOf } from './room.ts';
 import type { Affiliated, Room, Session } from './room.ts';
+import { getsEvents } from './subscribers.ts';
 
 /** Whether a room is persistent and members-only. */
 export const isGroup = ({ state, configuration }: Room): boolean =>
@@ -27,7 +28,7 @@ export function absentMembers(room: Room, isConnected: (session: Session) => boo
   return [...room.affiliations.keys()].filter((user) => {
     const member = localMemberOf(room, user);
     const hasLeft = member?.exit === 'left' || member?.exit === 'kicked';
-    return member !== undefined && !hasLeft && !present.has(user);
+    return member !== undefined && (!hasLeft || getsEvents(room, user)) && !present.has(user);
   });
 }
 

@@ -1,5 +1,5 @@
 /** Who may learn what of a room, and who may register with it: one table. Spec: XEP-0313 §6.1.2, XEP-0045 §6.4, §7.2.5,
- *  §7.10, §9.5, §10.5, §10.8. Not here: who may enter (enter.ts), who may change a role or an affiliation
+ *  §7.10, §9.5, §10.5, §10.8. Not here: a full room (enter.ts), who may change a role or an affiliation
  *  (affiliations.ts). @module */
 import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
 import type { AuditedChange } from '../../kernel/audit.ts';
@@ -9,6 +9,7 @@ import { presentRoles } from './configuration.ts';
 import type { Configuration } from './configuration.ts';
 import { affiliationOf, roleOf, sessionsOf } from './room.ts';
 import type { Received, Room } from './room.ts';
+import { StanzaError } from '../../stanzas/error.ts';
 
 /** A list of a room's affiliations. */
 export type List = Exclude<Affiliation, 'none'>;
@@ -78,5 +79,22 @@ export function auditOverride(room: Room, request: Received, action: string, det
 
 /** Whether a user has a right in a room now. */
 export function may(room: Room, user: BareJid, right: Right): boolean {
-  return rights[right](room.configuration, standingOf(room, user));
+  const { configuration, subscribers } = room;
+  // A subscriber has given the password, as an occupant has.
+  const unlocked = subscribers.has(user) ? { ...configuration, isPasswordProtected: false } : configuration;
+  return rights[right](unlocked, standingOf(room, user));
+}
+
+/** Why a user's affiliation keeps her out of a room (XEP-0045 §7.2.6, §7.2.7). */
+export function exclusionOf(room: Room, user: BareJid): 'forbidden' | 'registration-required' | undefined {
+  const affiliation = affiliationOf(room, user);
+  if (affiliation === 'outcast') return 'forbidden';
+  return room.configuration.isMembersOnly && affiliation === 'none' ? 'registration-required' : undefined;
+}
+
+/** Why a user may neither enter nor subscribe. §7.2.5 makes no exception for owners, who can change the password. */
+export function entryRefusal(room: Room, user: BareJid, given: string): StanzaError | undefined {
+  const { isPasswordProtected, password } = room.configuration;
+  const condition = exclusionOf(room, user) ?? (isPasswordProtected && given !== password && 'not-authorized');
+  return condition ? new StanzaError(condition) : undefined;
 }

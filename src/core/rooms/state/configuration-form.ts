@@ -2,7 +2,7 @@
  *  values make sense. Spec: XEP-0045 §10.1.3, §10.2. Not here: what a change leads to (owner.ts). @module */
 import type { RoomLimits } from '../../config.ts';
 import { StanzaError } from '../../stanzas/error.ts';
-import { presentRoles } from './configuration.ts';
+import { allowsSubscription, presentRoles } from './configuration.ts';
 import type { Configuration } from './configuration.ts';
 import { booleanOf } from '../../stanzas/forms.ts';
 import type { FormField, Submitted } from '../../stanzas/forms.ts';
@@ -18,7 +18,7 @@ interface Option {
   set(configuration: Configuration, values: readonly string[], limits: RoomLimits): Configuration | undefined;
 }
 
-type KeyOf<T> = { readonly [K in keyof Configuration]: Configuration[K] extends T ? T extends Configuration[K] ? K : never : never }[keyof Configuration];
+type KeyOf<T> = { readonly [K in keyof Configuration]-?: Configuration[K] extends T ? T extends Configuration[K] ? K : never : never }[keyof Configuration];
 
 function toggle(name: string, label: string, key: KeyOf<boolean>): Option {
   return {
@@ -77,6 +77,16 @@ const protection = toggle(
 );
 const secret = text('muc#roomconfig_roomsecret', 'text-private', 'The password', 'password');
 
+/** The field has ejabberd's name. It is stored only once it is set. */
+const subscribing: Option = {
+  var: 'allow_subscription', type: 'boolean', label: 'May users subscribe, and read without entering?',
+  values: (configuration) => [allowsSubscription(configuration) ? '1' : '0'],
+  set(configuration, [value]) {
+    const maySubscribe = booleanOf(value);
+    return maySubscribe === undefined ? undefined : { ...configuration, maySubscribe };
+  },
+};
+
 /** In the order in which they are shown. */
 const options: readonly Option[] = [
   text('muc#roomconfig_roomname', 'text-single', 'Natural-language room name', 'name'),
@@ -99,12 +109,16 @@ const options: readonly Option[] = [
   archiving,
   toggle('muc#roomconfig_enablelogging', 'Are the discussions logged in public?', 'isLogged'),
   text('muc#roomconfig_pubsub', 'text-single', 'XMPP URI of an associated publish-subscribe node', 'pubsub'),
+  subscribing,
 ];
 
 /** The fields of the form, with what is configured.
  *  @param hasArchive whether the server archives rooms */
-export function fieldsOf(configuration: Configuration, limits: RoomLimits, hasArchive: boolean): readonly FormField[] {
-  return options.filter((option) => hasArchive || option !== archiving).map((option) => ({
+export function fieldsOf(
+  configuration: Configuration, limits: RoomLimits, hasArchive: boolean, hasSubscriptions = false,
+): readonly FormField[] {
+  const offered = options.filter((option) => hasSubscriptions || option !== subscribing);
+  return offered.filter((option) => hasArchive || option !== archiving).map((option) => ({
     var: option.var, type: option.type, label: option.label, values: option.values(configuration),
     ...(option.options === undefined ? {} : { options: option.options(limits) }),
   }));
@@ -112,7 +126,8 @@ export function fieldsOf(configuration: Configuration, limits: RoomLimits, hasAr
 
 /** The options as they are kept, by name. */
 export function optionsOf(configuration: Configuration): Readonly<Record<string, readonly string[]>> {
-  return Object.fromEntries(options.map((option) => [option.var, option.values(configuration)]));
+  const set = options.filter((option) => option !== subscribing || configuration.maySubscribe !== undefined);
+  return Object.fromEntries(set.map((option) => [option.var, option.values(configuration)]));
 }
 
 /** The configuration after a form was submitted; what it does not mention stays (XEP-0045 §10.2), and so does what
@@ -143,5 +158,8 @@ function withPasswordEnforced(
 
 /** The configuration that was kept; what makes no sense under the present limits stays at its default. */
 export function restored(initial: Configuration, kept: Readonly<Record<string, readonly string[]>>, limits: RoomLimits): Configuration {
-  return options.reduce((configuration, option) => option.set(configuration, kept[option.var] ?? option.values(configuration), limits) ?? configuration, initial);
+  return options.reduce((configuration, option) => {
+    const values = kept[option.var];
+    return (values && option.set(configuration, values, limits)) ?? configuration;
+  }, initial);
 }

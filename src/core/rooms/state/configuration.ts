@@ -35,7 +35,12 @@ export interface Configuration {
   readonly password: string;
   readonly whois: 'anyone' | 'moderators';
   readonly maxHistory: number;
+  /** Undefined until an owner sets it, or somebody subscribes. */
+  readonly maySubscribe?: boolean;
 }
+
+/** Occupants don't see a subscriber, so by default only a room takes one whose archive she could read anyway. */
+export const allowsSubscription = ({ maySubscribe, isArchived }: Configuration): boolean => maySubscribe ?? isArchived;
 
 /** The roles, from the most to the least. */
 export const presentRoles: readonly PresentRole[] = ['moderator', 'participant', 'visitor'];
@@ -59,7 +64,7 @@ export function statusesOfChange(before: Configuration, after: Configuration, is
     ...(before.isLogged === after.isLogged && isKept(before) === isKept(after) ? [] : [isKept(after) ? 170 : 171]),
     ...(before.whois === after.whois ? [] : [after.whois === 'anyone' ? 172 : 173]),
   ];
-  const { isLogged: _1, whois: _2, ...rest } = before;
+  const { isLogged: _1, whois: _2, maySubscribe: _3, ...rest } = before;
   const isOtherwise = Object.entries(rest).some(([key, value]) => String(value) !== String(after[key as keyof Configuration]));
-  return isOtherwise ? [...privacy, 104] : privacy;
+  return isOtherwise || allowsSubscription(before) !== allowsSubscription(after) ? [...privacy, 104] : privacy;
 }

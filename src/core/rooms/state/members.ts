@@ -10,6 +10,7 @@ import { advanceOccupant } from './occupants.ts';
 import type { Word } from './presence.ts';
 import { addressesOf, affiliationOf, roleOf } from './room.ts';
 import type { Affiliated, Occupant, Room, Sent } from './room.ts';
+import { reviewSubscribers } from './subscribers.ts';
 
 /** Writes down what a user is to the room. A nick stays registered for who is more than nothing to it (XEP-0045 §9.1). */
 export function record(room: Room, user: BareJid, affiliated: Affiliated): void {
@@ -42,6 +43,7 @@ export function changeAffiliation(room: Room, user: BareJid, to: Affiliated, wor
   const wasShown = concerned.some(({ occupant }) => occupant.user === user && occupant.isShown);
   record(room, user, to);
   if (isAbove(before, 'none') && !isAbove(to.affiliation, 'none')) (room.formerMembers ??= new Set()).add(user);
+  reviewSubscribers(room, user.includes('@') ? [user] : undefined);
   const presence = concerned.flatMap(({ occupant, from }) => {
     const now = affiliationOf(room, occupant.user);
     return now === from ? [] : advanceOccupant(room, occupant, { type: 'affiliation.changed', from, to: now, moderated, membersOnly }, word);

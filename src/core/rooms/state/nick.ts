@@ -31,9 +31,15 @@ export function occupantOf(room: Room, text: string | undefined): Occupant | und
   return key === undefined ? undefined : room.occupants.get(key);
 }
 
-/** Whether somebody else has a nick, in the room or by registration (XEP-0045 §7.2.8, §7.12). */
+/** Who has subscribed under a nick. */
+export function subscriberWith(room: Room, key: string): BareJid | undefined {
+  for (const [user, subscriber] of room.subscribers) if (subscriber.key === key) return user;
+  return undefined;
+}
+
+/** Whether somebody else has a nick: in the room, by subscription or by registration (XEP-0045 §7.2.8, §7.12). */
 export function isTaken(room: Room, { key }: Nick, user: BareJid): boolean {
   const occupant = room.occupants.get(key);
-  const owner = room.registered.get(key);
+  const owner = room.registered.get(key) ?? subscriberWith(room, key);
   return (occupant !== undefined && occupant.user !== user) || (owner !== undefined && owner !== user);
 }

@@ -7,15 +7,22 @@ import { optionsOf, restored } from './configuration-form.ts';
 import { record } from './members.ts';
 import { Room } from './room.ts';
 import type { Surroundings } from './room.ts';
+import { restoreSubscriber } from './subscribers.ts';
+
+/** The users of whom the store keeps something. */
+const usersOf = ({ affiliations, subscribers }: Room): ReadonlySet<BareJid> =>
+  new Set([...affiliations.keys(), ...subscribers.keys()]);
 
 /** What the store is to keep.
  *  @param users whose affiliations it has */
-export function recordOf(room: Room, users: Iterable<BareJid> = room.affiliations.keys()): RoomRecord {
+export function recordOf(room: Room, users: Iterable<BareJid> = usersOf(room)): RoomRecord {
   const { jid, creator, configuration, subject, card } = room;
   return {
     room: jid.bare, creator, options: optionsOf(configuration),
     affiliations: [...users].flatMap((user) => {
       const affiliated = room.affiliations.get(user);
+      const { subscription } = room.subscribers.get(user) ?? {};
+      if (subscription !== undefined) return { jid: user, affiliation: 'none' as const, ...affiliated, subscription };
       return affiliated === undefined ? [] : { jid: user, ...affiliated };
     }),
     ...(subject === undefined ? {} : { subject }),
@@ -35,6 +42,8 @@ export function restoreRoom(kept: RoomRecord, surroundings: Surroundings): Room 
   const room = new Room(jid, kept.creator, surroundings);
   room.configuration = restored(room.configuration, kept.options, surroundings.limits);
   for (const { jid: user, ...affiliated } of kept.affiliations) record(room, user, affiliated);
+  for (const { jid: user, subscription } of kept.affiliations)
+    if (subscription !== undefined) restoreSubscriber(room, user, subscription);
   room.subject = kept.subject;
   room.card = kept.vcard;
   room.state = stepRoom(room.state, { type: 'configuration.submitted', persistent: true, occupied: false }).state;

@@ -26,6 +26,7 @@ import type { StanzaError } from '../../stanzas/error.ts';
 import type { RemovalTimes } from '../../accounts/predecessors.ts';
 import type { RoomErasure } from '../../kernel/shard-request.ts';
 import type { Task } from '../../store/task.ts';
+import type { subscriberMachine } from '../../../../machines/rooms/subscriber.ts';
 
 /** Something to be sent: one stanza, to one or to many. */
 export interface Sent {
@@ -40,6 +41,8 @@ export interface Sent {
   readonly receipt?: Element;
   /** Who has really said it, where it is a message for everybody. */
   readonly author?: BareJid;
+  /** Its room, where it also goes to subscribers. */
+  readonly publisher?: Room;
   /** Why the stanza that the room has received is refused, where this is its error. */
   readonly refusal?: { readonly of: Element; readonly condition: StanzaErrorCondition; readonly reason: FateReason };
 }
@@ -95,6 +98,18 @@ export interface Affiliated extends Pick<AffiliationRecord, 'exit' | 'grantedBy'
   readonly reason?: string;
 }
 
+/** What is stored of a user's subscription. */
+export type Subscription = NonNullable<AffiliationRecord['subscription']>;
+
+/** A user who gets the room's messages without being in it (subscribers.ts). */
+export interface Subscriber {
+  readonly jid: Jid;
+  /** The comparable form of her nick. */
+  readonly key: string;
+  readonly state: SnapshotFrom<typeof subscriberMachine>;
+  readonly subscription: Subscription;
+}
+
 /** When a room was destroyed, and what is told to those who come later. */
 export type Destruction = NonNullable<RoomListing['destroyed']>;
 
@@ -110,6 +125,8 @@ export interface Surroundings {
   readonly hasArchive?: boolean;
   /** For how many milliseconds they keep a message. */
   readonly retentionMs?: number;
+  /** Whether users can subscribe to rooms. */
+  readonly hasSubscriptions?: boolean;
   /** Characters of one page of an archive. */
   readonly pageLength: number;
   readonly sizes: Sizes;
@@ -144,6 +161,7 @@ export class Room {
   readonly affiliations = new Map<BareJid, Affiliated>();
   /** Who has registered a nick, by its comparable form. */
   readonly registered = new Map<string, BareJid>();
+  readonly subscribers = new Map<BareJid, Subscriber>();
   subject: SubjectRecord | undefined;
   /** Its vCard, as its owners have written it. */
   card: string | undefined;

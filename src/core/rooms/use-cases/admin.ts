@@ -19,6 +19,7 @@ import { advanceOccupant } from '../state/occupants.ts';
 import { affiliationOf, roleOf, sessionsOf, shownOf } from '../state/room.ts';
 import type { Affiliated, Occupant, Received, Room, Sent } from '../state/room.ts';
 import { noteExit } from '../state/absence.ts';
+import { cancelSubscription } from '../state/subscribers.ts';
 
 const affiliations: readonly string[] = ['owner', 'admin', 'member', 'none', 'outcast'] satisfies readonly Affiliation[];
 const roles: readonly string[] = ['moderator', 'participant', 'visitor', 'none'] satisfies readonly Role[];
@@ -121,6 +122,7 @@ function apply(room: Room, { from }: Received, change: Change, actor: string | u
   const reason = 'user' in change ? change.to.reason : change.reason;
   const word = { ...(actor === undefined ? {} : { actor }), ...(reason === undefined ? {} : { reason }) };
   if (!('user' in change) && change.role === 'none') noteExit(room, change.occupant.user, 'kicked');
+  if (!('user' in change) && change.role === 'none') cancelSubscription(room, change.occupant.user);
   if (!('user' in change)) return advanceOccupant(room, change.occupant, change.role === 'none' ? { type: 'occupant.kicked' } : { type: 'role.changed', role: change.role }, word);
   return affiliate(room, change.user, change.to, from, word);
 }

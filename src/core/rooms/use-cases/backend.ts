@@ -12,13 +12,17 @@ import { answer, refuse } from '../state/answer.ts';
 import { fieldsOf } from '../state/configuration-form.ts';
 import { messageIdOf, occupantIdElement, occupantIdOf } from '../state/identifiers.ts';
 import { noteChange } from '../state/lifecycle.ts';
-import { needsOwner, record } from '../state/members.ts';
-import { nickOf, type Nick } from '../state/nick.ts';
+import { changeAffiliation, needsOwner, record } from '../state/members.ts';
+import { isTaken, nickOf, subscriberWith, type Nick } from '../state/nick.ts';
 import { affiliationOf, occupantJid, roleOf, sessionsOf } from '../state/room.ts';
 import type { Received, Room, Sent, Surroundings } from '../state/room.ts';
 import { affiliate } from './invitations.ts';
 import { broadcast } from './messages.ts';
 import { receiveOwner } from './owner.ts';
+import { roomNodes } from '../../stanzas/room-event.ts';
+import { exclusionOf } from '../state/access.ts';
+import { advanceSubscriber } from '../state/subscribers.ts';
+import { closureOf } from '../subscriptions/requests.ts';
 
 export const isFromServer = (surroundings: Surroundings, received: Received): boolean =>
   surroundings.privilegeOf?.(received) === 'server';
@@ -66,10 +70,19 @@ function ensure(room: Room, received: Received, payload: Element): readonly Sent
   const nicks = nicksIn(room, payload);
   if (nicks instanceof StanzaError) return refuse(received, nicks);
   const isNew = isJustMade(room);
+  const subscribes = 'subscribe' in payload.attrs;
+  const closure = subscribes && !isNew ? closureOf(room) : undefined;
+  if (closure !== undefined) return refuse(received, closure);
   const configured = isNew ? receiveOwner(room, received, payload) : [];
   if (room.isLocked) return configured;
-  const invitations = newcomers.flatMap((user) => affiliate(room, user, { affiliation: 'member' }, received.from));
+  const invitations = newcomers.flatMap((user) =>
+    // A subscriber need not enter, and waiting invitations would leave no place for her events.
+    subscribes
+      ? changeAffiliation(room, user, { affiliation: 'member' }, {})
+      : affiliate(room, user, { affiliation: 'member' }, received.from),
+  );
   reserve(room, nicks);
+  for (const item of ownChildren(payload, 'item')) subscribe(room, item, nicks, subscribes);
   noteChange(room);
   const result = resultOf(received.stanza, isNew ? new Element('created', { xmlns: NS.roomsBackend }) : null);
   return [{ stanza: result, to: [received.from], isResult: true }, ...invitations];
@@ -86,7 +99,10 @@ function nicksIn(room: Room, payload: Element): ReadonlyMap<BareJid, Nick> | Sta
     nicks.set(user, nick);
   }
   for (const [user, { nick, key }] of nicks) {
-    const [holder, occupant] = [room.registered.get(key) ?? user, room.occupants.get(key)?.user ?? user];
+    const [holder, occupant] = [
+      room.registered.get(key) ?? subscriberWith(room, key) ?? user,
+      room.occupants.get(key)?.user ?? user,
+    ];
     const other = nicks.has(holder) ? occupant : holder;
     if (other !== user) return new StanzaError('conflict', `${other} has the nick '${nick}'.`);
   }
@@ -98,6 +114,30 @@ function reserve(room: Room, nicks: ReadonlyMap<BareJid, Nick>): void {
     const member = room.affiliations.get(user);
     if (member !== undefined && member.nick !== nick) record(room, user, { ...member, nick, isSelfAppointed: false });
   }
+}
+
+/** Subscribes a member to all nodes on request. A subscription that she has stays, and follows her reserved nick. */
+function subscribe(room: Room, { attrs }: Element, nicks: ReadonlyMap<BareJid, Nick>, isWanted: boolean): void {
+  const user = parseBare(attrs.jid ?? '');
+  const known = user && room.subscribers.get(user)?.subscription;
+  if (user === undefined || !(known === undefined ? isWanted : nicks.has(user))) return;
+  const predecessors = Number(attrs['predecessors'] ?? 0);
+  const nick = room.affiliations.get(user)?.nick ?? freeNickOf(room, user, predecessors);
+  const subscription = { nodes: roomNodes, ...(predecessors > 0 && { predecessors }), ...known, nick };
+  advanceSubscriber(room, user, { type: 'subscription.requested', admitted: !exclusionOf(room, user) }, subscription);
+}
+
+/** The nick under which a post shows a user, with a number if somebody else has it. */
+function freeNickOf(room: Room, user: BareJid, predecessors: number): string {
+  const { limits } = room.surroundings;
+  const pseudonym = pseudonymOf(room, user, occupantIdOf(room.key, user, predecessors));
+  let name = room.configuration.whois === 'anyone' ? user.slice(0, user.indexOf('@')) : pseudonym;
+  for (let number = 2; number <= limits.affiliations; number += 1) {
+    const nick = nickOf(name, limits);
+    if (!(nick instanceof StanzaError) && !isTaken(room, nick, user)) return nick.nick;
+    name = `${pseudonym}-${number}`.slice(-limits.nickCharacters);
+  }
+  return name;
 }
 
 /** The answer goes out behind the message, and so only once the archive has answered. If the post names an author, it
@@ -131,7 +171,11 @@ function post(room: Room, received: Received, payload: Element): readonly Sent[]
 /** The nick by which the room knows a user, or else one that tells no more than her occupant id. */
 function pseudonymOf(room: Room, user: BareJid, occupantId: string): string {
   const known = sessionsOf(room, user).find(({ isShown }) => isShown)?.nick ?? room.affiliations.get(user)?.nick;
-  return known ?? `user-${occupantId.slice(0, 8)}`.slice(-room.surroundings.limits.nickCharacters);
+  return (
+    known
+    ?? room.subscribers.get(user)?.subscription.nick
+    ?? `user-${occupantId.slice(0, 8)}`.slice(-room.surroundings.limits.nickCharacters)
+  );
 }
 
 /** If the request has items, only their affiliations are listed. */

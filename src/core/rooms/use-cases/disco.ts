@@ -13,6 +13,7 @@ import { infoElement } from '../../stanzas/info.ts';
 import { withAffiliation } from '../state/members.ts';
 import { occupantAt, occupantJid } from '../state/room.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
+import { closureOf } from '../subscriptions/requests.ts';
 
 /** What every room can do; the service says the same of itself. */
 export const features: readonly string[] = [
@@ -45,7 +46,8 @@ export function receiveInfo(room: Room, received: Received, { attrs: { node } }:
   const identity = { category: 'conference', type: 'text', name: seesProfile && name ? name : room.jid.local ?? '' };
   const archive = isArchiving(room) ? archiveFeatures : [];
   const offline = offersOffline(room, received.from.bare) ? [offlineFeature] : [];
-  const query = infoElement([identity], [...features, ...kinds, ...retractionFeatures, ...archive, ...offline]);
+  const optional = [...archive, ...offline, ...(closureOf(room) === undefined ? [NS.mucSub] : [])];
+  const query = infoElement([identity], [...features, ...kinds, ...retractionFeatures, ...optional]);
   if (seesProfile) query.cnode(formElement('result', NS.mucRoomInfo, roomInfo(room, received)));
   return answer(received, query);
 }

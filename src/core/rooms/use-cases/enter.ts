@@ -19,6 +19,7 @@ import { affiliationOf, occupantAt } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 import { noteExit } from '../state/absence.ts';
 import { predecessorsOf } from '../../kernel/predecessor-count.ts';
+import { entryRefusal } from '../state/access.ts';
 
 /** Available presence for the room: somebody enters, or an occupant changes its presence or its nick. */
 export function receiveAvailable(room: Room, received: Received): readonly Sent[] {
@@ -43,10 +44,8 @@ function refusalOf(room: Room, nick: Nick, x: Element, { from }: Received): Stan
   const { configuration, surroundings: { limits } } = room;
   const affiliation = affiliationOf(room, from.bare);
   if (room.isLocked && room.occupants.size > 0 && affiliation !== 'owner') return new StanzaError('item-not-found');
-  if (affiliation === 'outcast') return new StanzaError('forbidden');
-  if (configuration.isMembersOnly && affiliation === 'none') return new StanzaError('registration-required');
-  // §7.2.5 makes no exception for owners, who can change the password.
-  if (configuration.isPasswordProtected && ownText(x, 'password') !== configuration.password) return new StanzaError('not-authorized');
+  const refusal = entryRefusal(room, from.bare, ownText(x, 'password'));
+  if (refusal !== undefined) return refusal;
   if (isTaken(room, nick, from.bare)) return new StanzaError('conflict');
   let sessions = 0;
   for (const { user, sessions: { size } } of room.occupants.values()) if (user === from.bare) sessions += size;

@@ -13,15 +13,16 @@ import { messageIdOf, occupantIdElement, stanzaIdElement } from '../state/identi
 import { hasWords } from '../../messages/content.ts';
 import { noteExit, offlineRecipients } from '../state/absence.ts';
 import { noteChange } from '../state/lifecycle.ts';
-import { everybody, occupantAt, occupantJid, roleOf } from '../state/room.ts';
+import { everybody, occupantJid, roleOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 import { changeSubject, isSubjectChange } from '../state/subject.ts';
+import { speakerAt } from '../state/subscribers.ts';
 
 /** A message for everybody. */
 export function receiveGroupchat(room: Room, received: Received): readonly Sent[] {
   const { stanza, from, to, at } = received;
   if (to.resource !== undefined) return refuse(received, 'bad-request', rules.toOccupant);
-  const occupant = occupantAt(room, from);
+  const occupant = speakerAt(room, from);
   if (occupant === undefined) return refuse(received, 'not-acceptable', rules.notOccupant);
   if (claimsModeration(stanza)) return refuse(received, 'forbidden', rules.moderation);
   const isSubject = isSubjectChange(stanza);
@@ -43,10 +44,11 @@ export function claimsModeration(message: Element): boolean {
   return childElements(message).some((child) => isClaim(child) || childElements(child).some(isClaim));
 }
 
-/** Sends a message to all occupants: through the archive, or with an id of the room's own. */
+/** Sends a message to all occupants and subscribers: through the archive, or with an id of the room's own. */
 export function broadcast(room: Room, message: Element, author: BareJid, at: number): Sent {
   const absent = room.registered.size > 0 && isWorthwhile(message) ? offlineRecipients(room) : [];
-  const sent = { stanza: message, to: absent.length === 0 ? everybody(room) : [...everybody(room), ...absent], author };
+  const to = absent.length === 0 ? everybody(room) : [...everybody(room), ...absent];
+  const sent = { stanza: message, to, author, ...(room.subscribers.size > 0 && { publisher: room }) };
   if (isArchiving(room) && isForArchive(message)) return { ...sent, archive: author };
   const id = identify(room, message, at);
   if (room.subject !== undefined && isSubjectChange(message)) room.subject = { ...room.subject, stanzaId: id };

@@ -22,6 +22,7 @@ import { advanceOccupant } from '../state/occupants.ts';
 import { broadcastPresence } from '../state/presence.ts';
 import { affiliationOf, everybody, roleOf } from '../state/room.ts';
 import type { Affiliated, Received, Room, Sent } from '../state/room.ts';
+import { reviewSubscribers } from '../state/subscribers.ts';
 
 const fields = { admin: 'muc#roomconfig_roomadmins', owner: 'muc#roomconfig_roomowners' } as const;
 
@@ -40,12 +41,13 @@ export function receiveOwner(room: Room, received: Received, query: Element): re
 }
 
 function formOf(room: Room): Element {
-  const { configuration, surroundings: { limits } } = room;
+  const { configuration, surroundings: { limits, hasArchive = false, hasSubscriptions } } = room;
   const query = new Element('query', { xmlns: NS.mucOwner });
   const lists = (['admin', 'owner'] as const).map((affiliation) => ({
     var: fields[affiliation], type: 'jid-multi', label: `Full list of ${affiliation}s`, values: withAffiliation(room, affiliation).map(([user]) => user),
   }));
-  query.cnode(formElement('form', NS.mucRoomConfig, [...fieldsOf(configuration, limits, room.surroundings.hasArchive === true), ...lists], { title: `Configuration of ${room.jid.bare}` }));
+  const all = [...fieldsOf(configuration, limits, hasArchive, hasSubscriptions), ...lists];
+  query.cnode(formElement('form', NS.mucRoomConfig, all, { title: `Configuration of ${room.jid.bare}` }));
   return query;
 }
 
@@ -65,6 +67,9 @@ function submit(room: Room, received: Received, form: Element): readonly Sent[] 
   const before = room.configuration;
   room.configuration = configuration;
   const sent = [...changes].flatMap(([user, to]) => affiliate(room, user, to, received.from));
+  const { isPasswordProtected, password } = configuration;
+  const isNewPassword = isPasswordProtected && !(before.isPasswordProtected && before.password === password);
+  reviewSubscribers(room, undefined, (user) => !isNewPassword || user === received.from.bare);
   sent.push(...adapt(room), ...(wasLocked ? [] : announcement(room, before)));
   advanceRoom(room, { type: 'configuration.submitted', persistent: configuration.isPersistent, occupied: room.occupants.size > 0 });
   return [...confirm(received), ...sent];

@@ -20,6 +20,7 @@ import { receiveRegistration } from './registration.ts';
 import { authorityOf } from '../state/access.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
 import { receiveVoiceForm } from './voice.ts';
+import { receiveMucSub } from '../subscriptions/requests.ts';
 
 /** Takes one stanza, changes the room, and answers with what is to be sent, in order. */
 export function receive(room: Room, received: Received): readonly Sent[] {
@@ -78,6 +79,7 @@ const handlers: Readonly<Record<string, { readonly types: string; readonly handl
   [NS.mucAdmin]: { types: 'get set', handle: receiveAdmin },
   [NS.mucOwner]: { types: 'get set', handle: receiveOwner },
   [NS.roomsBackend]: { types: 'set', handle: receiveBackend },
+  [NS.mucSub]: { types: 'get set', handle: receiveMucSub },
   [NS.register]: { types: 'get set', handle: receiveRegistration },
   [NS.vcardTemp]: { types: 'get set', handle: receiveCard },
   [NS.ping]: { types: 'get', handle: (_room, received) => answer(received, null) },

@@ -8,12 +8,13 @@ import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { answer, refuse } from '../state/answer.ts';
 import { isUnarchivedId, messageIdOf, occupantIdElement, occupantIdOf } from '../state/identifiers.ts';
-import { everybody, occupantAt, occupantJid, roleOf } from '../state/room.ts';
+import { everybody, occupantJid, roleOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 import { subjectElement } from '../state/subject.ts';
 import { isFromServer, receiveBackend } from './backend.ts';
 import { erase, eraseEach, stanzaIdFor } from './erase.ts';
 import { broadcast, claimsModeration, receiveGroupchat } from './messages.ts';
+import { speakerAt } from '../state/subscribers.ts';
 
 /** The task for a retraction or a moderation; undefined for any other stanza. */
 export function retractionOf(room: Room, received: Received): Task<readonly Sent[]> | undefined {
@@ -27,7 +28,7 @@ export function retractionOf(room: Room, received: Received): Task<readonly Sent
   }
   if (stanza.name !== 'message' || stanza.attrs.type !== 'groupchat') return undefined;
   const request = requestIn(stanza, 'retract', NS.retraction, NS.retraction0);
-  const author = request && occupantAt(room, from);
+  const author = request && speakerAt(room, from);
   // A retraction that the room refuses to send to the occupants removes nothing.
   if (!request || author === undefined || roleOf(author) === 'visitor' || claimsModeration(stanza)) return undefined;
   return retract(room, received, author, request);
@@ -92,7 +93,7 @@ function* retractAndSend(
 type Moderator = Pick<Occupant, 'user' | 'id'> & { readonly by: string };
 
 function* moderateForOccupant(room: Room, received: Received, request: Request): Task<readonly Sent[]> {
-  const occupant = occupantAt(room, received.from);
+  const occupant = speakerAt(room, received.from);
   if (occupant === undefined || roleOf(occupant) !== 'moderator') return refuse(received, 'forbidden');
   const { user, id, nick } = occupant;
   return yield* moderate(room, received, request, { user, id, by: occupantJid(room, nick) });

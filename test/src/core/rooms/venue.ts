@@ -41,6 +41,13 @@ export const register = (nick: string): string =>
 export const moderate = (id: string): string =>
   iq('set', `<moderate xmlns="${NS.moderation}" id="${id}"><retract xmlns="${NS.retraction}"/></moderate>`);
 export const retract = (id: string): string => groupchat(`<retract xmlns="${NS.retraction}" id="${id}"/>`, 'r');
+export const subscribe = (nick: string, attrs = '', nodes = ['messages', 'subject'], to = room): string => {
+  const events = nodes.map((node) => `<event node="urn:xmpp:mucsub:nodes:${node}"/>`).join('');
+  return iq('set', `<subscribe xmlns="${NS.mucSub}" nick="${nick}" ${attrs}>${events}</subscribe>`, to);
+};
+export const unsubscribe = (attrs = ''): string => iq('set', `<unsubscribe xmlns="${NS.mucSub}" ${attrs}/>`);
+export const subscriptions = (to = room, set = ''): string =>
+  iq('get', `<subscriptions xmlns="${NS.mucSub}">${set}</subscriptions>`, to);
 export const leave = `<presence to="${room}/any" type="unavailable"/>`;
 export const unregister = iq('set', `<query xmlns="${NS.register}"><remove/></query>`);
 export const readArchive = iq('set', `<query xmlns="${NS.archive}"/>`);

@@ -15,6 +15,7 @@ const exceptions: Record<string, readonly [type: string, reason: string]> = {
   'urn:xmpp:mam:2 ids': ['list-multi', 'as in the form of XEP-0313 §4.1.5'],
   'urn:xmpp:mam:2 include-groupchat': ['boolean', 'XEP-0313 §4.1.4'],
   [`${NS.mucRoomConfig} muc#roomconfig_enablearchiving`]: ['boolean', 'the name under which clients look for it'],
+  [`${NS.mucRoomConfig} allow_subscription`]: ['boolean', "ejabberd's name, which clients of MUC/Sub send"],
   [`${NS.upload} max-file-size`]: ['text-single', 'XEP-0363 §3'],
   [`${NS.admin} contacts`]: ['text-multi', 'for clients that show the form of a result and not its roster'],
   'urn:waystate:admin#own-room roomjid': ['jid-single', 'a command of our own'],

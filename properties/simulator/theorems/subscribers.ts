@@ -1,0 +1,77 @@
+/** T1 for the subscribers of a room (`Settings.hasMarket`). Not here: its occupants (views.ts). @module */
+import { publishedMessageIn } from '../../world/copies.ts';
+import type { Session } from '../client/session.ts';
+import { citing, LOSSES, lostIn } from '../excuses.ts';
+import type { Excuse } from '../excuses.ts';
+import { DISTURBING, LOSSY, RESTARTS, siteOf } from '../failures.ts';
+import type { Theorem } from '../theorem.ts';
+import { MARKET } from '../world.ts';
+import type { World } from '../world.ts';
+
+function excuseOf({ failures, config, sessions }: World, user: string, sentAt: number): Excuse | undefined {
+  const isRemote = siteOf(user) !== siteOf(MARKET);
+  const restart = failures.find(RESTARTS, [user], sentAt);
+  // The next server finds a message only if the store has taken it, and its note.
+  const refusal = failures.during(['store'], [user, MARKET], sentAt);
+  const loss = isRemote ? failures.find(LOSSY, [user, MARKET], sentAt) : config.archive?.rooms ? undefined : restart;
+  const mayLoseSilently = sessions.some(({ account, counts }) => account === user && counts?.isEnabled !== true);
+  const dead = mayLoseSilently ? failures.find(['connection'], [user], sentAt) : undefined;
+  return (
+    lostIn(refusal ?? loss) ?? citing('dead-socket', dead) ?? citing('expired', failures.find(['clock'], [user], 0))
+  );
+}
+
+export const subscribers: Theorem = {
+  number: 'T1',
+  name: 'a subscriber gets what is said in a room',
+  statement:
+    'What a room has sent to anybody reaches each of its subscribers, also across a stop or a crash. No session reads '
+    + 'it twice, and no event reaches a user whose subscription had ended.',
+  unless: 'the subscription ends later; an account is removed; limits are lowered or flooded',
+  excuses: [...LOSSES, 'dead-socket', 'expired', 'repeated'],
+  spec: ['XEP-0045 §7.4', 'XEP-0160 §2'],
+  judge: (world, ledger) => {
+    if (world.settings.hasMarket !== true) return {};
+    const { conditions, failures } = world;
+    const readers = new Map<string, Session[]>();
+    const changesOf = (account: string) => conditions.marketChanges.filter(({ user }) => user === account);
+
+    const judgeReach = (user: string, id: string, sentAt: number): void => {
+      if (!changesOf(user).some(({ is, doneAt }) => is && doneAt <= sentAt)) return;
+      if (changesOf(user).some(({ is, doneAt }) => !is && doneAt <= sentAt)) return;
+      if (readers.get(id)?.some(({ account }) => account === user) === true) return ledger.check(false);
+      const isSkipped = ledger.skipIf({
+        race: changesOf(user).some(({ is }) => !is),
+        removal: conditions.happened(['removal'], user, 0),
+        limit: conditions.mayReachLimit('anything', user),
+      });
+      if (!isSkipped)
+        ledger.check(`${user} is subscribed, and does not read ${id}`, () => excuseOf(world, user, sentAt));
+    };
+
+    return {
+      heard(session, heard) {
+        if (typeof heard === 'string' || heard.attrs.type === 'error') return;
+        const published = publishedMessageIn(heard);
+        const { id = '' } = (published ?? heard).attrs;
+        const post = conditions.marketPosts.get(id);
+        if (post === undefined) return;
+        const { account, name } = session;
+        const earlier = readers.get(id) ?? [];
+        readers.set(id, [...earlier, session]);
+        const last = changesOf(account).at(-1);
+        const hasEnded = last === undefined || (!last.is && last.doneAt <= post.sentAt);
+        ledger.check(published !== undefined && hasEnded && `${name} reads ${id} without a subscription`);
+        // What is written before a client asks for a session is written again (DESIGN D22).
+        if (earlier.includes(session) && session.isEstablishing) return ledger.allow('requeued');
+        ledger.check(earlier.includes(session) && `${name} reads ${id} twice`, () =>
+          citing('repeated', failures.find([...DISTURBING, 'connection'], [account, post.from, MARKET], post.sentAt)),
+        );
+      },
+      rested(phase) {
+        for (const [id, { sentAt }] of phase === 'last login' ? conditions.marketPosts : [])
+          for (const user of readers.has(id) ? world.accounts : []) judgeReach(user, id, sentAt);
+      },
+    };
+  },
+};
