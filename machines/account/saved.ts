@@ -62,7 +62,7 @@ type SavedRequest = { readonly request: number } & (
   | { readonly type: 'remove'; readonly session: string; readonly removal: Removal }
 );
 
-interface Saved extends AccountState {
+export interface Saved extends AccountState {
   readonly sessions: readonly SavedSession[];
   readonly messages: readonly SavedMessage[];
   readonly requests: readonly SavedRequest[];

@@ -1,5 +1,5 @@
-/** The exploration of an account can fail, and its one reduction loses nothing. Not here: the scopes themselves, which
- *  `npm run explore` checks (checks.long.test.ts). @module */
+/** The exploration of an account can fail, and resetting its clock loses nothing. Not here: the scopes themselves
+ *  (`npm run check`), their renumbering (renumbering.long.test.ts). @module */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { stepAccount } from '../../machines/index.ts';
 import { exactHost } from '../../properties/checker/account/check.ts';
+import { goodbyeStatements } from '../../properties/checker/account/goodbyes.ts';
 import type { AccountScope } from '../../properties/checker/account/scope.ts';
 import { accountScopes } from '../../properties/checker/account/scopes.ts';
 import { AccountSystem } from '../../properties/checker/account/system.ts';
@@ -31,13 +32,23 @@ test("the command fails for the article's bug in decide.ts, and tells the story"
   expect(stdout).toMatch(/FAILED {2}T1\.a reach: [^]*bot logs in.*\n.*m2 comes.*\n +→ the store is asked to keep m2\n/);
 });
 
-test.each(accountFaults)('$name breaks $theorem', { timeout }, async (fault) => {
+/** Some of the same faults, for the scopes without end. */
+const endlessFaults = Object.entries({
+  'account-drops-a-goodbye': 'one resource and a room',
+  'account-waits-in-vain': 'one resource, two open messages',
+  'account-reads-a-message-again': 'one resource and a busy store',
+  'account-needs-presence': 'two resources, one open message',
+  'account-keeps-nothing': 'two resources, one open message',
+  'account-forgets-what-it-passed-over': 'two resources, one open message',
+}).map(([name, scope]) => ({ ...accountFaults.find((fault) => fault.name === name)!, scope }));
+
+test.each([...accountFaults, ...endlessFaults])('$name breaks $theorem in $scope', { timeout }, async (fault) => {
   // The command would load the whole server for each fault, and go on after the first counterexample.
   const script = `
     const [checker, scope, until] = process.argv.slice(1);
     const { accountChecks } = await import(checker + 'account/check.ts');
     const { explore } = await import(checker + 'explore.ts');
-    const system = accountChecks[0].scopes.find(({ name }) => name === scope).system();
+    const system = accountChecks.flatMap(({ scopes }) => scopes).find(({ name }) => name === scope).system();
     if (explore(system, { until }).broken.has(until)) {
       console.log('FAILED');
       process.exitCode = 1;
@@ -55,7 +66,9 @@ test('a step that does nothing breaks each statement, or leaves it without a wit
   const step: typeof stepAccount = (state) => ({ state, effects: [], ignored: false, isIdle: true });
   const systems = accountScopes.map((scope) => new AccountSystem(scope, exactHost, { step }));
   const broken = new Set(systems.flatMap((system) => [...explore(system).broken.keys()]));
-  expect(broken).toEqual(new Set(['T1.e no wait for presence', 'T3 nothing lost', 'T3 a crash']));
+  expect(broken).toEqual(
+    new Set(['T1.e no wait for presence', 'T3 nothing lost', 'T3 a crash', ...Object.keys(goodbyeStatements)]),
+  );
   expect(systems.flatMap(({ witnesses }) => [...witnesses.keys()]).filter((name) => !broken.has(name))).toEqual([]);
 });
 
@@ -69,7 +82,7 @@ test('every history has the same moves and effects whether the counters are rese
     failures: 2,
   };
   const reduced = new AccountSystem(scope, exactHost);
-  const whole = new AccountSystem(scope, exactHost, { reduce: (...same) => same });
+  const whole = new AccountSystem(scope, exactHost, { reduce: (world, account) => [world, account] });
   const told = (moves: readonly Move[]): string => moves.map(({ label, shown }) => `${label}: ${shown}`).join('\n');
   const pairs = new Map<string, readonly [Uint8Array, Uint8Array]>([['', [reduced.initial, whole.initial]]]);
   for (const [one, other] of pairs.values()) {

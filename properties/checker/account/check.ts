@@ -1,9 +1,12 @@
-/** The checks of `stepAccount`, one for each kind of store, and one with the server's sockets. @module */
+/** The checks of `stepAccount`, one for each kind of store, one with the server's sockets, and one for histories of
+ *  any length. @module */
 import type { stepAccount } from '../../../machines/account/step.ts';
 import type { Check, CheckScope } from '../check.ts';
 import { pinnedOf } from '../counts.ts';
+import { endlessScopes } from './endless-scopes.ts';
+import { goodbyeStatements } from './goodbyes.ts';
 import { commonStatements, exactStatements } from './judge.ts';
-import { boundsOf } from './scope.ts';
+import { boundsOf, withAndWithoutPresence } from './scope.ts';
 import { accountScopes, socketScopes } from './scopes.ts';
 import { initialServerAccount, stepServerAccount } from './server-step.ts';
 import { AccountSystem } from './system.ts';
@@ -11,16 +14,22 @@ import type { HostKind } from './system.ts';
 
 export const exactHost: HostKind = {
   settings: { storeRanges: true },
-  statements: { ...commonStatements, ...exactStatements },
+  statements: { ...commonStatements, ...exactStatements, ...goodbyeStatements },
 };
-export const plainHost: HostKind = { settings: {}, statements: commonStatements };
+export const plainHost: HostKind = { settings: {}, statements: { ...commonStatements, ...goodbyeStatements } };
+
+/** The premise of T1.f is about all earlier logins, which a scope without end forgets. */
+export const endlessHost: HostKind = {
+  settings: exactHost.settings,
+  statements: Object.fromEntries(Object.entries(exactHost.statements).filter(([name]) => !name.startsWith('T1.f'))),
+};
 
 /** The server has no `server.restarted`: it recovers from its notes. */
 const socketHost: HostKind = { settings: exactHost.settings, statements: commonStatements };
 const asServer = { initial: initialServerAccount, step: stepServerAccount as typeof stepAccount };
 
 function checkOf(name: string, about: string, kind: HostKind, all = accountScopes): Check {
-  const scopes = all.map((scope): CheckScope => ({
+  const scopes = all.flatMap(withAndWithoutPresence).map((scope): CheckScope => ({
     name: scope.name,
     run: scope.run,
     bounds: boundsOf(scope),
@@ -39,4 +48,10 @@ export const accountChecks: readonly Check[] = [
     plainHost,
   ),
   checkOf('account with sockets', 'The same with sockets that confirm, fill, stall and die.', socketHost, socketScopes),
+  checkOf(
+    'account without end',
+    'The same for any number of messages, logins and changes of presence.',
+    endlessHost,
+    endlessScopes,
+  ),
 ];

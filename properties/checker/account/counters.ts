@@ -1,5 +1,5 @@
-/** The one place where the explorer looks into an account's state. Its clock and its request numbers only grow, and
- *  would keep states apart that behave alike. A test shows that resetting them loses no behaviour. @module */
+/** An account's clock and its request numbers only grow, and would keep explored states apart that behave alike.
+ *  A test shows that resetting them loses no behaviour. @module */
 import type { AccountState } from '../../../machines/index.ts';
 import type { World } from './world.ts';
 

@@ -1,9 +1,12 @@
 /** The host of an explored account during one move: it hands events to the step, and carries out the effects in a copy
- *  of the world. Not here: which moves there are (system.ts), what must hold (judge.ts). @module */
+ *  of the world. Not here: which moves there are (options.ts), what must hold (judge.ts, goodbyes.ts). @module */
 import type { AccountEffect, AccountEvent, AccountStep } from '../../../machines/index.ts';
+import { GoodbyeJudge } from './goodbyes.ts';
 import { Judge } from './judge.ts';
 import type { Verdict } from './judge.ts';
 import { followLogin, loseUnconfirmed } from './login.ts';
+import { GARDEN, stepRoom } from './room.ts';
+import type { Answer } from './room.ts';
 import { actions } from './scope.ts';
 import type { AccountScope, Action, Login, Message } from './scope.ts';
 import type { ServerEvent } from './server-step.ts';
@@ -17,8 +20,10 @@ import {
   isCongested,
   isEligible,
   isLive,
+  isOpen,
   isQuiet,
   isShort,
+  newClient,
   owesAck,
   union,
   upTo,
@@ -31,11 +36,19 @@ export type Step = (event: AccountEvent<number>) => Omit<AccountStep<number>, 's
 /** More requests and waits than any scope needs. An account that goes beyond them would go on for ever. */
 const ENDLESS = 60;
 
+/** What the judges know of an event, and the account doesn't. */
+interface Occasion {
+  /** The message that the store has just refused. */
+  readonly unstored?: number;
+  readonly answer?: Answer;
+}
+
 export class Host {
   readonly world: World;
   /** What clients, senders and the store have seen of the move. */
   readonly shown: string[] = [];
   readonly judge: Judge;
+  readonly #goodbyes: GoodbyeJudge;
   readonly #scope: AccountScope;
   readonly #step: Step;
   readonly #verdict: Verdict;
@@ -43,6 +56,7 @@ export class Host {
   constructor(scope: AccountScope, world: Readonly<World>, step: Step, verdict: Verdict) {
     this.world = { ...world, clients: world.clients.map((client) => ({ ...client })) };
     this.judge = new Judge(scope, this.world, verdict);
+    this.#goodbyes = new GoodbyeJudge(this.world, verdict);
     this.#scope = scope;
     this.#step = step;
     this.#verdict = verdict;
@@ -70,7 +84,7 @@ export class Host {
   /** The process dies with its sockets, timers and requests, and another restores the state. */
   crash(): void {
     const { world } = this;
-    for (const client of world.clients) client.phase = 'ended';
+    for (const client of world.clients) this.#endSession(client, true);
     [world.requests, world.timers] = [[], []];
     this.#take({ type: 'server.restarted' });
     this.settle();
@@ -78,9 +92,11 @@ export class Host {
     world.stage = 'over';
   }
 
-  accept(): void {
+  /** @param kind its index in the messages of the scope */
+  accept(kind = this.world.accepted): void {
+    this.world.kinds = [...this.world.kinds, kind];
     const message = (this.world.accepted += 1);
-    const { type, to, from = 'romeo', isChatState = false } = this.#scope.messages[message - 1] as Message;
+    const { type, to, from = 'romeo', isChatState = false } = this.#scope.messages[kind] as Message;
     this.judge.accept(message);
     this.#take({ type: 'message.accepted', message, from, messageType: type, resource: to, isStorable: !isChatState });
   }
@@ -89,7 +105,7 @@ export class Host {
     const { world } = this;
     const session = sessionOf(world, resource);
     world.isOrderly &&= !world.clients.some(isLive);
-    for (const former of world.clients) if (former.resource === resource) former.phase = 'ended';
+    for (const former of world.clients) if (former.resource === resource) this.#endSession(former);
     loseUnconfirmed(world);
     const isSettled = (message: number): boolean => {
       const receivers = world.clients.filter((client) => hasReceived(client, message));
@@ -97,19 +113,7 @@ export class Host {
       return isTaken || receivers.some((client) => client.resource === resource);
     };
     const client: Client = {
-      session,
-      resource,
-      phase: 'open',
-      management: 'none',
-      priority: null,
-      done: 0,
-      written: [],
-      received: 0,
-      availableUpTo: 0,
-      eligibleUpTo: 0,
-      unstored: [],
-      unstoredForUser: [],
-      overtaken: [],
+      ...newClient(session, resource),
       settled: upTo(world.accepted).filter(isSettled),
       ...(bindsByIq && { login: 'silent' }),
       ...(this.#scope.hasSockets && { socket: 'open' }),
@@ -138,14 +142,20 @@ export class Host {
     if (type.startsWith('presence.') || type === 'stream.lost' || (type === 'stream.ended' && owesAck(client)))
       this.world.isOrderly = false;
     if (client.login !== undefined) followLogin(client, type);
+    this.#goodbyes.act(client, event);
     if (type === 'presence.available') client.priority = event.priority;
     else if (type === 'presence.unavailable') client.priority = null;
     else if (type === 'acks.enabled') client.management = 'acks';
     else if (type === 'resumption.enabled') client.management = 'resumption';
-    else if (type === 'stream.lost') client.phase = client.management === 'resumption' ? 'detached' : 'ended';
-    else if (type === 'stream.ended') client.phase = 'ended';
+    else if (type === 'stream.lost' && client.management === 'resumption') client.phase = 'detached';
+    else if (type.startsWith('stream.')) this.#endSession(client, type === 'stream.lost');
     else if (type === 'session.resumed') client.phase = 'open';
     this.#take({ ...event, session });
+  }
+
+  #endSession(client: Client, isCutOff = false): void {
+    if (isCutOff || client.phase === 'detached') this.#goodbyes.cutOff(client);
+    client.phase = 'ended';
   }
 
   /** A socket ends with its stream, and first gives back what it has not confirmed. */
@@ -163,7 +173,7 @@ export class Host {
     if (count >= unheard) delete client.login;
     this.#receive(client, count);
     if (client.socket !== undefined) this.#take({ type: 'socket.confirmed', subject: 'session', session, upTo: count });
-    else this.#take({ type: 'messages.received', session, upTo: unheard + count });
+    else this.#take({ type: 'messages.received', session, upTo: unheard + count - (client.forgotten ?? 0) });
   }
 
   /** The store carries out its oldest request. */
@@ -181,38 +191,76 @@ export class Host {
     const { world } = this;
     const failed = this.#nextRequest();
     world.failures += 1;
-    if (isTemporary) return this.#take({ type: 'store.failed', request: failed.request, isTemporary });
+    if (isTemporary) return void this.#take({ type: 'store.failed', request: failed.request, isTemporary });
     // A message that was to be set aside is delivered already, so nobody hears of this failure.
     if (failed.type === 'store' && failed.had !== undefined) world.refused = union(world.refused, [failed.message]);
-    this.#take({ type: 'store.failed', request: failed.request }, failed.type === 'store' ? failed.message : undefined);
+    this.#take(
+      { type: 'store.failed', request: failed.request },
+      failed.type === 'store' ? { unstored: failed.message } : {},
+    );
   }
 
   expire(timer: string): void {
     const { world } = this;
     world.timers = world.timers.filter((each) => each !== timer);
-    for (const client of world.clients) if (timer === `resumptionTimeout ${client.session}`) client.phase = 'ended';
+    for (const client of world.clients) if (timer === `resumptionTimeout ${client.session}`) this.#endSession(client);
     for (const client of world.clients) if (timer === `loginTimeout ${client.session}`) delete client.login;
     this.#take({ type: 'timer.expired', timer });
   }
 
-  /** Lets the store answer, the clients acknowledge and the short waits end.
-   *  @throws Error if that goes on for ever */
-  settle(): void {
-    const { world } = this;
-    for (let steps = 0; !isQuiet(world); steps += 1) {
-      if (steps > ENDLESS) throw new Error('the account does not come to rest');
-      const client = world.clients.find(owesAck);
-      const congested = world.clients.find(isCongested);
-      if (canAnswer(world)) this.answer();
-      else if (client !== undefined) this.acknowledge(client.session, client.written.length);
-      else if (congested !== undefined) this.act(congested.session, 'drains its socket');
-      else this.expire(world.timers.find(isShort) as string);
-    }
-    this.judge.quiet();
+  /** The room's oldest answer arrives. */
+  hearRoom(): void {
+    const { room } = this.world;
+    const [answer, ...answers] = room.answers as [Answer, ...Answer[]];
+    this.world.room = { ...room, answers };
+    this.#take({ type: answer.type, resource: answer.resource, room: GARDEN }, { answer });
   }
 
-  /** @param unstored the message that the store has just refused */
-  #take(told: ServerEvent, unstored?: number): void {
+  /** The store gives up its oldest row, which a client without presence has had, as it does at its limit. */
+  evict(): void {
+    const { world } = this;
+    const { rows } = world.store;
+    world.refused = union(world.refused, [rows[0]?.message as number]);
+    world.store = { ...world.store, rows: rows.slice(1) };
+  }
+
+  /** A client sends a request before each further event, so a timer that each request starts anew never expires. */
+  keepAsking(session: string): void {
+    this.settle(() => {
+      if (!isOpen(this.#client(session))) return [];
+      this.act(session, 'sends a request');
+      const effects = this.#take({ type: 'request.received', session });
+      return effects.flatMap((effect) => (effect.type === 'startTimer' ? effect.timer : []));
+    });
+    this.world.stage = 'over';
+  }
+
+  /** Lets store and room answer, the clients acknowledge and the short waits end.
+   *  @param postpone is called before each event, and gives the timers that don't expire
+   *  @throws Error if that goes on for ever */
+  settle(postpone = (): readonly string[] => []): void {
+    const { world } = this;
+    for (let steps = 0; steps <= ENDLESS; steps += 1) {
+      const postponed = postpone();
+      const client = world.clients.find(owesAck);
+      const congested = world.clients.find(isCongested);
+      const timer = world.timers.find((each) => isShort(each) && !postponed.includes(each));
+      if (canAnswer(world)) this.answer();
+      else if (world.room.answers.length > 0) this.hearRoom();
+      else if (client !== undefined) this.acknowledge(client.session, client.written.length);
+      else if (congested !== undefined) this.act(congested.session, 'drains its socket');
+      else if (timer !== undefined) this.expire(timer);
+      else return this.judgeQuiet();
+    }
+    throw new Error('the account does not come to rest');
+  }
+
+  judgeQuiet(): void {
+    this.judge.quiet();
+    this.#goodbyes.quiet();
+  }
+
+  #take(told: ServerEvent, { unstored, answer }: Occasion = {}): readonly AccountEffect<number>[] {
     // Only a scope with sockets has the server's events, and its step takes them.
     const event = told as AccountEvent<number>;
     const { world } = this;
@@ -223,10 +271,25 @@ export class Host {
     }
     for (const client of world.clients) if (!isEligible(client)) client.unstoredForUser = [];
     const { effects, ignored, isIdle } = this.#step(event);
-    for (const effect of effects) this.#perform(effect, event, unstored);
+    for (const effect of effects) {
+      this.#perform(effect, event, unstored);
+      if ('session' in effect) this.#performPresence(this.#client(effect.session), effect, event, answer);
+    }
     for (const effect of effects) if (effect.type === 'closeRoute') this.judge.closed(effect.session);
     if ('request' in event) this.#verdict('T12 sound steps', !ignored);
     if (!world.clients.some(isLive) && isQuiet(world)) this.#verdict('T3 nothing lost', isIdle);
+    return effects;
+  }
+
+  #performPresence(client: Client, effect: AccountEffect, event: AccountEvent, answer: Answer | undefined): void {
+    const [{ world, shown }, { session }, { type }] = [this, client, effect];
+    this.#goodbyes.perform(client, effect, event, answer);
+    if (type === 'closeRoute') shown.push(`the route of ${session} closes`);
+    else if (type === 'echoUnavailable') shown.push(`${session} is sent its own goodbye`);
+    else if (type === 'speakForRoom') shown.push(`${session} is sent a goodbye in the room's name`);
+    else if (type === 'deliverAnswer') shown.push(`${session} is sent the room's answer`);
+    else if ((effect.type === 'routePresence' || effect.type === 'sendUnavailable') && effect.room === GARDEN)
+      world.room = stepRoom(world.room, client, type === 'routePresence' && event.type === 'directed.available');
   }
 
   #perform(effect: AccountEffect<number>, event: AccountEvent<number>, unstored: number | undefined): void {
@@ -253,7 +316,7 @@ export class Host {
       world.refused = union(world.refused, [effect.message]);
     } else if (effect.type === 'reportOverflow') {
       shown.push(`${effect.session} is ended, since too much waits for it`);
-      this.#client(effect.session).phase = 'ended';
+      this.#endSession(this.#client(effect.session));
       world.isOrderly = false;
     } else if (effect.type === 'startTimer') world.timers = union(world.timers, [effect.timer]);
     else if (effect.type === 'cancelTimer') world.timers = world.timers.filter((timer) => timer !== effect.timer);
@@ -295,5 +358,7 @@ export function wordsOfRequest(effect: StoreRequest<number>): string {
   const rows = ranges
     .map(({ after, upTo: last }) => (after + 1 === last ? `row ${last}` : `rows ${after + 1} to ${last}`))
     .join(' and ');
-  return effect.type === 'delete' ? `delete ${rows}` : `mark ${rows} as had by ${effect.resource}`;
+  return effect.type === 'delete'
+    ? `delete ${rows || 'no row'}`
+    : `mark ${rows || 'no row'} as had by ${effect.resource}`;
 }

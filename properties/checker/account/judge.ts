@@ -2,6 +2,7 @@
  *  of delivery. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0198 §4, DESIGN D10, D17, D19, D20. @module */
 import type { AccountEvent } from '../../../machines/index.ts';
 import type { Allowance } from '../../allowances.ts';
+import type { goodbyeStatements } from './goodbyes.ts';
 import type { AccountScope, Message } from './scope.ts';
 import { hasReceived, isAvailable, isEligible, isLive, isOpen, isRequeued, union, upTo } from './world.ts';
 import type { Client, World } from './world.ts';
@@ -17,8 +18,8 @@ export const commonStatements = {
     + 'opted out ever since it came. A session that has ended gets none (RFC 6121 §8.5).',
   'T1.e no wait for presence':
     'Once the store has answered and the waits are over, some client has received each message that a connected client '
-    + 'can take. One that names a detached session may wait for it. One that is never stored is not owed to a '
-    + 'client that logs in or opts in later (DESIGN D17, D23).',
+    + 'can take, also if it keeps sending requests. One that names a detached session may wait for it. One that is '
+    + 'never stored is not owed to a client that logs in or opts in later (DESIGN D17, D19, D23).',
   'T3 nothing lost':
     'When all sessions have ended, each message is received, stored, returned or dropped, and the account is idle. '
     + 'A message that can be stored is never dropped (DESIGN D7).',
@@ -53,7 +54,7 @@ export const exactStatements = {
     + 'presence, unless it opts out or the store fails (DESIGN D19).',
 } as const;
 
-export type Statement = keyof typeof commonStatements | keyof typeof exactStatements;
+export type Statement = keyof typeof commonStatements | keyof typeof exactStatements | keyof typeof goodbyeStatements;
 
 /** Told whenever the premise of a statement occurs: whether it holds, or why it need not. */
 export type Verdict = (statement: Statement, holds: boolean | Allowance) => void;
@@ -215,6 +216,12 @@ export class Judge {
       this.#verdict('T3 a crash', this.#isUsedUp(number) || store.rows.some((row) => row.message === number));
   }
 
+  /** Whether some client is still to get a message. */
+  isOwed(number: number): boolean {
+    if (this.#world.refused.includes(number)) return false;
+    return isStorable(this.#message(number)) ? !this.#isUsedUp(number) : this.#receiversOf(number).length === 0;
+  }
+
   #goesOn({ resource, settled }: Client): void {
     const { rows } = this.#world.store;
     const hasHad = ({ message }: (typeof rows)[number]): boolean =>
@@ -237,6 +244,6 @@ export class Judge {
   }
 
   #message(number: number): Message {
-    return this.#scope.messages[number - 1] as Message;
+    return this.#scope.messages[this.#world.kinds[number - 1] as number] as Message;
   }
 }

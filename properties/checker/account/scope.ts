@@ -2,6 +2,7 @@
 import type { AccountOptions, AccountSettings } from '../../../machines/index.ts';
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import type { CheckScope } from '../check.ts';
+import { GARDEN } from './room.ts';
 
 /** What a client can do, and the event that its server makes of it. */
 export const actions = {
@@ -12,6 +13,8 @@ export const actions = {
   'opts out': { type: 'presence.available', priority: -1 },
   'is unavailable': { type: 'presence.unavailable' },
   'joins a silent room': { type: 'directed.available', room: 'room' },
+  'joins a room': { type: 'directed.available', room: GARDEN },
+  'leaves the room': { type: 'directed.unavailable', room: GARDEN },
   'sends a request': { type: 'request.received' },
   'asks for a session': { type: 'session.requested' },
   'sends a ping': { type: 'element.received' },
@@ -50,6 +53,16 @@ export interface Message {
   readonly from?: string;
 }
 
+/** What may be open when a client or a sender acts. */
+export interface OpenBounds {
+  /** The messages from the oldest on that is still owed, stored or unacknowledged, a new one included. */
+  readonly messages: number;
+  /** The requests that the store has not answered. */
+  readonly requests: number;
+  /** The answers of the room that are on their way. */
+  readonly answers?: number;
+}
+
 export interface AccountScope {
   readonly name: string;
   readonly run: CheckScope['run'];
@@ -60,6 +73,10 @@ export interface AccountScope {
   readonly stored?: number;
   /** How many actions of `may` happen, of all logins together. */
   readonly choices?: number;
+  /** Makes a scope without end: each login, message and action of `may` comes any number of times, in any order. */
+  readonly open?: OpenBounds;
+  /** A client whose stored messages wait may send requests without a pause from then on. */
+  readonly keepsAsking?: true;
   /** How many requests the store may fail. */
   readonly failures?: number;
   /** The host may call a failure to store a message temporary. */
@@ -80,12 +97,32 @@ function wordsOfLogin({ resource, comes, bindsByIq, begins = [], does = [], may 
   return `${resource} ${script}${may.length === 0 ? '' : ` (choices: ${may.join(', ')})`}`;
 }
 
-export function boundsOf({ logins, messages, stored, choices, failures, forgets, settings }: AccountScope): string {
+export function boundsOf(scope: AccountScope): string {
+  const { logins, messages, stored, choices, failures, forgets, keepsAsking, open, settings } = scope;
+  const atOnce = Object.entries(open ?? {}).map(([name, count]) => `${name} ${count}`);
   const counts = { 'stored before': stored, 'choices made': choices, 'failures of the store': failures, ...settings };
   return [
     ...logins.map(wordsOfLogin),
-    `messages: ${messages.map(wordsOfMessage).join(', ')}`,
+    `messages: ${messages.map(wordsOfMessage).join(', ') || 'none'}`,
+    ...(open ? [`each any number of times; open at one time: ${atOnce.join(', ')}`] : []),
+    ...(keepsAsking ? ['a client may keep asking'] : []),
     ...Object.entries(counts).flatMap(([name, count]) => (count === undefined ? [] : `${name}: ${count}`)),
     ...(forgets === true ? ['an idle state is forgotten'] : []),
   ].join('; ');
+}
+
+const isPresence = (action: Action): boolean => actions[action].type.startsWith('presence.');
+
+/** A scope, and the same with clients that broadcast no presence. Only those may keep asking. */
+export function withAndWithoutPresence(scope: AccountScope): readonly AccountScope[] {
+  const all = scope.logins.flatMap(({ begins = [], does = [], may = [] }) => [...begins, ...does, ...may]);
+  if (!all.some(isPresence)) return [{ ...scope, keepsAsking: true }];
+  const rest = (list: readonly Action[] = []): Action[] => list.filter((action) => !isPresence(action));
+  const logins = scope.logins.map((each) => ({
+    ...each,
+    begins: rest(each.begins),
+    does: rest(each.does),
+    may: rest(each.may),
+  }));
+  return [scope, { ...scope, name: `${scope.name}, without presence`, logins, keepsAsking: true }];
 }

@@ -182,6 +182,21 @@ export const accountScopes: readonly AccountScope[] = [
     stored: 1,
   },
   {
+    name: 'a room and a second login',
+    run: 'test',
+    logins: [
+      {
+        resource: 'phone',
+        comes: 'first',
+        begins: [...resumable, 'joins a room'],
+        may: ['leaves the room', 'joins a room', 'is unavailable', 'logs out', 'loses its stream', 'resumes'],
+      },
+      { resource: 'phone', may: ['joins a room', 'logs out'] },
+    ],
+    messages: [chat],
+    choices: 2,
+  },
+  {
     name: 'a queue that overflows',
     run: 'test',
     logins: [{ resource: 'phone', begins: online }, { resource: 'desk' }],

@@ -1,5 +1,6 @@
-/** All that surrounds an explored account: its clients, its store and its timers. It follows from events and effects,
- *  and never from the account's state. A message is its number in the scope, from 1. @module */
+/** All that surrounds an explored account: its clients, its store, its room and its timers. It follows from events and
+ *  effects, and never from the account's state. A message is its number, from 1. @module */
+import type { Room } from './room.ts';
 import type { Store, StoreRequest } from './store.ts';
 
 export interface Client {
@@ -20,6 +21,8 @@ export interface Client {
   unheard?: readonly number[];
   /** How many of `written` it has received. */
   received: number;
+  /** How many of these the account no longer counts, since it was renumbered. */
+  forgotten?: number;
   /** The newest message at the last moment at which it was available, and at which it had not opted out. */
   availableUpTo: number;
   eligibleUpTo: number;
@@ -31,7 +34,35 @@ export interface Client {
   overtaken: readonly number[];
   /** Those whose receipt, by a session that had ended before this one began, counts for this one too. */
   settled: readonly number[];
+  hasRoute: boolean;
+  /** It has been available since it last read its own unavailable presence. */
+  isOwedEcho: boolean;
+  /** The rooms that it has asked to join, and not left. */
+  rooms: readonly string[];
+  /** The room of each visit whose goodbye it has not read. */
+  goodbyes: readonly string[];
 }
+
+export const newClient = (session: string, resource: string): Client => ({
+  session,
+  resource,
+  phase: 'open',
+  management: 'none',
+  priority: null,
+  done: 0,
+  written: [],
+  received: 0,
+  availableUpTo: 0,
+  eligibleUpTo: 0,
+  unstored: [],
+  unstoredForUser: [],
+  overtaken: [],
+  settled: [],
+  hasRoute: true,
+  isOwedEcho: false,
+  rooms: [],
+  goodbyes: [],
+});
 
 /** The removal of a page waits until a socket has confirmed so many messages, and fails if it never does. */
 export type PendingRequest = StoreRequest<number> & { readonly awaits?: readonly [session: string, count: number] };
@@ -41,7 +72,9 @@ export interface World {
   clients: readonly Client[];
   /** How many messages have come. */
   accepted: number;
-  /** Those that were returned or dropped. */
+  /** For each, its index in the messages of the scope. */
+  kinds: readonly number[];
+  /** Those that were returned or dropped, or have expired. */
   refused: readonly number[];
   /** Those that a client has received while it was available. */
   taken: readonly number[];
@@ -51,6 +84,7 @@ export interface World {
   store: Store<number>;
   requests: readonly PendingRequest[];
   timers: readonly string[];
+  room: Room;
   choices: number;
   failures: number;
   /** The premise of T1.f: the logins have followed each other, sent no presence, and logged out with all received. */
@@ -61,12 +95,14 @@ export const initialWorld: Readonly<World> = {
   stage: 'before',
   clients: [],
   accepted: 0,
+  kinds: [],
   refused: [],
   taken: [],
   bypassed: [],
   store: { rows: [], lastSequence: 0 },
   requests: [],
   timers: [],
+  room: { occupants: [], answers: [] },
   choices: 0,
   failures: 0,
   isOrderly: true,
@@ -99,9 +135,12 @@ export const isRequeued = ({ clients }: World, message: number): boolean =>
 /** A timer of seconds, unlike the minutes for which a session awaits its client. */
 export const isShort = (timer: string): boolean => !timer.startsWith('resumptionTimeout');
 
-/** The store has answered, the clients have acknowledged, no socket is full, and every short wait is over. */
-export const isQuiet = ({ requests, clients, timers }: World): boolean =>
-  requests.length === 0 && !clients.some(owesAck) && !clients.some(isCongested) && !timers.some(isShort);
+/** Store and room have answered, the clients have acknowledged, no socket is full, and every short wait is over. */
+export const isQuiet = ({ requests, clients, timers, room }: World): boolean =>
+  requests.length + room.answers.length === 0
+  && !clients.some(owesAck)
+  && !clients.some(isCongested)
+  && !timers.some(isShort);
 
 /** The numbers from 1 to `last`. */
 export const upTo = (last: number): readonly number[] => Array.from({ length: last }, (_, index) => index + 1);
