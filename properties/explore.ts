@@ -5,8 +5,8 @@
  *  `--update` (`npm run counts`) plays the programmes and the scopes of machines and account, and records their counts in
  *  the two files counts.json; `--programme TEXT` plays only those with that text in their name.
  *  @module */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { TraceError, decodeTrace, encodeTrace } from '../src/core/traces/trace.ts';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { TraceError, decodeTrace } from '../src/core/traces/trace.ts';
 import { listAllowances } from './allowances.ts';
 import { accountChecks } from './checker/account/check.ts';
 import { AccountSystem } from './checker/account/system.ts';
@@ -15,6 +15,7 @@ import { Composed } from './checker/composed.ts';
 import { explore } from './checker/explore.ts';
 import { machineChecks } from './checker/machines/checks.ts';
 import { statements } from './checker/monitors.ts';
+import { dialogue, reportOf } from './checker/report.ts';
 import { checkSchedules } from './checker/schedules/check.ts';
 import type { ScheduleCheck } from './checker/schedules/check.ts';
 import { countsOf, formatCounts } from './checker/schedules/counts.ts';
@@ -26,7 +27,6 @@ import {
 import { federatedTheorems, localTheorems } from './checker/schedules/theorems/all.ts';
 import { wrongSites } from './checker/schedules/wrong-sites.ts';
 import { composedCheck } from './checker/scopes.ts';
-import { traceOf } from './checker/trace.ts';
 import { negativeControls } from './checker/variants.ts';
 import { acceptTrace, sumOf, wordsOf } from './checker/ways/traces.ts';
 import { checks } from './checks.ts';
@@ -50,6 +50,7 @@ const { values } = readCommandLine({
     programme: { type: 'string', about: 'play only the programmes and scopes with this in their name' },
     update: { type: 'boolean', about: 'record the counts of the programmes, the machines and the account' },
     machines: { type: 'boolean', about: 'play only the small scopes of the machines, which takes seconds' },
+    'skip-small': { type: 'boolean', about: 'leave out the small scopes, which npm run check has' },
     json: { type: 'string', value: 'FILE', about: 'write a summary' },
     accept: { type: 'string', value: 'FILE', about: 'only check whether the explored system allows this trace' },
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where counterexamples are saved' },
@@ -71,27 +72,13 @@ const scopeCounts = new Map(
 );
 let failures = 0;
 
-const dialogue = (way: readonly string[]): string => way.map((step, index) => `    ${String(index + 1).padStart(2)}  ${step}`).join('\n');
 const fail = (line: string): void => {
   failures += 1;
   console.log(`  FAILED  ${line}`);
 };
 
-/** Keeps a counterexample as a trace file, and says how to play it again. */
-function keep(check: Check, scope: string, way: readonly string[], broken: string): string {
-  mkdirSync(values.traces, { recursive: true });
-  const file = `${values.traces}/${check.name} ${broken}.jsonl`.replaceAll(' ', '-');
-  writeFileSync(file, encodeTrace(traceOf(check, scope, way, { broken })));
-  return `  see it: npm run waystate -- inspect ${file}\n  again: npm run waystate -- replay ${file}`;
-}
-
-/** The moves of a way through an account, each with what has come of it. */
-const storyOf = (check: Check, scope: string, way: readonly string[], broken: string): readonly string[] =>
-  traceOf(check, scope, way, { broken }).steps.map(({ label, shown }) =>
-    [label, ...shown.map(({ what }) => what)].join('\n          → '));
-
 const scopesOf = (check: Check): readonly CheckScope[] =>
-  check.scopes.filter(({ run }) =>
+  check.scopes.filter(({ run }) => run !== 'test' || !values['skip-small']).filter(({ run }) =>
     (values.machines || (values.scope === 'test' && accountChecks.includes(check))
       ? run === 'test'
       : run !== 'full' || isFull));
@@ -115,10 +102,7 @@ function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckS
   if (seen.length > 0) console.log(`  seen: ${seen.map(([what, times]) => `${what} ${times}`).join(', ')}`);
   if (isAccount) console.log(`  allowances: ${listAllowances(system.allowances)}`);
   const counted = [found.states, found.transitions, found.depth] as const;
-  for (const [broken, way] of found.broken) {
-    const story = dialogue(isAccount ? storyOf(check, name, way, broken) : way);
-    fail(`${broken}: ${check.statements[broken]}\n${story}\n${keep(check, name, way, broken)}`);
-  }
+  for (const broken of found.broken) fail(reportOf(check, name, broken, values.traces));
   if (pinned !== undefined && pinned.join() !== counted.join() && found.broken.size === 0) {
     const change = `the counts were ${pinned.join(', ')}`;
     if (values.update) {
@@ -136,7 +120,7 @@ function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckS
 
 function checkScopes(check: Check): void {
   const seen = scopesOf(check).flatMap((scope) => checkScope(check, scope));
-  if (!accountChecks.includes(check)) return;
+  if (!accountChecks.includes(check) || values['skip-small']) return;
   for (const name of Object.keys(check.statements)) if (!seen.includes(name)) fail(`${name} has no witness`);
 }
 

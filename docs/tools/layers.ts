@@ -68,7 +68,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
  *  import all of `src`, and of Node; nothing else in `src` or `properties` may import them. */
 export const simulation = ['properties/simulator', 'properties/run.ts', 'properties/campaign', 'properties/simulate.ts',
   'properties/models', 'properties/cluster', 'properties/explore.ts', 'properties/mutants.ts', 'properties/mutants/code',
-  'properties/mutants/source', 'properties/checker/schedules',
+  'properties/mutants/source', 'properties/checker/schedules', 'properties/check.ts', 'properties/verdict',
   'properties/specification', 'properties/guarantees', 'properties/guarantees.property.ts'];
 
 /** The folders of the core, each of which builds only on those before it. */

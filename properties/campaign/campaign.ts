@@ -9,7 +9,7 @@ import type { Pool } from './pool.ts';
 const MAX_NAMED = 8;
 
 /** Tells on a terminal how far a campaign is; the empty text clears the line. */
-function showProgress(words: string): void {
+export function showProgress(words: string): void {
   if (process.stdout.isTTY) process.stdout.write(`\r${words}\x1b[K`);
 }
 

@@ -5,6 +5,9 @@ import { Worker } from 'node:worker_threads';
 import type { FunctionRuns } from '../simulator/coverage/functions.ts';
 import type { Job, Result, ServerJob } from './jobs.ts';
 
+/** A scope is a job for the threads of `npm run check`. */
+type AnyJob = Job | { readonly kind: 'scope' };
+
 /** What a thread is told at its start. */
 export interface ThreadOptions {
   /** V8 counts which functions run, which costs a twentieth of the time. */
@@ -20,12 +23,15 @@ const resourceLimits = { maxYoungGenerationSizeMb: 384, maxOldGenerationSizeMb: 
 export const startThread = (script: URL, workerData: unknown): Worker =>
   new Worker(script, { workerData, resourceLimits });
 
-export class Pool {
+export class Pool<R = Result> {
   readonly #workers: Worker[] = [];
   readonly #options: ThreadOptions;
   readonly #size: number;
+  readonly #script: URL;
 
-  constructor(options: ThreadOptions, size = availableParallelism()) {
+  /** @param script answers each job with one message */
+  constructor(options: ThreadOptions, size = availableParallelism(), script = new URL('thread.ts', import.meta.url)) {
+    this.#script = script;
     this.#options = options;
     this.#size = size;
   }
@@ -33,12 +39,12 @@ export class Pool {
   /** Does the jobs, and takes the next only when a thread is free. A thread starts with its first job: to load the
    *  server takes seconds, and a thread that is ended while it loads may take the process with it.
    *  @throws (rejects) what a thread has died of, or that a history does not end */
-  async run<J extends Job>(jobs: Iterable<J>, onResult: (result: Result, job: J) => void): Promise<void> {
+  async run<J extends AnyJob>(jobs: Iterable<J>, onResult: (result: R, job: J) => void): Promise<void> {
     const queue = jobs[Symbol.iterator]();
     const work = async (index: number): Promise<void> => {
       for (let next = queue.next(); next.done !== true; next = queue.next()) {
-        const worker = (this.#workers[index] ??= startThread(new URL('thread.ts', import.meta.url), this.#options));
-        onResult(await ask<Result>(worker, next.value), next.value);
+        const worker = (this.#workers[index] ??= startThread(this.#script, this.#options));
+        onResult(await ask<R>(worker, next.value), next.value);
       }
     };
     await Promise.all(Array.from({ length: this.#size }, (_, index) => work(index)));
@@ -55,7 +61,7 @@ export class Pool {
   }
 }
 
-async function ask<Answer>(worker: Worker, question: Job | 'functions'): Promise<Answer> {
+async function ask<Answer>(worker: Worker, question: AnyJob | 'functions'): Promise<Answer> {
   worker.postMessage(question);
   const watchdog = typeof question === 'string' || !isBrief(question) ? undefined : watch(worker, question);
   try {
@@ -67,7 +73,7 @@ async function ask<Answer>(worker: Worker, question: Job | 'functions'): Promise
 }
 
 /** Jobs that reduce a failure, and those of the core, take as long as their size demands. */
-const isBrief = (job: Job): job is ServerJob => job.kind === 'server' && job.length === undefined;
+const isBrief = (job: AnyJob): job is ServerJob => job.kind === 'server' && job.length === undefined;
 
 /** A loop in the server would keep a campaign waiting for ever. Ticks are counted, since the machine may be
  *  suspended. */

@@ -9,7 +9,7 @@ import type { Campaign } from './campaign.ts';
 import { columns, outcomesOf, reasonsOf, shareOf } from './tables.ts';
 
 /** The subject of each theorem of docs/reference/theorems.md. */
-const titles: Readonly<Record<string, string>> = {
+export const titles: Readonly<Record<string, string>> = {
   T1: 'messages do not depend on presence',
   T2: 'goodbyes come before the route closes',
   T3: 'every message has one fate',
@@ -46,6 +46,12 @@ const judgedIn = (counts: Counts): Judged[] => [
   ...models.map((each) => ({ number: each.number, compared: counts.outcomesOf(each, 'judged') })),
 ];
 
+/** The theorem's number of each statement that has had a verdict; for those of the core alone, their name. */
+export const statementsJudgedIn = (counts: Counts): string[] => [
+  ...judgedIn(counts).flatMap(({ number, outcomes, compared = 0 }) => ((outcomes?.[0] ?? compared) > 0 ? number : [])),
+  ...allTheorems.flatMap(({ name }) => (counts.premisesOf(`: ${name}`) > 0 ? name : [])),
+];
+
 function rowOf(number: string, parts: readonly Judged[]): string {
   const cells = [0, 1, 2].map((index) => sum(parts.map(({ outcomes }) => outcomes?.[index] ?? 0)));
   const compared = sum(parts.map((each) => each.compared ?? 0));
@@ -66,17 +72,13 @@ export function summaryOf({ counts, played }: Campaign): string {
   const rows = [...Map.groupBy(judged, ({ number }) => number.replace(/\..*/, ''))]
     .toSorted(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
     .map(([number, parts]) => rowOf(number, parts));
-  const verdicts = [
-    ...judged.map(({ outcomes, compared = 0 }) => outcomes?.[0] ?? compared),
-    ...allTheorems.map(({ name }) => counts.premisesOf(`: ${name}`)),
-  ];
   return [
     '            owed  =  met + excused + skipped   judged   models  (obligations, and comparisons with models)',
     ...rows,
     ...['T1', 'T2'].flatMap((number) => leftOutOf(counts, number)),
     `\nHistories: ${played.server} of the whole server, ${played.model} of models, ${played.core} of the core alone, `
       + `${played.cluster} of a cluster.`,
-    `They have judged ${countOf(verdicts)} statements, and taken `
-      + `${countOf([...counts.transitions.values()])} transitions.`,
+    `They have judged ${statementsJudgedIn(counts).length} of ${judged.length + allTheorems.length} statements, `
+      + `and taken ${countOf([...counts.transitions.values()])} transitions.`,
   ].join('\n');
 }

@@ -22,8 +22,8 @@ export function failureOf(command: string, args: readonly string[]): Promise<str
     const { pid } = execFile(process.execPath, words, { cwd: root, maxBuffer: 1 << 28 }, (error, stdout, stderr) => {
       resolve(error === null ? undefined : `${stdout}${stderr}`.split('\n').slice(-60).join('\n'));
     });
-    // They wait for nobody, so they take the time that the other tests leave. The longest gets twice the share.
-    const priority = constants.priority.PRIORITY_BELOW_NORMAL - (command === 'run' ? 3 : 0);
+    // They wait for nobody, so they take the time that the other tests leave.
+    const priority = constants.priority.PRIORITY_BELOW_NORMAL;
     if (pid !== undefined) setPriority(pid, Math.max(getPriority(), priority));
   });
 }

@@ -1,5 +1,6 @@
 /** The checks that anyone can run for longer, each by its command and within its usual bounds: every interleaving, the second checker,
- *  and servers in a simulated world. Each is a process of its own, so they run side by side. @module */
+ *  and servers in a simulated world. Each is a process of its own, so they run side by side. Not here: the parts of
+ *  `npm run check`, which `.ci/run` calls. @module */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,24 +10,13 @@ import { isWhole } from '../support/effort.ts';
 import { failureOf } from './check-process.ts';
 
 const missing = missingPrograms();
-const scope = ['--scope', isWhole ? 'pull-request' : 'test'];
+const scope = ['--scope', isWhole ? 'pull-request' : 'test', '--skip-small'];
 /** The commands already share the cores, and a second thread would load and compile the whole server again. */
 const oneThread = ['--jobs', '1'];
 
-test.concurrent.each([
-  { command: 'prove', args: [], what: 'the theorems are proved, and the process ends' },
-  {
-    command: 'run',
-    args: ['--seed', '1', '--require-coverage', ...oneThread],
-    what: 'the whole server keeps the theorems, and all that can occur does',
-  },
-  {
-    command: 'simulate',
-    args: ['--seed', '5000', '--runs', '10', '--ticks', '9000', ...oneThread],
-    what: 'so do long histories',
-  },
-])('$command: $what', { timeout: 3_600_000 }, async ({ command, args }) => {
-  expect(await failureOf(command, args)).toBeUndefined();
+test.concurrent('simulate: the whole server keeps the theorems in long histories', { timeout: 3_600_000 }, async () => {
+  const args = ['--seed', '5000', '--runs', '10', '--ticks', '9000', ...oneThread];
+  expect(await failureOf('simulate', args)).toBeUndefined();
 });
 
 /** What the statements of the composed system are about. */

@@ -1,5 +1,5 @@
 /** T11 by its own commands. Not here: the first 60 seeds and every place of a fault, which are part of
- *  `npm run properties` and `npm run explore` (checks.long.test.ts). @module */
+ *  `npm run check` and `npm run explore` (checks.long.test.ts). @module */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 /** The proofs by induction fail for wrong servers, and the formulas say what the machines do. Not here: the proofs for
- *  the real machines (`npm run prove` in checks.long.test.ts), all wrong servers and mutants
+ *  the real machines (`npm run check`), all wrong servers and mutants
  *  (prove-reached.long.test.ts). @module */
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';

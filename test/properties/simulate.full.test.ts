@@ -1,5 +1,5 @@
 /** The simulation of the whole server: histories repeat exactly, each theorem refutes a wrong server, and a failure is
- *  reduced. Not here: that the theorems hold (`npm run properties` in checks.long.test.ts). @module */
+ *  reduced. Not here: that the theorems hold (`npm run check`). @module */
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { replayers } from '../../properties/replay.ts';

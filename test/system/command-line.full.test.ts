@@ -12,6 +12,7 @@ type Script = keyof typeof packageFile.scripts;
 const commands: [Script, string[]][] = [
   ['properties', ['--only nothing', '--core nothing']],
   ['simulate', ['--servers 3', '--cluster --ticks 5', '--history nothing.jsonl']],
+  ['check', []],
   ['explore', []],
   ['mutants', ['--jobs 2', '--code --sample 5', '--code --only nothing-like-it']],
   ['spin', []],

@@ -15,7 +15,7 @@ const modules = [...files, ...pageModules];
 
 /** What is run from the command line, and may look at it. */
 const commands = ['properties/explore.ts', 'properties/mutants.ts', 'properties/spin.ts', 'properties/prove.ts',
-  'properties/prove/command.ts',
+  'properties/prove/command.ts', 'properties/checker/report.ts',
   'properties/mutants/code', 'properties/command-line.ts', 'properties/fingerprint.ts', 'properties/verify'];
 
 describe('imports', () => {
