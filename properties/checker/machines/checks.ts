@@ -36,9 +36,8 @@ export const aloneChecks: readonly Check[] = [
   streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, visitCheck, farewellCheck, routeCheck,
   deliveryCheck, loginCheck, receiverCheck, inboxCheck, acknowledgedCheck, stallCheck, notificationCheck,
   linkCheck, peerCheck, componentCheck,
-  transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, missedCheck, removalCheck, homeCheck,
-  subscriberCheck,
-  shutdownCheck,
+  transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, subscriberCheck, missedCheck, removalCheck,
+  homeCheck, shutdownCheck,
 ];
 
 /** All checks of single machines. */

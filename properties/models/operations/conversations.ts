@@ -9,7 +9,8 @@ import { CONVERSATION, type State } from './state.ts';
 export async function createConversation(state: State, name: string, random: Random): Promise<void> {
   const members = random.chance(0.6) ? [JULIET, ROMEO] : [ROMEO];
   const refusal = members.includes(JULIET) && state.account === undefined && 'item-not-found';
-  const answers = await state.operateAtOnce(2, name, { id: 'order', members }, refusal);
+  const subscribe = members.includes(JULIET);
+  const answers = await state.operateAtOnce(2, name, { id: 'order', members, subscribe }, refusal);
   if (refusal) return;
   state.run.expect(
     'the rooms',

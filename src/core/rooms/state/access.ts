@@ -86,15 +86,16 @@ export function may(room: Room, user: BareJid, right: Right): boolean {
 }
 
 /** Why a user's affiliation keeps her out of a room (XEP-0045 §7.2.6, §7.2.7). */
-export function exclusionOf(room: Room, user: BareJid): 'forbidden' | 'registration-required' | undefined {
+export function exclusionOf(room: Room, user: BareJid): StanzaError | undefined {
   const affiliation = affiliationOf(room, user);
-  if (affiliation === 'outcast') return 'forbidden';
-  return room.configuration.isMembersOnly && affiliation === 'none' ? 'registration-required' : undefined;
+  if (affiliation === 'outcast') return new StanzaError('forbidden');
+  if (room.configuration.isMembersOnly && affiliation === 'none') return new StanzaError('registration-required');
+  return undefined;
 }
 
 /** Why a user may neither enter nor subscribe. §7.2.5 makes no exception for owners, who can change the password. */
 export function entryRefusal(room: Room, user: BareJid, given: string): StanzaError | undefined {
   const { isPasswordProtected, password } = room.configuration;
-  const condition = exclusionOf(room, user) ?? (isPasswordProtected && given !== password && 'not-authorized');
-  return condition ? new StanzaError(condition) : undefined;
+  const isWrong = isPasswordProtected && given !== password;
+  return exclusionOf(room, user) ?? (isWrong ? new StanzaError('not-authorized') : undefined);
 }
