@@ -17,7 +17,7 @@ interface Named extends Position {
 }
 
 /** Whether a retraction names a message. */
-export const isNamedBy = ({ id, number }: Position, message: Omit<Named, 'count'>): boolean =>
+const isNamedBy = ({ id, number }: Position, message: Omit<Named, 'count'>): boolean =>
   number !== undefined && message.number !== undefined
     ? message.number === number
     : id !== undefined && (message.id === id || message.originId === id);

@@ -7,7 +7,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isReported } from '../kernel/missed.ts';
 import type { Position, Unread } from '../state/parcel.ts';
-import { Conversation, isNamedBy, keyOf } from './conversation.ts';
+import { Conversation, keyOf } from './conversation.ts';
 import { numberOf } from './unread.ts';
 
 /** A conversation is kept for so long after its last message. Forgetting one lowers the unread count, and repeats a
@@ -105,7 +105,8 @@ export class Conversations {
     conversation.woken.set(device, this.#kernel.at);
     this.isChanged = true;
     this.#noteUnsaved(conversation);
-    if (conversation.phase === 'missed') this.advance(conversation, { type: 'notification.sent' });
+    const canEnd = conversation.named.at(-1)?.isRetracted !== true;
+    if (conversation.phase === 'missed' && canEnd) this.advance(conversation, { type: 'notification.sent' });
   }
 
   /** Takes a read position. One that lies before all unread messages, or is unknown, changes nothing. */
@@ -122,7 +123,7 @@ export class Conversations {
   retract(type: Unread['type'], address: string, position: Position): void {
     const conversation = this.find(type, address);
     if (conversation !== undefined) this.#retract(conversation, position);
-    if (type === 'groupchat')
+    if (type === 'groupchat' && position.number !== undefined)
       this.#retracted = [...(this.#retracted ?? []).slice(1 - MOST_RETRACTED), [address, position]];
   }
 
@@ -137,9 +138,11 @@ export class Conversations {
     if (isLast || conversation.named.at(-1)?.isRetracted) this.advance(conversation, { type: 'position.read', isLast });
   }
 
+  /** Only a number will do, since a later message may have the same `id`. */
   #retractionOf(unread: Unread): Position | undefined {
-    const isNamed = (position: Position): boolean => isNamedBy(position, { id: unread.id, number: numberOf(unread) });
-    return this.#retracted?.find(([room, position]) => room === unread.conversation && isNamed(position))?.[1];
+    return this.#retracted?.find(
+      ([room, { number }]) => room === unread.conversation && number === numberOf(unread),
+    )?.[1];
   }
 
   /** A session has entered a room, and its client reads the archive. */

@@ -399,6 +399,14 @@ test("a retraction that overtakes its message's round leaves no notification", a
   expect(await say(room)).toMatchObject(missedIn(room, '1'));
 });
 
+test('after a burst whose last message is retracted, the application is told of the next', async () => {
+  const { venue, say, told } = await open();
+  const text = (id: string): string => message(room, '<body>Oops</body>', id);
+  await venue.send('juliet', text('a'), message(room, retract('a')), text('b'), text('c'), message(room, retract('c')));
+  await told();
+  expect((await say(room)).events).toHaveLength(1);
+});
+
 test.each([
   ['her removal', affiliate('romeo', 'none')],
   ['her ban', affiliate('romeo', 'outcast')],
