@@ -200,7 +200,8 @@ export class Conversations {
     this.#count -= conversation.count;
   }
 
-  #report(conversation: Conversation, { originId: _, ...unread }: Unread): void {
+  #report(conversation: Conversation, { ...unread }: Unread): void {
+    delete unread.originId;
     const { account: user } = this;
     const { events } = this.#kernel;
     if (isReported(this.#kernel)) events.reportMissed({ user, absent: [user], ...unread });

@@ -12,7 +12,7 @@ import { eventually, Receiver } from '../../src/server/webhooks/receiver.ts';
 import { jid } from '../../src/stores/fixtures.ts';
 import { withPostgres } from '../../src/stores/postgres/suite.ts';
 import { freePorts } from '../../support/free-port.ts';
-import { eraseWhatWaits, hideRoomsOfBlocked, keepBesideInvitations, mailAgain } from './absent.ts';
+import { eraseWaitingEvents, eraseWhatWaits, hideRoomsOfBlocked, keepBesideInvitations, mailAgain } from './absent.ts';
 import { offline, unarchived, type Site } from './absent.ts';
 import { backendOf, say, scopes, upload, withBackend, withWebhooks } from './backend.ts';
 
@@ -20,7 +20,7 @@ const everything = { name: 'all', scopes: ['admin', ...scopes] } as const;
 const juliet = 'juliet@localhost';
 const insult = { from: 'romeo', to: juliet, id: 'a' };
 
-const scenarios = [eraseWhatWaits, keepBesideInvitations, mailAgain, hideRoomsOfBlocked];
+const scenarios = [eraseWhatWaits, eraseWaitingEvents, keepBesideInvitations, mailAgain, hideRoomsOfBlocked];
 const play = (site: Site) => Promise.all(scenarios.map((scenario) => scenario(site)));
 
 async function playEmbedded(options: EmbeddedServerOptions): Promise<void> {

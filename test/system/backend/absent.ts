@@ -10,7 +10,8 @@ import { eventually, type Receiver } from '../../src/server/webhooks/receiver.ts
 import type { Connection } from '../../support/world/connection.ts';
 import { correction, publish, say, type backendOf } from './backend.ts';
 
-export const offline = { limit: 12 };
+/** Half of it has room for the events of {@link eraseWaitingEvents}. */
+export const offline = { limit: 20 };
 export const unarchived = '<no-permanent-store xmlns="urn:xmpp:hints"/>';
 
 /** A server with that limit and with `webhooks.missed`. The token has all scopes. */
@@ -86,18 +87,36 @@ export async function keepBesideInvitations(site: Site): Promise<void> {
   expect(read).toContain(`live${offline.limit}`);
 }
 
+/** Sends a message, and waits for its `message.missed`. */
+async function sendMailed({ send, receiver }: Site, from: string, to: string, body = 'Hello') {
+  const { id } = await send({ from, to, body });
+  await eventually(() => JSON.stringify(receiver.events.filter(({ type }) => type.endsWith('.missed')))).toContain(id);
+  return { from, to, id };
+}
+
+export async function eraseWaitingEvents(site: Site): Promise<void> {
+  const { call } = site;
+  const [from, account] = [await addUser(site, 'author', 0), await addUser(site, 'subscriber')];
+  const conversation = { id: farId('subscribed'), members: [account], subscribe: true };
+  const { room } = (await call('conversations.create', conversation)) as unknown as { room: string };
+  const insult = () => sendMailed(site, from, room, 'insult');
+  for (const operation of ['messages.retract', 'messages.erase']) await call(operation, await insult());
+  const last = await insult();
+  await call('messages.correct', { ...last, body: 'insult again' });
+  await site.send({ from, to: room, body: 'harmless' });
+  await call('rooms.setMember', { room, account, affiliation: 'none' });
+  await call('messages.erase', last);
+  await call('conversations.create', conversation);
+  await sendMailed(site, from, room);
+  expect((await storedFor(site, account, from)).match(/insult|harmless|Hello/g)).toEqual(['harmless', 'Hello']);
+}
+
 export async function mailAgain(site: Site): Promise<void> {
-  const { call, send, receiver } = site;
+  const { call } = site;
   const [from, seller] = [await addUser(site, 'buyer', 0), await addUser(site, 'seller')];
   const order = farId('order');
   const room = await create(site, order, from, seller);
-  async function mailed(to: string) {
-    const { id } = await send({ from, to, body: 'Hello' });
-    await eventually(() => JSON.stringify(receiver.events.filter(({ type }) => type.endsWith('.missed')))).toContain(
-      id,
-    );
-    return { from, to, id };
-  }
+  const mailed = (to: string) => sendMailed(site, from, to);
   for (const to of [seller, room])
     for (const operation of ['messages.retract', 'messages.erase']) await call(operation, await mailed(to));
   await Promise.all([mailed(seller), mailed(room)]);

@@ -65,7 +65,8 @@ export function noteExit(room: Room, user: BareJid, exit: Affiliated['exit']): v
   const isForAnybody = exit === undefined || (exit === 'kicked' && isGroup(room));
   const member = isForAnybody ? room.affiliations.get(user) : localMemberOf(room, user);
   if (member === undefined) return;
-  const { exit: before, grantedBy: _, ...rest } = member;
+  const { exit: before, ...rest } = member;
+  delete rest.grantedBy;
   // Some clients answer a kick with a leave.
   if (before === exit || (before === 'kicked' && exit === 'left')) return;
   room.affiliations.set(user, exit === undefined ? rest : { ...member, exit });
