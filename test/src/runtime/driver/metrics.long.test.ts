@@ -52,8 +52,8 @@ const counted = (name: string): Readonly<Record<string, number>> =>
 
 describe('metrics', () => {
   test('count the violations of each theorem where monitors watch the core, and say nothing of them elsewhere', () => {
-    const watched = createCore({ domain: 'localhost', ...defaultConfig, edition: '0.7' }, standardFeatures);
-    const monitors = new Monitors(watched, { theorems: [
+    const inner = createCore({ domain: 'localhost', ...defaultConfig, edition: '0.7' }, standardFeatures);
+    const monitors = new Monitors(inner, { theorems: [
       { name: 'nothing happens', statement: 'No step is taken.', spec: [], begin: () => ({ premises: 1, stepped: () => ({ sentence: 'one was', of: '' }) }) },
       ...watchedTheorems,
     ] });
