@@ -1,6 +1,7 @@
 /** What must hold of presence and of sessions in every schedule: T1.d, T5, T6, T8 and T12. All of it is
  *  judged by what clients heard; whoever is told something may have to wait for the store, so beliefs are
  *  judged when the store has answered everything. @module */
+import { isAway } from '../../../world/transcript.ts';
 import { ToldJudge } from '../../../../src/judges/told.ts';
 import { maySee } from '../../../presence/sight.ts';
 import type { Heard } from '../../../world/transcript.ts';
@@ -53,7 +54,11 @@ export const mayAct: ScheduleTheorem = {
 function answerFault({ sessions }: Run, session: Session, id: string): string | undefined | null {
   if (session.wasCut || isEndedByServer(session)) return null;
   const answers = session.heard.filter((heard) => heard.name === 'iq' && heard.id === id && (heard.type === 'result' || heard.type === 'error')).length;
-  const deliveries = sessions.flatMap(({ heard }) => heard).filter((heard) => heard.name === 'iq' && heard.id === id && heard.type === 'get').length;
+  // A request that a lost client has read and not acknowledged is owed an error (XEP-0198 §5).
+  const received = sessions.flatMap((each) =>
+    isAway(each) ? each.heard.slice(0, each.acknowledged?.confirmed) : each.heard,
+  );
+  const deliveries = received.filter((heard) => heard.name === 'iq' && heard.id === id && heard.type === 'get').length;
   return answers + deliveries === 1 ? undefined : `the request ${id} of ${session.jid} is answered ${answers} times and delivered ${deliveries} times`;
 }
 
