@@ -34,11 +34,14 @@ export interface Servers extends SimulatedServers {
   readonly stop?: (domain: string) => void;
 }
 
-const recordings = new AsyncLocalStorage<Recording[]>();
+/** With the errors that the servers have logged, such as those that an extension throws. */
+type Recorded = Recording & { readonly logged: readonly string[] };
+
+const recordings = new AsyncLocalStorage<Recorded[]>();
 
 /** Runs a play, and gives the recording of the last servers that it has started. */
 export async function recordLast<Result>(play: () => Promise<Result>) {
-  const made: Recording[] = [];
+  const made: Recorded[] = [];
   const result = await recordings.run(made, play);
   return { result, recording: made.at(-1) };
 }
@@ -67,12 +70,12 @@ export async function startServers(
   // The batched store keeps the order of its requests by itself, so the scheduler may delay any of its answers.
   const settings = { ...plainSettings, seed: 1, servers: 2, store: 'batched', profiles: [] } as const;
   const recording = recordings.getStore() && startRecording(settings.servers, wrapCore);
-  if (recording) recordings.getStore()?.push(recording);
   const world: World = new World(settings, {
     ...(recording ?? (wrapCore && { wrapCore })),
     ...(store && { stores: await openStores(store) }),
     extensions: () => extensionsOf(extensions, () => world.loop),
   });
+  if (recording) recordings.getStore()?.push({ ...recording, logged: world.errors.log });
   world.hasDefaultRooms = true;
   for (const jid of jids) await world.siteOf(jid)?.addAccount(jid.replace(/\/.*/, ''));
   for (const room of rooms.filter((each) => each !== SILENT_ROOM))

@@ -77,7 +77,9 @@ export async function tell<Values>(
     fault: messageOf(result.error),
     story,
   });
-  return `${storyText(story)}\n${saveTrace(join(process.env['WAYSTATE_TRACES'] || 'traces', `${file}.jsonl`), trace)}`;
+  const logged = recording.logged.slice(0, 1).map((error) => `  logged: ${error.split('\n', 2).join('\n')}`);
+  const saved = saveTrace(join(process.env['WAYSTATE_TRACES'] || 'traces', `${file}.jsonl`), trace);
+  return [storyText(story), ...logged, saved].join('\n');
 }
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

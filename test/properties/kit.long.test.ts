@@ -50,6 +50,16 @@ test('an extension that never answers runs into its timeout', async () => {
   expect(await storedFor({ extensions: [{ name: 'stuck', stanzaTimeoutMs: 10, stanza }] })).toEqual([]);
 });
 
+test('the story has the error that an extension has thrown', async () => {
+  const stanza = (): never => {
+    throw new Error('out of ink');
+  };
+  const arrives = fc.asyncProperty(fc.constant([{ name: 'broken', stanza }]), async (extensions) => {
+    expect(await storedFor({ extensions })).toEqual(['m1']);
+  });
+  await expect(assertProperty(arrives, { seed: 1 })).rejects.toThrow(/never came\.\n {2}logged: .*out of ink/);
+});
+
 test('a function makes the extensions anew for both servers, and for a restart', async () => {
   let starts = 0;
   await storedFor({ extensions: () => [{ name: `start ${(starts += 1)}` }] });

@@ -6,7 +6,7 @@ import type { Config } from '../../../src/config/config.ts';
 import { withStoreDefaults } from '../../../src/config/store-defaults.ts';
 import { newOrigin } from '../../../src/core/store/origin.ts';
 import type { Credentials } from '../../../src/core/store/store.ts';
-import { removeFromStore } from '../../../src/server/control/offline-removal.ts';
+import { removeFromStore } from '../../../src/server/control/store-removal.ts';
 import type { Disk } from './disk.ts';
 import type { EventLoop } from './event-loop.ts';
 import { EPOCH, Server, logTo } from './server.ts';

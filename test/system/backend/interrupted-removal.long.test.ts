@@ -5,7 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { writeContact, writeRoom } from '../../../properties/world/contents.ts';
 import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
 import { deriveCredentials } from '../../../src/runtime/sasl/credentials.ts';
-import { removeFromStore } from '../../../src/server/control/offline-removal.ts';
+import { removeFromStore } from '../../../src/server/control/store-removal.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { chat, drain, embedded, temporaryFolder, until } from '../../src/embedded/embedded.ts';
 import { quiet } from '../../support/world/sockets.ts';
