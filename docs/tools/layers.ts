@@ -61,7 +61,8 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/embedded', 'src/config', 'src/server', 'src/counterexamples', 'src/core', 'src/runtime', 'machines'],
   ['properties', 'machines', 'src/core', 'src/hub', 'src/judges', 'src/cluster/node', 'src/machine-formats',
     'src/stores/memory/memory.ts', 'src/stores/operations.ts'],
-  ['properties/verify', 'properties', 'machines', 'src/core', 'src/config', 'src/stores', 'src/runtime', 'src/printable.ts'],
+  ['properties/verify', 'properties', 'machines', 'src/core', 'src/config', 'src/stores', 'src/runtime',
+    'src/printable.ts', 'src/version.ts'],
 ];
 
 /** The simulation of the whole server and its commands. They run the real runtime, stores and configuration, so they may

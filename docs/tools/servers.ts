@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { choicesInWords, isSame, theoremsOf } from '../../properties/server/profile.ts';
 import type { ProfileName } from '../../properties/server/profile.ts';
 import { checkTheorems, verifyServer } from '../../src/cli/commands/verify.ts';
+import { basisOf } from '../../properties/verify/bug-report.ts';
 import type { Judgement, Outcomes } from '../../properties/verify/campaign.ts';
 import { dialogueIn, verdictOf } from '../../properties/verify/report.ts';
 import { version } from '../../src/version.ts';
@@ -79,12 +80,13 @@ const row = (cells: readonly string[]): string => `| ${cells.map((cell) => cell.
 function tableOf(profile: ProfileName, servers: readonly Checked[]): readonly string[] {
   const judgements = servers.map(({ outcomes }) => judgementsOf(profile, outcomes));
   return [
-    row(['Theorem', 'Sections', ...servers.map(({ name }) => name)]),
+    row(['Theorem', 'Sections', 'What is counted', ...servers.map(({ name }) => name)]),
     `|${'---|'.repeat(servers.length + 2)}`,
     ...(judgements[0] ?? []).map(({ theorem }, index) =>
       row([
         theorem.name,
         theorem.spec.join(', '),
+        theorem.counts,
         ...judgements.map((each) => {
           const judgement = each[index];
           if (judgement === undefined) return '';
@@ -112,7 +114,8 @@ function faultsOf({ name, outcomes }: Checked): readonly string[] {
     `### ${name}`,
     '',
     ...found.flatMap(({ theorem, finding }) => [
-      `${profilesOf(theorem)}: ${theorem.statement}`,
+      `${profilesOf(theorem)}: ${finding.discrepancy.title}.`,
+      `This ${basisOf(finding.discrepancy.rule)}.`,
       '',
       '```text',
       finding.fault,
@@ -122,6 +125,22 @@ function faultsOf({ name, outcomes }: Checked): readonly string[] {
     ]),
   ];
 }
+
+/** Servers that can't be installed beside the tests. */
+const separateRuns = `## Openfire, and Prosody 13
+
+These were checked once, on 2027-01-02, with Waystate 0.6.0 as released. CI can't repeat that, since neither Maven
+Central nor Debian has Openfire. The options were \`--runs 30 --seed 6121 --wait 1000\`, with \`--room\` and
+\`--as-server\`. Openfire ran without its web console and WebSocket, with Jetty 12.1 and an older libidn.
+
+| Server | Failures with \`rfc6121\` | With \`strict\` |
+|---|---|---|
+| Openfire 5.1.1, of July 2026 | 2 of 16 | 5 of 16 |
+| Openfire 4.7.5, in an earlier run with Waystate 0.3.0 and no room | 3 of 10 | 5 of 10 |
+| Prosody 13.0.1 | it loses a headline to the sender's own bare JID, as 0.12.3 does | 5 of 16 |
+
+Openfire 5.1.1 [still has both faults of the article in part](../explanation/the-bug.md#the-bug-in-other-servers). It
+also loses directed presence to a connected full JID, which that release of the command did not judge.`;
 
 function pageOf(servers: readonly Checked[]): string {
   return [
@@ -134,7 +153,7 @@ function pageOf(servers: readonly Checked[]): string {
     `the seed ${seed}. The number in brackets counts how often a theorem had something to judge. `
       + '[Check your server](../guides/check-your-server.md)',
     'explains the command and the profiles. '
-      + 'The servers ran with the configuration in `test/system/peers`, with storage for offline messages.',
+      + 'The servers ran with the configuration in `test/system/peers`, with offline storage and resumption.',
     '',
     '## Choices',
     '',
@@ -162,6 +181,7 @@ function pageOf(servers: readonly Checked[]): string {
     'Each dialogue is the shortest one that the command found.',
     '',
     ...servers.flatMap(faultsOf),
+    separateRuns,
   ].join('\n');
 }
 
@@ -175,10 +195,13 @@ const servers = [
     `Waystate ${version}`,
     await startWaystate('waystate.test', { ...options, address: loopback.waystate }),
   ),
-  await checked(`Prosody ${versionOf('prosody')}`, await startProsody({ ...options, address: loopback.prosody })),
+  await checked(
+    `Prosody ${versionOf('prosody')}`,
+    await startProsody({ ...options, address: loopback.prosody, modules: ['smacks'] }),
+  ),
   await checked(
     `ejabberd ${versionOf('ejabberd')}`,
-    await startEjabberd({ ...options, address: loopback.ejabberd, modules: ['mod_offline'] }),
+    await startEjabberd({ ...options, address: loopback.ejabberd, modules: ['mod_offline', 'mod_stream_mgmt'] }),
   ),
 ];
 writeFileSync(join(import.meta.dirname, '../reference/servers.md'), `${pageOf(servers).trimEnd()}\n`);

@@ -7,16 +7,11 @@ import { ELSEWHERE, jidOf, occupantOf, visits } from '../arbitrary/history.ts';
 import type { Act, Actor, AnyDeed, Deed, History, RoomManner } from '../arbitrary/history.ts';
 import { turnsOf, withClosing } from '../arbitrary/turns.ts';
 import type { Run, Session } from '../world/run.ts';
+import { noRoomGoodbye, noWelcome, notClosed, notRouted, notTold, wayBy } from './discrepancy.ts';
+import type { Way } from './discrepancy.ts';
+import { readHistory } from './notation.ts';
+import { byCases } from './server-theorem.ts';
 import type { ProfileName, ServerTheorem } from './server-theorem.ts';
-
-/** How somebody got out of a room. */
-type Way = 'leaves the room' | 'becomes unavailable' | 'closes its stream' | 'is cut off';
-const wayBy: Readonly<Record<string, Way>> = {
-  leave: 'leaves the room',
-  unavailable: 'becomes unavailable',
-  close: 'closes its stream',
-  cut: 'is cut off',
-};
 
 /** One stay in a room on the other server. */
 interface Visit {
@@ -49,6 +44,10 @@ const lastPresence = (reader: Session | undefined, from: string): Element | unde
     .findLast(({ name, attrs }) => name === 'presence' && attrs.from === from);
 const wordsOf = ({ session, room }: Visit): string => `${session.jid} is in the room ${room}@${ELSEWHERE}`;
 
+/** What a theorem on a room's goodbye counts. */
+export const exitsOf = (isStrict: boolean): string =>
+  `exits by leaving or by unavailable presence${isStrict ? ', or' : '; none'} by closing the stream`;
+
 /** T2.c. */
 const lastWord = (profile: ProfileName): ServerTheorem => {
   const judged = (visit: Visit): boolean =>
@@ -57,29 +56,45 @@ const lastWord = (profile: ProfileName): ServerTheorem => {
       || visit.way === 'becomes unavailable'
       || (profile === 'strict' && visit.way === 'closes its stream'));
   return {
-    name: 'a room on another server has the last word',
+    key: 'remote-room',
+    counts: exitsOf(profile === 'strict'),
+    name:
+      profile === 'strict'
+        ? 'a room on another server has the last word'
+        : "a client that stays connected hears a remote room's goodbye",
     statement:
       'A client in a room on another server that leaves the '
       + `room${profile === 'strict' ? ', becomes unavailable or closes its stream' : ' or becomes unavailable'} `
       + 'hears the room say so.',
     formula: '□ (in(r, room) ∧ closeIntent(r) ⇒ ¬close(r) W out(r, Echo(r, room)))',
     spec: ['XEP-0045 §7.14', 'RFC 6121 §8.5.3.1', ...(profile === 'strict' ? ['RFC 6120 §4.4'] : [])],
-    fault: (run, history) => {
-      for (const visit of visitsOf(run, history).filter(judged)) {
-        const last = lastPresence(visit.session, visit.occupant);
-        if (last === undefined) return `${wordsOf(visit)}, and never hears from it`;
-        if (last.attrs.type !== 'unavailable')
-          return `${wordsOf(visit)} and ${visit.way}, and does not hear the room's last word`;
-      }
-      return undefined;
-    },
+    ...byCases((run, history) =>
+      visitsOf(run, history)
+        .filter(judged)
+        .map((visit) => {
+          const { session, occupant, way } = visit;
+          const last = lastPresence(session, occupant);
+          if (last === undefined)
+            return {
+              fault: `${wordsOf(visit)}, and never hears from it`,
+              ...noWelcome(session.jid, occupant, 'remote room'),
+            };
+          if (last.attrs.type === 'unavailable') return 'holds';
+          const fault = `${wordsOf(visit)} and ${way}, and does not hear the room's last word`;
+          return { fault, ...noRoomGoodbye(session.jid, occupant, 'remote room', way) };
+        }),
+    ),
     premise: 'A client enters a room on the other server, and leaves it.',
-    witness: (run, history) => visitsOf(run, history).filter(judged).length,
   };
 };
 
+const heldIn = (run: Run, history: History): Visit | undefined =>
+  visitsOf(run, history).find(({ way, session }) => way === 'closes its stream' && session.heard.at(-1) !== 'closed');
+
 /** T2.e. */
 const bounded: ServerTheorem = {
+  key: 'silent-room',
+  counts: 'streams that were closed in such a room',
   name: 'a room that is silent or dead holds no stream',
   statement:
     'A client in a room on another server that closes its stream is closed within 10 seconds, '
@@ -87,10 +102,12 @@ const bounded: ServerTheorem = {
   formula: '□ (closeIntent(r) ⇒ ◇≤D close(r))',
   spec: ['RFC 6120 §4.4', 'DESIGN D5'],
   fault: (run, history) => {
-    const held = visitsOf(run, history).find(
-      ({ way, session }) => way === 'closes its stream' && session.heard.at(-1) !== 'closed',
-    );
+    const held = heldIn(run, history);
     return held && `${wordsOf(held)} and closes its stream, and the server does not close it`;
+  },
+  explain: (run, history) => {
+    const held = heldIn(run, history);
+    return held && notClosed(held.session.jid);
   },
   premise: 'A client in a room on the other server closes its stream; the room is silent, or its server dies.',
   witness: (run, history) =>
@@ -99,23 +116,27 @@ const bounded: ServerTheorem = {
 
 /** T6, across servers. */
 const told: ServerTheorem = {
+  key: 'room-told',
+  counts: 'exits from a room, of any kind',
   name: 'a room on another server is told that its user has gone',
   statement:
     'A room on another server hears unavailable presence from whoever was in it and leaves, '
     + 'becomes unavailable, closes its stream or is cut off.',
   formula: '□ (told(room, r, available) ∧ gone(r) ⇒ ◇ told(room, r, unavailable))',
   spec: ['RFC 6121 §4.6.3', 'RFC 6121 §4.5.2'],
-  fault: (run, history) => {
-    for (const visit of visitsOf(run, history)) {
+  ...byCases((run, history) =>
+    visitsOf(run, history).map((visit) => {
+      const { session, occupant, way } = visit;
       const room = run.rooms?.find(({ jid }) => jid.startsWith(`${visit.room}@`));
-      const last = lastPresence(room, visit.session.jid);
-      if (last === undefined) return `${wordsOf(visit)}, and the room never hears from it`;
-      if (last.attrs.type !== 'unavailable') return `${wordsOf(visit)} and ${visit.way}, and the room is not told`;
-    }
-    return undefined;
-  },
+      const last = lastPresence(room, session.jid);
+      if (last === undefined)
+        return { fault: `${wordsOf(visit)}, and the room never hears from it`, ...notRouted(session.jid, occupant) };
+      if (last.attrs.type === 'unavailable') return 'holds';
+      const fault = `${wordsOf(visit)} and ${way}, and the room is not told`;
+      return { fault, ...notTold(session.jid, occupant, 'A remote room', true, way) };
+    }),
+  ),
   premise: 'A client enters a room on the other server, and goes.',
-  witness: (run, history) => visitsOf(run, history).length,
 };
 
 /** What is put to a server in the histories that go elsewhere.
@@ -129,14 +150,18 @@ export const theoremsElsewhere = (
   told,
   {
     ...oneFate,
+    key: 'remote-once',
     name: 'a message between two servers has one fate',
     spec: ['RFC 6120 §10.4', ...oneFate.spec],
   },
   {
     ...inOrder,
+    key: 'remote-order',
     name: 'messages between two servers arrive in order',
     premise: 'Two users of two servers write to each other.',
-    witness: ({ messages }) => messages.length,
+    trials: ['juliet/a chat friar/a', 'friar/a chat juliet/a'].map((writes) =>
+      readHistory(`friar/a connect, juliet/a connect, ${writes}, ${writes}`),
+    ),
   },
 ];
 

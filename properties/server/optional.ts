@@ -10,7 +10,10 @@ import type { Turn } from '../arbitrary/turns.ts';
 import { isOwn } from '../presence.property.ts';
 import type { Theorem } from '../theorem.ts';
 import { itemOf } from '../world/parse.ts';
-import type { Session } from '../world/run.ts';
+import type { Run, Session } from '../world/run.ts';
+import { noRoomGoodbye, noWelcome, notClosed, wayBy, wrongRoomGoodbye } from './discrepancy.ts';
+import { byCases } from './server-theorem.ts';
+import type { Case } from './server-theorem.ts';
 
 /** A theorem whose directed presence goes to a room. */
 export interface RoomTheorem extends Theorem {
@@ -86,6 +89,44 @@ export function checkedRoom(jid: string): string {
   return jid.toLowerCase();
 }
 
+/** Judges each exit from a room, and each join that has no answer.
+ *  @internal */
+export const exitsFrom =
+  (room: string) =>
+  ({ steps }: Run, history: History): Case[] => {
+    const occupants = new Map<string, string>();
+    return turnsOf(history).flatMap(({ jid: who, deed }, at): Case | [] => {
+      const heard = (steps[at] ?? []).filter(({ to }) => to === who).map(({ what }) => itemOf(what));
+      const answers = answersIn(heard, room);
+      if (isInside(answers)) occupants.set(who, answers.at(-1)?.from ?? room);
+      const occupant = occupants.get(who);
+      if (deed.do === 'directed' && deed.isAvailable && occupant === undefined && answers.length === 0)
+        return {
+          fault: `${who} joins ${room}, and hears no answer with the status 110`,
+          ...noWelcome(who, deed.to, 'room'),
+        };
+      if (!isWayOut(deed) || occupant === undefined) return [];
+      occupants.delete(who);
+      const [goodbye, second] = answers.filter(({ type }) => type === 'unavailable');
+      const isClosed = heard.includes('closed');
+      if (goodbye === undefined) {
+        const fault = isClosed
+          ? `${who} is closed before ${room} has answered`
+          : `${who} does not hear the goodbye of ${room}`;
+        return { fault, ...noRoomGoodbye(who, occupant, 'room', wayBy[deed.do] ?? 'leaves the room') };
+      }
+      if (second !== undefined)
+        return { fault: `${who} hears the goodbye of ${room} twice`, ...wrongRoomGoodbye(who, occupant, 'twice') };
+      if (goodbye.codes?.includes('333'))
+        return {
+          fault: `the server speaks for ${room} (333) before the room has answered`,
+          ...wrongRoomGoodbye(who, occupant, 'with the status code 333'),
+        };
+      if (deed.do === 'close' && !isClosed) return { fault: `the stream of ${who} is never closed`, ...notClosed(who) };
+      return 'holds';
+    });
+  };
+
 export function roomGoodbye(jid: string): RoomTheorem {
   const room = checkedRoom(jid);
   const tell = ({ name, resource }: Actor, isAvailable: boolean): Deed => {
@@ -103,24 +144,7 @@ export function roomGoodbye(jid: string): RoomTheorem {
       (by) => [tell(by, true), { do: 'unavailable' }],
       (by) => [tell(by, true), tell(by, false)],
     ]),
-    fault: ({ steps }, history) => {
-      const inside = new Set<string>();
-      for (const [at, { jid: who, deed }] of turnsOf(history).entries()) {
-        const heard = (steps[at] ?? []).filter(({ to }) => to === who).map(({ what }) => itemOf(what));
-        const answers = answersIn(heard, room);
-        if (isInside(answers)) inside.add(who);
-        const isJoin = deed.do === 'directed' && deed.isAvailable && !inside.has(who);
-        if (isJoin && answers.length === 0) return `${who} joins ${room}, and hears no answer with the status 110`;
-        if (!isWayOut(deed) || !inside.delete(who)) continue;
-        const [goodbye, second] = answers.filter(({ type }) => type === 'unavailable');
-        if (goodbye === undefined && heard.includes('closed')) return `${who} is closed before ${room} has answered`;
-        if (goodbye === undefined) return `${who} does not hear the goodbye of ${room}`;
-        if (second !== undefined) return `${who} hears the goodbye of ${room} twice`;
-        if (goodbye.codes?.includes('333')) return `the server speaks for ${room} (333) before the room has answered`;
-        if (deed.do === 'close' && !heard.includes('closed')) return `the stream of ${who} is never closed`;
-      }
-      return undefined;
-    },
+    fault: byCases(exitsFrom(room)).fault,
     premise: 'A client joins the room, and the room lets it in.',
     witness: ({ sessions }) =>
       sessions.flatMap(({ heard }) => answersIn(heard, room)).filter(({ type }) => !type).length,

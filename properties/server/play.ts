@@ -26,7 +26,7 @@ const longestDrainMs = 10_000;
 /** How long a server may take to read a burst. */
 const longestBurstMs = 60_000;
 /** The resource of those who log in at the end to see what was stored. */
-const collector = 'collector';
+export const collector = 'collector';
 /** What every history ends with. */
 export const ending =
   'each account connects as collector and sends presence; then every stream is closed, one after the other';
@@ -52,6 +52,8 @@ export interface Patience {
   readonly due: ReadonlySet<number>;
   /** An account that still lacks a message at the end logs in a second time. */
   readonly looksTwice: boolean;
+  /** Whether the clients have all that they wait for, before they close their streams at the end. */
+  hasAllCome(sessions: Run['sessions']): boolean;
   /** Waits for a condition, up to a limit. */
   until(hasCome: () => boolean): Promise<void>;
 }
@@ -128,6 +130,7 @@ class Play {
       await close(this.#live.get(jid) as Client);
       await collect();
     }
+    await this.#patience?.until(() => this.#patience?.hasAllCome(this.#sessions) !== false);
     const last = [...this.#live.values()].at(-1);
     for (const session of [...this.#live.values()]) if (session !== last) await close(session);
     const heardByLast = last && { jid: last.jid, heard: [...last.heard] };

@@ -5,15 +5,18 @@ import fc from 'fast-check';
 import type { Element } from 'ltx';
 import { NAMES, actsOf, amongFriends, contact, histories, kind, oneOf } from '../arbitrary/history.ts';
 import type { Actor, Deed, History } from '../arbitrary/history.ts';
-import { inOrder, oneFate } from '../message.property.ts';
-import { goodbyeFirst, noGhosts, noLeak } from '../presence.property.ts';
-import type { Theorem } from '../theorem.ts';
 import type { Run, Session } from '../world/run.ts';
+import { rewritten, sameEachTime, withoutPresence, wrongOutcome } from './discrepancy.ts';
+import type { Rule } from './discrepancy.ts';
 import { isElsewhere, historiesElsewhere, theoremsElsewhere } from './elsewhere.ts';
+import { goodbyeFirst, inOrder, noGhosts, noLeak, oneFate, stanzasOf } from './explained.ts';
+import { readHistory } from './notation.ts';
 import { isStorable } from './play.ts';
+import { byCases } from './server-theorem.ts';
 import type { ProfileName, ServerTheorem } from './server-theorem.ts';
 import { courseOf } from './situation.ts';
 import type { Addressed, Situation } from './situation.ts';
+import { directedArrives, echo, goodbyeAfterResumption, keptForPresence } from './trials.ts';
 
 export type { ProfileName, ServerTheorem } from './server-theorem.ts';
 
@@ -115,31 +118,38 @@ const hasWords = ({ type }: Addressed): boolean => type === 'chat' || type === '
 const wordsOf = ({ id, type, by, to }: Addressed): string => `message ${id} (${type} from ${by} to ${to})`;
 
 /** A run in which the sessions have heard only some of the stanzas. */
-function hearingOnly(run: Run, isKept: (stanza: Element, by: Session) => boolean): Run {
-  const heardBy = (by: Session): Session['heard'] => by.heard.filter((item) => item === 'closed' || isKept(item, by));
+function hearingOnly(run: Run, isKept: (stanza: Element) => boolean): Run {
+  const heardBy = (by: Session): Session['heard'] => by.heard.filter((item) => item === 'closed' || isKept(item));
   return { ...run, sessions: run.sessions.map((session) => ({ ...session, heard: heardBy(session) })) };
 }
 
 /** A theorem about messages, each by itself.
- *  @param dueOf what must become of a message, and the end of the sentence that says why */
+ *  @param dueOf what must become of a message, and the end of the sentence that says why
+ *  @param rule what demands that where RFC 6121 doesn't */
 function ofMessages(
-  theorem: Pick<Theorem, 'name' | 'statement' | 'formula' | 'spec' | 'premise'>,
+  theorem: Omit<ServerTheorem, 'fault' | 'witness' | 'explain'>,
   speaksOf: (message: Addressed) => boolean,
   dueOf: (message: Addressed) => readonly [due: Outcome, why: string],
+  rule?: Rule,
 ): ServerTheorem {
-  const spoken = (run: Run, history: History): readonly Addressed[] => courseOf(run, history).messages.filter(speaksOf);
   return {
     ...theorem,
-    fault: (run, history) => {
-      const wrong = spoken(run, history).find((message) => outcomeOf(run, message.id) !== dueOf(message)[0]);
-      return wrong && `${wordsOf(wrong)} is ${outcomeOf(run, wrong.id)}${dueOf(wrong)[1]}`;
-    },
-    witness: (run, history) => spoken(run, history).length,
+    ...byCases((run, history) =>
+      courseOf(history)
+        .filter(speaksOf)
+        .map((message) => {
+          const [outcome, [due, why]] = [outcomeOf(run, message.id), dueOf(message)];
+          if (outcome === due) return 'holds';
+          return { fault: `${wordsOf(message)} is ${outcome}${why}`, ...wrongOutcome(run, message, rule) };
+        }),
+    ),
   };
 }
 
 /** What a server is asked all the time, whatever is tested. Its fault is that a history comes to no end. */
 export const answers: ServerTheorem = {
+  key: 'service',
+  counts: 'sessions',
   name: 'the server serves its clients',
   statement:
     'Clients can log in at any time, a request to the server is answered, '
@@ -147,6 +157,7 @@ export const answers: ServerTheorem = {
   formula: '□ (ask(r) ⇒ ◇ answer(r))',
   spec: ['RFC 6120 §8.2.3', 'RFC 6121 §8.5.3.1'],
   fault: () => undefined,
+  explain: () => undefined,
   premise: 'A client logs in.',
   witness: ({ sessions }) => sessions.length,
 };
@@ -154,6 +165,8 @@ export const answers: ServerTheorem = {
 /** T2.a, at once. */
 const atOnce = ofMessages(
   {
+    key: 'full-jid',
+    counts: 'messages to the full JID of a connected client',
     name: 'a message to a connected resource is delivered at once',
     statement:
       'A message to the full JID of a connected resource is delivered to it '
@@ -168,11 +181,16 @@ const atOnce = ofMessages(
 
 const availableReached = ofMessages(
   {
+    key: 'bare-jid',
+    counts: 'messages to the bare JID of an available account',
     name: 'an available account gets its messages at once',
     statement: 'A message to the bare JID of an account with an available resource is delivered.',
     formula: '□ (in(m to u) ∧ ∃ r ∈ u : available(r) ⇒ live(m))',
     spec: ['RFC 6121 §8.5.2.1.1'],
     premise: 'A client has sent presence, and somebody sends a message to its bare JID.',
+    trials: ['chat', 'normal', 'headline'].map((type) =>
+      readHistory(`juliet/a connect, juliet/a available 0, juliet/a ${type} juliet`),
+    ),
   },
   (message) =>
     !message.isDirect && message.situation === 'available' && (hasWords(message) || message.type === 'headline'),
@@ -182,6 +200,8 @@ const availableReached = ofMessages(
 /** T1, where most servers differ. */
 const connectedReached = ofMessages(
   {
+    key: 'no-presence',
+    counts: 'messages to an account that is connected and not available',
     name: 'presence does not decide whether an account gets its messages',
     statement:
       'A message to the bare JID of an account with a connected resource is delivered, '
@@ -192,6 +212,7 @@ const connectedReached = ofMessages(
   },
   (message) => !message.isDirect && isConnectedOnly(message.situation) && hasWords(message),
   ({ to }) => ['delivered', ` although connected: ${to} has a connected resource`],
+  withoutPresence,
 );
 
 const isConnectedOnly = (situation: Situation): boolean => situation === 'silent' || situation === 'unavailable';
@@ -208,12 +229,14 @@ export function dueAtOnce(history: History, choices: Partial<Choices>, withError
     const chosen = choices[`${type} to ${situation}` as ChoiceName] ?? 'delivered';
     return hasWords(message) && (chosen === 'bounced' || (chosen === 'delivered' && isConnectedOnly(situation)));
   };
-  return new Set(courseOf({ sessions: [] }, history).messages.flatMap((each) => (isDue(each) ? each.id : [])));
+  return new Set(courseOf(history).flatMap((each) => (isDue(each) ? each.id : [])));
 }
 
 const sameChoice = (choices: Choices): ServerTheorem =>
   ofMessages(
     {
+      key: 'choice',
+      counts: 'messages to an account that is not available',
       name: 'a message has the fate that the server has chosen',
       statement: 'Where RFC 6121 leaves a choice for a message to a bare JID, the server does the same each time.',
       formula: '□ (in(m to u) ∧ ¬ ∃ r ∈ u : available(r) ⇒ fate(m) = choice(u))',
@@ -227,6 +250,7 @@ const sameChoice = (choices: Choices): ServerTheorem =>
       const place = places[situation as keyof typeof places];
       return [chosen, `; otherwise a ${type} message to an account ${place} is ${chosen}`];
     },
+    sameEachTime,
   );
 
 /** T3, with what a server may pass over in silence (RFC 6121 §8.5.3.2.1). */
@@ -236,21 +260,18 @@ const oneFateOrSilence: ServerTheorem = {
     'A message is delivered, stored or returned; one of these, and once. '
     + 'Only what is not a chat message may vanish, if its full JID is not connected.',
   spec: ['RFC 6121 §8.5.2', 'RFC 6121 §8.5.3.2.1'],
-  fault: (run, history) => {
-    const silent = courseOf(run, history).messages.filter(
-      ({ id, type, isDirect, isMatched }) =>
-        isDirect && !isMatched && type !== 'chat' && !run.fates.some((each) => each.id === String(id)),
-    );
-    return oneFate.fault(
-      {
-        ...run,
-        fates: [...run.fates, ...silent.map(({ id, type }) => ({ id: String(id), type, fate: 'dropped' as const }))],
-      },
-      history,
-      [],
-    );
-  },
+  fault: (run, history) => oneFate.fault(withSilence(run, history), history, []),
+  explain: (run, history) => oneFate.explain(withSilence(run, history), history),
 };
+
+function withSilence(run: Run, history: History): Run {
+  const silent = courseOf(history).filter(
+    ({ id, type, isDirect, isMatched }) =>
+      isDirect && !isMatched && type !== 'chat' && !run.fates.some((each) => each.id === String(id)),
+  );
+  const dropped = silent.map(({ id, type }) => ({ id: String(id), type, fate: 'dropped' as const }));
+  return { ...run, fates: [...run.fates, ...dropped] };
+}
 
 const isPatient = (history: History): boolean =>
   history.every(({ deed }) => deed.do !== 'available' || deed.priority >= 0);
@@ -263,54 +284,48 @@ const inOrderEach: ServerTheorem = {
   statement:
     'What one stream sends to one account comes out of each of its streams in that order: '
     + 'what is delivered at once, and what is stored.',
-  fault: (run, history) =>
-    (['delivered', 'stored'] as const)
-      .map((outcome) => hearingOnly(run, ({ attrs }) => outcomeOf(run, Number(attrs.id)) === outcome))
-      .map((part) => inOrder.fault(part, history, []))
-      .find((fault) => fault !== undefined),
+  counts: `${inOrder.counts}, both stored or both not`,
+  fault: (run, history) => inOrder.fault(byOutcome(run), history, []),
+  witness: (run, history) => inOrder.witness(byOutcome(run), history),
+  explain: (run, history) => inOrder.explain(byOutcome(run), history),
 };
+
+/** A run with two sessions for each: one has heard what was delivered at once, and one what was stored. */
+const byOutcome = (run: Run): Run => ({
+  ...run,
+  sessions: (['delivered', 'stored'] as const).flatMap(
+    (outcome) => hearingOnly(run, ({ attrs }) => outcomeOf(run, Number(attrs.id)) === outcome).sessions,
+  ),
+});
 
 /** Nobody speaks in the name of another. */
 const trueSender: ServerTheorem = {
+  key: 'addresses',
+  counts: 'messages that a client has read',
   name: 'a message comes from the one who sent it',
   statement:
     'The server says of each message from which full JID it was sent, and leaves the bare JID that it was sent to.',
   formula: '□ (out(e, m) ⇒ from(m) = sender(m) ∧ (bare(addressee(m)) ⇒ to(m) = addressee(m)))',
   spec: ['RFC 6120 §8.1.2.1', 'RFC 6121 §8.5.2.1.1'],
-  fault: ({ sessions, messages }) => {
-    for (const { jid, heard } of sessions) {
-      for (const item of heard) {
-        if (item === 'closed' || item.name !== 'message' || item.attrs.type === 'error') continue;
+  premise: 'A client hears a message.',
+  ...byCases(({ sessions, messages }) =>
+    sessions.flatMap((session) =>
+      stanzasOf(session, 'message').map((item) => {
         const { id, from, to } = item.attrs;
         const sent = messages[Number(id) - 1];
-        if (sent === undefined) return `${jid} hears message ${id}, which nobody has sent`;
-        if (from !== sent.by) return `${jid} hears message ${id} from ${from ?? 'nobody'}; it was sent by ${sent.by}`;
+        const wrong = (attribute: 'id' | 'from' | 'to', how: string) => ({
+          fault: `${session.jid} hears message ${id}${how}`,
+          ...rewritten(attribute, session.jid, String(item)),
+        });
+        if (sent === undefined) return wrong('id', ', which nobody has sent');
+        if (from !== sent.by) return wrong('from', ` from ${from ?? 'nobody'}; it was sent by ${sent.by}`);
         // To whom a message is that was for a resource which has gone, nobody says.
         if (!sent.to.includes('/') && to !== undefined && to !== sent.to)
-          return `${jid} hears message ${id} to ${to}; it was sent to ${sent.to}`;
-      }
-    }
-    return undefined;
-  },
-  premise: 'A client hears a message.',
-  witness: ({ fates }) => fates.filter(({ fate }) => fate === 'delivered' || fate === 'stored').length,
-};
-
-/** T2.b, as far as RFC 6121 says "MUST": whoever says that it is unavailable hears it. */
-const echo: ServerTheorem = {
-  ...goodbyeFirst,
-  name: 'a client that becomes unavailable hears its own goodbye',
-  statement:
-    'A resource that was available and sends unavailable presence hears that presence, '
-    + 'and nothing comes after the closing tag.',
-  spec: ['RFC 6121 §4.5.2', 'RFC 6120 §4.4'],
-  fault: (run, history) => {
-    const { withdrawn } = courseOf(run, history);
-    const part = hearingOnly(run, ({ name }, by) => name !== 'presence' || withdrawn.includes(by));
-    return goodbyeFirst.fault(part, history, []);
-  },
-  premise: 'A client sends available presence, then unavailable presence, and closes its stream.',
-  witness: (run, history) => courseOf(run, history).withdrawn.filter(({ heard }) => heard.at(-1) === 'closed').length,
+          return wrong('to', ` to ${to}; it was sent to ${sent.to}`);
+        return 'holds';
+      }),
+    ),
+  ),
 };
 
 /** Whether two profiles have a theorem in common. */
@@ -319,15 +334,23 @@ export const isSame = (one: ServerTheorem, other: ServerTheorem): boolean =>
 
 /** What is put to a server.
  *  @param choices what it does where it may choose
- *  @param elsewhere whether there is another server, too */
-export function theoremsOf(profile: ProfileName, choices: Choices, elsewhere = false): readonly ServerTheorem[] {
-  const ofBoth: readonly ServerTheorem[] = [atOnce, availableReached, trueSender, noGhosts, noLeak];
+ *  @param elsewhere whether there is another server, too
+ *  @param room the bare JID of a room of the server, if one is checked */
+export function theoremsOf(
+  profile: ProfileName,
+  choices: Choices,
+  elsewhere = false,
+  room?: string,
+): readonly ServerTheorem[] {
+  const ofBoth: readonly ServerTheorem[] = [atOnce, availableReached, trueSender, noGhosts, noLeak, directedArrives];
   const strict: readonly ServerTheorem[] = [
     connectedReached,
     ...ofBoth,
     { ...inOrder, speaksOf: isPatient },
     oneFate,
+    echo,
     goodbyeFirst,
+    keptForPresence,
   ];
   const theorems =
     profile === 'strict' ? strict : [...ofBoth, sameChoice(choices), inOrderEach, oneFateOrSilence, echo];
@@ -339,6 +362,7 @@ export function theoremsOf(profile: ProfileName, choices: Choices, elsewhere = f
       speaksOf: (history: History) => !isElsewhere(history) && theorem.speaksOf?.(history) !== false,
     })),
     ...across.map((theorem) => ({ ...theorem, speaksOf: isElsewhere })),
+    ...(profile === 'strict' ? [goodbyeAfterResumption(elsewhere, room)] : []),
   ];
 }
 

@@ -2,12 +2,40 @@
  *  elsewhere.ts). @module */
 import type { History } from '../arbitrary/history.ts';
 import type { Theorem } from '../theorem.ts';
+import type { Run, Session } from '../world/run.ts';
+import type { Discrepancy } from './discrepancy.ts';
 
 /** The name of a profile. */
 export type ProfileName = 'rfc6121' | 'strict';
 
-/** A theorem as it is put to a server. It has no histories of its own: each one is played for all. */
+/** A theorem as it is put to a server. Each random history is played for all. */
 export interface ServerTheorem extends Omit<Theorem, 'given' | 'bounds'> {
   /** Whether a history is one that it speaks of; all are unless given. */
   readonly speaksOf?: (history: History) => boolean;
+  /** Its name in `--replay`. Bug reports have it, so it never changes. */
+  readonly key: string;
+  /** What `witness` counts, in the plural. */
+  readonly counts: string;
+  /** What `fault` has found, for a bug report. */
+  readonly explain: (run: Run, history: History) => Discrepancy | undefined;
+  /** Histories that are played for it alone, whatever the seed. */
+  readonly trials?: readonly History[];
+  readonly isOfTrialsOnly?: boolean;
+  /** Whether the clients have all that they wait for, before they close their streams at the end. */
+  readonly hasAllCome?: (sessions: readonly Session[], history: History) => boolean;
+}
+
+/** One case that was judged. */
+export type Case = 'holds' | (Discrepancy & { readonly fault: string });
+
+/** A judge that counts exactly the cases that it judges. */
+export function byCases(
+  casesOf: (run: Run, history: History) => readonly Case[],
+): Pick<ServerTheorem, 'fault' | 'witness' | 'explain'> {
+  const explain = (run: Run, history: History) => casesOf(run, history).find((each) => each !== 'holds');
+  return {
+    explain,
+    fault: (run, history) => explain(run, history)?.fault,
+    witness: (run, history) => casesOf(run, history).length,
+  };
 }

@@ -3,7 +3,6 @@
 import { bareOf } from '../../src/judges/presence.ts';
 import type { History } from '../arbitrary/history.ts';
 import { turnsOf } from '../arbitrary/turns.ts';
-import type { Run, Session } from '../world/run.ts';
 
 /** How an account, or a resource, is there for a message.
  *  - `available`: it has sent available presence, and no resource of the account has a negative priority;
@@ -31,15 +30,8 @@ export interface Addressed {
 /** An account is in the first of these that one of its connected resources is in. */
 const precedence = ['negative', 'available', 'unavailable', 'silent'] as const;
 
-/** What a history comes to, as far as its clients know. */
-export interface Course {
-  readonly messages: readonly Addressed[];
-  /** The sessions whose last presence for everybody was unavailable, after they had been available. */
-  readonly withdrawn: readonly Session[];
-}
-
-/** Follows a history that was played. */
-export function courseOf(run: Pick<Run, 'sessions'>, history: History): Course {
+/** The messages of a history. */
+export function courseOf(history: History): readonly Addressed[] {
   const bySession: Situation[] = [];
   const messages: Addressed[] = [];
   for (const { jid, deed, session, connected, id } of turnsOf(history)) {
@@ -52,5 +44,5 @@ export function courseOf(run: Pick<Run, 'sessions'>, history: History): Course {
     const situation = precedence.find((each) => own.includes(each)) ?? 'absent';
     messages.push({ id, by: jid, to, type, isDirect: to.includes('/'), isMatched: connected.has(to), situation });
   }
-  return { messages, withdrawn: run.sessions.filter((_, place) => bySession[place] === 'unavailable') };
+  return messages;
 }

@@ -90,6 +90,20 @@ export async function contactsOf(access: Access, account: VerifyAccount): Promis
   return during(access, account, contactsOn);
 }
 
+/** The name and version of the server (XEP-0092); undefined if it doesn't tell them. */
+export async function softwareOf(access: Access, account: VerifyAccount): Promise<string | undefined> {
+  try {
+    const answer = await during(access, account, (stream) =>
+      stream.request('get', `<query xmlns="${NS.version}"/>`, access.domain),
+    );
+    const words = ['name', 'version'].map((name) => answer.getChild('query')?.getChildText(name));
+    return words.join(' ').trim().slice(0, 200) || undefined;
+  } catch (error) {
+    if (error instanceof ServerFault) return undefined;
+    throw error;
+  }
+}
+
 /** Leaves no subscription between the accounts, and none of them in the roster of another. */
 export async function forgetEachOther(access: Access, cast: AccountsByName): Promise<void> {
   const accounts = NAMES.map((name) => cast[name]);

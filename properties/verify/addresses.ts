@@ -3,6 +3,10 @@
  *  own. @module */
 import type { Element } from 'ltx';
 import { ELSEWHERE, NAMES, VISITED } from '../arbitrary/history.ts';
+import { collector } from '../server/play.ts';
+
+/** What the server calls the collector. A bug report shows it. */
+const LATER = 'later';
 
 /** An account that plays one of the three. */
 export interface VerifyAccount {
@@ -43,7 +47,7 @@ export class Addresses {
 
   /** The resourcepart that is requested from the server. */
   resource(name: string): string {
-    return `${name}-${this.#tag}`;
+    return `${name === collector ? LATER : name}-${this.#tag}`;
   }
 
   /** The server's address for one of a history.
@@ -74,7 +78,8 @@ export class Addresses {
     let xml = String(element).replace(
       this.#theirs,
       (_, bare: string, resource?: string) =>
-        `${this.#bare.get(bare) ?? bare}${resource === undefined ? '' : `/${resource}`}`,
+        (this.#bare.get(bare) ?? bare)
+        + (resource === undefined ? '' : `/${resource === LATER ? collector : resource}`),
     );
     for (const [given, jid] of this.#renamed)
       if (jid.includes('@localhost/')) xml = xml.replaceAll(`"${given}"`, `"${jid}"`);

@@ -3,6 +3,9 @@
  *  how the outcome is told (report.ts). @module */
 import type { History } from '../arbitrary/history.ts';
 import { oneFate } from '../message.property.ts';
+import { notServed } from '../server/discrepancy.ts';
+import type { Discrepancy } from '../server/discrepancy.ts';
+import { readHistory, writeHistory } from '../server/notation.ts';
 import { playOn } from '../server/play.ts';
 import { isElsewhere } from '../server/elsewhere.ts';
 import {
@@ -18,11 +21,13 @@ import {
 import type { Choices, ProfileName, ServerTheorem } from '../server/profile.ts';
 import { list, shrinkAsync } from '../shrink.ts';
 import type { Run } from '../world/run.ts';
-import { forgetEachOther } from './accounts.ts';
+import { forgetEachOther, softwareOf } from './accounts.ts';
 import { RemoteServer } from './remote-server.ts';
 import type { ObservedBehaviour, PlayOptions } from './remote-server.ts';
+import type { Replay } from './replay.ts';
 import { goesTo, roomHistories, roomTheorem } from './room.ts';
 import { ServerFault } from './stream.ts';
+import type { Transcript } from './transcript.ts';
 
 /** The server, the theorems and the extent of a check. */
 export interface Campaign {
@@ -45,11 +50,15 @@ export interface Campaign {
   readonly waitMs?: number | undefined;
   /** The bare JID of a room of the server, in lower case. */
   readonly room?: string | undefined;
+  /** One case, in place of all histories. */
+  readonly replay?: Replay | undefined;
 }
 
 /** The smallest history that was found, and what is wrong with it. */
 export interface Finding {
   readonly fault: string;
+  readonly discrepancy: Discrepancy;
+  readonly transcript: Transcript;
   readonly history: History;
   /** The history's run; undefined when it did not finish. */
   readonly run: Run | undefined;
@@ -67,6 +76,8 @@ export interface Judgement {
 
 /** The results of a check. */
 export interface Outcomes {
+  /** The server's name and version. It is asked for them only after a failure. */
+  readonly software?: string | undefined;
   /** What the server does where the RFCs leave a choice; undefined when the check ended before that was found. */
   readonly choices: Choices | undefined;
   readonly played: number;
@@ -81,6 +92,8 @@ interface Played {
   readonly run?: Run;
   /** The server did not serve its clients. */
   readonly failure?: string;
+  readonly discrepancy?: Discrepancy | undefined;
+  readonly transcript: Transcript;
   /** Something was due and has not come: in all of the stated wait, or in a shorter one, which proves nothing. */
   readonly missed?: 'in full' | 'in haste' | undefined;
 }
@@ -105,47 +118,67 @@ const hasty: Timeouts = { endMs: 300, markMs: 300, isBrief: true };
 
 /** Checks a server, to which the accounts can log in. */
 export async function verify(campaign: Campaign): Promise<Outcomes> {
+  const outcomes = await judgeAll(campaign);
+  if (outcomes.judgements.every(({ finding }) => finding === undefined)) return outcomes;
+  return { ...outcomes, software: await softwareOf(campaign.options.access, campaign.options.cast.juliet) };
+}
+
+async function judgeAll(campaign: Campaign): Promise<Outcomes> {
   const choices: Record<string, string> = {};
   const player = new Player(campaign, choices);
   for (const { choice, history } of questions) {
-    const { run, failure } = await player.play(history);
+    const { run, failure = '', transcript } = await player.play(history);
     if (run === undefined) {
-      const finding = { fault: failure ?? '', history, run, again: { failed: 1, played: 1 } };
+      const finding = {
+        fault: failure,
+        discrepancy: notServed,
+        transcript,
+        history,
+        run,
+        again: { failed: 1, played: 1 },
+      };
       return { choices: undefined, played: 1, judgements: [{ theorem: answers, seen: 1, finding }] };
     }
     choices[choice] = outcomeOf(run, 1);
   }
   const elsewhere = campaign.options.other !== undefined;
-  const { profiles, room } = campaign;
+  const { profiles, room, replay } = campaign;
   const ofRoom = room === undefined ? [] : [roomTheorem(room, profiles.includes('strict'))];
   const theorems = [
-    ...distinct(profiles.flatMap((profile) => theoremsOf(profile, choices as Choices, elsewhere))),
+    ...distinct(profiles.flatMap((profile) => theoremsOf(profile, choices as Choices, elsewhere, room))),
     ...ofRoom,
-  ];
-  const histories = [
-    ...historiesFor(campaign.runs, campaign.seed, elsewhere),
-    ...(room === undefined ? [] : roomHistories(room)),
-  ];
+  ].filter((theorem) => replay === undefined || theorem === answers || theorem.key === replay.key);
+  const histories = replay
+    ? [replay.history]
+    : [...historiesFor(campaign.runs, campaign.seed, elsewhere), ...(room === undefined ? [] : roomHistories(room))];
   const losing = questions.filter(({ choice }) => choices[choice] === 'lost').map(({ history }) => history);
   // A server that is known to lose messages would take the whole wait for each one.
-  let isBrief = losing.length > 0;
+  let isBrief = losing.length > 0 && replay === undefined;
   const seen = new Map<ServerTheorem, number>();
   const findings = new Map<ServerTheorem, Finding>();
   let played = 0;
-  for (const history of [...histories, backlog, ...losing]) {
+  const ofRandom = theorems.filter(({ isOfTrialsOnly }) => isOfTrialsOnly !== true);
+  const plays: readonly { readonly history: History; readonly only?: ServerTheorem | undefined }[] = replay
+    ? [{ history: replay.history, only: theorems.at(-1) }]
+    : [
+        ...[...histories, backlog, ...losing].map((history) => ({ history })),
+        ...theorems.flatMap((only) => (only.trials ?? []).map((history) => ({ history, only }))),
+      ];
+  for (const { history, only } of plays) {
     if (campaign.isOver?.() === true) break;
-    const outcome: Played = await player.play(history, { ...usual, isBrief });
+    if (only !== undefined && findings.has(only)) continue;
+    const outcome: Played = await player.play(history, { ...usual, isBrief }, only);
     played += 1;
-    for (const theorem of goesTo(room, history) ? [answers, ...ofRoom] : theorems) {
+    for (const theorem of new Set([answers, ...(only ? [only] : goesTo(room, history) ? ofRoom : ofRandom)])) {
       if (findings.has(theorem) || theorem.speaksOf?.(history) === false) continue;
       if (outcome.run !== undefined)
         seen.set(theorem, (seen.get(theorem) ?? 0) + theorem.witness(outcome.run, history));
-      const fault = faultOf(theorem, outcome, history);
-      if (fault === undefined) continue;
+      const found = faultOf(theorem, outcome, history);
+      if (found === undefined) continue;
       const isOfLoss = theorem.formula === oneFate.formula && hasLoss(outcome.run);
       const isCertain = isOfLoss ? outcome.missed === 'in full' : outcome.missed !== 'in haste';
       if (isCertain) campaign.found?.(theorem);
-      const finding = await player.smallest(theorem, { fault, history, run: outcome.run }, isCertain);
+      const finding = await player.smallest(theorem, found, isCertain);
       if (finding === undefined) continue;
       if (!isCertain) campaign.found?.(theorem);
       findings.set(theorem, finding);
@@ -154,12 +187,15 @@ export async function verify(campaign: Campaign): Promise<Outcomes> {
   }
   return {
     choices: choices as Choices,
-    // The last few belong to the questions, which are not counted.
+    // The last few belong to the questions and the trials, which are not counted.
     played: Math.min(played, histories.length),
     waits: player.waits,
     judgements: theorems.map((theorem) => ({ theorem, seen: seen.get(theorem) ?? 0, finding: findings.get(theorem) })),
   };
 }
+
+const weightOf = ({ discrepancy }: Pick<Finding, 'discrepancy'>): number =>
+  ({ own: 0, SHOULD: 1, MUST: 2 })[discrepancy.rule.level];
 
 const hasLoss = (run: Run | undefined): boolean =>
   run?.messages.some((_, index) => !run.fates.some(({ id }) => id === String(index + 1))) ?? false;
@@ -168,9 +204,13 @@ const hasLoss = (run: Run | undefined): boolean =>
 const distinct = (theorems: readonly ServerTheorem[]): readonly ServerTheorem[] =>
   theorems.filter((theorem, index) => theorems.findIndex((other) => isSame(theorem, other)) === index);
 
-function faultOf(theorem: ServerTheorem, { run, failure }: Played, history: History): string | undefined {
-  if (theorem === answers) return failure;
-  return run && theorem.fault(run, history, []);
+function faultOf(theorem: ServerTheorem, played: Played, history: History): Omit<Finding, 'again'> | undefined {
+  const { run, transcript } = played;
+  const fault = theorem === answers ? played.failure : run && theorem.fault(run, history, []);
+  if (fault === undefined) return undefined;
+  const discrepancy = theorem === answers ? (played.discrepancy ?? notServed) : run && theorem.explain(run, history);
+  if (discrepancy === undefined) throw new Error(`"${theorem.name}" can't explain its fault: ${fault}`);
+  return { fault, discrepancy, history, run, transcript };
 }
 
 class Player {
@@ -186,10 +226,12 @@ class Player {
     this.#campaign = campaign;
   }
 
-  /** Plays a history, and leaves nothing of it. */
+  /** Plays a history, and leaves nothing of it.
+   *  @param theorem the one for which it is played */
   async play(
     history: History,
     { isBrief = false, withErrors = false, ...timeouts }: Timeouts = usual,
+    theorem?: ServerTheorem,
   ): Promise<Played> {
     const { options, tag, progress } = this.#campaign;
     this.#played += 1;
@@ -212,15 +254,23 @@ class Player {
       if (hasCome()) this.waits.longestMs = Math.max(longestMs, Math.ceil(performance.now() - began));
       else missed = isBrief ? 'in haste' : 'in full';
     };
+    const { transcript } = server;
+    const hasAllCome = (sessions: Run['sessions']): boolean => theorem?.hasAllCome?.(sessions, history) ?? true;
     try {
-      const patience = { due: dueAtOnce(history, this.#choices, withErrors), until, looksTwice: !isBrief };
+      const patience = { due: dueAtOnce(history, this.#choices, withErrors), until, hasAllCome, looksTwice: !isBrief };
       const run = { ...(await playOn(server, history, room, patience)), rooms: server.rooms };
       if (server.isMarked) await forgetEachOther(options.access, options.cast);
-      return { run, missed, ...(server.fault !== undefined && { failure: server.fault }) };
+      return {
+        run,
+        missed,
+        transcript,
+        discrepancy: server.discrepancy,
+        ...(server.fault !== undefined && { failure: server.fault }),
+      };
     } catch (error) {
       if (!(error instanceof ServerFault)) throw error;
       if (server.isMarked) await forgetEachOther(options.access, options.cast).catch(() => {});
-      return { failure: error.message };
+      return { failure: error.message, transcript };
     }
   }
 
@@ -234,14 +284,18 @@ class Player {
   ): Promise<Finding | undefined> {
     const again = { failed: 0, played: 0 };
     const judge = async (history: History, timeouts: Timeouts): Promise<Finding | undefined> => {
-      if (theorem.speaksOf?.(history) === false) return undefined;
-      const outcome = await this.play(history, timeouts);
+      if (history.length === 0) return undefined;
+      // The text of a replay lacks the deeds in whose place a client connects.
+      const replayed = readHistory(writeHistory(history), this.#campaign.room);
+      if ([history, replayed].some((each) => theorem.speaksOf?.(each) === false)) return undefined;
+      const outcome = await this.play(history, timeouts, theorem);
       const fault = faultOf(theorem, outcome, history);
-      return fault === undefined ? undefined : { fault, history, run: outcome.run, again };
+      // A breach of a standard must not shrink to a case that the standard allows.
+      return fault && weightOf(fault) >= weightOf(found) ? { ...fault, again } : undefined;
     };
     const whole: Finding = { ...found, again };
     let shortest = whole.history;
-    if ((await judge(shortest, { ...patient, isBrief: true })) !== undefined) {
+    if (this.#campaign.replay === undefined && (await judge(shortest, { ...patient, isBrief: true })) !== undefined) {
       const until = this.#played + (this.#campaign.search ?? 100);
       const goesOn = (): boolean => this.#played < until && this.#campaign.isOver?.() !== true;
       shortest = await shrinkAsync(shortest, list(), async (each) => goesOn() && !!(await judge(each, hasty)));

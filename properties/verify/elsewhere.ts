@@ -7,8 +7,8 @@ import { ELSEWHERE, VISITED } from '../arbitrary/history.ts';
 import type { RoomManner } from '../arbitrary/history.ts';
 import type { Session } from '../world/run.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
-import type { Addresses } from './addresses.ts';
 import type { OtherServer } from './other-server.ts';
+import type { Transcript } from './transcript.ts';
 
 const manners: readonly RoomManner[] = ['answers', 'silent', 'dies'];
 
@@ -24,12 +24,12 @@ export class Elsewhere {
   /** The user is there for messages; otherwise they go back. */
   isHome = false;
   readonly #other: OtherServer;
-  readonly #addresses: Addresses;
+  readonly #transcript: Transcript;
 
   /** @param hear is called with each stanza for the user */
-  constructor(other: OtherServer, addresses: Addresses, hear: (stanza: Element) => void) {
+  constructor(other: OtherServer, transcript: Transcript, hear: (stanza: Element) => void) {
     this.#other = other;
-    this.#addresses = addresses;
+    this.#transcript = transcript;
     other.hear = (stanza) => {
       const local = String(stanza.attrs.to).split('@')[0];
       const room = manners.findIndex((manner) => manner === local);
@@ -59,18 +59,22 @@ export class Elsewhere {
     const {
       attrs: { from = '', to = '', type },
     } = presence;
-    const xml = this.#addresses.heard(presence);
+    const xml = this.#transcript.addresses.heard(presence);
     if (xml === undefined || (type !== undefined && type !== 'unavailable')) return;
     this.rooms[room]?.heard.push(parse(xml));
+    const jid = `${manners[room]}@${ELSEWHERE}`;
+    this.#transcript.add(jid, 'receives', String(presence));
     const gone = type === 'unavailable';
     if (gone && manners[room] === 'dies') {
       this.isCut = true;
+      this.#transcript.add(jid, 'drops its connection');
       this.#other.cut();
     } else if (!gone || manners[room] === 'answers') {
-      this.#other.send(
+      const answer =
         `<presence from="${to}" to="${from}"${gone ? ' type="unavailable"' : ''}><x xmlns="${NS.mucUser}">`
-          + `<item affiliation="none" role="${gone ? 'none' : 'participant'}"/><status code="110"/></x></presence>`,
-      );
+        + `<item affiliation="none" role="${gone ? 'none' : 'participant'}"/><status code="110"/></x></presence>`;
+      this.#transcript.add(jid, 'sends', answer);
+      this.#other.send(answer);
     }
   }
 

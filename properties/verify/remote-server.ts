@@ -7,7 +7,10 @@ import type { Element } from 'ltx';
 import { parse } from 'ltx';
 import { ELSEWHERE, VISITED } from '../arbitrary/history.ts';
 import { beliefsOf } from '../presence.property.ts';
+import { lostResult } from '../server/discrepancy.ts';
+import type { Discrepancy } from '../server/discrepancy.ts';
 import type { TestedClient, TestedServer } from '../server/tested-server.ts';
+import { enableXml, isStanza } from '../world/acknowledging.ts';
 import type { Session } from '../world/run.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { Addresses } from './addresses.ts';
@@ -16,6 +19,7 @@ import { Elsewhere } from './elsewhere.ts';
 import type { OtherServer } from './other-server.ts';
 import { ClientStream, ServerFault, within } from './stream.ts';
 import type { Access } from './stream.ts';
+import { Transcript } from './transcript.ts';
 
 /** How a history is played. */
 export interface PlayOptions {
@@ -61,6 +65,8 @@ interface ClientConnection {
   readonly heard: (Element | 'closed')[];
   hear: (xml: string) => void;
   isOver: boolean;
+  /** How many stanzas a resumable session has read (XEP-0198 §4). Its client can't count them: it sees no marks. */
+  handled?: number | undefined;
 }
 
 /** The acts since the last barrier. */
@@ -84,6 +90,8 @@ export class RemoteServer implements TestedServer {
   readonly #deaf = new Set<ClientConnection>();
   /** The fault of the first mark that was lost. The history goes on: other theorems may say more of it. */
   fault: string | undefined;
+  discrepancy: Discrepancy | undefined;
+  readonly transcript: Transcript;
   /** Somebody has asked for a subscription, or changed a roster: there is something to clean up. */
   isMarked = false;
   readonly #elsewhere: Elsewhere | undefined;
@@ -94,6 +102,7 @@ export class RemoteServer implements TestedServer {
     const { cast, access, tag, other } = options;
     this.#options = options;
     this.#addresses = new Addresses(cast, access.domain, tag, other?.domain, options.room);
+    this.transcript = new Transcript(this.#addresses);
     const jid = `${VISITED}@${ELSEWHERE}/a`;
     const send = (xml: string): void =>
       void (xml.startsWith('</') || this.#elsewhere?.send(xml, this.#addresses.there(jid)));
@@ -104,7 +113,7 @@ export class RemoteServer implements TestedServer {
       hear: () => {},
       isOver: false,
     };
-    this.#elsewhere = other && new Elsewhere(other, this.#addresses, (stanza) => this.#hear(this.#visited, stanza));
+    this.#elsewhere = other && new Elsewhere(other, this.transcript, (stanza) => this.#hear(this.#visited, stanza));
   }
 
   /** What the rooms of the other server have heard. */
@@ -120,19 +129,54 @@ export class RemoteServer implements TestedServer {
     // Before the binding, so that `stop` ends this connection if that fails.
     this.#lines.push(line);
     this.#addresses.bound(jid, await stream.bind(this.#addresses.resource(resource)));
+    this.transcript.add(jid, 'logs in and binds');
     stream.listen((item) => this.#hear(line, item));
     // What the binding brings about may come in a later read, and the next act may cut the connection.
     await this.#reach([[line, line]]);
+    return this.#clientOf(line, stream);
+  }
+
+  /** Opens a stream on which the account's last detached session is resumed. */
+  async connectUnbound(account: string, hear: (xml: string) => void): Promise<TestedClient> {
+    const former = this.#lines.findLast(
+      ({ jid, isOver, handled }) => jid.startsWith(`${account}/`) && isOver && handled !== undefined,
+    );
+    const { jid, handled } = former as ClientConnection;
+    const stream = await logIn(this.#options.access, this.#options.cast[account.split('@')[0] as keyof AccountsByName]);
+    const line: ClientConnection = { jid, stream, heard: [], hear, isOver: false, handled };
+    this.#lines.push(line);
+    this.transcript.add(jid, 'logs in again');
+    stream.listen((item) => this.#hear(line, item));
+    return this.#clientOf(line, stream);
+  }
+
+  /** No mark may be sent before the answer, and nothing at all on a stream that has resumed no session. */
+  async #resume(line: ClientConnection, xml: string): Promise<void> {
+    const has = (name: string): boolean => line.heard.some((item) => item !== 'closed' && item.name === name);
+    this.#send(line, xml.replace(/ h="\d+"/, ` h="${line.handled}"`));
+    await this.until(() => has('resumed') || has('failed'), Math.max(muchMs, this.#options.markMs));
+    line.isOver = !has('resumed');
+  }
+
+  #send({ jid, stream }: ClientConnection, xml: string): void {
+    this.transcript.add(jid, 'sends', xml);
+    stream.send(xml);
+  }
+
+  #clientOf(line: ClientConnection, { features }: ClientStream): TestedClient {
     return {
       send: (xml) => {
+        if (line.isOver || (xml === enableXml && features?.getChild('sm', NS.streamManagement) === undefined)) return;
         if (/ type="(un)?subscribed?"|jabber:iq:roster/.test(xml)) this.isMarked = true;
         this.#pending = { by: line, isSocial: !xml.startsWith('<message') };
         if (xml.startsWith('<presence')) this.#deaf.delete(line);
-        stream.send(this.#addresses.sent(xml));
+        if (xml.startsWith('<resume')) return this.#resume(line, xml);
+        this.#send(line, this.#addresses.sent(xml));
         if (xml.startsWith('</')) return this.#end(line, 'closed');
       },
       cut: () => {
         line.hear = () => {};
+        this.transcript.add(line.jid, 'drops its connection');
         return this.#end(line, 'cut');
       },
     };
@@ -146,7 +190,7 @@ export class RemoteServer implements TestedServer {
       send: (xml) => {
         if (xml.startsWith('</')) return hear(xml);
         this.#pending = { by: line, isSocial: false };
-        line.stream.send(this.#addresses.sent(xml));
+        this.#send(line, this.#addresses.sent(xml));
       },
       cut: () => {},
     };
@@ -196,16 +240,19 @@ export class RemoteServer implements TestedServer {
           const id = `${this.#options.tag}.${(this.#marked += 1)}`;
           const passed = new Promise<void>((resolve) => this.#marks.set(id, resolve));
           // The server may take a client's mark to itself for its own, so the server is asked instead.
-          from.stream.send(
+          const xml =
             from === to
               ? `<iq id="${id}" type="get" to="${this.#options.access.domain}"><ping xmlns="${NS.ping}"/></iq>`
-              : `<iq id="${id}" type="result" to="${this.#addresses.there(to.jid)}"/>`,
-          );
+              : `<iq id="${id}" type="result" to="${this.#addresses.there(to.jid)}"/>`;
+          const entry = this.transcript.add(from.jid, 'sends', xml, true);
+          from.stream.send(xml);
           const patienceMs =
             this.fault === undefined ? Math.max(leastMarkMs, markMs / 2 ** observed.losses) : leastMarkMs;
           if (await within(Promise.race([passed, from.stream.gone, to.stream.gone]), patienceMs)) return;
           if (this.fault === undefined && patienceMs >= muchMs) observed.losses += 1;
           this.#deaf.add(to);
+          entry.isHidden = false;
+          this.discrepancy ??= lostResult(id, from === to ? undefined : from.jid, to.jid);
           this.fault ??=
             from === to
               ? `${from.jid} then asks the server something, and has no answer (RFC 6120 §8.2.3)`
@@ -222,6 +269,7 @@ export class RemoteServer implements TestedServer {
     const isClosed = (): boolean => line.heard.at(-1) === 'closed' || line.stream.isGone;
     if (how === 'closed') await this.until(isClosed, closeMs);
     await line.stream.leave(endMs);
+    if (how === 'cut' && line.handled !== undefined) return;
     await this.#elsewhere?.meet();
     await this.until(() => this.#live.every((other) => !beliefsOf(other).believed.includes(line.jid)), endMs);
     await this.#vanished(line, endMs);
@@ -261,13 +309,17 @@ export class RemoteServer implements TestedServer {
 
   #hear(line: ClientConnection, item: Element | 'closed'): void {
     this.#received += 1;
+    if (item !== 'closed' && item.name === 'enabled' && item.attrs.id !== undefined) line.handled = 0;
+    if (item !== 'closed' && isStanza(item.name) && line.handled !== undefined) line.handled += 1;
     if (item === 'closed') {
+      this.transcript.add(line.jid, 'receives', '</stream:stream>');
       line.heard.push(item);
       line.hear('</stream:stream>');
     } else if (item.name === 'iq') this.#hearIq(line, item);
     else {
       const xml = this.#addresses.heard(item);
       if (xml !== undefined) {
+        this.transcript.add(line.jid, 'receives', String(item));
         line.heard.push(parse(xml));
         line.hear(xml);
       }
@@ -275,22 +327,23 @@ export class RemoteServer implements TestedServer {
     this.#changed();
   }
 
-  #hearIq({ stream, hear }: ClientConnection, iq: Element): void {
+  #hearIq(line: ClientConnection, iq: Element): void {
     const { id = '', type, from } = iq.attrs;
     const mark = this.#marks.get(id);
     if (mark !== undefined && type !== 'get' && type !== 'set') {
       this.#marks.delete(id);
       return mark();
     }
+    this.transcript.add(line.jid, 'receives', String(iq));
     if (type === 'get' || type === 'set') {
       const isKnown = iq.getChild('ping', NS.ping) !== undefined || iq.getChild('query', NS.roster) !== undefined;
       const answer = isKnown
         ? 'type="result"/>'
         : `type="error"><error type="cancel"><service-unavailable xmlns="${NS.stanzas}"/></error></iq>`;
-      stream.send(`<iq id="${id}"${from === undefined ? '' : ` to="${from}"`} ${answer}`);
+      this.#send(line, `<iq id="${id}"${from === undefined ? '' : ` to="${from}"`} ${answer}`);
     }
     const xml = this.#addresses.heard(iq);
-    if (xml !== undefined) hear(xml);
+    if (xml !== undefined) line.hear(xml);
   }
 }
 

@@ -6,6 +6,7 @@ import { choicesInWords } from '../server/profile.ts';
 import { traceOf } from '../server/trace.ts';
 import { storyText } from '../story/text.ts';
 import { printable } from '../../src/printable.ts';
+import { basisOf } from './bug-report.ts';
 import type { Finding, Judgement, Outcomes } from './campaign.ts';
 
 /** The dialogue of a fault, as a person reads it. */
@@ -23,9 +24,16 @@ export const verdictOf = ({ finding, seen }: Judgement): 'holds' | 'fails' | 'no
 const countOf = (judgements: readonly Judgement[], verdict: ReturnType<typeof verdictOf>): number =>
   judgements.filter((each) => verdictOf(each) === verdict).length;
 
+/** The command that replays a failure. */
+export type CommandOf = (theorem: Judgement['theorem'], finding: Finding) => string;
+
 /** The report as text.
  *  @param hasStories each failure is told as a story, in place of its dialogue */
-export function textOf({ choices, judgements, played, waits }: Outcomes, hasStories = false): string {
+export function textOf(
+  { choices, judgements, played, waits }: Outcomes,
+  commandOf: CommandOf,
+  hasStories = false,
+): string {
   const [hold, fail, unseen] = (['holds', 'fails', 'not seen'] as const).map((each) => countOf(judgements, each));
   return [
     ...(choices === undefined
@@ -35,7 +43,7 @@ export function textOf({ choices, judgements, played, waits }: Outcomes, hasStor
           ...choicesInWords(choices).map((sentence) => `  ${sentence}`),
           '',
         ]),
-    ...judgements.flatMap((judgement) => paragraphOf(judgement, hasStories)),
+    ...judgements.flatMap((judgement) => paragraphOf(judgement, commandOf, hasStories)),
     '',
     ...(waits === undefined ? [] : waitsInWords(waits)),
     `${played} ${played === 1 ? 'history' : 'histories'}: ${hold} hold, ${fail} fail, ${unseen} not seen`,
@@ -47,17 +55,17 @@ const waitsInWords = ({ limitMs, longestMs }: NonNullable<Outcomes['waits']>): r
   ...(longestMs > 0 ? [`Stanzas came up to ${longestMs} ms after an IQ that was sent later.`] : []),
 ];
 
-function paragraphOf(judgement: Judgement, hasStories: boolean): readonly string[] {
+function paragraphOf(judgement: Judgement, commandOf: CommandOf, hasStories: boolean): readonly string[] {
   const {
-    theorem: { name, spec, statement, premise = '' },
+    theorem: { name, spec, statement, premise = '', counts, trials },
     seen,
     finding,
   } = judgement;
   const head = `${verdictOf(judgement).padEnd(8)}  ${name} (${spec.join(', ')})`;
   if (finding === undefined)
     return seen > 0
-      ? [`${head}; seen ${seen === 1 ? 'once' : `${seen} times`}`]
-      : [head, `          To see it, use more --runs. It needs this: ${premise}`];
+      ? [`${head}; seen ${seen === 1 ? 'once' : `${seen} times`}`, `          Judged: ${counts}`]
+      : [head, `          ${trials ? '' : 'To see it, use more --runs. '}It needs this: ${premise}`];
   return [
     '',
     head,
@@ -69,6 +77,8 @@ function paragraphOf(judgement: Judgement, hasStories: boolean): readonly string
           '  This did not happen each time: '
             + `it happened again in ${finding.again.failed} of ${finding.again.played} attempts.`,
         ]),
+    `  This ${basisOf(finding.discrepancy.rule)}. To replay it, and print a bug report:`,
+    `    ${commandOf(judgement.theorem, finding)}`,
     '',
   ];
 }

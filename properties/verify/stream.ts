@@ -184,9 +184,9 @@ export class ClientStream {
 
   /** Asks the server something, and waits for the result.
    *  @throws (rejects) ServerFault with what the server answers instead */
-  async request(type: 'get' | 'set', payload: string): Promise<Element> {
+  async request(type: 'get' | 'set', payload: string, to?: string): Promise<Element> {
     const id = `ask-${(this.#asked += 1)}`;
-    this.send(`<iq id="${id}" type="${type}">${payload}</iq>`);
+    this.send(`<iq id="${id}" type="${type}"${to === undefined ? '' : ` to="${escapeXML(to)}"`}>${payload}</iq>`);
     const answer = await this.#next(payload, ({ name, attrs }) => name === 'iq' && attrs.id === id);
     if (answer.attrs.type === 'result') return answer;
     throw new ServerFault(`the server answers <${nameIn(payload)}> with ${quoted(answer)}`);

@@ -6,8 +6,12 @@ import type { EventEmitter } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { isElsewhere } from '../../../properties/server/elsewhere.ts';
 import { isRoomJid } from '../../../properties/server/optional.ts';
 import type { ProfileName } from '../../../properties/server/profile.ts';
+import { isResuming } from '../../../properties/server/trials.ts';
+import { quoted } from '../../../properties/story/text.ts';
+import { printable } from '../../printable.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
 import { loadCertificate } from '../../runtime/tls/certificate.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
@@ -20,12 +24,15 @@ import {
   unregister,
 } from '../../../properties/verify/accounts.ts';
 import type { WantedAccounts } from '../../../properties/verify/accounts.ts';
+import { bugReportOf } from '../../../properties/verify/bug-report.ts';
 import { verify } from '../../../properties/verify/campaign.ts';
 import type { Campaign, Outcomes } from '../../../properties/verify/campaign.ts';
 import { OtherServer } from '../../../properties/verify/other-server.ts';
 import type { OtherServerOptions } from '../../../properties/verify/other-server.ts';
 import { traceOf } from '../../../properties/server/trace.ts';
+import { readReplay, writeReplay } from '../../../properties/verify/replay.ts';
 import { junitOf, textOf } from '../../../properties/verify/report.ts';
+import type { CommandOf } from '../../../properties/verify/report.ts';
 import { goesTo } from '../../../properties/verify/room.ts';
 import { scenarioOf } from '../../../properties/verify/scenario.ts';
 import { ServerFault } from '../../../properties/verify/stream.ts';
@@ -52,6 +59,8 @@ export interface VerifyOptions extends OtherServerText {
   readonly stories?: boolean;
   readonly junit?: string;
   readonly traces?: string;
+  readonly reports?: string;
+  readonly replay?: string;
   readonly iRunThisServer?: boolean;
 }
 
@@ -100,6 +109,9 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
     return misused('--room needs the bare JID of a room, such as test@rooms.localhost');
   if (room?.endsWith(`.${domain}`) === false && options.iRunThisServer !== true)
     return misused(`--room is not at a subdomain of ${domain}. If you run its service too, add --i-run-this-server`);
+  const replay =
+    options.replay === undefined ? undefined : readReplay(options.replay, options.profile, other !== undefined, room);
+  if (typeof replay === 'string') return misused(`--replay: ${printable(replay)}. See docs/reference/cli.md`);
   const seed = options.seed ?? randomInt(0x7fffffff);
   const access: Access = { target, domain, isDirect: options.tls === true, ...(ca !== undefined && { ca }) };
   let certificate: OtherServerOptions['certificate'];
@@ -109,7 +121,7 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
   } catch (error) {
     return misused((error as Error).message);
   }
-  context.print(`seed ${seed}, profile ${options.profile}, ${options.runs} histories`);
+  if (replay === undefined) context.print(`seed ${seed}, profile ${options.profile}, ${options.runs} histories`);
   try {
     const outcomes = await (context.check ?? checkTheorems)(
       access,
@@ -120,6 +132,7 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
         seed,
         waitMs: options.wait,
         room,
+        replay,
         ...(other && {
           other: {
             ...other,
@@ -131,16 +144,46 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
       },
       context,
     );
-    context.print(textOf(outcomes, options.stories));
-    return save(outcomes, address, options, context.print);
+    const commandOf = commandFor(address, { ...options, register: wanted.isRegistered });
+    const reports = new Map(
+      outcomes.judgements.flatMap(({ theorem, finding }) =>
+        finding ? [[theorem.key, bugReportOf(finding, outcomes, commandOf(theorem, finding))] as const] : [],
+      ),
+    );
+    context.print(
+      replay && reports.size > 0 ? [...reports.values()].join('\n') : textOf(outcomes, commandOf, options.stories),
+    );
+    const saved = save(outcomes, reports, address, options, context.print);
+    const isUnjudged = replay && reports.size === 0 && outcomes.judgements.some(({ seen }) => seen === 0);
+    return isUnjudged ? failed(`the case has not occurred on ${address}, so nothing was judged.`) : saved;
   } catch (error) {
     if (error instanceof ServerFault) return failed(`${address} can't be checked: ${error.message}`);
     throw error;
   }
 }
 
+/** The command is for others to read and run, so it has neither the accounts nor `--i-run-this-server`. */
+const commandFor =
+  (address: string, options: VerifyOptions): CommandOf =>
+  ({ key }, { history }) => {
+    const { domain, register, tls, ca, profile, wait, room, asServer, listen, s2s, cert } = options;
+    const flags = {
+      ...{ domain, register, tls, ca, profile, wait },
+      ...(goesTo(room?.toLowerCase(), history) && { room }),
+      ...(isElsewhere(history) && { 'as-server': asServer, listen, s2s, cert, key: options.key }),
+      replay: writeReplay({ key, history }),
+    };
+    const words = Object.entries(flags).flatMap(([name, value]) =>
+      value === undefined || value === false ? [] : value === true ? `--${name}` : `--${name} ${quoted(String(value))}`,
+    );
+    return ['waystate verify', /^[\w.:-]+$/.test(address) ? address : quoted(address), ...words].join(' ');
+  };
+
 /** The options of a check. */
-export interface CheckOptions extends Pick<Campaign, 'profiles' | 'runs' | 'seed' | 'search' | 'waitMs' | 'room'> {
+export interface CheckOptions extends Pick<
+  Campaign,
+  'profiles' | 'runs' | 'seed' | 'search' | 'waitMs' | 'room' | 'replay'
+> {
   readonly other?: OtherServerOptions;
 }
 
@@ -185,7 +228,7 @@ export async function checkTheorems(
         ...putting,
         tag: random(),
         isOver: () => isOver,
-        found,
+        ...(putting.replay === undefined && { found }),
         ...(progress && { progress }),
       });
     } finally {
@@ -206,13 +249,21 @@ export async function checkTheorems(
 
 function save(
   outcomes: Outcomes,
+  reports: ReadonlyMap<string, string>,
   server: string,
-  { junit, traces, stories, room }: VerifyOptions,
+  { junit, traces, stories, room, reports: folder }: VerifyOptions,
   print: (text: string) => void,
 ): Outcome {
   const findings = outcomes.judgements.filter(({ finding }) => finding !== undefined);
   try {
     if (junit !== undefined) writeFileSync(junit, junitOf(outcomes, server, stories));
+    if (folder !== undefined)
+      for (const [key, report] of reports) {
+        const path = join(folder, `${key}.md`);
+        mkdirSync(folder, { recursive: true });
+        writeFileSync(path, report);
+        print(`bug report: ${path}`);
+      }
     for (const judgement of traces === undefined ? [] : findings) {
       const { theorem, finding } = judgement;
       if (finding === undefined || traces === undefined) continue;
@@ -220,7 +271,7 @@ function save(
       mkdirSync(traces, { recursive: true });
       writeFileSync(`${path}.jsonl`, encodeTrace(traceOf(theorem, finding, server)));
       print(`trace: ${path}.jsonl (waystate inspect shows it)`);
-      if (goesTo(room?.toLowerCase(), finding.history)) continue;
+      if (goesTo(room?.toLowerCase(), finding.history) || isResuming(finding.history)) continue;
       const scenario = scenarioOf(theorem, finding.fault, finding.history);
       if (scenario === undefined) continue;
       writeFileSync(`${path}.txt`, scenario);

@@ -100,6 +100,8 @@ export function addToolCommands(program: Command): void {
     .option('--stories', 'Tell each failure as a story, with what each client has read.')
     .option('--junit <file>', 'Write the results as JUnit XML.')
     .option('--traces <directory>', 'Write each failure as a trace and as a scenario.')
+    .option('--reports <directory>', "Write each failure as a bug report in Markdown, for the server's tracker.")
+    .option('--replay <case>', 'Play only this case from a report. If it fails, print its bug report.')
     .option('--i-run-this-server', 'Confirm that you run this server. Required if it is on another machine.')
     .addHelpText('after', verifyText)
     .action((server: string, options: VerifyOptions) => report(checkServer(server, options)));

@@ -43,9 +43,19 @@ function accept(socket: Socket, connect: Connect): void {
  *  @param withhold is asked at each login of a collector, and returns what takes its messages instead of it */
 async function verify(options: Partial<VerifyOptions>, withhold?: (jid: string, hear: Hear) => Hear) {
   const host = new AccountHost();
+  const readers = new Map<string | undefined, Hear>();
   const connect: Connect = (jid, hear) => {
-    const take = (jid.includes('/collector') && withhold?.(jid, hear)) || hear;
-    return host.connect(jid, (xml) => (xml.startsWith('<message') ? take : hear)(xml));
+    const take = (jid.includes('/later') && withhold?.(jid, hear)) || hear;
+    const client = host.connect(jid, (xml) => (xml.startsWith('<message') ? take : hear)(xml));
+    readers.set(jid, hear);
+    // The host has no directed presence, which both profiles demand.
+    const send = (xml: string) => {
+      const to = /^<presence to="([^"]+)"/.exec(xml)?.[1];
+      if (to !== jid) readers.get(to)?.(xml.replace('<presence', `<presence from="${jid}"`));
+      if (xml.startsWith('</')) readers.delete(jid);
+      return client.send(xml);
+    };
+    return { ...client, send };
   };
   const store = setInterval(() => host.advance(0), 100);
   await using server = createServer({ noDelay: true }, (socket) => accept(socket, connect));

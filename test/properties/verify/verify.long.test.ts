@@ -71,7 +71,7 @@ describe('a server that is right', () => {
   });
 
   test.each([
-    ['rfc6121', 'garden@rooms.localhost', /^holds {5}a client hears a room's goodbye .*seen 4 times/m],
+    ['rfc6121', 'garden@rooms.localhost', /^holds {5}a client that stays connected .*seen 4 times\n.*none by closing/m],
     ['strict', 'Garden@rooms.localhost', /^holds {5}a client hears a room's goodbye .*seen 6 times/m],
   ] as const)('holds with a room of its own, by the profile %s', async (profile, room, verdict) => {
     const { exitCode, printed } = await check(address, { profile, room, runs: 1 });
@@ -226,16 +226,21 @@ describe.runIf(hasLoopbackRange)('with another server', () => {
     const { own } = await start('dialback');
     const proxy = await startWrongProxy(own.c2s, deafToRooms);
     const traces = join(directory, 'elsewhere');
-    const { exitCode, printed } = await check(proxy.address, { ...elsewhere, runs: 1, traces });
+    const { exitCode, printed } = await check(proxy.address, { ...elsewhere, runs: 1, traces, reports: traces });
     await proxy.stop();
     await own.stop();
     expect(printed).toMatch(
       /^ +1 {2}juliet\/a connects\n +2 {2}juliet\/a: enters the room answers@other.test\n +3 {2}juliet\/a: unavailable$/m,
     );
     expect(exitCode).toBe(1);
+    const report = readFileSync(join(traces, 'remote-room.md'), 'utf8');
+    expect(report).toMatch(/^# An occupant of a remote room that becomes unavailable [^]*breaks a MUST/);
+    expect(report).toMatch(/<!-- answers@s2.test sends -->\n<presence [^>]*"unavailable"[^]*--as-server s2.test/);
     const world = new TwoServers();
     await runScenario(
-      readScenario(readFileSync(join(traces, 'a-room-on-another-server-has-the-last-word.txt'), 'utf8')).lines,
+      readScenario(
+        readFileSync(join(traces, 'a-client-that-stays-connected-hears-a-remote-room-s-goodbye.txt'), 'utf8'),
+      ).lines,
       world,
     );
     await world.dispose();

@@ -6,7 +6,7 @@ import { StreamReader } from '../../../src/core/xml/reader.ts';
 import { startRelay } from '../../support/relay.ts';
 
 /** What becomes of a stanza on its way to a client: what is sent in its place.
- *  @param jid of the client */
+ *  @param jid of the client; empty on a stream that has resumed a session */
 export type Tamper = (stanza: Element, jid: string) => readonly string[];
 
 /** A proxy that is running. */
@@ -46,7 +46,7 @@ function passOn(from: Socket, to: Socket, tamper: Tamper): void {
       to.write(String(bytes).replace(/<starttls[^>]*(?:\/>|>.*?<\/starttls>)/s, ''));
       seen += String(bytes);
       jid = /<jid>([^<]+)<\/jid>/.exec(seen)?.[1] ?? '';
-      if (jid === '') return;
+      if (jid === '' && !seen.includes('<resumed')) return;
       // It has not seen the header, and expects one.
       reader = new StreamReader(limits);
       reader.push(

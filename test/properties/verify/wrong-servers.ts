@@ -47,7 +47,45 @@ export const deafToRooms = (): Tamper => {
   };
 };
 
-/** All of them. */
+/** Drops stanzas by whether their reader is available, which the echo of its presence shows. On a resumed stream that
+ *  is not known. */
+const droppingIf = (isLost: (stanza: Element, isAvailable: boolean) => boolean) => (): Tamper => {
+  let isAvailable = false;
+  return (stanza, jid) => {
+    const isOwn = stanza.name === 'presence' && stanza.attrs.from === jid;
+    if (isOwn) isAvailable = stanza.attrs.type === undefined;
+    return jid !== '' && !isOwn && isLost(stanza, isAvailable) ? [] : same(stanza);
+  };
+};
+
+/** A message that a client without presence has read is gone from the store. */
+export function usingUp(): () => Tamper {
+  const read = new Set<unknown>();
+  return droppingIf((stanza, isAvailable) => {
+    if (stanza.name !== 'message') return false;
+    if (!isAvailable) read.add(stanza.attrs.id);
+    return isAvailable && read.has(stanza.attrs.id);
+  });
+}
+
+/** The presence of users reaches only available clients. */
+export const deafWithoutPresence = droppingIf(
+  ({ name, attrs }, isAvailable) => name === 'presence' && !isAvailable && !attrs.from?.includes('@rooms.'),
+);
+
+export const withoutEchoes = tampering(
+  ({ name, attrs }, jid) => name === 'presence' && attrs.from === jid,
+  () => [],
+);
+
+/** @param sender a part of the addresses whose goodbyes a resumed session misses */
+export const deafAfterResumption = (sender: string) =>
+  tampering(
+    ({ attrs: { type, from = '' } }, jid) => jid === '' && type === 'unavailable' && from.includes(sender),
+    () => [],
+  );
+
+/** Those that random histories refute under the profile `rfc6121`. */
 export const wrongServers: readonly WrongServer[] = [
   { about: 'drops every chat message', make: dropping, refutes: 'every message has one fate' },
   {
@@ -110,7 +148,7 @@ export const wrongServers: readonly WrongServer[] = [
   },
   {
     about: 'reaches nobody who is unavailable from a room elsewhere',
-    refutes: 'a room on another server has the last word',
+    refutes: "a client that stays connected hears a remote room's goodbye",
     make: deafToRooms,
     isElsewhere: true,
   },

@@ -39,7 +39,8 @@ describe.skipIf(!libraries)(`the machines on the JVM${libraries ? '' : ' (skippe
       expect(without).toContain(`fails     ${name} (`);
       expect(withThem).toContain(`holds     ${name} (`);
     }
-    expect(withThem).toContain(' 0 fail, 0 not seen');
+    // The example has no stream management.
+    expect(withThem).toMatch(/^not seen {2}a resumed session [^]* 0 fail, 1 not seen/m);
   });
 
   test("the guide's Java compiles", async () => {

@@ -1,0 +1,77 @@
+/** The cases of `waystate verify --replay` as text, and what a bug report makes of a server's words. @module */
+import { parse } from 'ltx';
+import MarkdownIt from 'markdown-it';
+import { expect, test } from 'vitest';
+import { labelsOf } from '../../../properties/arbitrary/history.ts';
+import { noEcho } from '../../../properties/server/discrepancy.ts';
+import { inOrder, noLeak } from '../../../properties/server/explained.ts';
+import { readHistory, writeHistory } from '../../../properties/server/notation.ts';
+import { historiesFor } from '../../../properties/server/profile.ts';
+import { accountsByName } from '../../../properties/verify/accounts.ts';
+import { Addresses } from '../../../properties/verify/addresses.ts';
+import { bugReportOf } from '../../../properties/verify/bug-report.ts';
+import { readReplay } from '../../../properties/verify/replay.ts';
+import { roomHistories } from '../../../properties/verify/room.ts';
+import { Transcript } from '../../../properties/verify/transcript.ts';
+import type { Run } from '../../../properties/world/run.ts';
+
+test('every history that verify plays is read back from its text', () => {
+  const room = 'hall@rooms.localhost';
+  for (const history of [...historiesFor(60, 1, true), ...roomHistories(room)])
+    expect(labelsOf(readHistory(writeHistory(history), room))).toEqual(labelsOf(history));
+});
+
+test.for([
+  ['report.md', 'it needs a case from a report'],
+  ['echo:', '"" is no step'],
+  ['echo: tybalt/a connect', 'is no step'],
+  ['once: juliet/a connect, juliet/a chat admin@localhost', 'is no step'],
+  ['echo: juliet/a unavailable', 'needs "connect" before it'],
+  ['kept: juliet/a connect', 'none of the checks of --profile rfc6121'],
+  ['room: juliet/a connect, juliet/a available room', 'needs --room'],
+  ['remote-room: juliet/a connect, juliet/a enter answers', 'needs --as-server'],
+  ['order: juliet/a connect, juliet/a available -1', 'does not judge such steps'],
+] as const)('"%s" is refused', ([text, complaint]) => {
+  expect(readReplay(text, 'rfc6121', false)).toContain(complaint);
+});
+
+const [juliet, romeo] = ['juliet@localhost/a', 'romeo@localhost/a'];
+const runOf = (heard: Record<string, string[]>): Run => ({
+  sessions: Object.entries(heard).map(([jid, stanzas]) => ({ jid, heard: stanzas.map((xml) => parse(xml)) })),
+  messages: [1, 2].map(() => ({ by: romeo, to: juliet, type: 'chat' })),
+  fates: [
+    { id: '1', type: 'chat', fate: 'stored' },
+    { id: '2', type: 'chat', fate: 'delivered' },
+  ],
+  last: undefined,
+  steps: [],
+});
+
+test('one message is no trial of the order, and that a new one overtakes a stored one breaks no RFC', () => {
+  const [one, both] = [
+    runOf({ [juliet]: ['<message id="1"/>'] }),
+    runOf({ [juliet]: ['<message id="2"/>', '<message id="1"/>'] }),
+  ];
+  expect([inOrder.witness(one, []), inOrder.witness(both, [])]).toEqual([0, 1]);
+  expect(inOrder.explain(both, [])?.rule.level).toBe('own');
+});
+
+test('a user’s own presence is no trial of a leak, and a leak is quoted', () => {
+  const xml = `<presence from="${juliet}"/>`;
+  const [alone, leak] = [runOf({ [juliet]: [xml] }), runOf({ [juliet]: [xml], [romeo]: [xml] })];
+  expect([noLeak.witness(alone, []), noLeak.witness(leak, [])]).toEqual([0, 2]);
+  expect(noLeak.explain(leak, [])?.stanza).toEqual({ is: 'unexpected', reader: romeo, xml });
+});
+
+test('what a server says stays inside the code of a report, and an unsteady fault is called so', () => {
+  const cast = accountsByName(['a', 'b', 'c'].map((username) => ({ username, password: 'x' })));
+  const transcript = new Transcript(new Addresses(cast, 'localhost', 't'));
+  const odd = '`\n```\n*loud*\u001b';
+  transcript.add(juliet, 'receives', `<presence><status>${odd}</status></presence>`);
+  const discrepancy = noEcho(juliet, 'closes its stream');
+  const finding = { fault: '', history: [], run: undefined, again: { failed: 1, played: 3 }, discrepancy, transcript };
+  const report = bugReportOf(finding, { software: odd, choices: undefined, played: 1, judgements: [] }, 'waystate');
+  expect(new MarkdownIt().render(report)).not.toContain('<em>');
+  expect(report).not.toContain('\u001b');
+  expect(report).toContain('again in 1 of 3 attempts');
+});
