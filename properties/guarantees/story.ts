@@ -1,7 +1,7 @@
 /** Tells the counterexample of a property on {@link startServers} as a story, and saves it as a trace. @module */
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { saveTrace } from '../simulator/finding.ts';
+import { saveTrace } from '../simulator/recording.ts';
 import type { Ending, Telling } from '../story/narrator.ts';
 import { storyText } from '../story/text.ts';
 import { recordLast } from './servers.ts';

@@ -2,9 +2,8 @@
 import { join } from 'node:path';
 import { list, shrinkAsync } from '../shrink.ts';
 import { Livelock } from '../simulator/environment/event-loop.ts';
-import { saveTrace } from '../simulator/finding.ts';
 import type { ReportOptions } from '../simulator/finding.ts';
-import { startRecording } from '../simulator/trace.ts';
+import { saveTrace, startRecording } from '../simulator/recording.ts';
 import { MAX_COLUMNS, MAX_LINES, quoted, wrapped } from '../story/text.ts';
 import type { Model } from './model.ts';
 import { Mismatch, ModelRun } from './run.ts';

@@ -1,12 +1,10 @@
 /** A history that fails, as a campaign collects it and as a person reads it: reduced, as a story, and as a trace.
  *  Not here: the campaign (../campaign). @module */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { encodeTrace } from '../../src/core/traces/trace.ts';
-import type { Trace } from '../../src/core/traces/trace.ts';
+import { join } from 'node:path';
 import { quoted, storyText, wrapped } from '../story/text.ts';
 import { shrink } from './check.ts';
 import type { Counterexample } from './check.ts';
+import { saveTrace } from './recording.ts';
 import { traceOf } from './trace.ts';
 
 export interface ReportOptions {
@@ -16,16 +14,6 @@ export interface ReportOptions {
   readonly isUnreduced: boolean;
   /** Its story is not shortened. */
   readonly isFull?: boolean;
-}
-
-/** Only a checkout runs the sources. */
-const WAYSTATE = import.meta.url.endsWith('.ts') ? 'npm run waystate --' : 'npx waystate';
-
-/** @returns the line with the command that opens the trace in the inspector */
-export function saveTrace(file: string, trace: Trace): string {
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, encodeTrace(trace));
-  return `  see it: ${WAYSTATE} inspect ${quoted(file)}`;
 }
 
 /** Reduces a history, and saves its trace.

@@ -1,23 +1,9 @@
-/** Records a history as a trace, which the inspector opens. A simulated server has no real secrets, so its inputs and
- *  configuration are not redacted, and a replay is exact. Not here: the format and its replay (../simulation-trace.ts).
- *  @module */
-import { Element } from 'ltx';
-import { featuresOf, registrationOf } from '../../src/server/engine/start-core.ts';
-import type { Effect } from '../../src/core/effect.ts';
-import type { AnyOrder, Input } from '../../src/core/input.ts';
-import type { Core } from '../../src/core/server.ts';
-import { recorded, tell } from '../../src/core/traces/recording.ts';
-import type { StepListener } from '../../src/core/traces/recording.ts';
-import { sessionHeader } from '../../src/core/traces/session-trace.ts';
-import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
-import type { Trace, TraceHeader, TraceStep } from '../../src/core/traces/trace.ts';
-import { serialize } from '../../src/core/xml/writer.ts';
-import { labelOf } from '../simulation-trace.ts';
-import { Narrator } from '../story/narrator.ts';
-import type { CoreWrapper } from './environment/server.ts';
+/** Plays a history, and gives its trace. Not here: how the cores are recorded (recording.ts). @module */
+import type { Trace } from '../../src/core/traces/trace.ts';
 import type { History } from './generator/history.ts';
 import { play } from './play.ts';
 import type { Violation } from './play.ts';
+import { startRecording } from './recording.ts';
 import { narrate } from './story.ts';
 import { theorems } from './theorems/all.ts';
 import type { Wrappers } from './world.ts';
@@ -36,79 +22,4 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
   const judged = theorems.filter((theorem) => theorem === failure?.theorem);
   await play(history, { ...options, wrapCore, theorems: judged, ...(story && { watch: story.watch }) });
   return finish(history, failure && story && { ...failure, story: story.finish() }, again);
-}
-
-export interface Recording {
-  readonly wrapCore: CoreWrapper;
-  /** Makes a story of the same steps, if it is told what the clients do and read. */
-  readonly narrator: Narrator;
-  /** The trace so far. The failure is marked at the last step. */
-  readonly finish: (
-    history: unknown,
-    failure?: Required<Pick<TraceHeader, 'theorem' | 'fault'>> & Pick<TraceHeader, 'story'>,
-    again?: string,
-  ) => Trace;
-}
-
-/** Records the cores of a world that has at most so many servers. */
-export function startRecording(servers: number, inner: CoreWrapper = (core) => core): Recording {
-  const steps: TraceStep[] = [];
-  const cores: Record<string, TraceHeader['replay']> = {};
-  const restarts: Record<string, TraceHeader['replay'][]> = {};
-  const wrapCore: CoreWrapper = (core, config, settings) => {
-    const { domain } = config;
-    const add = (step: Omit<TraceStep, 'step'>): boolean =>
-      steps.push({ ...step, step: steps.length + 1, label: labelOf(servers, domain, step.label) }) > 0;
-    const registration = registrationOf(settings);
-    const making = { config, features: featuresOf(settings), keepBodies: true, ...(registration && { registration }) };
-    const replay = { ...sessionHeader(making).replay, config };
-    if (domain in cores) {
-      add({ at: config.startedAt ?? 0, label: 'the server starts anew', transitions: [], shown: [] });
-      (restarts[domain] ??= []).push(replay);
-    } else cores[domain] = replay;
-    return recordedWithInputs(inner(core, config, settings), add);
-  };
-  const finish: Recording['finish'] = (history, failure, again) => {
-    const header: TraceHeader = {
-      waystate: 'trace',
-      version: TRACE_VERSION,
-      kind: 'simulation',
-      title: 'A history of the whole server',
-      replay: { servers, history, cores, restarts },
-      ...(again !== undefined && { again }),
-    };
-    const last = steps.at(-1);
-    if (failure === undefined || last === undefined) return { header, steps };
-    const { name, statement, spec = [] } = failure.theorem;
-    return {
-      header: {
-        ...header,
-        title: `A history that breaks: ${name}`,
-        theorem: { name, statement, spec },
-        fault: failure.fault,
-        ...(failure.story && { story: failure.story }),
-      },
-      steps: steps.with(last.step - 1, { ...last, broken: [name] }),
-    };
-  };
-  return { wrapCore, narrator: new Narrator(steps), finish };
-}
-
-/** A recorded core whose steps have their inputs unredacted. */
-function recordedWithInputs(core: Core, listen: StepListener): Core {
-  let input: unknown;
-  const recording = recorded(core, (step) => listen({ ...step, input }), { keepBodies: true });
-  const take = (told: Input | AnyOrder, at: number): readonly Effect[] => {
-    // Before the step, since the core changes the elements that it is given.
-    input = JSON.parse(JSON.stringify(told, asText));
-    return tell(recording, told, at);
-  };
-  return { ...recording, step: take, order: take };
-}
-
-/** Writes elements and errors as text. It reads the field itself, since `value` has passed `toJSON`. */
-function asText(this: Record<string, unknown>, name: string, value: unknown): unknown {
-  const field = this[name];
-  if (field instanceof Element) return serialize(field);
-  return field instanceof Error ? String(field) : value;
 }
