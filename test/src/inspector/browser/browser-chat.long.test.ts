@@ -14,7 +14,7 @@ const usersOf = (page: Page): readonly [Locator, Locator] => [
   page.getByRole('region', { name: 'Juliet' }),
   page.getByRole('region', { name: 'Romeo' }),
 ];
-const press = (user: Locator, name: string): Promise<void> => user.getByRole('button', { name }).click();
+const press = (user: Locator, name: string): Promise<void> => user.getByRole('button', { name, exact: true }).click();
 
 async function say(user: Locator, text: string): Promise<void> {
   await user.getByRole('textbox').fill(text);
@@ -46,7 +46,7 @@ describe.runIf(isInstalled)('the demo in a browser', () => {
   test('two users chat, and a message reaches the one who is unavailable, whose route stays open', async () => {
     const page = await open(link, looks[0][1]);
     const [juliet, romeo] = usersOf(page);
-    for (const user of [juliet, romeo]) await isIn(user, 'session: connected', 'presence: available', 'route: open');
+    for (const user of [juliet, romeo]) await isIn(user, 'session: resumable', 'presence: available', 'route: open');
     await say(juliet, 'Art thou not <b>Romeo</b>?');
     await say(romeo, 'Neither, fair\u0001saint');
     await juliet.locator('.received', { hasText: 'Neither, fair saint' }).waitFor();
@@ -66,7 +66,7 @@ describe.runIf(isInstalled)('the demo in a browser', () => {
     await isIn(romeo, 'session: ended', 'route: closed');
     await say(juliet, 'Good night');
     await press(romeo, 'Log in');
-    await isIn(romeo, 'session: connected', 'route: open');
+    await isIn(romeo, 'session: resumable', 'route: open');
     await romeo.getByText('Good night').waitFor();
     expect(await romeo.locator('.received').allInnerTexts()).toEqual([
       'Art thou not <b>Romeo</b>?',
@@ -91,17 +91,41 @@ describe.runIf(isInstalled)('the demo in a browser', () => {
     await romeo.locator('.received', { hasText: 'Who is there?' }).waitFor();
 
     await press(romeo, 'Become unavailable');
-    await romeo.locator('.received', { hasText: /You have left the room.*arrived while unavailable/ }).waitFor();
+    await romeo.locator('.note', { hasText: /You have left the room.*arrived while unavailable/ }).waitFor();
     await juliet.getByText('Romeo has left the room.').waitFor();
     await isIn(romeo, 'presence: connected', 'route: open');
+    expect(await romeo.locator('.received').allInnerTexts()).toEqual(['Who is there?\nin the room']);
     await check(page, 'chat-room');
 
     await press(romeo, 'Join the room');
     await press(romeo, 'Leave the room');
     await romeo.getByText('You have left the room.').nth(1).waitFor();
     await press(juliet, 'Log out');
-    await juliet.locator('.received', { hasText: /You have left the room.*while logging out/ }).waitFor();
+    await juliet.locator('.note', { hasText: /You have left the room.*while logging out/ }).waitFor();
     await isIn(juliet, 'route: closed');
+  });
+
+  test('a client without presence gets each message once, across a cut connection and a new login', async () => {
+    const page = await open(link, looks[0][1]);
+    const [juliet, romeo] = usersOf(page);
+    for (const name of ['Log out', 'Log in without presence']) await press(romeo, name);
+    await isIn(romeo, 'session: resumable', 'presence: connected', 'route: open');
+    await say(juliet, 'One');
+    await romeo.getByText('arrived without presence').waitFor();
+    await press(romeo, 'Cut the connection');
+    await isIn(romeo, 'session: detached', 'route: detached');
+    await say(juliet, 'Two');
+    await check(page, 'chat-cut', false);
+    await press(romeo, 'Reconnect');
+    await romeo.getByText('The session is resumed.').waitFor();
+    await romeo.getByText('Two').waitFor();
+    for (const name of ['Log out', 'Log in']) await press(romeo, name);
+    await isIn(romeo, 'presence: available');
+    await say(juliet, 'Three');
+    await romeo.getByText('Three').waitFor();
+    const read = await romeo.locator('.received').allInnerTexts();
+    expect(read.map((text) => text.split('\n')[0])).toEqual(['One', 'Two', 'Three']);
+    expect(complaints).toEqual([]);
   });
 
   test('only the page of the link gets the passwords, which are random, and neither printed nor logged', async () => {
