@@ -40,7 +40,8 @@ function firstRun(
   return undefined;
 }
 
-/** A run that breaks a theorem. Failing that, one that breaks another statement, of all machines together or of one.
+/** A run that breaks a theorem. A run that breaks another statement may be due to another fault, so it is given
+ *  only for a mutant, which has just one.
  *  @param machines those that take part in the failing step
  *  @param mutant the name of a wrong machine */
 export function runTo(theorem: string, machines: readonly string[], mutant?: string): Trace | undefined {
@@ -48,8 +49,8 @@ export function runTo(theorem: string, machines: readonly string[], mutant?: str
   const alone = aloneChecks.filter((check) => check.machines.some((each) => machines.includes(each)));
   return (
     firstRun(composed, (statement) => statement === theorem, mutant)
-    ?? firstRun(composed, (statement) => isPartOf(theorem, statement), mutant)
-    ?? firstRun([...composed, ...alone], () => true, mutant)
+    ?? firstRun([...composed, ...alone], (statement) => isPartOf(theorem, statement), mutant)
+    ?? (mutant === undefined ? undefined : firstRun([...composed, ...alone], () => true, mutant))
   );
 }
 

@@ -86,6 +86,19 @@ test('a delay that ends presence silently fails with its transition, and with a 
   ]);
 });
 
+test('a failed proof does not give the run of another fault', async () => {
+  using copy = new EditedCheckout();
+  // The first fault lies beyond the explorer's bounds. The second is within them, and has no part in this theorem.
+  copy.save(
+    'machines/route.ts',
+    ['context.owed > 0', 'context.owed > 0 && context.owed < 50'],
+    [", actions: 'deliverQueue'", ''],
+  );
+  const { code, said } = await copy.run('node properties/prove.ts --theorem T2.c');
+  expect([code, said]).toEqual([1, expect.stringContaining('The explorer knows no run')]);
+  expect(copy.read('traces/proof-T2.c.jsonl')).toContain('The step at which the proof of T2.c fails');
+});
+
 test("a machine that can't be loaded ends the proofs without a stack trace", () => {
   const { status, stderr } = proveWith('machines/route.ts', "target: 'draining'", "target: 'drainin'");
   expect([status, stderr]).toEqual([1, expect.stringMatching(/^Nothing is proved[^]*drainin\b/)]);
