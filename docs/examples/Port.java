@@ -509,7 +509,7 @@ class Article {
   }
 
   boolean close() {
-    inRoom("Closing the stream while the room is slow");
+    inRoom("Closing the stream");
     juliet.does("closes the stream", "stream.ended");
     deliver();
     return verdict("the room's goodbye precedes the end of the stream", juliet.hasRead(GOODBYE, "</stream:stream>"));

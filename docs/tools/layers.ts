@@ -41,6 +41,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/monitors', 'src/judges', 'src/core', 'machines'],
   ['src/inspector', 'src/core', 'src/judges', 'src/cluster/node/admin-queries.ts', 'src/cluster/node/status.ts',
     'src/stores/memory/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts',
+    'src/machine-formats/expression.ts', 'src/machine-formats/source/derived.ts',
     'src/machine-formats/model.ts', 'src/machine-formats/history.ts', 'src/machine-formats/diagram'],
   ['src/console', 'src/inspector/http', 'src/runtime', 'src/core', 'machines', 'src/node-http.ts', 'src/version.ts'],
   // The page is a client of the operations, and takes only their types.

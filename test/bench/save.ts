@@ -23,7 +23,7 @@ const views = [
 function processorTimes(pid = String(process.pid)): (readonly [pid: string, ms: number])[] {
   const read = (file: string): string => readFileSync(`/proc/${pid}/${file}`, 'utf8');
   try {
-    if (/vitest|prove|tsc/.test(read('cmdline'))) return [];
+    if (/vitest|prove|tsc|explore-systems/.test(read('cmdline'))) return [];
     const [user, system] = read('stat').replace(/.*\) /, '').split(' ').slice(11);
     const children = readdirSync(`/proc/${pid}/task`).flatMap((id) => read(`task/${id}/children`).match(/\d+/g) ?? []);
     const own = pid === String(process.pid) ? [] : [[pid, 10 * (Number(user) + Number(system))] as const];
@@ -44,7 +44,7 @@ for (const [view, hash, drawing] of views) {
   await page.goto(new URL(hash, page.url()).href);
   if (view === 'Details') await page.getByRole('button', { name: 'Details', exact: true }).click();
   await page.locator(drawing).first().waitFor();
-  const [times, costs]: [number[], number[]] = [[], []];
+  const [times, costs, verdicts]: [number[], number[], number[]] = [[], [], []];
   while (times.length < Number(values.saves)) {
     await sleep(BETWEEN_SAVES_MS);
     const before = new Map(processorTimes());
@@ -54,8 +54,11 @@ for (const [view, hash, drawing] of views) {
     while (!(await page.evaluate(isDrawn))) await sleep(50);
     times.push(performance.now() - begun);
     costs.push(processorTimes().reduce((sum, [pid, ms]) => sum + ms - (before.get(pid) ?? 0), 0));
+    // No transition leads to the new state, which the exploration of the route finds.
+    await page.getByText('Refuted:').waitFor();
+    verdicts.push(performance.now() - begun - (times.at(-1) ?? 0));
   }
-  rows.push([view, ...[median(times), Math.max(...times), median(costs)].map((ms) => ms.toFixed(0))]);
+  rows.push([view, ...[median(times), Math.max(...times), median(costs), median(verdicts)].map((ms) => ms.toFixed(0))]);
 }
-const head = ['shown', 'ms, median', 'ms, most', 'processor ms, median'];
-process.stdout.write(`${table(head, [...rows, ['mark', '', '< 2000', '']])}\n`);
+const head = ['shown', 'ms, median', 'ms, most', 'processor ms, median', 'then refuted in ms, median'];
+process.stdout.write(`${table(head, [...rows, ['mark', '', '< 2000', '', '< 1000']])}\n`);

@@ -1,5 +1,11 @@
 /** The results of a checkout's checks, for the terminal. @module */
-import type { CheckStatus, ProofStatus, TypeStatus, Unchecked } from '../../inspector/data/checkout.ts';
+import type {
+  CheckStatus,
+  ExplorationStatus,
+  ProofStatus,
+  TypeStatus,
+  Unchecked,
+} from '../../inspector/data/checkout.ts';
 import { faultText } from './load-fault.ts';
 
 export function checkText({ verdicts, fault, histories, seed }: CheckStatus): string {
@@ -10,6 +16,12 @@ export function checkText({ verdicts, fault, histories, seed }: CheckStatus): st
     ...(fault === undefined ? [] : [`The guarantees could not be checked: ${fault}`]),
     `To repeat it: npm run guarantees -- --seed ${seed} --runs ${histories}`,
   ].join('\n');
+}
+
+export function explorationText({ scopes, verdicts: [refuted], fault }: ExplorationStatus): string {
+  if (fault !== undefined) return `The exploration could not end: ${fault}`;
+  if (refuted === undefined) return `Nothing is refuted in ${scopes} explored scopes.`;
+  return `Refuted: ${refuted.statement}. ${refuted.reason ?? ''}\nTo repeat it: npm run explore`;
 }
 
 /** Empty if there is no error. */

@@ -1,36 +1,52 @@
-/** The checks of one version of the sources, in the background: the two guarantees as `npm run guarantees` runs them,
- *  and beside them the types and then the proofs. @module */
+/** The checks of one version of the sources, in the background and the cheapest first: each machine alone, and then in
+ *  two lanes the types and the guarantees, and the joined machines and the account. The lane that ends first takes the
+ *  proofs. @module */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeTrace } from '../../core/traces/trace.ts';
-import type { CheckoutStatus, Unchecked, Verdict } from '../../inspector/data/checkout.ts';
+import type { CheckoutStatus, ExplorationStatus, Unchecked, Verdict } from '../../inspector/data/checkout.ts';
 import type { Reported } from './check-reporter.ts';
-import { checkText, proofsText, typesText } from './check-text.ts';
+import { checkText, explorationText, proofsText, typesText } from './check-text.ts';
+import type { Explored } from './exploration.ts';
 import { Job } from './job.ts';
-import { checkProofs, checkTypes } from './static-checks.ts';
+import { checkProofs, checkTypes, exploreSystems } from './static-checks.ts';
 
 /** The seed is fixed, so that only an edit changes a verdict. Thirty histories have obligations of every kind. */
 const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '30' } = process.env;
 const GUARANTEES = 2;
 
+/** The commands of the checks that take too long for each save. */
+export const omitted = { properties: 'npm run check', largerScopes: 'npm run explore' };
+
 export class Check {
-  /** The counterexamples, by the number of their guarantee or the name of their theorem. */
+  /** The counterexamples, by the number of their guarantee, the name of their theorem, or as `explored`. */
   readonly traces = new Map<string, string>();
   readonly #verdicts: Verdict[] = [];
   readonly #signal: AbortSignal;
   readonly #print: (text: string) => void;
+  readonly #machinesAlone: Promise<void>;
+  #exploration: ExplorationStatus = { isRunning: true, scopes: 0, verdicts: [] };
   #results: Pick<CheckoutStatus, 'types' | 'proofs'> = {};
   #fault: string | undefined;
   #isRunning = true;
 
-  /** Starts the checks.
-   *  @param signal ends them
-   *  @param print takes the result of each */
-  constructor(signal: AbortSignal, print: (text: string) => void) {
+  /** @param signal ends the checks
+   *  @param print takes the result of each
+   *  @param alone the exploration of each machine alone, which is under way */
+  constructor(signal: AbortSignal, print: (text: string) => void, alone: Promise<Explored>) {
     this.#signal = signal;
     this.#print = (text) => void (signal.aborted || text === '' || print(text));
-    void this.#checkGuarantees();
-    void this.#checkStatically();
+    this.#machinesAlone = alone
+      .catch(({ message }: Error) => ({ fault: message }))
+      .then((result) => this.#noteExplored(result, false));
+  }
+
+  async runLongerChecks(): Promise<void> {
+    await this.#machinesAlone;
+    await Promise.race([this.#checkTypes().then(() => this.#checkGuarantees()), this.#exploreSystems()]);
+    const proofs = await this.#inJob((job) => checkProofs(job, this.traces));
+    this.#results = { ...this.#results, proofs };
+    this.#print(proofsText(proofs));
   }
 
   get status() {
@@ -41,7 +57,7 @@ export class Check {
       verdicts: this.#verdicts,
       ...(this.#fault !== undefined && { fault: this.#fault }),
     };
-    return { check, ...this.#results };
+    return { exploration: this.#exploration, check, ...this.#results, omitted: Object.values(omitted) };
   }
 
   async #inJob<T>(work: (job: Job) => Promise<T>): Promise<T | Unchecked> {
@@ -53,13 +69,28 @@ export class Check {
     }
   }
 
-  async #checkStatically(): Promise<void> {
+  async #exploreSystems(): Promise<void> {
+    if (this.#exploration.isRunning) this.#noteExplored(await this.#inJob(exploreSystems), true);
+  }
+
+  #noteExplored(result: Explored | Unchecked, isLast: boolean): void {
+    if ('fault' in result) this.#exploration = { ...this.#exploration, ...result, isRunning: false };
+    else {
+      const { refutation } = result;
+      if (refutation) this.traces.set('explored', refutation.trace);
+      this.#exploration = {
+        isRunning: !isLast && refutation === undefined,
+        scopes: this.#exploration.scopes + result.scopes,
+        verdicts: refutation ? [{ ...refutation, isHolding: false, trace: 'guarantee:explored' }] : [],
+      };
+    }
+    if (!this.#exploration.isRunning) this.#print(explorationText(this.#exploration));
+  }
+
+  async #checkTypes(): Promise<void> {
     const types = await this.#inJob(checkTypes);
-    this.#results = { types };
+    this.#results = { ...this.#results, types };
     this.#print(typesText(types));
-    const proofs = await this.#inJob((job) => checkProofs(job, this.traces));
-    this.#results = { types, proofs };
-    this.#print(proofsText(proofs));
   }
 
   async #checkGuarantees(): Promise<void> {

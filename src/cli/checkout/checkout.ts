@@ -14,7 +14,7 @@ import { faultOf, faultText } from './load-fault.ts';
 import { LoadError, Revision } from './revision.ts';
 import type { Loaded, Question } from './revision-thread.ts';
 
-/** The checks wait so long, to leave the processor to the page that draws the change. */
+/** The longer checks wait so long, to leave the processor to the page that draws the change. */
 const CHECK_AFTER_MS = 1_000;
 
 export class Checkout implements WatchedSources {
@@ -87,6 +87,7 @@ export class Checkout implements WatchedSources {
       before?.revision.stop();
       this.#shown = { revision, sources: this.#sourcesOf(loaded, code) };
       this.#revisions += 1;
+      this.#check = new Check(signal, this.#print, revision.explore());
       await bundled;
       if (signal.aborted) return;
     } catch (error) {
@@ -102,7 +103,7 @@ export class Checkout implements WatchedSources {
   #afterLoad(): void {
     this.#spare = new Revision();
     if (this.#fault !== undefined) return;
-    this.#check = new Check(this.#saved.signal, this.#print);
+    void this.#check?.runLongerChecks();
     // The thread can read its modules only until the next save, which may break them.
     this.#text({ for: 'example', name: '' }).catch(() => {});
   }

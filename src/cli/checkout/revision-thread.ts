@@ -1,6 +1,7 @@
 /** The thread that loads the machines as they are saved now, and then answers for them. Each save gets a new one,
  *  because Node can't forget a module. Not here: who asks (revision.ts). @module */
-import { enableCompileCache } from 'node:module';
+import { statSync } from 'node:fs';
+import { createRequire, enableCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parentPort } from 'node:worker_threads';
@@ -20,7 +21,8 @@ export interface Loaded {
 
 /** What takes longer is made when it is asked for. */
 export type Question =
-  { readonly for: 'machines' | 'shared page' } | { readonly for: 'matrix' | 'example'; readonly name: string };
+  | { readonly for: 'machines' | 'exploration' | 'shared page' }
+  | { readonly for: 'matrix' | 'example'; readonly name: string };
 
 export type Reply = { readonly id: number } & ({ readonly value: unknown } | { readonly fault: LoadFault });
 
@@ -37,7 +39,17 @@ async function load(): Promise<Loaded> {
   (await import('../../machine-formats/source/derived.ts')).checkMachines();
   const { models } = await import('../../inspector/data/drawn.ts');
   const { pageFiles } = await import('../../inspector/http/files.ts');
-  return { files: pageFiles({ live: 'none', isWatched: true }), models };
+  const { SOURCE_INDEX, sourceIndex } = await import('../../inspector/http/source-index.ts');
+  const index = { type: 'application/json', body: Buffer.from(await sourceIndex(root)) };
+  const files = new Map(pageFiles({ live: 'none', isWatched: true })).set(SOURCE_INDEX, index);
+  return { files, models };
+}
+
+async function exploration(): Promise<unknown> {
+  const { catalogue, machineFile } = await import('../../../machines/catalogue.ts');
+  const savedAt = (name: string): number => statSync(join(root, machineFile(name))).mtimeMs;
+  const [edited] = catalogue.map(({ name }) => name).sort((a, b) => savedAt(b) - savedAt(a));
+  return (await import('./exploration.ts')).exploreStage('machines', edited);
 }
 
 async function matrix(machine: string): Promise<string | undefined> {
@@ -53,6 +65,7 @@ async function example(name: string): Promise<string | undefined> {
 }
 
 async function answerTo(question: Question): Promise<unknown> {
+  if (question.for === 'exploration') return exploration();
   if (question.for === 'matrix') return matrix(question.name);
   if (question.for === 'example') return example(question.name);
   return question.for === 'machines' ? load() : (await import('../../inspector/http/bundle.ts')).bundleWithout();
@@ -69,4 +82,5 @@ parentPort?.on('message', ({ id, ...question }: Question & { readonly id: number
 
 // The thread starts before the save that it is for, so it loads what no save changes.
 await import('xstate');
+createRequire(import.meta.url)('fast-check');
 parseSource('empty.ts', '');

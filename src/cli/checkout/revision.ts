@@ -1,6 +1,7 @@
 /** One version of the machines, in a thread of its own (revision-thread.ts). @module */
 import { Worker } from 'node:worker_threads';
 import type { LoadFault } from '../../inspector/data/checkout.ts';
+import type { Explored } from './exploration.ts';
 import { faultText } from './load-fault.ts';
 import type { Loaded, Question, Reply } from './revision-thread.ts';
 
@@ -37,6 +38,12 @@ export class Revision {
   /** @throws (rejects) LoadError */
   load(): Promise<Loaded> {
     return this.#ask({ for: 'machines' }) as Promise<Loaded>;
+  }
+
+  /** Explores each machine alone.
+   *  @throws (rejects) LoadError */
+  explore(): Promise<Explored> {
+    return this.#ask({ for: 'exploration' }) as Promise<Explored>;
   }
 
   /** @returns undefined for a name that is none

@@ -1,8 +1,9 @@
-/** The checks of a checkout that run no server: the types of `machines/`, and the proofs. @module */
+/** The checks of a checkout that run no server: the types of `machines/`, the exploration, and the proofs. @module */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LoadFault, ProofStatus, TypeStatus } from '../../inspector/data/checkout.ts';
+import type { LoadFault, ProofStatus, TypeStatus, Unchecked } from '../../inspector/data/checkout.ts';
 import { root } from '../../server/processes/built.ts';
+import type { Explored } from './exploration.ts';
 import type { Job } from './job.ts';
 
 /** A row of `npm run prove -- --json`. */
@@ -29,6 +30,14 @@ export async function checkTypes(job: Job): Promise<TypeStatus> {
   );
   if (code !== 0 && errors.length === 0) throw new Error(`tsc has ended with code ${code}. Try npm run types.`);
   return { errors };
+}
+
+/** Explores the joined machines and the account. */
+export async function exploreSystems(job: Job): Promise<Explored | Unchecked> {
+  let result: Explored | Unchecked | undefined;
+  const onMessage = (message: unknown): void => void (result = message as typeof result);
+  const { code } = await job.run('src/cli/checkout/explore-systems.ts', [], { onMessage });
+  return result ?? { fault: `It has ended with code ${code}. Try npm run explore.` };
 }
 
 /** @param traces gets the trace of each failed proof, by the name of its theorem

@@ -30,6 +30,16 @@ export interface CheckStatus {
   readonly fault?: string;
 }
 
+/** The exploration of the machines and of the account, which ends at its first refutation. */
+export interface ExplorationStatus {
+  readonly isRunning: boolean;
+  /** How many have been explored to their end. */
+  readonly scopes: number;
+  /** The refutation, if there is one. */
+  readonly verdicts: readonly Verdict[];
+  readonly fault?: string;
+}
+
 /** What the compiler says of `machines/`. */
 export interface TypeStatus {
   readonly errors: readonly LoadFault[];
@@ -51,8 +61,25 @@ export interface CheckoutStatus {
   readonly revision: number;
   /** Of the sources as they are saved now; each is absent while these load. */
   readonly fault?: LoadFault;
+  readonly exploration?: ExplorationStatus;
   readonly check?: CheckStatus;
+  /** The commands of the checks that a save doesn't start. */
+  readonly omitted?: readonly string[];
   /** Each is absent until its check has ended. */
   readonly types?: TypeStatus | Unchecked;
   readonly proofs?: ProofStatus | Unchecked;
+}
+
+/** The answer at `/source-index.json`. */
+export interface SourceIndex {
+  /** The checkout, as the path of a URL. */
+  readonly folder?: string;
+  readonly machines: Readonly<Record<string, MachineSource>>;
+}
+
+interface MachineSource {
+  /** The first and the last, by the id of a state or a transition, and by `guard NAME`. */
+  readonly lines: Readonly<Record<string, readonly [number, number]>>;
+  /** The expression of each guard, as the proofs have it. */
+  readonly guards: Readonly<Record<string, string>>;
 }

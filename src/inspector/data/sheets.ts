@@ -4,6 +4,8 @@ import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xst
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { wires } from '../../../machines/wires.ts';
+import { placesOf } from '../../machine-formats/diagram/places.ts';
+import type { Cell } from '../../machine-formats/diagram/places.ts';
 import { definedIn, embeddingOf, escapeKey, guardOf, pathOf, transitionId } from '../../machine-formats/model.ts';
 import { takenOf as takenIn } from '../page/shared/taken.js';
 import { wiresFrom } from './wiring.ts';
@@ -18,6 +20,8 @@ export interface StateSheet {
   readonly isInitial: boolean;
   /** Its tags, and those of the states around it. */
   readonly tags?: readonly string[];
+  /** Its place among its siblings, in one of Waystate's machines. */
+  readonly cell?: Cell | undefined;
   /** Classes that a drawing gives a state of a user's machine, such as `region` or `unreachable`. */
   readonly marks?: readonly string[];
   /** `FILE:LINE`, of a user's machine. */
@@ -80,7 +84,9 @@ export const sheets: ReadonlyMap<string, MachineSheet> = new Map(catalogue.map((
 function sheetOf({ name, about, spec, step }: CatalogueEntry): MachineSheet {
   const { machine } = step;
   const transitions = below(machine.root as AnyStateNode).flatMap(definedIn).map(transitionOf);
-  return { name, about, spec, states: statesOf(machine), transitions, wires: wiresOf(name) };
+  const cells = placesOf(name, statesOf(machine));
+  const states = statesOf(machine).map((state) => ({ ...state, cell: cells.get(state.path) }));
+  return { name, about, spec, states, transitions, wires: wiresOf(name) };
 }
 
 /** The states of any machine. */

@@ -6,6 +6,7 @@ import { decodeTrace } from '../../core/traces/trace.ts';
 import { playCode } from './code.ts';
 import { pageFiles } from './files.ts';
 import type { PageFile } from './files.ts';
+import { SOURCE_INDEX, sourceIndex } from './source-index.ts';
 import { citationsOf, fileOf } from '../page/shared/citation.js';
 import { sheets } from '../data/sheets.ts';
 import { exampleNames, exampleTrace } from '../views/traces.ts';
@@ -31,7 +32,7 @@ export const bundleWithout = (): string => fileWith('TRACE', new Set(sheets.keys
 /** The page for the site of the documentation: with the examples, and the code that Guarantees and Play run. */
 export async function bundleForSite(): Promise<string> {
   const files = new Map([...pageFiles({ live: 'none' }), ...(await playCode())]);
-  const answers: Record<string, string> = {};
+  const answers: Record<string, string> = { [SOURCE_INDEX]: await sourceIndex() };
   for (const [path, { body }] of files) if (/\.(json|svg|ts|md)$/.test(path)) answers[path] = body.toString();
   for (const name of await exampleNames()) answers[`/traces/example%3A${name}`] = (await exampleTrace(name)) ?? '';
   return oneFile('site', files, answers);

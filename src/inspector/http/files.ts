@@ -36,10 +36,10 @@ interface PageKind {
 
 /** What a machine's files have and the page does not need: it takes the style of all drawings from machines.css, and
  *  shows the drawing, so the same diagram in Mermaid would only repeat it as source text. The tables of states and
- *  transitions stand below the machine's diagram, and its summary above it. */
+ *  transitions stand below the machine's diagram, and its summary above it. The page makes its own links. */
 const unusedParts: Readonly<Record<string, RegExp>> = {
-  '.svg': /<style>[^<]*<\/style>/,
-  '.md': /^<!--.*\n\n.*|^\[Notation\][^`]*```mermaid[^`]*```|^## States\n[^]*?(?=^## )|^## Transitions\n[^]*/gm,
+  '.svg': /<style>[^<]*<\/style>| aria-describedby="[^"]*"|<desc[^<]*<\/desc>/g,
+  '.md': /^<!--[^]*?```mermaid[^`]*```|^## States\n[^]*?(?=^## )|^## Transitions\n[^]*/gm,
 };
 
 /** A doc comment on lines of its own. The page's scripts keep their types in these, which no browser needs. */
@@ -50,6 +50,10 @@ function compacted(script: string): string {
   const code = script.replace(docComment, '');
   return code.split('\n').some((line) => line.split('`').length % 2 === 0) ? code : code.replace(/^ *\/\/.*\n|^ +/gm, '');
 }
+
+/** A style sheet without its comments and the spaces around its punctuation. */
+const compactedStyle = (sheet: string): string =>
+  sheet.replace(/\/\*[^]*?\*\//g, '').replace(/("[^"]*")|\s*([{};])\s*|([:,]) /g, '$1$2$3');
 
 const outdated = `The machine has changed since this page was written, and only its diagram follows. To renew the
 tables, run \`npm run generate\`.\n\n`;
@@ -71,6 +75,7 @@ export function pageFiles({ live, hasOwn = false, isWatched = false }: PageKind)
   for (const [path, file] of files) {
     const unused = path.startsWith('/machines/') ? unusedParts[extname(path)] : undefined;
     if (extname(path) === '.js') files.set(path, { ...file, body: Buffer.from(compacted(file.body.toString())) });
+    if (extname(path) === '.css') files.set(path, { ...file, body: Buffer.from(compactedStyle(file.body.toString())) });
     if (unused !== undefined) files.set(path, { ...file, body: Buffer.from(file.body.toString().replace(unused, '')) });
   }
   const first = files.get('/');

@@ -13,6 +13,7 @@ import { playCode } from './code.ts';
 import { pageFiles } from './files.ts';
 import type { LiveKind, PageFile } from './files.ts';
 import { OwnMachines } from './own-machines.ts';
+import { SOURCE_INDEX, sourceIndex } from './source-index.ts';
 import type { MachineSource } from '../own/listing.ts';
 import { peopleLike, seenBy, watchersOf } from '../views/people.ts';
 import type { Recorder } from '../record/recorder.ts';
@@ -111,6 +112,7 @@ export class Site {
 
   #findIn(sources: Sources, path: string, params: URLSearchParams): Found | Promise<Found> {
     if (path.startsWith('/code/')) return this.#code(sources, path.replace(/^\/code\/\d+\//, '/code/'));
+    if (path === SOURCE_INDEX && this.#watched === undefined) return foundLater(sourceIndex(), json);
     if (path === '/diagram.svg') return this.#drawing(sources, params.get('machine') ?? '', params);
     // A page reads it and puts a trace in; as a page of this address it would have another's rights.
     if (path === '/shared.html') return foundLater(sources.sharedPage(), 'text/plain; charset=utf-8');

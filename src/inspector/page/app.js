@@ -44,7 +44,8 @@ const tell = (text, tone = '') => {
 async function show() {
   const [, wanted = '', ...rest] = location.hash.split('/');
   const next = Object.hasOwn(views, wanted) ? wanted : firstView;
-  const part = decodeURIComponent(rest.join('/'));
+  // Play reads its run itself (play-address.js).
+  const part = decodeURIComponent(rest.join('/').replace(/\?run=.*/, ''));
   if (next === name && shown.follow !== undefined) return shown.follow(part);
   turn += 1;
   const mine = turn;

@@ -35,3 +35,10 @@ export const quickOptions = {
 
 /** For graphs on which the others make ELK throw. */
 export const plainOptions = { ...quickOptions, 'elk.layered.cycleBreaking.strategy': 'GREEDY' };
+
+/** What makes ELK find another order within the layers for each seed. */
+export const seededOptions = (seed: number) => ({
+  'elk.randomSeed': String(seed),
+  'elk.layered.considerModelOrder.strategy': 'NONE',
+  'elk.layered.thoroughness': '3',
+});

@@ -3,11 +3,13 @@
  *  state as it is stands in a list inside the state. @module */
 import Elk from 'elkjs/lib/elk.bundled.js';
 import type { ElkExtendedEdge, ElkNode, ElkPoint } from 'elkjs/lib/elk-api.js';
-import { options, plainOptions, quickOptions } from './elk-options.ts';
+import { options, plainOptions, quickOptions, seededOptions } from './elk-options.ts';
 import { blockOf, faces } from './label.ts';
 import type { Block } from './label.ts';
 import type { MachineModel, MachineState, MachineTransition } from '../model.ts';
 import { withoutLongEdges } from './long-edges.ts';
+import { mirror, orderOf } from './order.ts';
+import type { Order } from './order.ts';
 import { shortened, widthOf, wrap, standardsIn } from './text.ts';
 
 /** A rectangle on the sheet, in pixels. */
@@ -72,6 +74,7 @@ export const MARGIN = 7;
 
 /** From this many states and edges on, the thorough algorithms take more than a few seconds. */
 const LARGE = 120;
+const SEEDS = 6;
 
 /** Computes the places; the same machine always has the same. */
 export async function layoutOf(whole: MachineModel): Promise<Layout> {
@@ -79,12 +82,13 @@ export async function layoutOf(whole: MachineModel): Promise<Layout> {
   const stays = Map.groupBy(model.transitions.filter(isStay), ({ source }) => source);
   const plates = new Map(model.states.map((state) => [state.id, plateOf(state, stays.get(state.id) ?? [])]));
   const most = model.states.length < MANY_STATES ? MOST_ON_EDGE.few : MOST_ON_EDGE.many;
-  const groups = groupsOf(model, most);
+  const order = model.isInOrderOfEntry ? { states: model.states, spacers: [], leftOf: [] } : orderOf(model);
+  const groups = groupsOf({ ...model, states: order.states }, most);
   const choices = [...(model.states.length + groups.length < LARGE ? [options] : []), quickOptions, plainOptions];
   // A state whose text an edge crosses gets a column for the text, beside its inner states.
   const beside = new Set<string>();
   for (;;) {
-    const layout = await placed({ model, plates, groups, beside }, choices);
+    const layout = await placed({ model, order, plates, groups, beside }, choices);
     const ways = [...layout.edges, ...layout.starts].map(({ points }) => points);
     const crossed = layout.states
       .filter(({ state, hasChildren }) => hasChildren && !beside.has(state.id))
@@ -97,6 +101,7 @@ export async function layoutOf(whole: MachineModel): Promise<Layout> {
 /** What is to be placed. */
 interface Parts {
   readonly model: MachineModel;
+  readonly order: Order;
   readonly plates: ReadonlyMap<string, Plate>;
   readonly groups: readonly Group[];
   /** The states whose text stands beside their inner states, not above them. */
@@ -107,7 +112,7 @@ type Options = Readonly<Record<string, string>>;
 
 /** Runs ELK. Some of its optional steps throw on some nested graphs: then the next options are tried. */
 async function laidOut(parts: Parts, [layoutOptions = {}, ...others]: readonly Options[]): Promise<ElkNode> {
-  const { model, groups } = parts;
+  const { model, order, groups } = parts;
   const inline = { 'elk.edgeLabels.inline': 'true', 'elk.edgeLabels.placement': 'CENTER' };
   const edges = [
     ...model.states.filter(({ isInitial }) => isInitial)
@@ -117,8 +122,9 @@ async function laidOut(parts: Parts, [layoutOptions = {}, ...others]: readonly O
       sources: [nodeOf(isReversed ? target : source)], targets: [nodeOf(isReversed ? source : target)],
       labels: [{ text: 'label', width: width + 2 * MARGIN, height: height + 2 * MARGIN, layoutOptions: inline }],
     })),
+    ...order.spacers.map(([a, b], index) => ({ id: `spacer:${index}`, sources: [nodeOf(a)], targets: [nodeOf(b)] })),
   ];
-  const levels = Map.groupBy(model.states, ({ parent }) => parent);
+  const levels = Map.groupBy(order.states, ({ parent }) => parent);
   const graph: ElkNode = { id: 'machine', layoutOptions, edges, children: levelOf(levels, undefined, parts) };
   try {
     return await new Elk.default().layout(graph);
@@ -128,12 +134,35 @@ async function laidOut(parts: Parts, [layoutOptions = {}, ...others]: readonly O
   }
 }
 
+/** How many pairs of states have changed sides. */
+function swapsIn(root: ElkNode, { leftOf }: Order): number {
+  const boxes = new Map(everyNode(root).map((node) => [node.id, boxOf(node)]));
+  const pairs = leftOf.map(([left, right]) => [known(boxes, nodeOf(left)), known(boxes, nodeOf(right))] as const);
+  return pairs.filter(([left, right]) => left.x + left.width / 2 > right.x + right.width / 2).length;
+}
+
+/** ELK can't be given columns, so this takes the layout or mirror image that keeps them best, of a few seeds. */
+async function inColumns(parts: Parts, choices: readonly Options[]): Promise<ElkNode> {
+  let best = { root: { id: '' } as ElkNode, swaps: Infinity };
+  for (let seed = 1; seed <= SEEDS && best.swaps > 0; seed += 1) {
+    const varied = seed > 1 && seededOptions(seed);
+    const roots = [await laidOut(parts, choices.map((each) => ({ ...each, ...varied })))];
+    // The column for a state's text is on its left.
+    if (parts.beside.size === 0) mirror((roots[1] = structuredClone(roots[0] as ElkNode)));
+    for (const root of roots) {
+      const swaps = swapsIn(root, parts.order);
+      if (swaps < best.swaps) best = { root, swaps };
+    }
+  }
+  return best.root;
+}
+
 async function placed(parts: Parts, choices: readonly Options[]): Promise<Layout> {
   const { model, plates, groups } = parts;
-  const root = await laidOut(parts, choices);
+  const root = await inColumns(parts, choices);
   const nodes = new Map(everyNode(root).map((node) => [node.id, node]));
   const edges = new Map([root, ...nodes.values()].flatMap((node) => node.edges ?? []).map((edge) => [edge.id, edge]));
-  const ways = [...edges.values()].map(pointsOf);
+  const ways = [...edges.values()].filter(({ id }) => !id.startsWith('spacer:')).map(pointsOf);
   return {
     model,
     width: Math.ceil(root.width ?? 0),
@@ -227,14 +256,14 @@ interface Group {
   readonly isReversed: boolean;
 }
 
-function groupsOf({ states, transitions, isInOrderOfEntry = false }: MachineModel, most: number): readonly Group[] {
+function groupsOf({ states, transitions }: MachineModel, most: number): readonly Group[] {
   const order = new Map(states.map(({ id }, index) => [id, index]));
   const arrows = transitions.flatMap((transition) => targetsOf(transition).map((to) => ({ transition, to })));
   const groups = Map.groupBy(arrows, ({ transition, to }) => JSON.stringify([transition.source, to]));
   return [...groups.values()].map((group) => {
     const [source = '', target = ''] = [group[0]?.transition.source, group[0]?.to];
     // ELK follows the order of the states only on the outermost level; without cycles it does so on all.
-    const isReversed = isInOrderOfEntry && known(order, source) > known(order, target);
+    const isReversed = known(order, source) > known(order, target);
     return { source, target, isReversed, block: blockOf(group.map(({ transition }) => transition), most) };
   });
 }

@@ -7,13 +7,16 @@ import { catalogue, machineFile } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import type { MachineExpressions } from '../expression.ts';
 import { differencesOf } from './agreement.ts';
+import { readLines } from './lines.ts';
+import type { SourceLines } from './lines.ts';
 import { placeIn, readExpressions } from './machine.ts';
 import { parseSource } from './parse.ts';
 import { refuse } from './refusal.ts';
 import { violationsOf } from './supported.ts';
 import type { Violation } from './supported.ts';
 
-type ByMachine = Readonly<Record<string, MachineExpressions>>;
+type Derived = MachineExpressions & { readonly lines: SourceLines };
+type ByMachine = Readonly<Record<string, Derived>>;
 
 const root = join(import.meta.dirname, '../../..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -39,10 +42,10 @@ interface Cached {
   /** The machine's file and those from which it has taken something, and the digest of their texts. */
   readonly files: readonly string[];
   readonly digest: string;
-  readonly expressions: MachineExpressions;
+  readonly expressions: Derived;
 }
 
-function cachedAt(path: string): MachineExpressions | undefined {
+function cachedAt(path: string): Derived | undefined {
   try {
     const { files, digest, expressions } = JSON.parse(readFileSync(path, 'utf8')) as Cached;
     return digestOf(files.map(read)) === digest ? expressions : undefined;
@@ -53,7 +56,7 @@ function cachedAt(path: string): MachineExpressions | undefined {
 }
 
 /** Parsing and comparing would delay each start of a server, so their result is kept until its sources change. */
-function checkMachine(entry: CatalogueEntry, translator: string): MachineExpressions {
+function checkMachine(entry: CatalogueEntry, translator: string): Derived {
   const file = machineFile(entry.name);
   const refuseAny = ([first]: Iterable<Violation>) => first && refuse(placeIn(file, read, first[0]), first[1]);
   const path = join(root, 'node_modules/.cache/waystate/expressions', `${digestOf([translator, read(file)])}.json`);
@@ -64,12 +67,13 @@ function checkMachine(entry: CatalogueEntry, translator: string): MachineExpress
   refuseAny(violationsOf(entry, expressions));
   if (known !== undefined) return known;
   refuseAny(differencesOf(entry, expressions, parseSource(file, read(file))));
-  const cached: Cached = { files: [...texts.keys()], digest: digestOf([...texts.values()]), expressions };
+  const derived = { ...expressions, lines: readLines(file, noting, entry.step.machine) };
+  const cached: Cached = { files: [...texts.keys()], digest: digestOf([...texts.values()]), expressions: derived };
   try {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, JSON.stringify(cached));
   } catch {
     // A checkout that can't be written works without the cache.
   }
-  return expressions;
+  return derived;
 }

@@ -25,7 +25,7 @@ function mistakeIn(state: Value, [name, ...rest]: readonly string[]): string | u
   const children = membersIn(partOf(state, 'states'));
   const child = children.get(name);
   if (child !== undefined) return mistakeIn(child.value(), rest);
-  return `There is no state '${name}' here. The states at this level are: ${[...children.keys()].join(', ') || 'none'}.`;
+  return `There is no state '${name}' here. This level has: ${[...children.keys()].join(', ') || 'none'}.`;
 }
 
 function* mistakesIn(state: Value, parent: Value, root: Value): Generator<UnsupportedMachineError> {

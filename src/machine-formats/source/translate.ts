@@ -7,7 +7,7 @@ import type { Expression } from '../expression.ts';
 import { refuse } from './refusal.ts';
 import { isFunction, isMember, unwrapped } from './syntax-tree.ts';
 import { choice, chosenMember, expressionOf, memberOf, membersOf, orElse, scalar, variableOf } from './values.ts';
-import type { Lazy, Member, Value } from './values.ts';
+import type { Lazy, Member, Span, Value } from './values.ts';
 
 export interface Scope {
   readonly file: string;
@@ -18,6 +18,12 @@ export interface Scope {
 const operators = ['===', '!==', '<', '>', '<=', '>=', '+', '-'];
 
 export const placeOf = (node: t.Node, { file }: Scope): string => `${file}:${node.loc?.start.line ?? 1}`;
+
+const spanOf = ({ loc }: t.Node, { file }: Scope): Span => ({
+  file,
+  first: loc?.start.line ?? 1,
+  last: loc?.end.line ?? 1,
+});
 
 export function unsupported(node: t.Node, scope: Scope, remedy: string): never {
   const [code] = scope.text.slice(node.start ?? 0, node.end ?? 0).split(/\r?\n/);
@@ -108,10 +114,10 @@ const itemsOf = (nodes: readonly (t.Node | null)[], scope: Scope): Value[] =>
     return spread.kind === 'array' ? spread.items : unsupported(node, scope, 'Spread only a constant array.');
   });
 
-function objectLiteral({ properties, loc }: t.ObjectExpression, scope: Scope): Value {
+function objectLiteral(node: t.ObjectExpression, scope: Scope): Value {
   const members = new Map<string, Member>();
-  for (const property of properties) {
-    const place = placeOf(property, scope);
+  for (const property of node.properties) {
+    const [place, span] = [placeOf(property, scope), spanOf(property, scope)];
     if (property.type === 'SpreadElement') {
       for (const [key, member] of membersOf(translate(property.argument, scope), place)) {
         const former = member.isPresent === true ? undefined : members.get(key);
@@ -119,14 +125,10 @@ function objectLiteral({ properties, loc }: t.ObjectExpression, scope: Scope): V
       }
     } else {
       const value = (): Value => translate(property.type === 'ObjectMethod' ? property : property.value, scope);
-      members.set(keyOf(property.key, property.computed, scope), { place, isPresent: true, value });
+      members.set(keyOf(property.key, property.computed, scope), { place, span, isPresent: true, value });
     }
   }
-  return {
-    kind: 'object',
-    members,
-    ...(loc && { span: { file: scope.file, first: loc.start.line, last: loc.end.line } }),
-  };
+  return { kind: 'object', members, span: spanOf(node, scope) };
 }
 
 /** Gives the names of a pattern their parts of a value. */

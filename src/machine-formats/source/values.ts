@@ -8,12 +8,13 @@ export type Lazy = () => Value;
 
 export interface Member {
   readonly place: string;
+  readonly span?: Span;
   /** Anything but `true` after a spread with a condition. */
   readonly isPresent: Expression;
   readonly value: Lazy;
 }
 
-/** The lines of an object literal, from 1. */
+/** The lines of an object literal or of a member, from 1. */
 export interface Span {
   readonly file: string;
   readonly first: number;

@@ -7,6 +7,9 @@ import type { Box, Layout } from '../../../src/machine-formats/diagram/layout.ts
 import { modelOf } from '../../../src/machine-formats/model.ts';
 import { drawings, staleDrawings } from '../../../docs/tools/diagrams.ts';
 import { catalogue } from '../../../machines/catalogue.ts';
+import { lifecycles } from '../../../src/inspector/data/groups.ts';
+import { sheets } from '../../../src/inspector/data/sheets.ts';
+import { misplacedIn } from '../../src/inspector/page/misplaced.ts';
 
 let files: ReadonlyMap<string, string>;
 const layouts = new Map<string, Layout>();
@@ -49,6 +52,12 @@ describe.each(catalogue)('docs: the drawing of $name', (entry) => {
     const things = [...texts, ...edges.map(({ source, target, label }) => ({ name: `${source} → ${target}`, ...label })), ...starts.map(({ target, dot }) => ({ name: `start of ${target}`, ...dot }))];
     expect(pairs(things).filter(([a, b]) => overlap(a, b)).map(([a, b]) => `${a.name} over ${b.name}`)).toEqual([]);
     expect(things.filter(({ x, y, ...size }) => x < 0 || y < 0 || x + size.width > width || y + size.height > height)).toEqual([]);
+  });
+
+  test('keeps the rows of the overview, and for a lifecycle its columns too', () => {
+    const boxes = new Map(known(layouts, entry.name).states.map((each) => [each.state.id, each]));
+    const { rows, columns } = misplacedIn(known(sheets, entry.name), boxes);
+    expect([...rows, ...(lifecycles.includes(entry.name) ? columns : [])]).toEqual([]);
   });
 
   test('draws no edge through the text of a state, or through the label of another edge', () => {

@@ -25,7 +25,7 @@ const cases = [
     title: 'A message without presence',
     stanza: 'Romeo: Are you there?',
     fate: 'Held',
-    broken: `3 ${DELIVERY}`,
+    broken: [3, DELIVERY],
     waystate: thrice('connected connected open'),
     openfire: thrice('connected connected closed'),
   },
@@ -33,7 +33,7 @@ const cases = [
     title: 'Leaving a remote room',
     stanza: GOODBYE,
     fate: 'Lost',
-    broken: `3 ${TOLD}`,
+    broken: [3, TOLD],
     waystate: thrice('connected connected open'),
     openfire: thrice('connected connected closed'),
   },
@@ -41,15 +41,15 @@ const cases = [
     title: 'Going invisible',
     stanza: GOODBYE,
     fate: 'Lost',
-    broken: `3 ${TOLD}`,
+    broken: [3, TOLD],
     waystate: [...thrice('connected connected open'), 'connected connected open', ONLINE],
     openfire: [...thrice('connected connected closed'), 'connected connected closed', ONLINE],
   },
   {
-    title: 'Closing the stream while the room is slow',
+    title: 'Closing the stream',
     stanza: GOODBYE,
     fate: 'Lost',
-    broken: `1 ${TOLD}`,
+    broken: [1, TOLD],
     waystate: ['ended ended draining', 'ended ended draining', 'ended ended closed'],
     openfire: thrice('ended ended closed'),
   },
@@ -91,6 +91,8 @@ describe.runIf(isInstalled)(
     test('it opens on the bug and its cure, with every state in sight', async () => {
       const page = await opened('', { viewport: { width: 1440, height: 900 } });
       expect(await inSight(page.locator('strong'))).toEqual([`Juliet reads “${GOODBYE}”.`, `“${GOODBYE}” is lost.`]);
+      await picture(page, 'guarantees');
+      await click(page, 'Play by hand');
       expect(await inSight(page.locator('.guarantees-wires'))).toEqual([
         'Wires: none leads from presence to the route.',
         'Wires: logging in closes the route; going available opens a new route; '
@@ -107,11 +109,10 @@ describe.runIf(isInstalled)(
         'Earlier: The client says that it is unavailable. presence.unavailable',
         "Now: An owed answer has come, such as a room's goodbye. answer.settled",
       ]);
-      await picture(page, 'guarantees');
     });
 
     test.each(cases)('$title, under both rules', async ({ title, stanza, fate, broken, ...states }) => {
-      const page = await opened();
+      const page = await opened('#/guarantees/room/waystate/0/hand');
       for (const rule of ['waystate', 'openfire'] as const) {
         await side(page, rule).click();
         await click(page, title);
@@ -127,9 +128,8 @@ describe.runIf(isInstalled)(
           );
           expect(await sizeOf(page)).toEqual([1440, 900]);
         }
-        expect(await inSight(side(page, rule).locator('li', { hasText: 'Broken' }))).toEqual(
-          rule === 'waystate' ? [] : [`✕ Broken in step ${broken}`],
-        );
+        const row = await inSight(page.locator('tr:has(.is-broken) > *'));
+        expect(row).toEqual(['Kept', broken[1], `Broken in step ${broken[0]}`]);
         if (stanza === GOODBYE) expect(await readBy(page, 'Romeo')).toContain('Juliet has left the room');
       }
       expect(await inSight(page.getByRole('button', { name: 'first difference' }).locator('b'))).toEqual(['1']);
@@ -137,7 +137,7 @@ describe.runIf(isInstalled)(
     });
 
     test('by keyboard: steps, the switch, the wires that fire, and XML', async () => {
-      const page = await opened('#/guarantees/close/waystate/0');
+      const page = await opened('#/guarantees/close/waystate/0/hand');
       const fired = () => inSight(page.locator('.wire.has-fired > *'));
       await page.keyboard.press('ArrowRight');
       expect(await fired()).toEqual(['drain route', 'end presence']);
@@ -150,12 +150,15 @@ describe.runIf(isInstalled)(
       await page.getByLabel('Show XML').press('Space');
       await page.keyboard.press('End');
       expect(await page.locator('.is-missed code').innerText()).toContain('<status code="110"/>');
-      expect([new URL(page.url()).hash, await sizeOf(page)]).toEqual(['#/guarantees/close/openfire/3', [1440, 900]]);
+      expect([new URL(page.url()).hash, await sizeOf(page)]).toEqual([
+        '#/guarantees/close/openfire/3/hand',
+        [1440, 900],
+      ]);
       await check(page, 'guarantees-xml');
     });
 
     test("a visitor takes over, keeps the room's answer past the deadline, and opens that as a trace", async () => {
-      const page = await opened('#/guarantees/room/waystate/0');
+      const page = await opened('#/guarantees/room/waystate/0/hand');
       await click(page.getByLabel('What Juliet can do'), 'Close the stream');
       await click(page, 'Deliver to Romeo’s server');
       await click(page, 'Let the deadline pass');
@@ -173,7 +176,7 @@ describe.runIf(isInstalled)(
     });
 
     test('at 390 pixels the three diagrams and the steps are in sight together', async () => {
-      const page = await opened('#/guarantees/room/openfire/2', {
+      const page = await opened('#/guarantees/room/openfire/2/hand', {
         viewport: { width: 390, height: 844 },
         colorScheme: 'dark',
       });

@@ -1,5 +1,5 @@
 /** The buttons that collapse and expand the states of a drawing. @module */
-import { svgPart } from './overview/drawing.js';
+import { svgPart } from '../shared/dom.js';
 
 /** Puts a button on the upper right corner of each state that has others inside.
  *  @param {SVGElement} svg

@@ -1,12 +1,13 @@
 /** The diagram of a machine, wherever the page shows one. It opens as an overview, which the page draws; zooming in
  *  leads to the details, which the server draws. Both have states that collapse, and show the active states and the
  *  last transition. @module */
-import { h, setText } from '../shared/dom.js';
+import { h, setText, svgPart } from '../shared/dom.js';
+import { markFailing } from '../shared/failing-marks.js';
 import { ownDetails } from '../shared/own.js';
 import { canShare, fileName, save } from '../shared/share.js';
 import { drawingStyle, drawingText, light, machines, svgOf } from '../shared/sheets.js';
 import { addCollapseButtons } from './collapse-buttons.js';
-import { drawOverview, svgPart, transitionText } from './overview/drawing.js';
+import { drawOverview, transitionText } from './overview/drawing.js';
 import { viewportOf } from './viewport.js';
 import { walkable } from './walkable.js';
 
@@ -147,6 +148,7 @@ export function diagramFigure(machine, choose = () => {}, { isMain = false } = {
     details.setAttribute('aria-pressed', String(isDetailed));
     expand.hidden = svg.querySelector('.collapsed') === null;
     if (!isDetailed || canShare()) addCollapseButtons(svg, toggle);
+    markFailing(svg);
     viewport.show(svg);
     const state = svg.querySelector(anchor === undefined ? '.initial' : `[data-state="${CSS.escape(anchor)}"]`);
     viewport.reveal(state, isDetailed);

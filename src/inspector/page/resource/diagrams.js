@@ -44,7 +44,7 @@ export function resourceDiagrams(sheets) {
  *  @param {readonly Fired[]} fired */
 function sessionWire(target, fired) {
   const effects = fired.filter(({ from, to }) => from === 'session' && to === target).map(({ effect }) => effect);
-  const idle = target === 'route' ? 'the session ends the route' : 'ends presence';
+  const idle = target === 'route' ? 'ends the route' : 'ends presence';
   const words = effects.map((effect) => effect.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)).join(', ');
   const label = h('span', { title: effects.join(', ') }, words || idle);
   return h('p', { class: `wire to-${target}${effects.length > 0 ? ' has-fired' : ''}` }, label);

@@ -1,6 +1,7 @@
 /** One lifecycle of a resource as a compact diagram, with its state and its last step in words. @module */
 import { h, hueOf, setText } from '../shared/dom.js';
-import { drawingStyle, eventName, isAutomatic } from '../shared/sheets.js';
+import { markFailing } from '../shared/failing-marks.js';
+import { addressOf, drawingStyle, eventName, isAutomatic } from '../shared/sheets.js';
 import { allTakenOf, isWithin } from '../shared/taken.js';
 import { answerOf, questions } from './questions.js';
 
@@ -16,7 +17,7 @@ import { answerOf, questions } from './questions.js';
 /** @param {MachineSheet} sheet */
 export function lifecycleFigure(sheet) {
   const { name } = sheet;
-  const picture = h('div.resource-picture', { role: 'img' });
+  const picture = h('div.resource-picture', { role: 'img', click: explain });
   const [answer, meaning, cause] = [h('b', {}), h('p.resource-meaning', {}), h('p.resource-cause', {})];
   const question = h('small', {}, questions[name]?.text, ' ', answer);
   const caption = h('figcaption', {}, h('a', { href: `#/machines/${name}` }, name), ' ', question);
@@ -29,12 +30,21 @@ export function lifecycleFigure(sheet) {
   );
   return { element, show };
 
+  /** The caption's link leads the keyboard to the same page. @param {{ target: Element }} click */
+  function explain({ target }) {
+    const part = target.closest('[data-transition], [data-state]');
+    const id = part?.getAttribute('data-transition') ?? part?.getAttribute('data-state');
+    if (id) location.hash = addressOf(name, id);
+  }
+
   /** @param {(sheet: MachineSheet, width: number) => Element} drawCompact */
   function draw(drawCompact) {
     // A scroll bar that comes and goes with the drawing must not make it change for ever.
     if (picture.clientWidth === 0 || Math.abs(picture.clientWidth - width) < 12) return;
     width = picture.clientWidth;
-    picture.replaceChildren(drawCompact(sheet, width));
+    const svg = drawCompact(sheet, width);
+    markFailing(svg);
+    picture.replaceChildren(svg);
     mark();
   }
 

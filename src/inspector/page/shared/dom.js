@@ -26,6 +26,17 @@ export function h(tag, props = {}, ...children) {
   return element;
 }
 
+/** Makes an element of a drawing.
+ *  @param {string} name
+ *  @param {Readonly<Record<string, string | number>>} attributes
+ *  @param {(Node | string | false | undefined)[]} children */
+export function svgPart(name, attributes, ...children) {
+  const part = document.createElementNS('http://www.w3.org/2000/svg', name);
+  for (const [key, value] of Object.entries(attributes)) part.setAttribute(key, String(value));
+  for (const child of children) if (child) part.append(child);
+  return part;
+}
+
 /** Sets a text, and touches nothing when it is there already.
  *  @param {Element} element
  *  @param {string} text */

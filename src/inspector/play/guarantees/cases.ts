@@ -73,7 +73,7 @@ export const cases: readonly Case[] = [
   },
   {
     id: 'close',
-    title: 'Closing the stream while the room is slow',
+    title: 'Closing the stream',
     ...bothInRoom,
     steps: [['Juliet', 'close'], ...roundTrip],
   },

@@ -13,7 +13,8 @@ import { PlayedUser } from './user.ts';
 import type { Outcome } from './user.ts';
 import { CLOSING_TAG, labelOf, meaningOf } from './words.ts';
 
-export { actions, cases, userNames, users } from './cases.ts';
+export { actions, cases, ROOM, userNames, users } from './cases.ts';
+export { isFromRomeosServer } from './words.ts';
 export { wiresUnder } from './rules.ts';
 export { meaningOf };
 export type { Rule };

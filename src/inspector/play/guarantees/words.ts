@@ -3,7 +3,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { CLOSING_TAG, meaningOf as meaningFor, userOf } from '../../../core/traces/stanza-words.ts';
 import { bareOf, presenceOf } from '../../../judges/presence.ts';
-import { actions, ROOM } from './cases.ts';
+import { actions, ROOM, users } from './cases.ts';
 import type { Step } from './cases.ts';
 
 export { CLOSING_TAG };
@@ -13,6 +13,9 @@ export function isGoodbye(stanza: Element): boolean {
   const { type, codes = [] } = presenceOf(stanza);
   return type === 'unavailable' && codes.includes('110');
 }
+
+export const isFromRomeosServer = (xml: string): boolean =>
+  xml !== CLOSING_TAG && bareOf(parse(xml).attrs.from ?? '').endsWith(users.Romeo.domain);
 
 /** What a stanza tells its addressee; empty for results and a room's empty subject, which no client shows. */
 export function meaningOf(xml: string): string {

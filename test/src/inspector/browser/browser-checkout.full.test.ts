@@ -3,12 +3,14 @@
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { scopesOf } from '../../../../src/cli/checkout/exploration.ts';
 import { inspectCopy } from '../checkout.ts';
 import type { CheckoutCopy } from '../checkout.ts';
 import { presenceEdits } from '../edited-presence.ts';
 import { ask, cookieOf } from '../looking.ts';
 import { browsing, isInstalled, showDetails } from './browsing.ts';
 import { inSight } from './in-sight.ts';
+import { expectRouteInPlace, wordsOf } from './measures.ts';
 
 const [PRESENCE, ROUTE, WIRES] = ['machines/presence.ts', 'machines/route.ts', 'machines/wires.ts'];
 /** Shrinking takes long on a busy machine. */
@@ -62,6 +64,8 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
         expect(steps).toBeLessThanOrEqual(6);
       }
       await statusOf(page).getByText('Not proved:').first().waitFor(slowly);
+      // The joined machines' run has no events, so the bar names no single transition.
+      await statusOf(page).getByText('The failing run is red in the diagrams. See route').waitFor();
       await check(page, 'exercise');
       const proof = await statusOf(page).getByRole('link', { name: /^T\d/ }).first().getAttribute('href');
       expect(await served(proof?.slice(1) ?? '')).toContain('"waystate":"trace"');
@@ -69,15 +73,55 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
 
       copy.save(WIRES);
       await page.locator('.tie', { hasText: 'no influence' }).waitFor();
-      await statusOf(page).getByText('Both guarantees hold in 4 histories each').waitFor(slowly);
-      await statusOf(page)
-        .getByText(/All \d+ proofs hold/)
-        .waitFor(slowly);
-      await statusOf(page).getByText('No type errors').waitFor();
+      const green = statusOf(page).locator('[data-tone="good"]');
+      await green.waitFor(slowly);
+      expect(JSON.parse(await served('/checkout.json'))).toMatchObject({
+        exploration: { isRunning: false, scopes: scopesOf('machines').length + scopesOf('systems').length },
+        check: { isRunning: false, histories: 4 },
+        proofs: { verdicts: expect.any(Array) },
+        types: { errors: [] },
+      });
+      expect(await green.innerText()).toContain('Not run: npm run');
+      expect(await wordsOf(page)).toBeLessThanOrEqual(220);
       expect(await stories.count()).toBe(0);
       expect(complaints).toEqual([]);
     },
   );
+
+  test('a dropped action is refuted, and the bar leads to its arrow and its line', async () => {
+    const [file, actions] = ['machines/messages/delivery.ts', "['cancelLimit', 'deliverUnreceived']"];
+    const page = await open(`${copy.address}#/machines/route`, { viewport: { width: 1440, height: 900 } });
+    copy.save(file, [actions, "'cancelLimit'"]);
+    await statusOf(page)
+      .getByText(/Refuted: T1\.e.*delivery alone/)
+      .waitFor();
+    await statusOf(page).getByRole('link', { name: 'delivery: postponed, after offlineWait' }).click();
+    await page
+      .locator('.is-failing.lit[data-transition="postponed/after offlineWait/0"]')
+      .waitFor({ state: 'attached' });
+    const marked = page.locator('.edge:has(.is-failing)');
+    const targets = await Promise.all((await marked.all()).map((edge) => edge.getAttribute('data-to')));
+    expect(targets.sort()).toEqual(['live', 'postponed', 'waiting']);
+    const editor = await page.getByRole('link', { name: 'Open in editor' }).getAttribute('href');
+    expect(editor).toMatch(new RegExp(`^vscode://file/.*/${file}:${lineOf(file, actions)}$`));
+    expect(await statusOf(page).locator('[data-tone="good"]').count()).toBe(0);
+    await check(page, 'refuted');
+    copy.save(file);
+    await marked.first().waitFor({ state: 'detached' });
+  });
+
+  test("a save plays Play's history on the new machine, whose states keep their places", async () => {
+    const page = await open(`${copy.address}#/play/route`);
+    for (const name of ['answer.owed', 'drain.begun'])
+      await page.locator('.play-events').getByRole('button', { name }).click();
+    await page.locator('.play-state code', { hasText: 'draining' }).waitFor();
+    copy.save(ROUTE, ['{ assign,', '{ assign, not,'], ["guard: 'isOwed'", "guard: not('isOwed')"]);
+    onTestFinished(() => copy.save(ROUTE));
+    await page.locator('.play-state code', { hasText: 'closed' }).waitFor();
+    await page.locator('.diagram text', { hasText: '[not(isOwed)]' }).waitFor();
+    expect(await page.locator('.play-step').count()).toBe(2);
+    await expectRouteInPlace(page);
+  });
 
   test('each diagram, table and example follows a save, and the details stay open', async () => {
     const page = await open(`${copy.address}#/machines/route`);
@@ -88,6 +132,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     await page.locator('.diagram svg:not(.overview) [data-state="parked"]').waitFor();
     await page.getByRole('button', { name: 'Details', exact: true }).click();
     await page.locator('.diagram .overview [data-state="parked"]').waitFor();
+    await expectRouteInPlace(page);
     expect(await served('/machines/route.json')).toContain('parked');
     expect(await served('/machines/route.ts')).toContain(after);
     expect(await served('/machines/route.md')).toMatch(/^The machine has changed/);
@@ -115,7 +160,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
 
     // A key keeps the page from opening a story by itself.
     await page.keyboard.press('Shift');
-    await page.evaluate("location.hash = '#/guarantees/invisible/waystate/5'");
+    await page.evaluate("location.hash = '#/guarantees/invisible/waystate/5/hand'");
     const figure = page.locator('figure[data-machine="presence"]');
     await figure.locator('[data-omitted="0"] [data-state="available.active"].is-current').waitFor();
     expect(await figure.innerText()).toMatch(/yes[^]*just sent presence[^]*after 3000 → available.idle[^]*then always/);

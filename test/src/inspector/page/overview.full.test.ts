@@ -13,6 +13,7 @@ import type { Overview } from '../../../../src/inspector/page/diagram/overview/l
 import * as applications from '../own/applications.ts';
 import { generated } from '../own/generated.ts';
 import { formsOf, workflow } from '../own/workflow.ts';
+import { misplacedIn } from './misplaced.ts';
 
 const [desktop, phone] = [
   { width: 1400, height: 650 },
@@ -65,6 +66,15 @@ function faultsOf({ places, ways }: Overview): string[] {
   return faults;
 }
 
+/** A user's machine has no given rows and columns. */
+function expectInPlace(sheet: MachineSheet, { places }: Overview): void {
+  if (sheets.get(sheet.name) !== sheet) return;
+  expect(misplacedIn(sheet, new Map([...places].map(([{ id }, place]) => [id, place])))).toEqual({
+    rows: [],
+    columns: [],
+  });
+}
+
 const machines: (readonly [string, MachineSheet])[] = [
   ...sheets,
   ...Object.entries(applications).map(([name, { config }]) => [name, formsOf(config).sheet] as const),
@@ -74,6 +84,7 @@ const machines: (readonly [string, MachineSheet])[] = [
 describe.each([desktop, phone])('in $width pixels', (frame) => {
   test.each(machines)('%s fits, with all its arrows', (_, sheet) => {
     const overview = layOut(sheet, frame, measure);
+    expectInPlace(sheet, overview);
     expect([faultsOf(overview), overview.omitted.length]).toEqual([[], 0]);
     expect(Math.min(frame.width / overview.width, frame.height / overview.height)).toBeGreaterThanOrEqual(LEAST_SCALE);
   });
@@ -119,6 +130,7 @@ test.each([
 ])('%s in %i pixels names the event of each arrow, and nothing lies on a label', (_, width, sheet) => {
   const frame = { width, height: 620, mostHeight: Infinity };
   const overview = layOutLabelled(withAnyState(sheet), frame, measure) as LabelledOverview;
+  expectInPlace(sheet, overview);
   expect(faultsOf(withLabelsAsBoxes(overview))).toEqual([]);
   expect(overview.width * LEAST_SCALE).toBeLessThanOrEqual(width);
   const moving = sheet.transitions.filter(({ source, target = source }) => target !== source);

@@ -21,9 +21,11 @@ export function withAnyState(sheet) {
     && sources.every((path) => all.some(({ source, guard }) => source === path && guard === undefined));
   const merged = new Set([...Map.groupBy(sheet.transitions, ({ event }) => event).values()].filter(isUniversal).flat());
   if (sources.length < LEAST_SOURCES || merged.size === 0) return sheet;
+  const last = outermost.flatMap(({ cell }) => cell ?? []).sort((a, b) => b.row - a.row || b.column - a.column)[0];
+  const cell = last && { row: last.row, column: last.column + 1 };
   return {
     ...sheet,
-    states: [...sheet.states, { path: ANY_STATE, description: '', spec: [], isFinal: false, isInitial: false }],
+    states: [...sheet.states, { path: ANY_STATE, description: '', spec: [], isFinal: false, isInitial: false, cell }],
     transitions: sheet.transitions.map((each) => (merged.has(each) ? { ...each, source: ANY_STATE } : each)),
   };
 }

@@ -8,14 +8,18 @@ import { PITCH, snap } from './graph.js';
 /** A state or a label, by its centre and its half sizes. `head` is the height of an open state's title, and otherwise
  *  0. `within` are the open states that must contain it, and `mayBeWithin` those that may.
  *  @typedef {{ x: number, y: number, halfWidth: number, halfHeight: number, head: number, leastHalfWidth: number,
- *    isFirst: boolean, within: Piece[], mayBeWithin: Piece[], lines: Line[] }} Piece */
+ *    isFirst: boolean, within: Piece[], mayBeWithin: Piece[], lines: Line[], bearings: Bearing[] }} Piece */
+/** Where a state must stand from another: see `bearingOf` in grid.js.
+ *  @typedef {{ other: Piece, across: number | undefined, down: number | undefined }} Bearing */
 /** A straight line, which stands for the way that routing.js will find.
  *  @typedef {{ from: Piece, to: Piece, weight: number, x1: number, y1: number, x2: number, y2: number }} Line */
 
 /** In pixels of a line's length. `overlap` is for each pixel, and reaches this value at the end. */
-const costs = { bend: 40, offCentre: 12, upwards: 14, crossing: 90, throughPiece: 80, overlap: 30 };
+const costs = { bend: 40, offCentre: 12, upwards: 14, crossing: 90, throughPiece: 80, overlap: 30, disorder: 60 };
 /** For each pixel: of a piece from the middle of the top, of the first state from the top, and of an open state. */
 const pulls = { together: 0.04, firstUp: 1.2, border: 2 };
+/** For each pixel by which two states of one row or column are out of line. */
+const ALIGNMENT = 1.5;
 const temperatures = { first: 130, last: 7 };
 /** The borders of open states stay for this share of the moves, while the pieces find their side of them. */
 const FIXED_BORDERS = 0.3;
@@ -82,6 +86,27 @@ function lengthOf({ from, to, x1, y1, x2, y2 }) {
   return Math.max(0, across) + Math.max(0, down) + shape + (y2 < y1 ? costs.upwards : 0);
 }
 
+/** By how many pixels a state is on the wrong side of others, or nearer to that than `margin`.
+ *  @type {(piece: Piece, margin: number) => number} */
+export function disorderOf({ x, y, bearings }, margin) {
+  let pixels = 0;
+  for (const { other, across, down } of bearings) {
+    if (across) pixels += Math.max(0, margin - across * (x - other.x));
+    if (down) pixels += Math.max(0, margin - down * (y - other.y));
+  }
+  return pixels;
+}
+
+/** @param {Piece} piece */
+function misalignmentOf({ x, y, bearings }) {
+  let pixels = 0;
+  for (const { other, across, down } of bearings) {
+    if (across === 0) pixels += Math.abs(x - other.x);
+    if (down === 0) pixels += 2 * Math.abs(y - other.y);
+  }
+  return pixels;
+}
+
 /** Pushes together the parts of a picture that have drifted apart, as those without a line between them do.
  *  @type {(pieces: readonly Piece[], at: 'x' | 'y', half: 'halfWidth' | 'halfHeight', gap: number) => void} */
 function closeEmptyBands(pieces, at, half, gap) {
@@ -143,12 +168,21 @@ export function arrange(pieces, room, { gap, rounds, seed }) {
     const y = offset(reach);
     if (kind < 0.15) attempt([piece], (each) => placeOf(each, neighbour.x, each.y + y));
     else if (kind < 0.3) attempt([piece], (each) => placeOf(each, each.x + x, neighbour.y));
+    else if (kind < 0.45 && piece.bearings.length > 0) moveLine(piece, x);
     else if (kind < 0.45 && !other.head) {
       attempt([piece, other], (each) => placeOf(each, piece.x + other.x - each.x, piece.y + other.y - each.y));
     } else {
       const moved = kind < 0.55 && !neighbour.head ? [piece, neighbour] : [piece];
       attempt(moved, (each) => placeOf(each, each.x + x, each.y + y));
     }
+  }
+
+  /** Moves a state with its whole row or column. @type {(piece: Piece, pixels: number) => void} */
+  function moveLine(piece, pixels) {
+    const isRow = random() < 0.5;
+    const inLine = piece.bearings.flatMap(({ other, across, down }) => ((isRow ? down : across) === 0 ? other : []));
+    const [x, y] = isRow ? [0, pixels] : [pixels, 0];
+    attempt([piece, ...inLine], (each) => placeOf(each, each.x + x, each.y + y));
   }
 
   /** @param {Piece} piece */
@@ -187,6 +221,7 @@ export function arrange(pieces, room, { gap, rounds, seed }) {
     let cost = 0;
     for (const piece of moved) {
       cost += pulls.together * (Math.abs(piece.x - room.width / 2) + piece.y);
+      cost += costs.disorder * disorderOf(piece, 2 * gap) + ALIGNMENT * misalignmentOf(piece);
       if (piece.isFirst) cost += pulls.firstUp * piece.y;
       if (piece.head) cost += pulls.border * (piece.halfWidth + piece.halfHeight);
       for (const other of pieces) {

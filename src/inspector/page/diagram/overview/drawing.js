@@ -1,5 +1,6 @@
 /** Draws the overview of a machine, with the classes and ids of the detailed drawing, so that a page styles, lights and
  *  walks both alike. @module */
+import { svgPart } from '../../shared/dom.js';
 import { eventName, isAutomatic } from '../../shared/sheets.js';
 import { ANY_STATE, withAnyState } from './any-state.js';
 import { wayOf } from './way.js';
@@ -17,17 +18,6 @@ import { headOf } from './packing.js';
 
 /** That of an overview's text in machines.css. */
 const font = `${FONT_SIZE}px "Helvetica Neue",Helvetica,Arial,"Liberation Sans",Arimo,"Nimbus Sans",sans-serif`;
-
-/** Makes an element of a drawing.
- *  @param {string} name
- *  @param {Readonly<Record<string, string | number>>} attributes
- *  @param {(Node | string | false | undefined)[]} children */
-export function svgPart(name, attributes, ...children) {
-  const part = document.createElementNS('http://www.w3.org/2000/svg', name);
-  for (const [key, value] of Object.entries(attributes)) part.setAttribute(key, String(value));
-  for (const child of children) if (child) part.append(child);
-  return part;
-}
 
 /** A transition on one line: `EVENT [guard] / action → target`. @param {TransitionSheet} transition */
 export const transitionText = ({ event, branch, guard, effects, target }) =>

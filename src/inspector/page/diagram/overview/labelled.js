@@ -1,7 +1,8 @@
 /** Lays out an overview whose arrows name their events. A label is placed like a state, and its arrows run through it.
  *  Not here: the overview without labels, which holds many more states (layout.js). @module */
-import { arrange, connect, overlapOf } from './arrangement.js';
+import { arrange, connect, disorderOf, overlapOf } from './arrangement.js';
 import { allIn, arrowsOf, lineageOf, PITCH, shownIn, snap, treeOf } from './graph.js';
+import { bearingOf, hasGrid, placeOnGrid } from './grid.js';
 import { labelsOf, rowsOf, sizeOfRows } from './labels.js';
 import { roomIn, routeAll } from './layout.js';
 import { even, headOf, Packing } from './packing.js';
@@ -39,6 +40,9 @@ const ROUNDS = 1_500;
 const PIECES_IN_ALL = 42;
 const MOST_ATTEMPTS = 5;
 const NAME_WIDTH = 160;
+const spacing = { gap: { width: 48, height: 48 }, least: 0, isStacked: false };
+/** The height that a row of a grid needs with the labels below it, for each pixel that it has without them. */
+const ROW_STRETCH = 1.4;
 
 /** @param {Pick<MachineSheet, 'name' | 'states' | 'transitions'>} sheet
  *  @param {Size & { mostHeight: number }} frame in pixels; the overview grows beyond `height` only if it must
@@ -59,22 +63,29 @@ export function layOutLabelled(sheet, frame, measure, choices = new Map()) {
   const sizes = [...content.sizes.values()];
   if (sizes.length > MOST_PIECES || sizes.some((size) => size.width > width)) return undefined;
 
-  const room = { width, height: Math.max(height, even(content.area / width)) };
+  const room = {
+    width,
+    height: Math.max(height, even(content.area / width), Math.min(mostHeight, rowsHeightOf(sheet, root))),
+  };
   const gap = content.area < ROOMY * width * height ? GAP + 2 * PITCH : GAP;
   /** @type {LabelledOverview | undefined} */
   let best;
   for (let seed = 1; seed <= MOST_ATTEMPTS && (!best || seed * sizes.length <= PIECES_IN_ALL); seed += 1) {
-    const pieces = piecesOf(content, room);
+    const pieces = piecesOf(content, room, hasGrid(sheet));
     const all = [...pieces.values()];
     arrange(all, room, { gap, rounds: ROUNDS, seed });
     const isApart = all.every((a) => all.every((b) => a === b || overlapOf(a, b, 2 * PITCH) === 0));
-    const next = isApart ? routed(content, pieces) : undefined;
+    const next = isApart && all.every((piece) => disorderOf(piece, PITCH) === 0) ? routed(content, pieces) : undefined;
     if (next && (!best || inkOf(next) < inkOf(best))) best = next;
     if (!best && seed > 2 && room.height === mostHeight) break;
     if (!best && (seed > 1 || room.height > height)) room.height = Math.min(mostHeight, even(1.25 * room.height));
   }
   return best;
 }
+
+/** @type {(sheet: Pick<MachineSheet, 'states'>, root: Box) => number} */
+const rowsHeightOf = (sheet, root) =>
+  hasGrid(sheet) ? even(ROW_STRETCH * (placeOnGrid(root, spacing).get(root)?.height ?? 0)) : 0;
 
 /** What is to be placed, with the sizes of the closed states and the labels, and the area that they need.
  *  @param {Box} root
@@ -105,9 +116,9 @@ function contentOf(root, all, measure, { hasGuards, hasLists }) {
 }
 
 /** The pieces at their first places: the states as without labels, spread over the room, and each label at its target.
- *  @type {(content: Content, room: Size) => Map<Box | Label, Piece>} */
-function piecesOf({ root, arrows, labels, sizes }, room) {
-  const places = place(root, arrows, new Packing(room, 4 * PITCH));
+ *  @type {(content: Content, room: Size, isOnGrid: boolean) => Map<Box | Label, Piece>} */
+function piecesOf({ root, arrows, labels, sizes }, room, isOnGrid) {
+  const places = isOnGrid ? placeOnGrid(root, spacing) : place(root, arrows, new Packing(room, 4 * PITCH));
   const whole = /** @type {Rectangle} */ (places.get(root));
   /** @type {Map<Box | Label, Piece>} */
   const pieces = new Map();
@@ -128,11 +139,13 @@ function piecesOf({ root, arrows, labels, sizes }, room) {
       within: piecesFor(within),
       mayBeWithin: piecesFor(mayBeWithin),
       lines: [],
+      bearings: [],
     };
     pieces.set(part, piece);
     return piece;
   };
   for (const box of shownIn(root)) if (box.state) add(box, box, lineageOf(box.parent), lineageOf(box.parent));
+  if (isOnGrid) addBearings(root, pieces);
   for (const label of labels) {
     const [sources, target] = [label.arrows.map(({ source }) => source), targetOf(label)];
     const ends = [...sources, target];
@@ -144,6 +157,15 @@ function piecesOf({ root, arrows, labels, sizes }, room) {
     for (const end of piecesFor([target])) connect(piece, end, 1);
   }
   return pieces;
+}
+
+/** @type {(root: Box, pieces: ReadonlyMap<Box | Label, Piece>) => void} */
+function addBearings(root, pieces) {
+  const closed = shownIn(root).filter(({ isOpen }) => !isOpen);
+  for (const box of closed) {
+    for (const each of closed.filter((other) => other !== box))
+      pieces.get(box)?.bearings.push({ other: /** @type {Piece} */ (pieces.get(each)), ...bearingOf(box, each) });
+  }
 }
 
 const targetOf = (/** @type {Label} */ { arrows }) => /** @type {Arrow} */ (arrows[0]).target;

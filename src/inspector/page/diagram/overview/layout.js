@@ -2,6 +2,7 @@
  *  states, and at worst grows downwards. ELK, which lays out the details, can't keep to a width, and takes longer to
  *  load than this takes to run. Not here: the overview with labels (labelled.js). @module */
 import { allIn, arrowsOf, FONT_SIZE, lineageOf, PITCH, shownIn, treeOf } from './graph.js';
+import { hasGrid, placeOnGrid } from './grid.js';
 import { Packing } from './packing.js';
 import { place } from './placement.js';
 import { Router } from './routing.js';
@@ -40,10 +41,9 @@ export function layOut(sheet, frame, measure, choices = new Map()) {
   /** @type {Overview[]} */
   const tried = [];
   for (const gap of gaps) {
-    const { root, packing } = pack(sheet, room, gap, measure, choices);
+    const { root, places } = (hasGrid(sheet) ? onGrid : packed)(sheet, room, gap, measure, choices);
     const all = arrowsOf(root, sheet.transitions);
     const arrows = all.filter(({ source, target }) => source !== target);
-    const places = place(root, arrows, packing);
     const { width = 0, height = 0 } = places.get(root) ?? {};
     const size = { width: width + 2 * PITCH, height: height + 2 * PITCH };
     const { isExhausted, ...routed } = routeAll(arrows, places, size);
@@ -51,6 +51,38 @@ export function layOut(sheet, frame, measure, choices = new Map()) {
     if (routed.omitted.length === 0 || isExhausted) break;
   }
   return tried.reduce((best, each) => (each.omitted.length < best.omitted.length ? each : best));
+}
+
+/** @typedef {(sheet: Parameters<typeof layOut>[0], room: Size, gap: number, measure: Measure,
+ *    choices: ReadonlyMap<string, boolean>) => { root: Box, places: Map<Box, Rectangle> }} Placer */
+
+/** Takes the most generous spacing that fits, and else the one that exceeds the frame least. @type {Placer} */
+function onGrid(sheet, room, gap, measure, choices) {
+  const spacings = [
+    { gap: { width: gap + 36, height: gap + 12 }, least: 36, isStacked: false },
+    { gap: { width: gap + 36, height: gap }, least: 36, isStacked: false },
+    ...[false, true].flatMap((isStacked) =>
+      [36, 0].map((least) => ({ gap: { width: gap, height: gap }, least, isStacked })),
+    ),
+  ];
+  const tried = nameWidths.flatMap((nameWidth) => {
+    const root = treeOf(sheet, measure, nameWidth);
+    for (const box of allIn(root)) box.isOpen &&= choices.get(box.id) ?? true;
+    return spacings.map((spacing) => {
+      const places = placeOnGrid(root, spacing);
+      const { width = 0, height = 0 } = places.get(root) ?? {};
+      const [across, down] = [Math.max(0, width - room.width), Math.max(0, height - room.height)];
+      return { root, places, across, down, stacked: Number(spacing.isStacked) };
+    });
+  });
+  return tried.reduce((a, b) => ((a.across - b.across || a.stacked - b.stacked || a.down - b.down) > 0 ? b : a));
+}
+
+/** @type {Placer} */
+function packed(sheet, room, gap, measure, choices) {
+  const { root, packing } = pack(sheet, room, gap, measure, choices);
+  const arrows = arrowsOf(root, sheet.transitions).filter(({ source, target }) => source !== target);
+  return { root, places: place(root, arrows, packing) };
 }
 
 /** Chooses the width of names with which the most states fit.

@@ -1,6 +1,7 @@
 /** The view Guarantees: two users on two servers, played step by step under Waystate's rule and Openfire's. The address
- *  has the case, the rule and the step: `#/guarantees/room/openfire/3`. Not here: the servers
- *  (src/inspector/play/guarantees). @module */
+ *  has the case, the rule and the step: `#/guarantees/room/openfire/3`. While somebody plays by hand, `/hand`
+ *  follows, and then any steps of their own, as in `/Juliet.close`.
+ *  Not here: the servers (src/inspector/play/guarantees). @module */
 import { resourceDiagrams } from '../../resource/diagrams.js';
 import { h } from '../../shared/dom.js';
 import { machines } from '../../shared/sheets.js';
@@ -24,7 +25,7 @@ const MOST_STEPS = 100;
 export function showGuarantees(main, part) {
   document.title = 'Guarantees · Waystate inspector';
   const place = h('p.hint', {}, 'Starting two servers on this page…');
-  const lead = 'A route is a server’s way to a client. If it depends on presence, users miss what is sent to them.';
+  const lead = 'A route is a server’s way to a client.';
   main.append(
     h('div.guarantees', {}, h('header', {}, h('h1', {}, 'Unavailable is not unreachable'), h('p', {}, lead)), place),
   );
@@ -46,13 +47,13 @@ function screenOf(code, sheets, signal) {
   let played;
   /** @type {Comparison} */
   let comparison;
-  /** @type {{ rule: Rule, at: number, whose: User }} */
-  const view = { rule: 'waystate', at: 0, whose: 'Juliet' };
+  /** @type {{ rule: Rule, at: number, whose: User, isByHand: boolean }} */
+  const view = { rule: 'waystate', at: 0, whose: 'Juliet', isByHand: false };
 
   const cases = choice(
     'Case',
     code.cases.map(({ id, title }) => [id, title]),
-    (id) => open(`${id}/${view.rule}/0`).then(remember),
+    (id) => open(`${id}/${view.rule}/0${view.isByHand ? '/hand' : ''}`).then(remember),
   );
   const steps = stepBar((at) => change({ at }), signal);
   const rules = rulesPanel(code, sheets, (rule) => change({ rule }));
@@ -63,13 +64,16 @@ function screenOf(code, sheets, signal) {
   );
   const diagrams = resourceDiagrams(sheets);
   const users = usersPanel(code, act);
-  const limit = h(
-    'p.fault',
-    { role: 'alert', hidden: true },
-    `A case has at most ${MOST_STEPS} steps. Go back, or choose a case.`,
-  );
+  const warning = h('p.fault', { role: 'alert', hidden: true });
+  const warn = (/** @type {string} */ text) => Object.assign(warning, { textContent: text, hidden: text === '' });
   const trace = h('button.link', { type: 'button', click: openAsTrace }, 'Open as a trace');
-  const left = h('section', { 'aria-label': 'Machines' }, h('header', {}, owners.element, trace), diagrams.element);
+  const byHand = h(
+    'button.guarantees-hand',
+    { type: 'button', click: () => change({ isByHand: !view.isByHand, whose: 'Juliet' }) },
+    'Play by hand',
+  );
+  const header = h('header', { 'data-by-hand': true }, owners.element, trace);
+  const left = h('section', { 'aria-label': 'Machines' }, header, diagrams.element);
   const stage = h('div.guarantees-stage', {}, left, users.element);
   const hint = h(
     'p.hint',
@@ -78,18 +82,23 @@ function screenOf(code, sheets, signal) {
     'The exceptions are a negative priority, the client’s own filters, a dead connection, and a client that fetches.',
   );
   users.element.append(hint);
-  return { open, parts: [cases.element, steps.element, limit, rules.element, stage] };
+  users.element.toggleAttribute('data-by-hand');
+  const top = h('div.guarantees-cases', {}, cases.element, byHand);
+  return { open, parts: [top, steps.element, warning, rules.element, rules.verdicts, stage] };
 
   /** @param {string} part of the address */
   async function open(part) {
-    const [id, rule, at = ''] = part.split('/');
+    const [id, rule, at = '', hand, ...own] = part.split('/');
     const [found] = [id, FIRST_CASE].flatMap((wanted) => code.cases.filter((each) => each.id === wanted));
-    played = /** @type {Case} */ (found);
-    comparison = await code.compare(played);
+    const given = /** @type {Case} */ (found);
+    const shared = own.length === 0 ? undefined : await playShared(code, given, own);
+    [played, comparison] = shared ?? [given, await code.compare(given)];
+    view.isByHand = hand === 'hand';
     view.rule = rule === 'openfire' ? rule : 'waystate';
     view.at = Math.min(played.steps.length, /^\d+$/.test(at) ? Number(at) : Infinity);
     view.whose = 'Juliet';
     show();
+    if (own.length > 0 && shared === undefined) warn('The steps in this address can’t be played.');
   }
 
   /** Takes a step in place of those that would follow, unless it is the next one anyway.
@@ -113,13 +122,10 @@ function screenOf(code, sheets, signal) {
     remember();
   }
 
-  /** The visitor's own steps have no address. */
   function remember() {
-    history.replaceState(
-      null,
-      '',
-      `#/guarantees/${played.id}/${view.rule}/${code.cases.includes(played) ? view.at : 0}`,
-    );
+    const own = code.cases.includes(played) ? [] : played.steps.map((step) => step.join('.'));
+    const hand = view.isByHand || own.length > 0 ? ['hand', ...own] : [];
+    history.replaceState(null, '', ['#/guarantees', played.id, view.rule, view.at, ...hand].join('/'));
   }
 
   function show() {
@@ -133,7 +139,8 @@ function screenOf(code, sheets, signal) {
     const earlier = frames.flatMap((frame) => frame[whose].transitions.map(moveOf));
     diagrams.show({ states, moves: transitions.map(moveOf), earlier, wires: code.wiresUnder(rule).wires });
     users.show(frames);
-    limit.hidden = at < MOST_STEPS;
+    byHand.ariaPressed = String(view.isByHand);
+    warn(at < MOST_STEPS ? '' : `A case has at most ${MOST_STEPS} steps. Go back, or choose a case.`);
     trace.hidden = rule !== 'waystate';
   }
 
@@ -141,6 +148,21 @@ function screenOf(code, sheets, signal) {
     const { openTrace } = await import('../traces/traces.js');
     openTrace(new File([comparison.traceOf(view.whose)], `${played.id}.jsonl`));
   }
+}
+
+/** Plays a case with the steps of an address; undefined if they are none, or can't be taken.
+ *  @param {import('./rules.js').Code} code
+ *  @param {Case} given
+ *  @param {readonly string[]} texts */
+async function playShared(code, given, texts) {
+  const steps = texts.map((text) => /** @type {Step} */ (/** @type {unknown} */ (text.split('.'))));
+  const areKnown = steps.every(
+    ([user, action]) => code.userNames.includes(user) && Object.hasOwn(code.actions, action),
+  );
+  if (!areKnown || steps.length > MOST_STEPS) return undefined;
+  const played = { ...given, steps };
+  const comparison = await code.compare(played).catch(() => undefined);
+  return comparison && /** @type {const} */ ([played, comparison]);
 }
 
 /** @param {Comparison} comparison

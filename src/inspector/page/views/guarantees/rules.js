@@ -2,6 +2,7 @@
  *  are made from the machines' states and from what the clients have read. @module */
 import { h } from '../../shared/dom.js';
 import { hasTag } from '../../shared/sheets.js';
+import { journeyPicture } from './journey.js';
 
 /** @import { MachineSheet } from '../../../data/sheets.ts' */
 /** @import { User } from '../../../play/guarantees/cases.ts' */
@@ -9,8 +10,8 @@ import { hasTag } from '../../shared/sheets.js';
 /** @typedef {typeof import('../../../play/guarantees/compare.ts')} Code */
 
 const rules = /** @type {const} */ ([
-  ['waystate', 'Waystate', 'The cure: the route follows the session, and waits for rooms.'],
-  ['openfire', 'Openfire’s rule', 'The bug: the same server, with other wires between its machines.'],
+  ['waystate', 'Waystate', 'the cure'],
+  ['openfire', 'Openfire’s rule', 'the bug'],
 ]);
 
 const guarantees = /** @type {const} */ ([
@@ -32,11 +33,20 @@ export function rulesPanel(code, sheets, choose) {
       choose(rule);
     };
     const wires = code.wiresUnder(rule);
-    const claim = rule === 'waystate' && wires.isTied ? 'Not cured: the route follows presence.' : about;
+    const isUncured = rule === 'waystate' && wires.isTied;
+    const claim = isUncured ? 'Not cured: the route follows presence.' : about;
     const label = h('label', { click }, input, h('b', {}, title), ' ', h('small', {}, claim));
-    return { rule, input, result, element: h('section', { 'aria-label': title }, label, wiresLine(wires), result) };
+    return {
+      rule,
+      input,
+      result,
+      element: h('section', { 'aria-label': title }, label, wiresLine(wires, isUncured), result),
+    };
   });
+  const rows = h('tbody', {});
+  const heads = [rules[0][1], 'Guarantee', rules[1][1]].map((text) => h('th', { scope: 'col' }, text));
   return {
+    verdicts: h('table.guarantees-verdicts', {}, h('thead', {}, h('tr', {}, ...heads)), rows),
     element: h(
       'div.guarantees-rules',
       { role: 'radiogroup', 'aria-label': 'Rule' },
@@ -53,16 +63,20 @@ export function rulesPanel(code, sheets, choose) {
           routeSentence(sheets, whose, /** @type {Frame} */ (frames[at])[whose]),
           ...newsOf(code, frames, whose),
         ];
-        result.replaceChildren(h('p', {}, ...sentences), h('ul', {}, ...verdictsOf(frames)));
+        const route = frames[at]?.Juliet.states['route'];
+        const hasRoute = ['open', 'draining'].some((tag) => hasTag(sheets.get('route'), route, tag));
+        result.replaceChildren(journeyPicture(code, frames, hasRoute), h('p', {}, ...sentences));
       }
+      rows.replaceChildren(...verdictRows(comparison, at));
     },
   };
 }
 
-/** @param {ReturnType<Code['wiresUnder']>} wires */
-function wiresLine({ isTied, notable }) {
+/** @param {ReturnType<Code['wiresUnder']>} wires
+ *  @param {boolean} isUncured an edit has put the bug into Waystate's wires */
+function wiresLine({ isTied, notable }, isUncured) {
   const phrases = isTied ? notable : ['none leads from presence to the route', ...notable];
-  return h('p.guarantees-wires', {}, h('b', {}, 'Wires:'), ` ${phrases.join('; ')}.`);
+  return h('p.guarantees-wires', { 'data-by-hand': !isUncured }, h('b', {}, 'Wires:'), ` ${phrases.join('; ')}.`);
 }
 
 /** @param {ReadonlyMap<string, MachineSheet>} sheets
@@ -106,15 +120,15 @@ function newsOf({ meaningOf }, frames, user) {
   return quoted(read) === '' ? [] : [h('strong', {}, ` ${user} reads ${quoted(read)}.`)];
 }
 
-/** @param {readonly Frame[]} frames */
-const verdictsOf = (frames) =>
+/** Each guarantee, between its verdicts under the two rules.
+ *  @type {(comparison: Comparison, at: number) => HTMLElement[]} */
+const verdictRows = (comparison, at) =>
   guarantees.map(([name, statement]) => {
-    const at = frames.findIndex(({ Juliet, Romeo }) => [...Juliet.broken, ...Romeo.broken].includes(name));
-    return h(
-      at < 0 ? 'li' : 'li.is-broken',
-      {},
-      h('b', {}, at < 0 ? '✓ Kept so far' : `✕ Broken in step ${at}`),
-      ' ',
-      statement,
-    );
+    const [left, right] = rules.map(([rule]) => {
+      const step = comparison[rule].findIndex(({ Juliet, Romeo }) =>
+        [...Juliet.broken, ...Romeo.broken].includes(name),
+      );
+      return step < 0 || step > at ? h('td', {}, 'Kept') : h('td.is-broken', {}, `Broken in step ${step}`);
+    });
+    return h('tr', {}, left, h('th', { scope: 'row' }, statement), right);
   });

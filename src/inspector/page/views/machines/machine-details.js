@@ -46,12 +46,15 @@ function machineDetails({ name, spec, states, transitions }) {
 
 /** @param {MachineSheet} sheet
  *  @param {StateSheet} state */
-function stateDetails({ name, transitions }, { path, description, spec, isInitial, isFinal, place }) {
+function stateDetails(sheet, { path, description, spec, isInitial, isFinal, place, tags }) {
+  const { name, transitions } = sheet;
   const answers = transitions.filter(({ source }) => source === path);
   return [
     h('h2', {}, h('code.state', {}, path), isInitial && h('small', {}, ' initial'), isFinal && h('small', {}, ' final'), placeOf(place)),
     h('p', {}, description),
+    tags !== undefined && h('p', {}, 'Tags: ', h('code', {}, tags.join(', '))),
     answers.length > 0 && answersOf(name, answers),
+    !name.startsWith('own/') && excerpt(sheet, path),
     ...sectionsOf(spec, true),
   ].filter((part) => part !== false);
 }
@@ -88,8 +91,9 @@ function transitionDetails(sheet, transition) {
       h('dt', {}, 'leads to'), h('dd', {}, target === undefined ? without : link(target),
         target !== undefined && after !== undefined && h('small', {}, ` ${after.description}`),
         ...(transition.moreTargets ?? []).flatMap((path) => [' and ', link(path)])),
+      ...(after?.tags ? [h('dt', {}, 'with tags'), h('dd', {}, h('code', {}, after.tags.join(', ')))] : []),
       h('dt', {}, 'effects'), h('dd', {}, effects.length === 0 ? 'none' : h('ul', {}, ...effects.map((effect) => effectItem(effect, wires))))),
-    ...(name.startsWith('own/') ? [] : [whatIf(sheet, transition)]),
+    ...(name.startsWith('own/') ? [] : [excerpt(sheet, transition.id, guard), whatIf(sheet, transition)]),
     ...sectionsOf(spec, true),
   ];
 }
@@ -110,6 +114,13 @@ function effectItem(effect, wires) {
  *  @param {boolean} isFirstOpen */
 function sectionsOf(spec, isFirstOpen) {
   return spec.flatMap(citationsOf).filter((part) => typeof part !== 'string').map((citation, index) => foldedSection(citation, isFirstOpen && index === 0));
+}
+
+/** @type {(sheet: MachineSheet, id: string, guard?: string) => HTMLElement} */
+function excerpt(sheet, id, guard = '') {
+  const element = h('div.excerpt', {});
+  import('./excerpt.js').then(async ({ excerptOf }) => element.append(...(await excerptOf(sheet, id, guard))));
+  return element;
 }
 
 /** The section on a transition's mutants. Its code is loaded with their data, to keep the first load small.

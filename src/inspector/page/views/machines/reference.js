@@ -10,7 +10,18 @@ import { drawingText, svgOf } from '../../shared/sheets.js';
 /** Makes the page.
  *  @param {string} machine */
 export function referencePage(machine) {
-  const place = h('div.reference', {});
+  /** @type {(page: string, text: string) => HTMLElement} */
+  const link = (page, text) => h('a', { href: `#/machines/${machine}/${page}` }, text);
+  const links = h(
+    'p',
+    {},
+    'See also its ',
+    link('source', 'source'),
+    ' and its ',
+    link('matrix', 'golden matrix'),
+    '.',
+  );
+  const place = h('div.reference', {}, links, drawn(machine));
   load(machine).then((text) =>
     place.append(
       ...(text === undefined ? [h('p.hint', {}, 'The documentation is not installed here.')] : blocksOf(text, machine)),
@@ -41,7 +52,6 @@ function blocksOf(text, machine) {
 function blockOf(block, machine) {
   if (block.startsWith('```')) return h('pre.code', { tabindex: 0 }, block.split('\n').slice(1, -1).join('\n'));
   if (block.startsWith('## ')) return h('h2', {}, block.slice(3));
-  if (block.startsWith('![')) return drawn(machine);
   if (block.startsWith('|')) return table(block.split('\n').map(cellsOf), machine);
   return h('p', {}, ...inline(block.replaceAll('\n', ' '), machine));
 }

@@ -16,12 +16,12 @@ export function sourcePage(address, name) {
 }
 
 /** @param {string} address */
-async function load(address) {
+export async function load(address) {
   const answer = await ask(address);
   return answer.ok ? answer.text() : undefined;
 }
 
 /** @param {string} text */
-function coloured(text) {
+export function coloured(text) {
   return text.split(/(\/\*[\s\S]*?\*\/|\/\/.*|'(?:[^'\\\n]|\\.)*')/).map((part, index) => (index % 2 === 0 ? part : h('span', { class: part.startsWith('/') ? 'comment' : 'string' }, part)));
 }

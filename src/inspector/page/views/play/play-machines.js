@@ -3,6 +3,7 @@
 import { h, hueOf, setText, cites } from '../../shared/dom.js';
 import { machinesCode } from './play-code.js';
 import { eventList } from './play-events.js';
+import { runOf } from './play-run.js';
 import { saving } from './play-save.js';
 import { contextText, stepItem } from './play-steps.js';
 import { diagramFigure } from '../../diagram/figure.js';
@@ -13,7 +14,7 @@ import { onOwnChange, ownDetails, ownList } from '../../shared/own.js';
 /** @import { Play, Playable, Sent } from '../../../play/play.ts' */
 /** @import { Board } from '../../shared/view.js' */
 
-/** One machine, and the choice of another. A machine of the user starts again when it changes.
+/** One machine, and the choice of another. When a machine changes, its run is played again.
  *  @param {string} wanted its name, after `own/` if it is the user's; empty for the first
  *  @returns {Promise<Board>} */
 export async function oneMachine(wanted) {
@@ -74,21 +75,36 @@ export async function oneMachine(wanted) {
  *  @param {(() => string) | undefined} test */
 function boardOf(play, address, machine, test) {
   const { name } = machine;
+  const run = runOf(play, address, machine);
+  const fault = h('p.fault', { role: 'alert' }, run.restore());
   const state = stateView(play, name);
   const events = eventList(play, name, send);
   const diagram = diagramFigure(address, (_, ids) => {
     const event = events.events().find((each) => play.wouldTake(name, each).some((id) => ids.includes(id)));
     if (event !== undefined) send(event);
   });
-  const history = historyView(play, update, test, name);
+  const history = historyView(play, changed, test, name);
   const guards = 'answers' in machine && guardsOf(machine, answered);
-  const side = h('section.play-side', { 'aria-label': 'Events' }, state.element, guards, events.element);
+  const side = h(
+    'section.play-side',
+    { 'aria-label': 'Events' },
+    fault.textContent !== '' && fault,
+    state.element,
+    guards,
+    events.element,
+  );
   update();
   return h('div.play-board', {}, diagram.element, side, history.element);
 
   /** @param {Sent} event */
   function send(event) {
-    play.send(name, event);
+    run.send(event);
+    changed();
+  }
+
+  function changed() {
+    fault.remove();
+    run.remember();
     update();
   }
 
@@ -119,6 +135,7 @@ function guardsOf({ answers }, changed) {
       ...[...answers.keys()].map((guard) => {
         const box = h('input', {
           type: 'checkbox',
+          checked: answers.get(guard),
           change: () => {
             answers.set(guard, box.checked);
             changed();

@@ -3,13 +3,13 @@
  *  (src/inspector/play/server.ts). @module */
 import { h, setText } from '../../shared/dom.js';
 import { inboxPart } from '../../shared/inbox.js';
+import { rememberedRun, rememberRun } from './play-address.js';
 import { clientView } from './play-client.js';
 import { serverCode } from './play-code.js';
 import { saving } from './play-save.js';
-import { takenItem } from './play-steps.js';
-import { reasonList } from '../../shared/reasons.js';
+import { turnItem } from './play-turn.js';
 
-/** @import { Act, Explained, Turn } from '../../../play/acts.ts' */
+/** @import { Act } from '../../../play/acts.ts' */
 /** @import { PlayServer } from '../../../play/server.ts' */
 /** @import { Board } from '../../shared/view.js' */
 
@@ -31,6 +31,15 @@ const finding = [
     xml: '<message to="romeo@localhost" type="chat" id="m1"><body>Wherefore art thou Romeo?</body></message>',
   },
 ];
+
+const LONGEST_WAIT_MS = 2 ** 31;
+
+/** Whether a step of an address is an act. @param {Record<string, unknown>} step */
+function isAct({ do: kind, who, xml, ms }) {
+  if (kind === 'wait') return typeof ms === 'number' && ms >= 0 && ms <= LONGEST_WAIT_MS;
+  const isKnown = kind === 'send' ? typeof xml === 'string' : /^(connect|enter|close|cut|return)$/.test(String(kind));
+  return isKnown && typeof who === 'string';
+}
 
 /** Makes the board.
  *  @returns {Promise<Board>} */
@@ -112,7 +121,10 @@ export async function wholeServer() {
     ),
   );
 
-  await replay(beginning);
+  await replay([]);
+  await after(async () => {
+    for (const each of rememberedRun(isAct) ?? beginning) await server.act(each);
+  });
   return {
     element: h(
       'div.play-server',
@@ -193,6 +205,12 @@ export async function wholeServer() {
     inboxes.replaceChildren(...server.inboxes.map(inboxItem));
     turns.replaceChildren(...server.turns.map((turn) => turnItem(turn, turn.number === number)).reverse());
     save.update(number > 0);
+    // The board joins the page after the address's run, so a run that fails on an edited machine stays in the address.
+    if (tools.isConnected)
+      rememberRun(
+        'server',
+        server.turns.map((turn) => turn.act),
+      );
   }
 }
 
@@ -201,65 +219,4 @@ function inboxItem(inbox) {
   const { element, show } = inboxPart();
   show(inbox);
   return element;
-}
-
-/** The result of one act: its messages with the reasons, and the transitions.
- *  @param {Turn} turn
- *  @param {boolean} isLast */
-function turnItem({ number, act, taken, messages }, isLast) {
-  const moved = taken.filter(({ ignored }) => !ignored);
-  return h(
-    'li.play-turn',
-    {},
-    h(
-      'details',
-      { open: isLast },
-      h(
-        'summary',
-        {},
-        h('span.number', {}, number),
-        ' ',
-        h('b', {}, titleOf(act)),
-        h(
-          'small',
-          {},
-          moved.length === 0
-            ? ' no machine moves'
-            : ` ${moved.length} ${moved.length === 1 ? 'transition' : 'transitions'}`,
-        ),
-      ),
-      ...messages.map(messageItem),
-      h('ol', { 'aria-label': 'Transitions' }, ...taken.map(takenItem)),
-    ),
-  );
-}
-
-/** @param {Explained} message */
-const messageItem = ({ from, to, fate, why }) =>
-  h(
-    'div.play-why',
-    {},
-    h('p', {}, h('span.jid', {}, from), ' → ', h('span.jid', {}, to), ' ', h('span', { class: `fate ${fate}` }, fate)),
-    reasonList(why),
-  );
-
-/** An act in words.
- *  @param {Act} act */
-function titleOf(act) {
-  switch (act.do) {
-    case 'connect':
-      return `${act.who} connects`;
-    case 'send':
-      return `${act.who} sends ${act.xml.replace(/^\s*<([\w:]+)[\s\S]*$/, '$1')}`;
-    case 'enter':
-      return `${act.who} enters the room`;
-    case 'close':
-      return `${act.who} closes its stream`;
-    case 'cut':
-      return `The line of ${act.who} breaks`;
-    case 'return':
-      return `${act.who} comes back`;
-    case 'wait':
-      return `${act.ms / 1000} s pass`;
-  }
 }

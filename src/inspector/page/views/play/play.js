@@ -33,7 +33,7 @@ export function showPlay(main, part) {
         'nav.pages',
         { 'aria-label': 'What to play with' },
         ...links,
-        h('a', { href: '#/guarantees/room/waystate/0' }, 'Two servers and a remote room'),
+        h('a', { href: '#/guarantees/room/waystate/0/hand' }, 'Two servers and a remote room'),
       ),
       place,
     ),

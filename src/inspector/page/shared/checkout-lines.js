@@ -1,0 +1,97 @@
+/** The lines of a checkout's bar: each failure as soon as it is known, and green only when all checks have passed.
+ *  @module */
+import { h } from './dom.js';
+import { traceAddress } from './proofs.js';
+import { addressOf } from './sheets.js';
+
+/** @import { CheckoutStatus, Verdict } from '../../data/checkout.ts' */
+/** @import { Child } from './dom.js' */
+/** @import { FailingRun } from './failing-run.js' */
+
+/** One mistake can cause many errors, which would push the view out of the window. */
+const MOST_ERRORS = 3;
+
+/** @type {(tone: 'good' | 'bad' | 'paused' | '', title: string, ...rest: Child[]) => HTMLElement} */
+const line = (tone, title, ...rest) => h('p', { 'data-tone': tone }, h('b', {}, title), ' ', ...rest);
+
+/** @type {(title: string, fault: string | undefined) => HTMLElement[]} */
+const faultLines = (title, fault) => (fault === undefined ? [] : [line('bad', title, h('samp', {}, fault))]);
+
+/** @type {(parts: readonly Child[]) => Child[]} */
+const listed = (parts) => parts.flatMap((part) => [', ', part]).slice(1);
+
+/** @param {CheckoutStatus | undefined} status
+ *  @param {FailingRun} [run] the one that the diagrams mark */
+export function linesOf(status, run) {
+  if (status === undefined)
+    return [line('paused', 'The inspector does not answer.', 'This page no longer follows your edits.')];
+  const { fault, exploration, check, proofs, types, omitted = [] } = status;
+  if (fault !== undefined) {
+    const title = fault.place === undefined ? 'The sources do not load.' : `${fault.place} does not load.`;
+    return [line('bad', title, 'The page shows the last version that did.', h('samp', {}, fault.message))];
+  }
+  const failures = [...explorationLines(exploration), ...checkLines(check), ...proofLines(proofs), ...typeLines(types)];
+  if (run !== undefined) failures.push(runLine(run));
+  const pending = pendingIn(status);
+  if (pending.length > 0) return [...failures, line('', 'Checking:', `${pending.join(', ')}…`)];
+  if (failures.length > 0) return failures;
+  const commands = omitted.map((command) => h('code', {}, command));
+  return [line('good', 'Exploration, types, proofs and guarantees pass.', 'Not run: ', ...listed(commands))];
+}
+
+/** @param {CheckoutStatus} status */
+const pendingIn = ({ exploration, types, proofs, check }) =>
+  [
+    exploration?.isRunning !== false && 'exploration',
+    types === undefined && 'types',
+    proofs === undefined && 'proofs',
+    check?.isRunning !== false && 'guarantees',
+  ].filter(Boolean);
+
+/** @param {FailingRun} run */
+function runLine({ machine, end, words }) {
+  const link = h('a', { href: addressOf(machine, end ?? '') }, end === undefined ? machine : `${machine}: ${words}`);
+  return h('p', {}, 'The failing run is red in the diagrams. ', end === undefined ? 'See ' : 'It ends at ', link);
+}
+
+/** @param {CheckoutStatus['exploration']} exploration */
+const explorationLines = (exploration) => [
+  ...(exploration?.verdicts ?? []).map(({ statement, reason, trace = '' }) =>
+    line('bad', `Refuted: ${statement}.`, reason, ' ', h('a', { href: traceAddress(trace) }, 'See the run')),
+  ),
+  ...faultLines('The exploration could not end.', exploration?.fault),
+];
+
+/** @param {CheckoutStatus['check']} check */
+const checkLines = (check) => [
+  ...(check?.verdicts ?? []).filter(({ isHolding }) => !isHolding).map(guaranteeLine),
+  ...faultLines('The guarantees could not be checked.', check?.fault),
+];
+
+/** @param {Verdict} verdict */
+function guaranteeLine({ statement, reason, trace }) {
+  if (trace === undefined) return line('bad', 'Not judged:', `${statement}.`, h('samp', {}, reason));
+  const link = h('a', { href: traceAddress(trace), title: reason }, 'See the story');
+  return line('bad', 'Broken:', `${statement}. `, link);
+}
+
+/** One mistake fails many proofs, so only the first reason is written out. @param {CheckoutStatus['proofs']} proofs */
+function proofLines(proofs) {
+  if (proofs === undefined || 'fault' in proofs) return faultLines('The proofs could not run.', proofs?.fault);
+  const failed = proofs.verdicts.filter(({ isHolding }) => !isHolding);
+  if (failed.length === 0) return [];
+  const nameOf = (/** @type {Verdict} */ { statement, reason, trace }) =>
+    trace === undefined ? statement : h('a', { href: traceAddress(trace), title: reason }, statement);
+  const { reason } = failed.find((each) => each.reason !== undefined) ?? {};
+  return [line('bad', 'Not proved:', ...listed(failed.map(nameOf)), reason && h('samp', {}, reason))];
+}
+
+/** @param {CheckoutStatus['types']} types */
+function typeLines(types) {
+  if (types === undefined || 'fault' in types) return faultLines('The types could not be checked.', types?.fault);
+  const { length } = types.errors;
+  if (length === 0) return [];
+  const first = types.errors.slice(0, MOST_ERRORS).map(({ place, message }) => h('samp', {}, `${place}: ${message}`));
+  const title = length === 1 ? '1 type error.' : `${length} type errors.`;
+  return [line('bad', title, length > MOST_ERRORS && 'The terminal lists them all.', ...first)];
+}

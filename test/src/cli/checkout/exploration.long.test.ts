@@ -1,0 +1,34 @@
+/** Which checks a save starts, against those that the reports of mutants name as finders. Not here: the bar
+ *  (test/src/inspector/browser/browser-checkout.full.test.ts). @module */
+import { expect, test } from 'vitest';
+import written from '../../../../docs/reference/reports/code-mutants.json' with { type: 'json' };
+import generated from '../../../../docs/reference/reports/generated-mutants.json' with { type: 'json' };
+import report from '../../../../docs/reference/reports/mutants.json' with { type: 'json' };
+import manifest from '../../../../package.json' with { type: 'json' };
+import { accountChecks } from '../../../../properties/checker/account/check.ts';
+import { omitted } from '../../../../src/cli/checkout/check.ts';
+import { scopesOf } from '../../../../src/cli/checkout/exploration.ts';
+import list from '../../../../src/inspector/page/mutants.json' with { type: 'json' };
+
+const explored = [...scopesOf('machines'), ...scopesOf('systems')];
+
+test('a save explores the account, and each check and scope that has found a wrong machine', () => {
+  const finders = [...Object.keys(report.theorems), ...accountChecks.map(({ name }) => name)];
+  expect(finders).toContain('delivery alone');
+  expect(finders.filter((name) => !explored.some(({ check }) => check.name === name))).toEqual([]);
+  expect(list.scopes.filter((name) => !explored.some(({ scope }) => scope.name === name))).toEqual([]);
+});
+
+test('the bar names the command of each other finder', () => {
+  const finders = [written, generated].flatMap(({ found }) => Object.keys(found));
+  expect(finders).not.toEqual([]);
+  expect(Object.keys(omitted)).toEqual(expect.arrayContaining(finders));
+  for (const command of Object.values(omitted))
+    expect(manifest.scripts).toHaveProperty(command.replace('npm run ', ''));
+});
+
+test('the edited machine goes first, and otherwise the cheapest scope', () => {
+  expect(scopesOf('machines', 'stream')[0]?.check.machines).toEqual(['stream']);
+  const costs = scopesOf('systems').flatMap(({ scope }) => scope.pinned?.[1] ?? []);
+  expect(costs).toEqual(costs.toSorted((a, b) => a - b));
+});
