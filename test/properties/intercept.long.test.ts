@@ -1,5 +1,5 @@
 /** Extensions that are asked about every stanza and have nothing against it: all theorems hold as without them, whether they answer at
- *  once or ask the store first (docs/decisions/0019). @module */
+ *  once or ask the store first (decision 0019). @module */
 import { describe, expect, test } from 'vitest';
 import { check, theorems } from '../../properties/index.ts';
 import { interceptor } from '../../properties/world/intercepted.ts';

@@ -47,6 +47,8 @@ export const ruleNames = {
   D20: 'receipts are exact',
   D21: 'a machine has one source',
   D22: 'a library may be deaf during its login',
+  D23: 'every exception has a name',
+  D24: 'released defaults never change',
 };
 
 /** The number of the theorem that a statement is a part of: `T3` for `T3 queue`.
