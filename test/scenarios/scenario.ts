@@ -35,7 +35,7 @@ interface Line {
 export function readScenario(text: string): { readonly title: string; readonly lines: readonly Line[] } {
   const lines: Line[] = [];
   let title = '';
-  text.split('\n').forEach((raw, index) => {
+  text.replace(/^\uFEFF/, '').split(/\r\n?|\n/).forEach((raw, index) => {
     if (raw.trim() === '') return;
     if (raw.startsWith('#')) title ||= raw.slice(1).trim();
     else if (/^\s/.test(raw)) {
@@ -50,6 +50,7 @@ export function readScenario(text: string): { readonly title: string; readonly l
 /** Runs a scenario in a world. Throws at the first line that does not come true.
  *  @param tell is told of the dialogue as it goes */
 export async function runScenario(lines: readonly Line[], world: World, tell: (line: string) => void = () => {}): Promise<void> {
+  if (lines.length === 0) throw new Error('the scenario has no steps, only comments or blank lines');
   const clients = new Map<string, Client>();
   const sessions = new Map<string, string>();
   const places = new Map<string, Place>();
