@@ -91,7 +91,8 @@ export function* keepNotice(host: InboxHost, account: BareJid, notice: Element):
   const isExempt = indexesConversations === true && offlineLimit > 0;
   const limit = isExempt ? { limit: NO_LIMIT, isExempt } : { limit: offlineLimit };
   const room = indexesOffline === true && { room: notice.attrs.from as BareJid };
-  const outcome = yield* append(host, { account, at: host.at, xml: stamped(host, notice), screened: true, ...limit, ...room });
+  const xml = stamped(host, notice);
+  const outcome = yield* append(host, { account, at: host.at, xml, screened: true, ...limit, ...room });
   offerStored(host, account);
   return outcome;
 }

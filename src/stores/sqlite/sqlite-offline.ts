@@ -186,18 +186,7 @@ function asideOperation(database: DatabaseSync): (account: number, ranges: Range
   const write = database.prepare(
     'INSERT INTO aside (account, sequence, at, had) VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET had = excluded.had',
   );
-  const ofRooms = 'SELECT 1 FROM offline INDEXED BY offline_of_rooms WHERE account = :account AND room IS NOT NULL';
-  const hasOfRooms = database.prepare(`${ofRooms} LIMIT 1`);
-  const isOfRoom = `EXISTS (${ofRooms} AND sequence = aside.sequence)`;
-  const beyondLimit = (kind: string): string => `
-    UNION SELECT * FROM (
-      SELECT sequence FROM aside WHERE account = :account AND at >= :since AND ${kind}
-      ORDER BY sequence DESC LIMIT -1 OFFSET :limit)`;
-  const tidying = (...kinds: readonly string[]) =>
-    database.prepare(`
-      DELETE FROM offline WHERE account = :account AND sequence IN (
-        SELECT sequence FROM aside WHERE account = :account AND at < :since ${kinds.map(beyondLimit).join('')})`);
-  const [tidy, tidyApart] = [tidying('true'), tidying(isOfRoom, `NOT ${isOfRoom}`)];
+  const tidy = tidyOperation(database);
   return (account, ranges, { had, at, since, limit }) => {
     const rows = ranges.flatMap(({ after, upTo }) => read.all(account, after, upTo)) as unknown as readonly {
       readonly sequence: number;
@@ -209,8 +198,34 @@ function asideOperation(database: DatabaseSync): (account: number, ranges: Range
       if (row.had === null || had.some((name) => !before.includes(name)))
         write.run(account, row.sequence, row.at ?? at, JSON.stringify(namesOf(before, had)));
     }
-    (hasOfRooms.get({ account }) === undefined ? tidy : tidyApart).run({ account, since, limit });
+    tidy(account, since, limit);
     return rows.filter((row) => row.had === null).length;
+  };
+}
+
+/** Forgets what was set aside too long ago, and the oldest beyond the limit: of rooms and of others, each apart. */
+function tidyOperation(database: DatabaseSync): (account: number, since: number, limit: number) => void {
+  const aside = 'FROM aside WHERE account = :account';
+  const ofRooms = 'FROM offline INDEXED BY offline_of_rooms WHERE account = :account AND room IS NOT NULL';
+  const forgetting = (rows: string) =>
+    database.prepare(`DELETE FROM offline WHERE account = :account AND sequence IN (SELECT sequence ${rows})`);
+  const trimming = (rows: string) => forgetting(`${rows} ORDER BY sequence DESC LIMIT -1 OFFSET :limit`);
+  const expire = forgetting(`${aside} AND at < :since`);
+  const count = database.prepare(`
+    SELECT (SELECT count(*) ${aside}) AS kept, (SELECT count(*) ${ofRooms}) AS rooms, offline_waiting AS waiting
+    FROM account WHERE id = :account`);
+  const [trimAll, trimRooms] = [trimming(aside), trimming(ofRooms)];
+  const trimApart = ['INTERSECT', 'EXCEPT'].map((operator) =>
+    trimming(`${aside} ${operator} SELECT sequence ${ofRooms}`),
+  );
+  return (account, since, limit) => {
+    expire.run({ account, since });
+    const { kept, rooms, waiting } = count.get({ account }) as Record<'kept' | 'rooms' | 'waiting', number>;
+    if (kept <= limit) return;
+    if (rooms === 0) trimAll.run({ account, limit });
+    // This runs for each event of a subscriber without presence. While nothing waits, all rows are set aside.
+    else if (waiting === 0 && kept - rooms <= limit) trimRooms.run({ account, limit });
+    else for (const trim of trimApart) trim.run({ account, limit });
   };
 }
 

@@ -183,6 +183,15 @@ export function conversationContract(perform: NodeStore['perform']): void {
     expect(await stored()).toEqual(['b', 'c', '3', '4']);
   });
 
+  test('offline: an event counts all that waits, and a kept one displaces none that waits', async () => {
+    await create(perform);
+    const event = { room, limit: 2, isExempt: true, countsExempt: true };
+    const outcomes = [await store('1', event), await store('a', { limit: 1 }), await store('2', event)];
+    expect(outcomes).toEqual(['stored', 'stored', 'full']);
+    for (const xml of ['3', '4']) await store(xml, { room, aside: { had: ['page'], at: 1, since: 0, limit: 1 } });
+    expect(await stored()).toEqual(['1', 'a', '4']);
+  });
+
   test('offline: messages are found by room, account and text, and replaced unless the archive has them', async () => {
     await Promise.all([create(perform), create(perform, romeo)]);
     await Promise.all([

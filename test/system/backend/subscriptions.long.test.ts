@@ -29,7 +29,7 @@ async function roomsOf(client: Connection) {
   return list?.getChildren('subscription').map(({ attrs }) => attrs);
 }
 
-test('members are subscribed only on request, under nicks that hide them, and an erasure reaches their events', async () => {
+test('members are subscribed only on request, under pseudonyms, and an erasure reaches their events', async () => {
   const { server, online, send, call } = await withBackend();
   const { conversations } = server.admin;
   const { room } = await conversations.create({ ...order, subscribe: false });
@@ -45,7 +45,7 @@ test('members are subscribed only on request, under nicks that hide them, and an
   expect(await eventsUntil(await online('romeo'), 'last')).toEqual(['last']);
 });
 
-test('a new account inherits neither the subscription nor the occupant id of its name, also in a large room', async () => {
+test('a new account inherits neither the subscription nor the occupant id of its name in a large room', async () => {
   const { server, online, send } = await withBackend({ memory: false, data: temporaryFolder() });
   const { room } = await server.admin.conversations.create(order);
   for (let number = 0; number < 40; number += 1)
@@ -86,7 +86,7 @@ test('a backup has the subscriptions of members and of others, and their waiting
   expect(await roomsOf(await second.online('shop'))).toEqual([{ jid: hall, nick: 'Shop' }]);
 });
 
-test('the subscribers of both workers get the events that they had not acknowledged when the workers were killed', async () => {
+test('subscribers get their unacknowledged events after both workers are killed', async () => {
   const served = new Served({ data: 'data' });
   onTestFinished(() => served.remove());
   await served.register(...members);

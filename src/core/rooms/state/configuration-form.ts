@@ -18,7 +18,9 @@ interface Option {
   set(configuration: Configuration, values: readonly string[], limits: RoomLimits): Configuration | undefined;
 }
 
-type KeyOf<T> = { readonly [K in keyof Configuration]-?: Configuration[K] extends T ? T extends Configuration[K] ? K : never : never }[keyof Configuration];
+type KeyOf<T> = {
+  readonly [K in keyof Configuration]-?: Configuration[K] extends T ? T extends Configuration[K] ? K : never : never
+}[keyof Configuration];
 
 function toggle(name: string, label: string, key: KeyOf<boolean>): Option {
   return {

@@ -232,7 +232,7 @@ describe('an event', () => {
     expect(await read()).toEqual(['[three]']);
   });
 
-  test('beyond half the limit gives way to one notice, also across a restart, and takes no place of a chat', async () => {
+  test('beyond half the limit gives way to one notice, also across a restart, and bounces no chat', async () => {
     const { venue, tell, comeBack } = await open({}, { offlineLimit: 4 });
     await venue.logOut('romeo');
     await tell('1', '2', '3', '4');
