@@ -13,7 +13,8 @@ export const nothingHidden: Theorem = {
   statement:
     'Whatever a client hears, by itself or because it has asked, '
     + 'there is nothing in it of an item that its user may not read at that moment, or that is there no longer. '
-    + 'A notification that has waited behind a lost connection may be of an item that has gone meanwhile.',
+    + 'A notification that has waited behind a lost connection may be of an item that has gone meanwhile. '
+    + "In a cluster the moment counts at which a stanza leaves the owner's home.",
   formula: '□ ∀ e, i : out(e, i) ⇒ i ∈ node(i) ∧ mayRead(user(e), node(i))',
   spec: ['XEP-0163 §4.3', 'XEP-0060 §4.5', 'XEP-0398 §7', 'XEP-0191 §3.3'],
   bounds:

@@ -6,11 +6,15 @@ import type { NodeOrder } from '../../src/cluster/node/node.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
 import type { AnyOrder, Input, StreamId } from '../../src/core/input.ts';
+import type { ShardRequest } from '../../src/core/kernel/shard-request.ts';
+import { unpack } from '../../src/core/xml/packed.ts';
+import { tell } from '../../src/core/traces/recording.ts';
 import { createCore } from '../../src/core/server.ts';
-import type { Census } from '../../src/core/server.ts';
+import type { Census, Core } from '../../src/core/server.ts';
 import { shardOf } from '../../src/core/shards.ts';
 import type { StoreReply } from '../../src/core/store/store.ts';
 import { NAMES } from '../arbitrary/history.ts';
+import type { HandoverObserver } from './node-watch.ts';
 import { historyConfig, type CoreMaker, type Wanted } from './world.ts';
 import { Notes, isForNotes } from './notes.ts';
 
@@ -28,6 +32,7 @@ const shards = fewestShards(1);
 
 class Pair {
   readonly nodes: Readonly<Record<Name, Node>>;
+  readonly observers = new Set<HandoverObserver>();
   readonly #notes = new Notes();
   readonly #edges = new Map<StreamId, Name>();
   readonly #requests: (readonly [Name, number])[] = [];
@@ -38,7 +43,7 @@ class Pair {
     const node = (): Node =>
       new Node({
         shards,
-        coreOf: (home) => createCore({ ...historyConfig, ...wanted, home }, standardFeatures),
+        coreOf: (home) => this.#watched(createCore({ ...historyConfig, ...wanted, home }, standardFeatures)),
       });
     this.nodes = { a: node(), b: node() };
     for (const name of names)
@@ -59,6 +64,20 @@ class Pair {
     }
     this.#waiting.length = 0;
     return effects;
+  }
+
+  /** The same core, with each stanza that another home brings it told to the observers. */
+  #watched(core: Core): Core {
+    const step = (input: Input | AnyOrder, at: number): readonly Effect[] => {
+      const request = input.type === 'errand.arrived' ? (input.errand as ShardRequest) : undefined;
+      if (request !== undefined && 'stanza' in request) {
+        const xml = request.type === 'headline.deliver' ? request.xml : unpack(request.stanza).toString();
+        for (const to of 'recipients' in request ? request.recipients : 'to' in request ? [request.to] : [])
+          for (const observer of this.observers) observer.onHandover?.(to, xml);
+      }
+      return tell(core, input, at);
+    };
+    return { ...core, step, order: step };
   }
 
   #addressed(input: Input | AnyOrder): Addressed {
@@ -96,7 +115,8 @@ export const homesApart: CoreMaker = (wanted = {}) => {
     step: (input, at) => pair.step(input, at),
     order: (order, at) => pair.step(order, at),
     observe(observer) {
-      const stops = [a.observe(observer), b.observe(observer)];
+      const stops = [a.observe(observer), b.observe(observer), () => pair.observers.delete(observer)];
+      pair.observers.add(observer);
       return () => stops.forEach((stop) => stop());
     },
     census() {

@@ -3,6 +3,7 @@
  *  core decides. Spec: XEP-0163 §4.3, XEP-0191 §3.3; THEOREMS T5. Not here: what is sent (node-stanzas.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
+import type { Observer } from '../../src/core/kernel/observer.ts';
 import { GROUP } from '../arbitrary/deeds-at-nodes.ts';
 import type { AnyDeed } from '../arbitrary/history.ts';
 import type { KeptNode } from '../store/node-model.ts';
@@ -21,11 +22,17 @@ interface Publication {
 /** Somebody has learnt of an item without right, unless the store says otherwise once it has carried out what it was
  *  asked by then: memory is ahead of it. */
 interface Doubt {
-  readonly client: App;
+  readonly client: Pick<App, 'jid'>;
   readonly item: Publication;
   readonly isGone: boolean;
   readonly what: string;
   readonly until: number;
+}
+
+/** What a stand-in for a cluster tells beside the events of its cores. */
+export interface HandoverObserver extends Observer {
+  /** A stanza has left its sender's home, and may wait behind earlier ones at that of its recipient. */
+  onHandover?(to: string, xml: string): void;
 }
 
 /** A client has been told of an item by itself. */
@@ -66,6 +73,8 @@ export class NodeWatch implements Published {
   #published = 0;
   /** For each user who has lost a connection since then: the items that the nodes have had from that moment on. */
   readonly #mayWait = new Map<BareJid, Set<number>>();
+  /** The readers and numbers of the items that have rightly left their owner's home since then. */
+  readonly #handedOver = new Set<string>();
   /** Which nodes each client has heard of by then. */
   #before = new Map<App, ReadonlySet<string>>();
 
@@ -92,6 +101,15 @@ export class NodeWatch implements Published {
     if (!this.#mayWait.has(bareOf(client))) this.#mayWait.set(bareOf(client), new Set());
   }
 
+  /** No home can call a stanza back, so its items are judged when it leaves. */
+  handOver(jid: string, xml: string): void {
+    for (const item of itemsIn(xml).flatMap((number) => this.#all[number - 1] ?? [])) {
+      const key = `${bareOf({ jid })} ${item.number}`;
+      if (this.#isRight({ client: { jid }, item, isGone: false })) this.#handedOver.add(key);
+      else this.#handedOver.delete(key);
+    }
+  }
+
   /** The store is asked for so many things. */
   ask(requests: number): void {
     this.#asked += requests;
@@ -115,6 +133,7 @@ export class NodeWatch implements Published {
     for (const number of stanza.name === 'presence' && !isCalm ? [] : itemsIn(xml)) {
       const item = this.#all[number - 1];
       if (item === undefined || item.owner === bareOf(client)) continue;
+      if (this.#handedOver.has(`${bareOf(client)} ${number}`)) continue;
       const hasWaited = stanza.name === 'message' && this.#mayWait.get(bareOf(client))?.has(number) === true;
       const doubt = {
         client,
@@ -148,6 +167,7 @@ export class NodeWatch implements Published {
     this.#deeds = [];
     this.#told = [];
     this.#mayWait.clear();
+    this.#handedOver.clear();
   }
 
   #note(client: App, item: Publication | undefined): void {
@@ -197,7 +217,7 @@ export class NodeWatch implements Published {
     return this.#contents.nodes().find((each) => keyOf(each) === keyOf(item));
   }
 
-  #isRight({ client, item, isGone }: Doubt): boolean {
+  #isRight({ client, item, isGone }: Pick<Doubt, 'client' | 'item' | 'isGone'>): boolean {
     const node = this.#nodeOf(item);
     return (
       node !== undefined && this.#mayRead(bareOf(client), node) && (isGone || numbersOf(node).includes(item.number))

@@ -19,6 +19,7 @@ import { contentsOf, Refusal } from './contents.ts';
 import { Driver } from './driver.ts';
 import { stanzasAtNodes } from './node-stanzas.ts';
 import { NodeWatch } from './node-watch.ts';
+import type { HandoverObserver } from './node-watch.ts';
 import { itemOf } from './parse.ts';
 import type { Run, SentMessage, Session, Shown } from './run.ts';
 import { stanzaOf } from './stanza.ts';
@@ -84,10 +85,12 @@ class World {
     this.#onStep = onStep;
     this.#hasArchives = archive !== undefined;
     this.#watch = pubsub && new NodeWatch(this.#contents, () => this.#live.values());
-    core.observe({
+    const observer: HandoverObserver = {
+      onHandover: (to, xml) => this.#watch?.handOver(to, xml),
       onFate: (fate) => this.#settle(fate),
       ...(onStep && { onTransition: (transition: Transition) => void this.#transitions.push(transition) }),
-    });
+    };
+    core.observe(observer);
   }
 
   play(history: History): Run {

@@ -4,6 +4,7 @@ import { inOrder, inOrderArchived } from '../../properties/message.property.ts';
 import { noGhosts } from '../../properties/presence.property.ts';
 import { nothingHidden } from '../../properties/publishing.property.ts';
 import { judge } from '../../properties/theorem.ts';
+import { homesApart } from '../../properties/world/homes-apart.ts';
 
 const clientOf = (name: string, resource: string) => ({ name, resource });
 
@@ -73,4 +74,20 @@ test('a notification that waits behind a lost connection may be of an item that 
     { by: juliet, deed: publish },
   ];
   expect(judge(nothingHidden, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
+});
+
+test("an item may be replaced while its notification waits at the reader's home", () => {
+  const [phone, desk, romeo] = [clientOf('juliet', 'a'), clientOf('juliet', 'b'), clientOf('romeo', 'a')];
+  const history = [
+    ...[phone, romeo, desk].map((by) => ({ by, deed: { do: 'roster' } })),
+    { by: phone, deed: { do: 'subscription', to: 'romeo@localhost', type: 'subscribed' } },
+    { by: romeo, deed: { do: 'subscription', to: 'juliet@localhost', type: 'subscribe' } },
+    { by: romeo, deed: { do: 'available', priority: 0 } },
+    { by: phone, deed: { do: 'publish', node: 'tune' } },
+    { by: phone, deed: { do: 'hold' } },
+    { by: romeo, deed: { do: 'interested', nodes: ['tune', 'diary', 'urn:xmpp:avatar:metadata'], priority: 0 } },
+    { by: phone, deed: { do: 'publish', node: 'tune' } },
+    { by: desk, deed: { do: 'follow', to: 'romeo@localhost', node: 'tune' } },
+  ];
+  expect(judge(nothingHidden, history as Parameters<typeof judge>[1], homesApart).fault).toBeUndefined();
 });
