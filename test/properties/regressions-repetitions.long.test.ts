@@ -265,3 +265,15 @@ test('an acknowledgement that waits behind a join counts before the next login',
   );
   expect(fault).toBeUndefined();
 });
+
+test("a room's event that crosses the request for a session is written again (DESIGN D22)", async () => {
+  const acts: Act[] = [
+    { do: 'follow', by: JULIET, how: 'subscribe', then: 'rest' },
+    { do: 'follow', by: ROMEO, how: 'subscribe', then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGTERM', cue: 'message', then: 'rest' },
+    { do: 'post', by: ROMEO, then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 0, content: 'away', then: 'rest' },
+  ];
+  const settings: Changes = { seed: 201_924_109, hasMarket: true, config: { 'offline.waitMs': 0 } };
+  expect(await faultOf(settings, { [JULIET]: { bindPauseMs: 150, asksForSession: true } }, acts)).toBeUndefined();
+});

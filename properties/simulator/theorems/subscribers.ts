@@ -34,6 +34,7 @@ export const subscribers: Theorem = {
     if (world.settings.hasMarket !== true) return {};
     const { conditions, failures } = world;
     const readers = new Map<string, Session[]>();
+    const early = new Set<string>();
     const changesOf = (account: string) => conditions.marketChanges.filter(({ user }) => user === account);
 
     const judgeReach = (user: string, id: string, sentAt: number): void => {
@@ -63,7 +64,8 @@ export const subscribers: Theorem = {
         const hasEnded = last === undefined || (!last.is && last.doneAt <= post.sentAt);
         ledger.check(published !== undefined && hasEnded && `${name} reads ${id} without a subscription`);
         // What is written before a client asks for a session is written again (DESIGN D22).
-        if (earlier.includes(session) && session.isEstablishing) return ledger.allow('requeued');
+        if (early.delete(`${name} ${id}`)) return ledger.allow('requeued');
+        if (session.isEstablishing) early.add(`${name} ${id}`);
         ledger.check(earlier.includes(session) && `${name} reads ${id} twice`, () =>
           citing('repeated', failures.find([...DISTURBING, 'connection'], [account, post.from, MARKET], post.sentAt)),
         );
