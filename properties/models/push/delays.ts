@@ -5,6 +5,7 @@ import { bounds } from '../../simulator/bounds.ts';
 import type { Random } from '../../world/random.ts';
 import { JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
+import { joinXml } from '../stanzas.ts';
 import { Scene, TEXT } from './scene.ts';
 
 const BURST = bounds.pushBurst.value;
@@ -48,6 +49,24 @@ const cases: Readonly<Record<string, (scene: Scene, random: Random) => Promise<n
     // The restart takes half a second, and the device then has one to come by itself.
     return [3];
   },
+  async 'the server crashes while a group pauses between two messages'(scene) {
+    const { world, site, phone } = scene;
+    const acts = [
+      () => phone.online((session) => session.send(joinXml(`${ROOM}/juliet`))),
+      () => scene.write(ROOM, 'groupchat', TEXT),
+      () => phone.session?.stream.close(),
+      () => scene.write(ROOM, 'groupchat', TEXT),
+      () => site.restart('SIGKILL', () => {}),
+    ];
+    for (const act of acts) {
+      act();
+      await world.loop.pass(150);
+    }
+    await world.loop.pass(700);
+    world.connectPushServices();
+    // The next core begins the pause of one second anew.
+    return [2];
+  },
   async 'a group goes on talking'(scene) {
     for (const seconds of [REMINDER_SECONDS - 10, 20, 0]) {
       scene.write(ROOM, 'groupchat', TEXT);
@@ -71,7 +90,7 @@ export const delayed: Model = {
     + 'the next retry, also after a restart; a lost request times out first. A group wakes an absent member at once, '
     + 'and again after `pushReminderMs`.',
   spec: ['XEP-0357 §7', 'XEP-0357 §7.1'],
-  histories: 20,
+  histories: 24,
   async play(run) {
     const scene = await new Scene(run).start({ hasGroup: true });
     const { phone, romeo, world } = scene;
