@@ -91,7 +91,8 @@ function sheetsText(files: ReadonlyMap<string, PageFile>): string {
     const source = lifecycles.includes(sheet.name) ? files.get(`/machines/${sheet.name}.ts`) : undefined;
     return { ...sheet, file: machineFile(sheet.name), meanings: source && eventMeanings(source.body.toString()) };
   });
-  return JSON.stringify(listed);
+  // The id of a transition begins with its source, from which the page restores that.
+  return JSON.stringify(listed, (key, value: unknown) => (key === 'source' ? undefined : value));
 }
 
 /** Reads the files of a page, each with the path under which it is served.

@@ -15,6 +15,8 @@ export function machines() {
 
 async function loadMachines() {
   const list = /** @type {readonly MachineSheet[]} */ (await (await ask('/machines.json')).json());
+  for (const transition of list.flatMap(({ transitions }) => transitions))
+    Object.assign(transition, { source: transition.id.split('/')[0] });
   return new Map(list.map((sheet) => [sheet.name, sheet]));
 }
 

@@ -38,8 +38,8 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     const [saved] = await Promise.all([page.waitForEvent('download'), page.getByText('Save SVG').click()]);
     expect(readFileSync(await saved.path(), 'utf8')).toMatch(/^<svg [^>]*><style>[^<]*--hue[^]*drain\.begun/);
     await page.locator('[data-transition="draining/answer.settled/0"] .event').click();
-    await details(page).getByText('isLast').waitFor();
-    await details(page).getByText('closeRoute').waitFor();
+    await details(page).getByText('isLast', { exact: true }).waitFor();
+    await details(page).getByText('closeRoute', { exact: true }).waitFor();
     await details(page).getByText('In order to exit a multi-user chat room').waitFor();
     await details(page).getByText('Design rule: routes drain before closing', { exact: true }).click();
     await details(page).getByText('When a stream ends in order, its route drains').waitFor();

@@ -221,7 +221,7 @@ export function arrange(pieces, room, { gap, rounds, seed }) {
     let cost = 0;
     for (const piece of moved) {
       cost += pulls.together * (Math.abs(piece.x - room.width / 2) + piece.y);
-      cost += costs.disorder * disorderOf(piece, 2 * gap) + ALIGNMENT * misalignmentOf(piece);
+      cost += costs.disorder * disorderOf(piece, gap) + ALIGNMENT * misalignmentOf(piece);
       if (piece.isFirst) cost += pulls.firstUp * piece.y;
       if (piece.head) cost += pulls.border * (piece.halfWidth + piece.halfHeight);
       for (const other of pieces) {

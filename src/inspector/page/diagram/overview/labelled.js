@@ -41,8 +41,6 @@ const PIECES_IN_ALL = 42;
 const MOST_ATTEMPTS = 5;
 const NAME_WIDTH = 160;
 const spacing = { gap: { width: 48, height: 48 }, least: 0, isStacked: false };
-/** The height that a row of a grid needs with the labels below it, for each pixel that it has without them. */
-const ROW_STRETCH = 1.4;
 
 /** @param {Pick<MachineSheet, 'name' | 'states' | 'transitions'>} sheet
  *  @param {Size & { mostHeight: number }} frame in pixels; the overview grows beyond `height` only if it must
@@ -63,16 +61,14 @@ export function layOutLabelled(sheet, frame, measure, choices = new Map()) {
   const sizes = [...content.sizes.values()];
   if (sizes.length > MOST_PIECES || sizes.some((size) => size.width > width)) return undefined;
 
-  const room = {
-    width,
-    height: Math.max(height, even(content.area / width), Math.min(mostHeight, rowsHeightOf(sheet, root))),
-  };
+  const room = { width, height: Math.max(height, even(content.area / width)) };
   const gap = content.area < ROOMY * width * height ? GAP + 2 * PITCH : GAP;
   /** @type {LabelledOverview | undefined} */
   let best;
   for (let seed = 1; seed <= MOST_ATTEMPTS && (!best || seed * sizes.length <= PIECES_IN_ALL); seed += 1) {
     const pieces = piecesOf(content, room, hasGrid(sheet));
     const all = [...pieces.values()];
+    if (!best) loosenRows(all, seed);
     arrange(all, room, { gap, rounds: ROUNDS, seed });
     const isApart = all.every((a) => all.every((b) => a === b || overlapOf(a, b, 2 * PITCH) === 0));
     const next = isApart && all.every((piece) => disorderOf(piece, PITCH) === 0) ? routed(content, pieces) : undefined;
@@ -82,10 +78,6 @@ export function layOutLabelled(sheet, frame, measure, choices = new Map()) {
   }
   return best;
 }
-
-/** @type {(sheet: Pick<MachineSheet, 'states'>, root: Box) => number} */
-const rowsHeightOf = (sheet, root) =>
-  hasGrid(sheet) ? even(ROW_STRETCH * (placeOnGrid(root, spacing).get(root)?.height ?? 0)) : 0;
 
 /** What is to be placed, with the sizes of the closed states and the labels, and the area that they need.
  *  @param {Box} root
@@ -166,6 +158,12 @@ function addBearings(root, pieces) {
     for (const each of closed.filter((other) => other !== box))
       pieces.get(box)?.bearings.push({ other: /** @type {Piece} */ (pieces.get(each)), ...bearingOf(box, each) });
   }
+}
+
+/** After two attempts have failed, the states of a row may stand at different heights, as a narrow room needs.
+ *  @type {(pieces: readonly Piece[], attempt: number) => void} */
+function loosenRows(pieces, attempt) {
+  if (attempt > 2) for (const bearing of pieces.flatMap(({ bearings }) => bearings)) bearing.down ||= undefined;
 }
 
 const targetOf = (/** @type {Label} */ { arrows }) => /** @type {Arrow} */ (arrows[0]).target;
