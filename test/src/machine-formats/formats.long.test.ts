@@ -48,8 +48,8 @@ describe('export: XState\'s JSON', () => {
   });
 
   test('a function without an expression is not left out in silence', () => {
-    const { config } = route.step.machine;
-    const withFunction = { ...route, step: { machine: { config: { ...config, entry: { type: 'x', params: () => ({}) } } } } } as unknown as CatalogueEntry;
+    const { config, root } = route.step.machine;
+    const withFunction = { ...route, step: { machine: { root, config: { ...config, entry: { type: 'x', params: () => ({}) } } } } } as unknown as CatalogueEntry;
     expect(() => plainConfig(withFunction)).toThrow('entry/params has no expression');
   });
 });
