@@ -2,11 +2,11 @@
  *  them, too (message.property.ts, blocking.property.ts), archives of rooms. @module */
 import fc from 'fast-check';
 import { bareOf } from '../src/judges/presence.ts';
-import { conversations } from './arbitrary/history.ts';
-import type { Theorem } from './theorem.ts';
-import { messageIn, refusedIn } from './world/copies.ts';
-import type { Heard } from './world/copies.ts';
-import type { Run, SentMessage, Session } from './world/run.ts';
+import { conversations } from './random/arbitrary/history.ts';
+import type { Theorem } from './random/theorem.ts';
+import { messageIn, refusedIn } from './random/world/copies.ts';
+import type { Heard } from './random/world/copies.ts';
+import type { Run, SentMessage, Session } from './random/world/run.ts';
 
 /** Whether a message is for archives: it has words, and is for a person. */
 const isLasting = ({ type, isTyping }: SentMessage): boolean => isTyping !== true && type !== 'headline';

@@ -5,15 +5,15 @@
  *  how their subscriptions change while they are blocked, which no filter on stanzas describes (the scenarios do), and
  *  lists that are no blocks (presence.property.ts). @module */
 import type { Element } from 'ltx';
-import { amongFriends, conversations, deedOf, histories } from './arbitrary/history.ts';
-import type { Act, History } from './arbitrary/history.ts';
-import { publications } from './arbitrary/publications.ts';
-import { turnsOf } from './arbitrary/turns.ts';
-import type { Theorem } from './theorem.ts';
-import { messageIn } from './world/copies.ts';
-import type { Heard } from './world/copies.ts';
-import { itemOf } from './world/parse.ts';
-import type { Run } from './world/run.ts';
+import { amongFriends, conversations, deedOf, histories } from './random/arbitrary/history.ts';
+import type { Act, History } from './random/arbitrary/history.ts';
+import { publications } from './random/arbitrary/publications.ts';
+import { turnsOf } from './random/arbitrary/turns.ts';
+import type { Theorem } from './random/theorem.ts';
+import { messageIn } from './random/world/copies.ts';
+import type { Heard } from './random/world/copies.ts';
+import { itemOf } from './random/world/parse.ts';
+import type { Run } from './random/world/run.ts';
 
 /** One act, and what the naive truth says of it. */
 interface Step {

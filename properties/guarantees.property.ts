@@ -1,13 +1,13 @@
 /** The two guarantees of Waystate. Four clients act at once, on two real servers and in three rooms. fast-check chooses
  *  what they are like and do (guarantees/history.ts) and the order of all packets and store requests, and shrinks what
  *  fails. Only what clients read is judged, each time that everything has come to rest. Where less is demanded,
- *  `allow` counts the case under a name of allowances.ts. No client here filters or fetches its messages.
+ *  `allow` counts the case under a name of support/allowances.ts. No client here filters or fetches its messages.
  *
  *      npm run guarantees                  # both hold
  *      npm run guarantees -- --openfire    # both fail, where a route lasts only as long as presence
  *  @module */
 import fc from 'fast-check';
-import type { Allowance } from './allowances.ts';
+import type { Allowance } from './support/allowances.ts';
 import { Obligations, guarantee } from './guarantees/check.ts';
 import { ROOMS, histories } from './guarantees/history.ts';
 import type { History } from './guarantees/history.ts';

@@ -3,12 +3,12 @@ import type { Element } from 'ltx';
 import { Ledger } from '../src/judges/ledger.ts';
 import { OrderJudge } from '../src/judges/order.ts';
 import { bareOf } from '../src/judges/presence.ts';
-import { NAMES, conversations, histories, usualHistories } from './arbitrary/history.ts';
-import type { Act, History } from './arbitrary/history.ts';
-import { turnsOf } from './arbitrary/turns.ts';
-import type { Theorem } from './theorem.ts';
-import { messageIn, refusedIn } from './world/copies.ts';
-import type { Run } from './world/run.ts';
+import { NAMES, conversations, histories, usualHistories } from './random/arbitrary/history.ts';
+import type { Act, History } from './random/arbitrary/history.ts';
+import { turnsOf } from './random/arbitrary/turns.ts';
+import type { Theorem } from './random/theorem.ts';
+import { messageIn, refusedIn } from './random/world/copies.ts';
+import type { Run } from './random/world/run.ts';
 
 /** The fates of the messages themselves, without those of the errors that they caused, by their number. */
 function fatesOf({ fates }: Run): Map<number, string[]> {

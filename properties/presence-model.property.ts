@@ -1,16 +1,16 @@
-/** T5, T6 and T7 act by act: what clients read of presence and rosters, beside what the oracle says (presence/). Not
- *  here: a slow store (presence.property.ts), rooms and other servers (simulator/). @module */
+/** T5, T6 and T7 act by act: what clients read of presence and rosters, beside what the oracle says (random/presence/).
+ *  Not here: a slow store (presence.property.ts), rooms and other servers (simulator/). @module */
 import type { Element } from 'ltx';
-import { deedOf, jidOf } from './arbitrary/history.ts';
-import type { Act, History } from './arbitrary/history.ts';
-import { presenceHistories } from './arbitrary/presence-histories.ts';
-import { seenBy } from './presence/contacts.ts';
-import { DIRECTED_LIMIT, Model } from './presence/model.ts';
-import type { Presence, Session } from './presence/people.ts';
-import { textOf } from './presence/subscription.ts';
-import type { Theorem } from './theorem.ts';
-import { parse } from './world/parse.ts';
-import type { Run } from './world/run.ts';
+import { deedOf, jidOf } from './random/arbitrary/history.ts';
+import type { Act, History } from './random/arbitrary/history.ts';
+import { presenceHistories } from './random/arbitrary/presence-histories.ts';
+import { seenBy } from './random/presence/contacts.ts';
+import { DIRECTED_LIMIT, Model } from './random/presence/model.ts';
+import type { Presence, Session } from './random/presence/people.ts';
+import { textOf } from './random/presence/subscription.ts';
+import type { Theorem } from './random/theorem.ts';
+import { parse } from './random/world/parse.ts';
+import type { Run } from './random/world/run.ts';
 
 const wordsOf = ({ from, type, priority }: Omit<Presence, 'to'>): string =>
   `${type} of ${from}${type === 'available' && priority !== undefined ? ` with priority ${priority}` : ''}`;

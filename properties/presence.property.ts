@@ -3,10 +3,10 @@ import type { Element } from 'ltx';
 import { GoodbyeJudge } from '../src/judges/goodbye.ts';
 import type { Presence } from '../src/judges/presence.ts';
 import { ToldJudge } from '../src/judges/told.ts';
-import { amongFriends, histories, usualHistories } from './arbitrary/history.ts';
-import { maySee } from './presence/sight.ts';
-import type { Theorem } from './theorem.ts';
-import type { Session } from './world/run.ts';
+import { amongFriends, histories, usualHistories } from './random/arbitrary/history.ts';
+import { maySee } from './random/presence/sight.ts';
+import type { Theorem } from './random/theorem.ts';
+import type { Session } from './random/world/run.ts';
 
 export const isOwn = (session: Session, item: Session['heard'][number]): boolean =>
   item !== 'closed' && item.name === 'presence' && item.attrs.from === session.jid && [session.jid.split('/')[0], session.jid, undefined].includes(item.attrs.to);

@@ -1,11 +1,11 @@
 /** What holds of what people publish: T5 and T10 of THEOREMS where there are nodes, and that whoever wants to hear of a
  *  node does. Not here: presence and messages (presence.property.ts, message.property.ts), blocks
  *  (blocking.property.ts). @module */
-import { publications } from './arbitrary/publications.ts';
-import { amongFriends, deedOf } from './arbitrary/history.ts';
-import type { Act, AnyDeed, Deed, History } from './arbitrary/history.ts';
-import type { Theorem } from './theorem.ts';
-import type { Run } from './world/run.ts';
+import { publications } from './random/arbitrary/publications.ts';
+import { amongFriends, deedOf } from './random/arbitrary/history.ts';
+import type { Act, AnyDeed, Deed, History } from './random/arbitrary/history.ts';
+import type { Theorem } from './random/theorem.ts';
+import type { Run } from './random/world/run.ts';
 
 /** T5. */
 export const nothingHidden: Theorem = {

@@ -1,6 +1,6 @@
 /** `waystate/server`: the whole server in one call, and its parts: sockets, TLS, SASL, timers, and stores. For Node.
  *  @module waystate/server */
-import { needNode } from './node-version.ts';
+import { needNode } from './support/node-version.ts';
 
 export { createServer } from './embedded/create-server.ts';
 export type { EmbeddedServerOptions } from './embedded/options.ts';

@@ -25,7 +25,7 @@ const rows: readonly (readonly (readonly [folder: string, about: string])[])[] =
  *  running core; the import and export of accounts; the client of `waystate verify`; the console;
  *  the search for counterexamples; an entry point; and what only a cluster loads. */
 const aside: readonly string[] = [
-  'src/build', 'src/testing', 'src/import-export', 'src/judges', 'properties/verify',
+  'src/build', 'src/testing', 'src/import-export', 'src/judges', 'properties/conformance/verify',
   'src/console', 'src/console/page', 'src/counterexamples', 'machines/index.ts',
   'src/monitors', 'src/cluster/node', 'src/cluster/workers', 'src/cluster/network',
 ];

@@ -6,7 +6,7 @@ import { UnsupportedMachineError } from '../../src/machine-formats/source/refusa
 
 /** Each has a process of its own, since it imports what those before it write. */
 const commands = [
-  ['properties/explore.ts', '--update', '--machines'],
+  ['properties/commands/explore.ts', '--update', '--machines'],
   ['docs/tools/theorems.ts'],
   ['docs/tools/generate.ts'],
   ['docs/tools/api-report.ts'],

@@ -33,45 +33,49 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/hub', 'machines', 'src/store-wrappers.ts'],
   ['src/core', 'machines', 'src/store-wrappers.ts'],
   ['src/stores', 'src/core', 'src/hub', 'machines'],
-  ['src/runtime', 'src/core', 'machines', 'src/node-http.ts'],
+  ['src/runtime', 'src/core', 'machines', 'src/support/node-http.ts'],
   ['src/cluster/node', 'src/core', 'machines'],
   ['src/cluster/workers', 'src/cluster/node', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/cluster/network', 'src/cluster/node', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/judges', 'src/core', 'machines'],
   ['src/monitors', 'src/judges', 'src/core', 'machines'],
   ['src/inspector', 'src/core', 'src/judges', 'src/cluster/node/admin-queries.ts', 'src/cluster/node/status.ts',
-    'src/stores/memory/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts',
+    'src/stores/memory/memory.ts', 'machines', 'src/support/node-version.ts', 'src/support/node-http.ts',
     'src/machine-formats/expression.ts', 'src/machine-formats/source/derived.ts',
     'src/machine-formats/model.ts', 'src/machine-formats/history.ts', 'src/machine-formats/diagram'],
-  ['src/console', 'src/inspector/http', 'src/runtime', 'src/core', 'machines', 'src/node-http.ts', 'src/version.ts'],
+  ['src/console', 'src/inspector/http', 'src/runtime', 'src/core', 'machines', 'src/support/node-http.ts',
+    'src/support/version.ts'],
   // The page is a client of the operations, and takes only their types.
   ['src/console/page', 'src/server/operations', 'src/server/calls/schema.ts', 'src/server/calls/page.ts'],
-  ['src/machine-formats', 'src/core', 'machines', 'src/version.ts'],
+  ['src/machine-formats', 'src/core', 'machines', 'src/support/version.ts'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/import-export', 'src/core', 'src/runtime/sasl', 'src/runtime/saved-text.ts', 'machines'],
   ['src/build', 'src/server/processes/built.ts', 'src/server/operations', 'src/config/config-schema.ts',
     'src/machine-formats/source'],
-  ['src/config', 'src/core', 'src/stores', 'src/runtime', 'machines', 'src/printable.ts'],
+  ['src/config', 'src/core', 'src/stores', 'src/runtime', 'machines', 'src/support/printable.ts'],
   [
     'src/server', 'src/config', 'src/core', 'src/stores', 'src/runtime', 'src/cluster', 'src/monitors', 'src/inspector',
-    'src/counted.ts', 'src/store-wrappers.ts', 'src/machine-formats/source',
-    'src/console', 'src/version.ts', 'src/node-version.ts', 'src/node-http.ts', 'machines',
+    'src/support/counted.ts', 'src/store-wrappers.ts', 'src/machine-formats/source',
+    'src/console', 'src/support/version.ts', 'src/support/node-version.ts', 'src/support/node-http.ts', 'machines',
   ],
   ['src/counterexamples', 'src/core', 'src/inspector', 'properties/checker', 'properties/mutants/list.ts'],
   ['src/cli', 'src', 'machines', 'properties'],
   ['src/embedded', 'src/config', 'src/server', 'src/counterexamples', 'src/core', 'src/runtime', 'machines'],
   ['properties', 'machines', 'src/core', 'src/hub', 'src/judges', 'src/cluster/node', 'src/machine-formats',
     'src/stores/memory/memory.ts', 'src/stores/operations.ts'],
-  ['properties/verify', 'properties', 'machines', 'src/core', 'src/config', 'src/stores', 'src/runtime',
-    'src/printable.ts', 'src/version.ts'],
+  ['properties/conformance/verify', 'properties', 'machines', 'src/core', 'src/config', 'src/stores', 'src/runtime',
+    'src/support/printable.ts', 'src/support/version.ts'],
 ];
 
 /** The simulation of the whole server and its commands. They run the real runtime, stores and configuration, so they may
  *  import all of `src`, and of Node; nothing else in `src` or `properties` may import them. */
-export const simulation = ['properties/simulator', 'properties/run.ts', 'properties/campaign', 'properties/simulate.ts',
-  'properties/models', 'properties/cluster', 'properties/explore.ts', 'properties/mutants.ts', 'properties/mutants/code',
-  'properties/mutants/source', 'properties/checker/schedules', 'properties/check.ts', 'properties/verdict',
-  'properties/specification', 'properties/guarantees', 'properties/guarantees.property.ts'];
+export const simulation = [
+  'properties/checker/schedules', 'properties/commands/campaign', 'properties/commands/check.ts',
+  'properties/commands/explore.ts', 'properties/commands/mutants.ts', 'properties/commands/run.ts',
+  'properties/commands/simulate.ts', 'properties/commands/verdict', 'properties/guarantees',
+  'properties/guarantees.property.ts', 'properties/models', 'properties/mutants/code', 'properties/mutants/source',
+  'properties/simulator',
+];
 
 /** The folders of the core, each of which builds only on those before it. */
 export const partsOfCore = [

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
-import { readCommandLine, refuse } from '../../properties/command-line.ts';
+import { readCommandLine, refuse } from '../../properties/support/command-line.ts';
 import type { ReportName } from '../../src/inspector/data/theorems.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -11,12 +11,14 @@ const mutantList = join('src', 'inspector', 'page', 'mutants.json');
 
 /** What makes each report, if it is given `--json`. */
 const commands: Readonly<Record<ReportName, readonly string[]>> = {
-  campaign: ['properties/simulate.ts', '--runs', '600'],
-  explore: ['properties/explore.ts', '--scope', 'full'],
-  spin: ['properties/spin.ts'],
-  mutants: ['properties/mutants.ts', '--every-killer', '--list', mutantList],
-  'generated-mutants': ['properties/mutants.ts', '--code', '--generated', '--seed', String(randomInt(2 ** 30))],
-  'code-mutants': ['properties/mutants.ts', '--code', '--judge', 'properties'],
+  campaign: ['properties/commands/simulate.ts', '--runs', '600'],
+  explore: ['properties/commands/explore.ts', '--scope', 'full'],
+  spin: ['properties/commands/spin.ts'],
+  mutants: ['properties/commands/mutants.ts', '--every-killer', '--list', mutantList],
+  'generated-mutants': [
+    'properties/commands/mutants.ts', '--code', '--generated', '--seed', String(randomInt(2 ** 30)),
+  ],
+  'code-mutants': ['properties/commands/mutants.ts', '--code', '--judge', 'properties'],
 };
 
 const { values, positionals: topics } = readCommandLine({

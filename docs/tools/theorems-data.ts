@@ -12,12 +12,12 @@ import { federatedTheorems, localTheorems } from '../../properties/checker/sched
 import { wrongSites } from '../../properties/checker/schedules/wrong-sites.ts';
 import { composedCheck } from '../../properties/checker/scopes.ts';
 import { negativeControls } from '../../properties/checker/variants.ts';
-import { checks } from '../../properties/checks.ts';
-import { clusterTheorems } from '../../properties/cluster/theorems/all.ts';
+import { checks } from '../../properties/checker/checks.ts';
+import { clusterTheorems } from '../../properties/simulator/cluster/theorems/all.ts';
 import { provedTheorems } from '../../properties/prove/theorems.ts';
 import type { Summary } from '../../properties/mutants/run.ts';
 import { statements } from '../../properties/simulator/check.ts';
-import { allTheorems as theorems } from '../../properties/theorems.ts';
+import { allTheorems as theorems } from '../../properties/random/theorems.ts';
 import type {
   GroupSheet, MutantsSheet, NumberedSheet, ScopeSheet, TheoremsSheet,
 } from '../../src/inspector/data/theorems.ts';

@@ -2,7 +2,7 @@
  *  what a trace has (trace.ts), which statement a mutant breaks (properties/mutants). @module */
 import { TraceError } from '../../src/core/traces/trace.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
-import { checks } from '../checks.ts';
+import { checks } from './checks.ts';
 import { explore } from './explore.ts';
 import { composedCheck } from './scopes.ts';
 import { systemOf, traceOf } from './trace.ts';

@@ -1,11 +1,11 @@
 /** The trace of a way through a checked system, as the explorer finds it: how it is written down, and taken again, move
  *  by move, by the labels. No time passes in it. Not here: how a way is found (explore.ts), what a trace is
- *  (src/core/traces/trace.ts), the other kinds (properties/replay.ts). @module */
+ *  (src/core/traces/trace.ts), the other kinds (properties/commands/replay.ts). @module */
 import type { Transition } from '../../src/core/kernel/observer.ts';
 import { TRACE_VERSION, TraceError } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceQueue, TraceStep } from '../../src/core/traces/trace.ts';
 import { catalogue } from '../../machines/catalogue.ts';
-import { checks } from '../checks.ts';
+import { checks } from './checks.ts';
 import { mutantNamed } from '../mutants/operators.ts';
 import type { Check, Substitutes } from './check.ts';
 import { Composed, resourceOf } from './composed.ts';

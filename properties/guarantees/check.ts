@@ -2,9 +2,9 @@
  *  @module */
 import fc from 'fast-check';
 import { bareOf } from '../../src/judges/presence.ts';
-import { listAllowances } from '../allowances.ts';
-import type { Allowance } from '../allowances.ts';
-import type { Ending } from '../story/narrator.ts';
+import { listAllowances } from '../support/allowances.ts';
+import type { Allowance } from '../support/allowances.ts';
+import type { Ending } from '../random/story/narrator.ts';
 import type { Guarantee, GuaranteeOptions, SimulatedParts } from './api.ts';
 import { describe } from './history.ts';
 import type { History } from './history.ts';
@@ -149,7 +149,7 @@ export async function check(
     throw new Error(`${titleOf(details)}\n${story ?? untold}`);
   }
   print(`  obligations judged: ${[...counts].map(([kind, count]) => `${count} ${kind}`).join(', ')}\n`);
-  print(`  allowances (properties/allowances.ts): ${listAllowances(allowances)}\n\n`);
+  print(`  allowances (properties/support/allowances.ts): ${listAllowances(allowances)}\n\n`);
   const unjudged = [...counts.keys()].filter((kind) => counts.get(kind) === 0);
   if (unjudged.length === counts.size || (unjudged.length > 0 && runs >= HISTORIES_FOR_ALL_KINDS))
     throw new Error(`No obligation was judged of: ${unjudged.join(', ')}`);

@@ -11,8 +11,8 @@ import { plainProfile } from '../simulator/generator/settings.ts';
 import type { Profile } from '../simulator/generator/settings.ts';
 import { close, speeds } from '../simulator/perform/clients.ts';
 import type { World } from '../simulator/world.ts';
-import type { Narrator } from '../story/narrator.ts';
-import { isStanza } from '../world/acknowledging.ts';
+import type { Narrator } from '../random/story/narrator.ts';
+import { isStanza } from '../random/world/acknowledging.ts';
 import type { ClientTrait } from './api.ts';
 
 /** The acts of a slow client come while its socket is full, and before and after the server's timeouts. */

@@ -2,7 +2,7 @@
  *  simulated servers, histories and stories for properties of your own. For Node, with any test runner.
  *  @module waystate/guarantees */
 import type fc from 'fast-check';
-import { needNode } from '../../src/node-version.ts';
+import { needNode } from '../../src/support/node-version.ts';
 import { guarantees as both } from '../guarantees.property.ts';
 import type { ClientHistory, Guarantee, PlayedHistory, PlayHistoryOptions } from './api.ts';
 import type { SimulatedServers, SimulatedServersOptions } from './api.ts';

@@ -2,7 +2,7 @@
  *  @module */
 import { roomOf } from '../../src/core/traces/stanza-words.ts';
 import { bareOf } from '../../src/judges/presence.ts';
-import type { Ending } from '../story/narrator.ts';
+import type { Ending } from '../random/story/narrator.ts';
 
 /** What an obligation is about. */
 export interface Subject {

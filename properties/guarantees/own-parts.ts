@@ -6,7 +6,7 @@ import { requireGuarantees } from '../../src/core/store/capabilities.ts';
 import type { Store } from '../../src/core/store/store.ts';
 import type { EventLoop } from '../simulator/environment/event-loop.ts';
 import { DOMAINS } from '../simulator/world.ts';
-import { within } from '../verify/stream.ts';
+import { within } from '../conformance/verify/stream.ts';
 import type { SimulatedParts } from './api.ts';
 
 const STORE_USAGE = 'store must be a function that opens a new, empty store each time, such as () => memoryStore()';

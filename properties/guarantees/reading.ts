@@ -2,7 +2,7 @@
 import type { Element } from 'ltx';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { bareOf, presenceOf } from '../../src/judges/presence.ts';
-import { messageIn, publishedMessageIn } from '../world/copies.ts';
+import { messageIn, publishedMessageIn } from '../random/world/copies.ts';
 import type { Message, Rest, Session } from './play.ts';
 
 /** Whether a message is neither a room's nor one that a server has returned (RFC 6121 §8.5). */

@@ -1,8 +1,8 @@
 /** `npm run guarantees`: the two properties of ../guarantees.property.ts. @module */
 import { randomInt } from 'node:crypto';
-import { readCommandLine } from '../command-line.ts';
+import { readCommandLine } from '../support/command-line.ts';
 import { GUARANTEE_HISTORIES, runGuarantees } from './vitest.ts';
-import { requireSupportedMachines } from '../supported.ts';
+import { requireSupportedMachines } from '../support/supported.ts';
 
 const { values } = readCommandLine({
   name: 'guarantees',

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { saveTrace } from '../simulator/recording.ts';
-import type { Ending, Telling } from '../story/narrator.ts';
-import { storyText } from '../story/text.ts';
+import type { Ending, Telling } from '../random/story/narrator.ts';
+import { storyText } from '../random/story/text.ts';
 import { recordLast } from './servers.ts';
 
 /** `fc.assert` for a property that calls `startServers`, inside a test. A failure is told as a story, and saved in

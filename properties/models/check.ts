@@ -1,10 +1,10 @@
 /** Plays a history of a model, and reduces and tells one that fails. @module */
 import { join } from 'node:path';
-import { list, shrinkAsync } from '../shrink.ts';
+import { list, shrinkAsync } from '../support/shrink.ts';
 import { Livelock } from '../simulator/environment/event-loop.ts';
 import type { ReportOptions } from '../simulator/finding.ts';
 import { saveTrace, startRecording } from '../simulator/recording.ts';
-import { MAX_COLUMNS, MAX_LINES, quoted, wrapped } from '../story/text.ts';
+import { MAX_COLUMNS, MAX_LINES, quoted, wrapped } from '../random/story/text.ts';
 import type { Model } from './model.ts';
 import { Mismatch, ModelRun } from './run.ts';
 import type { RunOptions } from './run.ts';

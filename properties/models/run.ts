@@ -11,7 +11,7 @@ import { plainSettings } from '../simulator/generator/settings.ts';
 import type { Settings } from '../simulator/generator/settings.ts';
 import { World } from '../simulator/world.ts';
 import type { Wrappers } from '../simulator/world.ts';
-import { Random } from '../world/random.ts';
+import { Random } from '../random/world/random.ts';
 
 /** How often a variation is drawn. Most corner cases need several fixtures at once, so it is the exception. */
 const VARIATION_RATE = 0.2;

@@ -2,10 +2,10 @@
 import { Element } from 'ltx';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { presenceOf } from '../../src/judges/presence.ts';
-import type { Presence } from '../presence/people.ts';
+import type { Presence } from '../random/presence/people.ts';
 import type { Session } from '../simulator/client/session.ts';
 import type { Heard } from '../simulator/client/stream.ts';
-import { messageIn } from '../world/copies.ts';
+import { messageIn } from '../random/world/copies.ts';
 
 export function xmlOf({ from, to, type, id, status, codes = [], condition }: Partial<Presence>, more = ''): string {
   const attributes = Object.entries({ from, to, type: type === 'available' ? undefined : type, id });

@@ -5,7 +5,7 @@ import type { NoteOperations } from '../../src/core/shards.ts';
 import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
 import { DiskFailure } from '../simulator/environment/disk.ts';
 import type { Perform } from '../simulator/environment/disk.ts';
-import { accountsOf } from '../world/contents.ts';
+import { accountsOf } from '../random/world/contents.ts';
 
 type Operation = AnyRequest['op'] | keyof NoteOperations | 'any';
 

@@ -3,7 +3,7 @@
 import { NS } from '../../src/core/xml/namespaces.ts';
 import type { Session } from '../simulator/client/session.ts';
 import { Line, attach } from '../simulator/environment/line.ts';
-import type { Random } from '../world/random.ts';
+import type { Random } from '../random/world/random.ts';
 import { DOMAIN } from './cast.ts';
 import type { Stage } from './stage.ts';
 

@@ -1,9 +1,10 @@
-/** The options and the output of `npm run prove`. Not here: what it says when it can't run (../prove.ts). @module */
+/** The options and the output of `npm run prove`. Not here: what it says when it can't run (../commands/prove.ts).
+ *  @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
-import { readCommandLine, refuse } from '../command-line.ts';
+import { readCommandLine, refuse } from '../support/command-line.ts';
 import { contradictionOf, holdsForLists } from './deliveries.ts';
 import { failingTrace } from './failing-trace.ts';
 import { prove } from './induction.ts';

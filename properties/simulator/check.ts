@@ -1,6 +1,6 @@
 /** Checks every theorem on a history, and reduces one that fails. @module */
-import { shrinkAsync } from '../shrink.ts';
-import type { Shape } from '../shrink.ts';
+import { shrinkAsync } from '../support/shrink.ts';
+import type { Shape } from '../support/shrink.ts';
 import type { Act } from './generator/acts.ts';
 import type { History } from './generator/history.ts';
 import { plainProfile, plainSettings } from './generator/settings.ts';

@@ -1,7 +1,7 @@
 /** A history that fails, as a campaign collects it and as a person reads it: reduced, as a story, and as a trace.
- *  Not here: the campaign (../campaign). @module */
+ *  Not here: the campaign (../commands/campaign). @module */
 import { join } from 'node:path';
-import { quoted, storyText, wrapped } from '../story/text.ts';
+import { quoted, storyText, wrapped } from '../random/story/text.ts';
 import { shrink } from './check.ts';
 import type { Counterexample } from './check.ts';
 import { saveTrace } from './recording.ts';

@@ -1,5 +1,5 @@
 /** What a judge of the simulation is shown: all that clients send and read, and each rest. @module */
-import type { Phase } from '../specification/log.ts';
+import type { Phase } from './specification/log.ts';
 import type { Login } from './client/device.ts';
 import type { Notification } from './client/push-service.ts';
 import type { Message, Session, Submission } from './client/session.ts';

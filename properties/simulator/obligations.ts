@@ -1,7 +1,7 @@
 /** The ledger of one theorem in one history. What clients send and read creates obligations and discharges them. One
  *  that is unmet at its deadline is a violation, unless an excuse of its theorem cites a failure that has touched it.
  *  @module */
-import type { Allowance } from '../allowances.ts';
+import type { Allowance } from '../support/allowances.ts';
 import { excuses } from './excuses.ts';
 import type { Excuse, ExcuseName } from './excuses.ts';
 import type { FailureKind, Failures } from './failures.ts';

@@ -1,11 +1,11 @@
 /** What becomes of each message for an account in one run, and what besides presence may have decided that. Not here:
  *  the comparison of two runs (independence.ts). @module */
 import { bareOf } from '../../src/judges/presence.ts';
-import type { Context } from '../specification/context.ts';
-import { outageOf } from '../specification/custody.ts';
-import type { Tracked } from '../specification/custody.ts';
-import { hasFallback, mayBeUnread, mayFindNobody, mayFindSomebody } from '../specification/reach.ts';
-import type { Session } from '../specification/sessions.ts';
+import type { Context } from './specification/context.ts';
+import { outageOf } from './specification/custody.ts';
+import type { Tracked } from './specification/custody.ts';
+import { hasFallback, mayBeUnread, mayFindNobody, mayFindSomebody } from './specification/reach.ts';
+import type { Session } from './specification/sessions.ts';
 import type { Message } from './client/session.ts';
 import { DISTURBING } from './failures.ts';
 import type { Watcher } from './play.ts';

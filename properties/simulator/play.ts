@@ -1,10 +1,10 @@
 /** Plays one history and judges it: the acts; then healing, as in the liveness mode of TigerBeetle's simulator; a last
  *  login of every account; and everybody's leaving. @module */
-import type { Allowance } from '../allowances.ts';
+import type { Allowance } from '../support/allowances.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { readRemoval } from '../../src/core/accounts/stored-removal.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
-import type { Context } from '../specification/context.ts';
+import type { Context } from './specification/context.ts';
 import { bounds } from './bounds.ts';
 import { Device } from './client/device.ts';
 import type { Session } from './client/session.ts';

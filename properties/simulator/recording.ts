@@ -1,6 +1,6 @@
 /** Records the cores as a trace, which the inspector opens. A simulated server has no real secrets, so its inputs and
- *  configuration are not redacted, and a replay is exact. Not here: the format and its replay (../simulation-trace.ts).
- *  @module */
+ *  configuration are not redacted, and a replay is exact. Not here: the format and its replay
+ *  (../support/simulation-trace.ts). @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Element } from 'ltx';
@@ -14,9 +14,9 @@ import { sessionHeader } from '../../src/core/traces/session-trace.ts';
 import { TRACE_VERSION, encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceHeader, TraceStep } from '../../src/core/traces/trace.ts';
 import { serialize } from '../../src/core/xml/writer.ts';
-import { labelOf } from '../simulation-trace.ts';
-import { Narrator } from '../story/narrator.ts';
-import { quoted } from '../story/text.ts';
+import { labelOf } from '../support/simulation-trace.ts';
+import { Narrator } from '../random/story/narrator.ts';
+import { quoted } from '../random/story/text.ts';
 import type { CoreWrapper } from './environment/server.ts';
 
 export interface Recording {

@@ -2,8 +2,8 @@
  *  @module */
 import { CLOSING_TAG, addressOf } from '../../src/core/traces/stanza-words.ts';
 import type { Story } from '../../src/core/traces/story.ts';
-import { endingOfFault } from '../story/fault.ts';
-import type { Narrator } from '../story/narrator.ts';
+import { endingOfFault } from '../random/story/fault.ts';
+import type { Narrator } from '../random/story/narrator.ts';
 import type { Device } from './client/device.ts';
 import type { Session } from './client/session.ts';
 import type { Act, Kind } from './generator/acts.ts';

@@ -1,6 +1,6 @@
 /** A theorem of the simulation: a statement, and a judge that sees what clients send and read. @module */
-import type { Context } from '../specification/context.ts';
-import type { Statement } from '../specification/statements.ts';
+import type { Context } from './specification/context.ts';
+import type { Statement } from './specification/statements.ts';
 import type { Judge } from './judge.ts';
 import type { Obligations } from './obligations.ts';
 import type { World } from './world.ts';

@@ -87,7 +87,7 @@ const ascii: Plugin = {
 const groups = [
   {
     name: 'beginning',
-    test: /src[\\/](node-version|server[\\/]processes[\\/](built|young-generation))\.js$/,
+    test: /src[\\/](support[\\/]node-version|server[\\/]processes[\\/](built|young-generation))\.js$/,
     priority: 3,
   },
   { name: 'commands', test: /src[\\/]cli[\\/]program\.js$/, priority: 2 },

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** Where the command begins: with a Node that is new enough, and for a server with the heap that suits it. Not here: what it can
  *  do (program.ts). @module */
-import { nodeFault } from '../node-version.ts';
+import { nodeFault } from '../support/node-version.ts';
 import { servingFor, warnIfOutdated } from '../server/processes/built.ts';
 import { boundYoungGeneration, resetFlags } from '../server/young-generation.ts';
 

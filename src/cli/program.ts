@@ -18,7 +18,7 @@ import { isWorker, startProcesses } from '../server/processes/processes.ts';
 import { serve } from './commands/serve.ts';
 import type { Addresses } from '../server/running-server.ts';
 import { showStatus } from './commands/status.ts';
-import { version } from '../version.ts';
+import { version } from '../support/version.ts';
 import { print, report, warn } from './terminal/output.ts';
 import { addAccountCommands } from './syntax/accounts.ts';
 import { addStoreCommands } from './syntax/store.ts';

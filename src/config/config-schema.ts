@@ -2,7 +2,7 @@
  *  default, what it allows, what it is for) is said once, in config.schema.json, and taken from here
  *  by the checks, the help of the command line and the reference page. @module */
 import { urlText } from '../stores/postgres/url.ts';
-import { printable } from '../printable.ts';
+import { printable } from '../support/printable.ts';
 import schema from './config.schema.json' with { type: 'json' };
 import { delayDefaults } from './delay-defaults.ts';
 

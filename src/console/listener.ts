@@ -5,7 +5,7 @@ import { createServer as createSecureServer } from 'node:https';
 import type { Socket } from 'node:net';
 import { Gate } from '../inspector/http/gate.ts';
 import { closeServer, listenOn } from '../inspector/http/port.ts';
-import { createServer } from '../node-http.ts';
+import { createServer } from '../support/node-http.ts';
 import { plainAddress } from '../runtime/address.ts';
 import { defaultLimits } from '../runtime/limits.ts';
 import { Admission } from '../runtime/listeners/admission.ts';

@@ -1,5 +1,5 @@
 /** The OpenAPI 3.1 description of the HTTP API, generated from the definitions of the operations. @module */
-import { version } from '../version.ts';
+import { version } from '../support/version.ts';
 import type { DescribedOperation } from './host.ts';
 
 export const apiRoot = '/api/v1';

@@ -1,5 +1,5 @@
 /** `waystate/inspector`: a page that shows a core at work. For Node. @module waystate/inspector */
-import { needNode } from '../node-version.ts';
+import { needNode } from '../support/node-version.ts';
 
 export { Recorder, recorderLimits } from './record/recorder.ts';
 export type { RecorderLimits } from './record/recorder.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { writeRoom } from '../../properties/world/contents.ts';
+import { writeRoom } from '../../properties/random/world/contents.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';

@@ -9,7 +9,7 @@ import type { NodeOperations } from '../../src/core/store/node-operations.ts';
 import { usualOptions } from '../../src/core/pubsub/options.ts';
 import { openDatabase } from '../../src/stores/sqlite/sqlite-database.ts';
 import { sqliteOperations } from '../../src/stores/sqlite/sqlite-operations.ts';
-import { credentials } from '../../properties/store/records.ts';
+import { credentials } from '../../properties/conformance/store/records.ts';
 import { show, table } from './report.ts';
 
 const [users, contacts, turns] = [4000, 50, 500];

@@ -4,7 +4,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readCommandLine, refuse } from '../../properties/command-line.ts';
+import { readCommandLine, refuse } from '../../properties/support/command-line.ts';
 import { selfSignedCertificate } from '../../src/runtime/tls/certificate.ts';
 import { Contestant } from './contestant.ts';
 import type { Accounts } from './load/job.ts';

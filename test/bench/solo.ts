@@ -2,8 +2,8 @@
  *  runs the file of that name in a process of its own, and hands it all other arguments. @module */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { readCommandLine } from '../../properties/command-line.ts';
-import type { Command, Option } from '../../properties/command-line.ts';
+import { readCommandLine } from '../../properties/support/command-line.ts';
+import type { Command, Option } from '../../properties/support/command-line.ts';
 
 /** The arguments of each, by its name. N and S are numbers. */
 const solo: Readonly<Record<string, string>> = {

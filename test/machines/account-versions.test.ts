@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { initialAccount, stepAccount } from '../../machines/index.ts';
 import type { AccountEvent, AccountState } from '../../machines/index.ts';
-import { Random } from '../../properties/world/random.ts';
+import { Random } from '../../properties/random/world/random.ts';
 import { actions, worldAfter } from '../../src/machine-formats/joined/account-actions.ts';
 import type { Action, World } from '../../src/machine-formats/joined/account-actions.ts';
 

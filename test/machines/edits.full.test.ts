@@ -25,7 +25,7 @@ test.each([
   copy.save('machines/route.ts', ...edits);
   expect(await copy.run(`${waystate} export --format table --machine route --out out`)).toEqual(passed);
   expect(JSON.parse(copy.read('out/route.table.json')).guards).toMatchObject(guards);
-  const proof = await copy.run('node properties/prove.ts --theorem T2.c');
+  const proof = await copy.run('node properties/commands/prove.ts --theorem T2.c');
   expect(proof).toEqual({ code: 1, said: expect.stringContaining('drain.begun') });
 });
 
@@ -45,7 +45,7 @@ test('an inline entry is refused alike by each command, with its line and withou
   copy.save('machines/route.ts', behind('    draining: {\n', "entry: () => console.log('draining'),\n"));
   const line = copy.read('machines/route.ts').split('entry:')[0]!.split('\n').length;
   const serve = 'node src/build/start.js serve --memory --host 127.0.0.1 --c2s-port 0';
-  const others = [`${waystate} export --format svg --out out`, 'node properties/prove.ts', 'npm run generate'];
+  const others = [`${waystate} export --format svg --out out`, 'node properties/commands/prove.ts', 'npm run generate'];
   for (const command of [serve, ...others]) {
     const { code, said } = await copy.run(command);
     expect(said).toContain(`machines/route.ts:${line}: \`entry\` is not supported here. Name the action in \`setup\``);
@@ -88,7 +88,7 @@ test.each([
   const file = `machines/${name}.ts`;
   copy.save(file, [before, after]);
   const line = copy.read(file).split(after)[0]!.split('\n').length;
-  for (const command of ['src/build/start.js export --format table --out out', 'properties/prove.ts'])
+  for (const command of ['src/build/start.js export --format table --out out', 'properties/commands/prove.ts'])
     expect((await copy.run(`node ${command}`)).said).toMatch(new RegExp(`${file}:${line}: .*${reason}`));
 });
 
@@ -104,7 +104,7 @@ test('inline guards are exported in each format, and reach the proofs', async ()
       behind('guards: {', 'isAbove: ({ context }, { least }: { least: number }) => context.owed > least,'),
       ["guard: 'isOwed'", `guard: and(['isOwed', { type: 'isAbove', params: { least: ${least} } }])`],
     );
-    expect(await copy.run('node properties/prove.ts --theorem T2.c')).toMatchObject({ code });
+    expect(await copy.run('node properties/commands/prove.ts --theorem T2.c')).toMatchObject({ code });
   }
   const formats = ['table', 'scxml', 'json', 'mermaid', 'dot'].map((format) => `--format ${format}`).join(' ');
   expect(await copy.run(`${waystate} export ${formats} --machine route --out out`)).toEqual(passed);
@@ -137,7 +137,7 @@ test('delays, child states and `always` work in each host, and in SCXML', async 
 
 test('they are proved', async () => {
   using copy = withDelaysChildrenAndAlways();
-  expect(await copy.run('node properties/prove.ts')).toEqual(passed);
+  expect(await copy.run('node properties/commands/prove.ts')).toEqual(passed);
 });
 
 test.runIf(hasJdk)('the port in Java follows them from the export alone', async () => {

@@ -5,20 +5,20 @@ import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { Campaign } from '../../properties/campaign/campaign.ts';
-import { perform } from '../../properties/campaign/jobs.ts';
-import type { Job } from '../../properties/campaign/jobs.ts';
-import { campaignJobsOf, coreJobsOf, jobsOf } from '../../properties/campaign/plan.ts';
-import { Pool } from '../../properties/campaign/pool.ts';
+import { Campaign } from '../../properties/commands/campaign/campaign.ts';
+import { perform } from '../../properties/commands/campaign/jobs.ts';
+import type { Job } from '../../properties/commands/campaign/jobs.ts';
+import { campaignJobsOf, coreJobsOf, jobsOf } from '../../properties/commands/campaign/plan.ts';
+import { Pool } from '../../properties/commands/campaign/pool.ts';
 import { causeOf, check, statements } from '../../properties/simulator/check.ts';
 import { Counts } from '../../properties/simulator/coverage/counts.ts';
 import { exceptionOf, exceptions } from '../../properties/simulator/coverage/exceptions.ts';
 import { gapsOf } from '../../properties/simulator/coverage/report.ts';
 import { traceOf } from '../../properties/simulator/trace.ts';
-import { MAX_LINES, storyText } from '../../properties/story/text.ts';
+import { MAX_LINES, storyText } from '../../properties/random/story/text.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
-import { allTheorems } from '../../properties/theorems.ts';
+import { allTheorems } from '../../properties/random/theorems.ts';
 import { without } from './wrong-servers.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -33,8 +33,11 @@ function folder(): string {
 function run(script: string, args: string, env = {}) {
   const options = { cwd: folder(), env: { ...process.env, ...env } };
   return new Promise<{ code: unknown; stdout: string; cwd: string }>((resolve) => {
-    execFile(process.execPath, [join(root, 'properties', script), ...args.split(' ')], options, (error, stdout) =>
-      resolve({ code: error?.code ?? 0, stdout, cwd: options.cwd }),
+    execFile(
+      process.execPath,
+      [join(root, 'properties/commands', script), ...args.split(' ')],
+      options,
+      (error, stdout) => resolve({ code: error?.code ?? 0, stdout, cwd: options.cwd }),
     );
   });
 }

@@ -17,7 +17,7 @@ const flags = [
 
 /** The end of what a command has said, if it has failed. */
 export function failureOf(command: string, args: readonly string[]): Promise<string | undefined> {
-  const words = [...flags, join(root, 'properties', `${command}.ts`), ...args];
+  const words = [...flags, join(root, 'properties/commands', `${command}.ts`), ...args];
   return new Promise((resolve) => {
     const { pid } = execFile(process.execPath, words, { cwd: root, maxBuffer: 1 << 28 }, (error, stdout, stderr) => {
       resolve(error === null ? undefined : `${stdout}${stderr}`.split('\n').slice(-60).join('\n'));

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { missingPrograms } from '../../properties/spin.ts';
+import { missingPrograms } from '../../properties/commands/spin.ts';
 import { isWhole } from '../support/effort.ts';
 import { failureOf } from './check-process.ts';
 

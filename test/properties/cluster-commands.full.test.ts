@@ -10,11 +10,11 @@ const root = join(import.meta.dirname, '..', '..');
 const commands = [
   {
     what: 'C1 to C8 hold in clusters that fail',
-    args: ['properties/simulate.ts', '--cluster', '--seed', '61', '--runs', '2', '--jobs', '1'],
+    args: ['properties/commands/simulate.ts', '--cluster', '--seed', '61', '--runs', '2', '--jobs', '1'],
   },
   {
     what: 'C9: the other theorems hold with homes apart',
-    args: ['properties/run.ts', '--core', 'cluster', '--seed', '1', '--runs', String(runs(25))],
+    args: ['properties/commands/run.ts', '--core', 'cluster', '--seed', '1', '--runs', String(runs(25))],
   },
 ];
 

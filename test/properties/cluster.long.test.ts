@@ -1,14 +1,14 @@
 /** T11 over real nodes in a simulated world. Not here: more seeds and C9 (`npm run properties`), and the wrong clusters
  *  (`npm run explore`), both in checks.long.test.ts. @module */
 import { describe, expect, test } from 'vitest';
-import { simulateCluster } from '../../properties/cluster/commands.ts';
-import { controls } from '../../properties/cluster/controls.ts';
-import { randomPlan } from '../../properties/cluster/random-plan.ts';
-import { play } from '../../properties/cluster/play.ts';
-import { both, dies, planOf, writing } from '../../properties/cluster/programmes.ts';
-import { search } from '../../properties/cluster/search.ts';
-import { clusterTheorems } from '../../properties/cluster/theorems/all.ts';
-import { KeepsSessions, KeyGoesWithRow } from '../../properties/cluster/wrong-parts.ts';
+import { simulateCluster } from '../../properties/simulator/cluster/commands.ts';
+import { controls } from '../../properties/simulator/cluster/controls.ts';
+import { randomPlan } from '../../properties/simulator/cluster/random-plan.ts';
+import { play } from '../../properties/simulator/cluster/play.ts';
+import { both, dies, planOf, writing } from '../../properties/simulator/cluster/programmes.ts';
+import { search } from '../../properties/simulator/cluster/search.ts';
+import { clusterTheorems } from '../../properties/simulator/cluster/theorems/all.ts';
+import { KeepsSessions, KeyGoesWithRow } from '../../properties/simulator/cluster/wrong-parts.ts';
 
 const names = clusterTheorems.map(({ name }) => name);
 

@@ -4,9 +4,9 @@ import { stripTypeScriptTypes } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { coreHistoriesIn } from '../../properties/campaign/jobs.ts';
-import type { CoreJob } from '../../properties/campaign/jobs.ts';
-import { jobsOf } from '../../properties/campaign/plan.ts';
+import { coreHistoriesIn } from '../../properties/commands/campaign/jobs.ts';
+import type { CoreJob } from '../../properties/commands/campaign/jobs.ts';
+import { jobsOf } from '../../properties/commands/campaign/plan.ts';
 import { campaign } from '../../properties/mutants/code/campaign.ts';
 import { codeFaults } from '../../properties/mutants/code/fault.ts';
 import { mutantsIn, population, sampleOf } from '../../properties/mutants/code/generate.ts';
@@ -20,9 +20,9 @@ import type { Played, Subject, Trial } from '../../properties/mutants/code/searc
 import { unitsOf } from '../../properties/mutants/code/units.ts';
 import type { Unit } from '../../properties/mutants/code/units.ts';
 import { mutantOf } from '../../properties/mutants/code/written.ts';
-import { check } from '../../properties/theorem.ts';
-import type { Theorem } from '../../properties/theorem.ts';
-import { allTheorems } from '../../properties/theorems.ts';
+import { check } from '../../properties/random/theorem.ts';
+import type { Theorem } from '../../properties/random/theorem.ts';
+import { allTheorems } from '../../properties/random/theorems.ts';
 
 const changesIn = (body: string): string[] =>
   mutantsIn('a.ts', `function f() { ${body} }`).map(({ name }) => name.replace('a.ts f: ', ''));

@@ -1,7 +1,7 @@
 /** How the commands of package.json read their arguments. Not here: each command as a process
  *  (../system/command-line.full.test.ts). @module */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { readCommandLine } from '../../properties/command-line.ts';
+import { readCommandLine } from '../../properties/support/command-line.ts';
 
 describe('readCommandLine', () => {
   const options = {

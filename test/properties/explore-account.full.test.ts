@@ -22,7 +22,15 @@ const timeout = 300_000;
 test("the command fails for the article's bug in decide.ts, and tells the story", { timeout }, () => {
   const traces = mkdtempSync(join(tmpdir(), 'waystate-account-'));
   onTestFinished(() => rmSync(traces, { recursive: true }));
-  const command = ['properties/explore.ts', '--only', 'account', '--programme', articleBug.scope, '--traces', traces];
+  const command = [
+    'properties/commands/explore.ts',
+    '--only',
+    'account',
+    '--programme',
+    articleBug.scope,
+    '--traces',
+    traces,
+  ];
   const { status, stdout } = spawnSync(process.execPath, ['--import=./properties/mutants/code/hook.ts', ...command], {
     cwd: root,
     env: { ...process.env, WAYSTATE_CODE_FAULT: articleBug.name },

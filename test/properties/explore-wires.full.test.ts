@@ -22,7 +22,7 @@ test('a wire from unavailable presence to the route fails T2.a', { timeout: 120_
     } });`;
   const traces = mkdtempSync(join(tmpdir(), 'waystate-wires-'));
   const options = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`];
-  const command = ['properties/explore.ts', '--only', 'composed system', '--traces', traces];
+  const command = ['properties/commands/explore.ts', '--only', 'composed system', '--traces', traces];
   const child = spawn(process.execPath, [...options, ...command], { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = new Promise((resolve) => child.once('exit', resolve));
   onTestFinished(async () => {

@@ -2,9 +2,9 @@
  *  it wrong in one respect. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { TestedClient, TestedServer } from '../../properties/index.ts';
-import { contentsOf, writeRoom } from '../../properties/world/contents.ts';
-import { Driver } from '../../properties/world/driver.ts';
-import { parse } from '../../properties/world/parse.ts';
+import { contentsOf, writeRoom } from '../../properties/random/world/contents.ts';
+import { Driver } from '../../properties/random/world/driver.ts';
+import { parse } from '../../properties/random/world/parse.ts';
 import { defaultConfig, defaultDelays } from '../../src/core/config.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { tellArticle } from '../../properties/guarantees/article.ts';
 import { GUARANTEE_HISTORIES, runGuarantees } from '../../properties/guarantees/vitest.ts';
-import { storyText } from '../../properties/story/text.ts';
+import { storyText } from '../../properties/random/story/text.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
 
 test('a route that lasts only as long as presence loses a message, and the goodbye of a remote room', () => {

@@ -2,7 +2,7 @@
  *  once or ask the store first (decision 0019). @module */
 import { describe, expect, test } from 'vitest';
 import { check, theorems } from '../../properties/index.ts';
-import { interceptor } from '../../properties/world/intercepted.ts';
+import { interceptor } from '../../properties/random/world/intercepted.ts';
 import { createCore, defaultConfig, standardFeatures } from '../../src/core/index.ts';
 import type { Feature } from '../../src/core/index.ts';
 import { runs } from '../support/effort.ts';

@@ -1,11 +1,11 @@
 /** Written-out histories in which the server has differed from the model of presence. @module */
 import { describe, expect, test } from 'vitest';
-import type { Act, AnyDeed, Deed } from '../../properties/arbitrary/history.ts';
-import { PRESENCE_LISTS } from '../../properties/arbitrary/presence-histories.ts';
-import { homesApart } from '../../properties/world/homes-apart.ts';
+import type { Act, AnyDeed, Deed } from '../../properties/random/arbitrary/history.ts';
+import { PRESENCE_LISTS } from '../../properties/random/arbitrary/presence-histories.ts';
+import { homesApart } from '../../properties/random/world/homes-apart.ts';
 import { exactPresence } from '../../properties/presence-model.property.ts';
-import { judge } from '../../properties/theorem.ts';
-import { realCore } from '../../properties/world/world.ts';
+import { judge } from '../../properties/random/theorem.ts';
+import { realCore } from '../../properties/random/world/world.ts';
 
 const [JULIET, ROMEO] = ['juliet@localhost', 'romeo@localhost'];
 const actOf =

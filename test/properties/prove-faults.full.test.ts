@@ -22,7 +22,7 @@ function proveWith(file: string, right: string, wrong: string) {
     } });`;
   const traces = mkdtempSync(join(tmpdir(), 'waystate-proof-'));
   onTestFinished(() => rmSync(traces, { recursive: true }));
-  const command = ['properties/prove.ts', '--theorem', 'T1.a', '--traces', traces];
+  const command = ['properties/commands/prove.ts', '--theorem', 'T1.a', '--traces', traces];
   const options = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`];
   return spawnSync(process.execPath, [...options, ...command], { cwd: root, encoding: 'utf8' });
 }
@@ -77,7 +77,7 @@ test('a delay that ends presence silently fails with its transition, and with a 
   using copy = new EditedCheckout();
   const after = "after: { 3000: { target: 'connected', meta: { spec: 'DESIGN D4' } } },";
   copy.save('machines/presence.ts', ['    available: {\n', `    available: { ${after}\n`]);
-  const { code, said } = await copy.run('node properties/prove.ts --theorem T2.b --json proofs.json');
+  const { code, said } = await copy.run('node properties/commands/prove.ts --theorem T2.b --json proofs.json');
   const transition = 'presence: available on xstate.after.3000.presence.available → connected';
   expect([code, said]).toEqual([1, expect.stringContaining(transition)]);
   expect(said).toMatch(/A run from the start breaks T2\.b:\n.*connects\n.*presence\.available.*\n.*3000.* goes off/);
@@ -94,7 +94,7 @@ test('a failed proof does not give the run of another fault', async () => {
     ['context.owed > 0', 'context.owed > 0 && context.owed < 50'],
     [", actions: 'deliverQueue'", ''],
   );
-  const { code, said } = await copy.run('node properties/prove.ts --theorem T2.c');
+  const { code, said } = await copy.run('node properties/commands/prove.ts --theorem T2.c');
   expect([code, said]).toEqual([1, expect.stringContaining('The explorer knows no run')]);
   expect(copy.read('traces/proof-T2.c.jsonl')).toContain('The step at which the proof of T2.c fails');
 });

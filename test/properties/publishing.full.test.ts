@@ -1,8 +1,8 @@
 /** The theorems about what people publish, over as many histories as it takes to meet what is rare: a store that is
  *  slow while somebody is approved, blocked or removed. In short they are in theorems.long.test.ts. @module */
 import { expect, test } from 'vitest';
-import { check } from '../../properties/theorem.ts';
-import { nodeTheorems } from '../../properties/theorems.ts';
+import { check } from '../../properties/random/theorem.ts';
+import { nodeTheorems } from '../../properties/random/theorems.ts';
 import { runs, sampleOf } from '../support/effort.ts';
 
 test.each(sampleOf(nodeTheorems))('$name ($spec)', { timeout: 300_000 }, (theorem) => {

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { inOrder, inOrderArchived } from '../../properties/message.property.ts';
 import { noGhosts } from '../../properties/presence.property.ts';
 import { nothingHidden } from '../../properties/publishing.property.ts';
-import { judge } from '../../properties/theorem.ts';
-import { homesApart } from '../../properties/world/homes-apart.ts';
+import { judge } from '../../properties/random/theorem.ts';
+import { homesApart } from '../../properties/random/world/homes-apart.ts';
 
 const clientOf = (name: string, resource: string) => ({ name, resource });
 

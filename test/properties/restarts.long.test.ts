@@ -5,7 +5,7 @@ import { check } from '../../properties/simulator/check.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import type { History } from '../../properties/simulator/generator/history.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
-import { statements as specified } from '../../properties/specification/statements.ts';
+import { statements as specified } from '../../properties/simulator/specification/statements.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
 
 const [JULIET, ROMEO, NURSE] = [0, 2, 4];

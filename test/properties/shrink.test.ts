@@ -1,7 +1,7 @@
-/** The one shrinker of counterexamples: properties/shrink.ts. @module */
+/** The one shrinker of counterexamples: properties/support/shrink.ts. @module */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { list, shrink, shrinkAsync } from '../../properties/shrink.ts';
+import { list, shrink, shrinkAsync } from '../../properties/support/shrink.ts';
 
 type Steps = readonly number[];
 

@@ -1,6 +1,6 @@
 /** The rule of who sees a resource, where a judge knows only some of the facts. @module */
 import { expect, test } from 'vitest';
-import { sees } from '../../properties/presence/sight.ts';
+import { sees } from '../../properties/random/presence/sight.ts';
 
 const shared = { isShown: true, isSubscribed: true, isListening: true, isWithdrawn: false, isBlocked: false };
 

@@ -2,7 +2,7 @@
  *  reduced. Not here: that the theorems hold (`npm run check`). @module */
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { replayers } from '../../properties/replay.ts';
+import { replayers } from '../../properties/commands/replay.ts';
 import { check, shrink, statements } from '../../properties/simulator/check.ts';
 import type { CheckOptions } from '../../properties/simulator/check.ts';
 import { kinds } from '../../properties/simulator/generator/acts.ts';

@@ -3,9 +3,17 @@
 import { describe, expect, test } from 'vitest';
 import { Failures } from '../../properties/simulator/failures.ts';
 import { Obligations } from '../../properties/simulator/obligations.ts';
-import type { Claim, Connection, Credential, Event, Item, Known, Message } from '../../properties/specification/log.ts';
-import { Specification } from '../../properties/specification/specification.ts';
-import { statements } from '../../properties/specification/statements.ts';
+import type {
+  Claim,
+  Connection,
+  Credential,
+  Event,
+  Item,
+  Known,
+  Message,
+} from '../../properties/simulator/specification/log.ts';
+import { Specification } from '../../properties/simulator/specification/specification.ts';
+import { statements } from '../../properties/simulator/specification/statements.ts';
 
 const [site, JULIET, ROMEO] = ['verona.test', 'juliet@verona.test', 'romeo@verona.test'];
 const connectionOf = (): Connection => ({ site, peer: 'client' });

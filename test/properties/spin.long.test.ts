@@ -16,7 +16,7 @@ import { quietScope } from '../../properties/checker/scope.ts';
 import type { Scope } from '../../properties/checker/scope.ts';
 import { negativeControls } from '../../properties/checker/variants.ts';
 import { mutantNamed } from '../../properties/mutants/operators.ts';
-import { missingPrograms, verify } from '../../properties/spin.ts';
+import { missingPrograms, verify } from '../../properties/commands/spin.ts';
 
 const missing = missingPrograms();
 if (missing.length > 0) console.warn(`Not tested, because it is not installed: ${missing.join(', ')} (apt-get install)`);

@@ -7,7 +7,7 @@ import { codeFaults } from '../../properties/mutants/code/fault.ts';
 import { Disk, DiskFailure } from '../../properties/simulator/environment/disk.ts';
 import type { DiskOptions } from '../../properties/simulator/environment/disk.ts';
 import { EventLoop } from '../../properties/simulator/environment/event-loop.ts';
-import { Random } from '../../properties/world/random.ts';
+import { Random } from '../../properties/random/world/random.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
 import type { Credentials } from '../../src/core/store/store.ts';
 import { faultIn, histories } from './store-histories.ts';

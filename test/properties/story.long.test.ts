@@ -8,10 +8,10 @@ import fc from 'fast-check';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { startServers } from '../../properties/guarantees/servers.ts';
 import { assertProperty, endingOfAssertion } from '../../properties/guarantees/story.ts';
-import { checkServer, serverTheorems } from '../../properties/server/check.ts';
-import { endingOfFault } from '../../properties/story/fault.ts';
-import { Narrator } from '../../properties/story/narrator.ts';
-import { storyText } from '../../properties/story/text.ts';
+import { checkServer, serverTheorems } from '../../properties/conformance/server/check.ts';
+import { endingOfFault } from '../../properties/random/story/fault.ts';
+import { Narrator } from '../../properties/random/story/narrator.ts';
+import { storyText } from '../../properties/random/story/text.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
 
 const [JULIET, ROMEO] = ['juliet@verona.test/phone', 'romeo@verona.test/desk'];

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import { subscribers } from '../../properties/simulator/theorems/subscribers.ts';
-import { replayers } from '../../properties/replay.ts';
+import { replayers } from '../../properties/commands/replay.ts';
 import { traceOf } from '../../properties/simulator/trace.ts';
 import { decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
 import { faultOf, JULIET, ROMEO } from './written-history.ts';

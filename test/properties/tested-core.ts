@@ -1,10 +1,10 @@
 /** Our own core as a server that is checked through the adapter, with a store that answers at once. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { TestedServer } from '../../properties/index.ts';
-import { Client } from '../../properties/world/client.ts';
-import { contentsOf } from '../../properties/world/contents.ts';
-import { Driver } from '../../properties/world/driver.ts';
-import { realCore } from '../../properties/world/world.ts';
+import { Client } from '../../properties/random/world/client.ts';
+import { contentsOf } from '../../properties/random/world/contents.ts';
+import { Driver } from '../../properties/random/world/driver.ts';
+import { realCore } from '../../properties/random/world/world.ts';
 
 /** Makes one with an empty store. */
 export function testedCore(): TestedServer {

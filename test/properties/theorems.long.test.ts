@@ -1,8 +1,8 @@
 /** The theorems over random histories of the real core, in short and from a fixed seed. `npm run properties` has as many runs as
  *  one likes. Not here: wrong cores (wrong-cores.full.test.ts). @module */
 import { describe, expect, test } from 'vitest';
-import { check } from '../../properties/theorem.ts';
-import { allTheorems as theorems } from '../../properties/theorems.ts';
+import { check } from '../../properties/random/theorem.ts';
+import { allTheorems as theorems } from '../../properties/random/theorems.ts';
 
 const seed = 6121;
 

@@ -4,13 +4,13 @@ import { describe, expect, test } from 'vitest';
 import { pathOf } from '../../machines/engine/states.ts';
 import { TraceError, decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
-import { checks } from '../../properties/checks.ts';
+import { checks } from '../../properties/checker/checks.ts';
 import { Composed } from '../../properties/checker/composed.ts';
 import { explore } from '../../properties/checker/explore.ts';
 import { composedCheck } from '../../properties/checker/scopes.ts';
 import { replayExplorer, traceOf } from '../../properties/checker/trace.ts';
 import { negativeControls } from '../../properties/checker/variants.ts';
-import { replayers } from '../../properties/replay.ts';
+import { replayers } from '../../properties/commands/replay.ts';
 
 /** The trace of the shortest way in which a control is refuted. */
 function refutationOf({ name, scope, variant, refutes }: (typeof negativeControls)[number]): Trace {

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { root } from '../../properties/mutants/code/fault.ts';
-import { FirstFailure } from '../../properties/verdict/first-failure.ts';
-import { runParts } from '../../properties/verdict/verdict.ts';
-import type { Outcome, Part } from '../../properties/verdict/verdict.ts';
+import { FirstFailure } from '../../properties/commands/verdict/first-failure.ts';
+import { runParts } from '../../properties/commands/verdict/verdict.ts';
+import type { Outcome, Part } from '../../properties/commands/verdict/verdict.ts';
 
 const partOf = (method: Part['method'], outcome: Outcome): Part => ({
   name: `the ${method} part`,
@@ -66,7 +66,7 @@ test('the command tells the same story of a wrong machine with one thread and wi
   const NODE_OPTIONS = '--import=./properties/mutants/code/hook.ts';
   const env = { ...process.env, NODE_OPTIONS, WAYSTATE_CODE_FAULT: 'account-ignores-the-limit' };
   const [one, two] = ['1', '2'].map((jobs) => {
-    const command = ['properties/check.ts', '--jobs', jobs, '--traces', traces];
+    const command = ['properties/commands/check.ts', '--jobs', jobs, '--traces', traces];
     const { status, stdout } = spawnSync(process.execPath, command, { cwd: root, env, encoding: 'utf8' });
     expect(status).toBe(1);
     return stdout.replaceAll(/^\[.*\n/gm, '');

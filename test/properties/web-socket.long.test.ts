@@ -1,7 +1,8 @@
-/** The adapter for servers behind a WebSocket, on a server behind one. properties/server/web-socket.ts. @module */
+/** The adapter for servers behind a WebSocket, on a server behind one. properties/conformance/server/web-socket.ts.
+ *  @module */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checkServer, serverTheorems, webSocketServer } from '../../properties/index.ts';
-import { streamManagement } from '../../properties/server/offered.ts';
+import { streamManagement } from '../../properties/conformance/server/offered.ts';
 import { startTestServer } from '../../src/testing/server.ts';
 import type { TestServer } from '../../src/testing/server.ts';
 

@@ -1,9 +1,9 @@
 /** Wrong cores, which the theorems must refute in random histories. Not here: the real core (theorems.long.test.ts).
  *  @module */
 import { describe, expect, test } from 'vitest';
-import { check } from '../../properties/theorem.ts';
-import { allTheorems as theorems } from '../../properties/theorems.ts';
-import { wrongCores } from '../../properties/world/wrong-cores.ts';
+import { check } from '../../properties/random/theorem.ts';
+import { allTheorems as theorems } from '../../properties/random/theorems.ts';
+import { wrongCores } from '../../properties/random/world/wrong-cores.ts';
 import { sampleOf } from '../support/effort.ts';
 
 const seed = 6121;

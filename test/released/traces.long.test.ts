@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { replayers } from '../../properties/replay.ts';
+import { replayers } from '../../properties/commands/replay.ts';
 import { replay } from '../../src/cli/commands/replay.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
 import type { TraceStep } from '../../src/core/traces/trace.ts';

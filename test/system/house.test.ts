@@ -14,9 +14,12 @@ import { catalogue, machineFile } from '../../machines/catalogue.ts';
 const modules = [...files, ...pageModules];
 
 /** What is run from the command line, and may look at it. */
-const commands = ['properties/explore.ts', 'properties/mutants.ts', 'properties/spin.ts', 'properties/prove.ts',
-  'properties/prove/command.ts', 'properties/checker/report.ts',
-  'properties/mutants/code', 'properties/command-line.ts', 'properties/fingerprint.ts', 'properties/verify'];
+const commands = [
+  'properties/checker/report.ts', 'properties/commands/explore.ts', 'properties/commands/mutants.ts',
+  'properties/commands/prove.ts', 'properties/commands/spin.ts', 'properties/conformance/verify',
+  'properties/mutants/code', 'properties/prove/command.ts', 'properties/support/command-line.ts',
+  'properties/support/fingerprint.ts',
+];
 
 describe('imports', () => {
   test.each(mayImport.map(([folder, ...others]) => ({ folder, others })))('$folder imports nothing but itself and $others', ({ folder, others }) => {
@@ -124,7 +127,7 @@ describe('imports', () => {
 
   test('the specification runs no code of the server', () => {
     const tables = ['properties/simulator/excuses.ts', 'properties/simulator/skips.ts'];
-    const own = [...files.filter((file) => isIn(file, 'properties/specification')), ...tables];
+    const own = [...files.filter((file) => isIn(file, 'properties/simulator/specification')), ...tables];
     const loaded = own.flatMap((file) =>
       [...sourceOf(file).matchAll(/^import (?!type)[^;]* '(.*)';/gm)].map(([, to = '']) => posix.join(file, '..', to)));
     expect(loaded.filter((file) => !own.includes(file))).toEqual([]);
@@ -160,6 +163,13 @@ describe('purity', () => {
 });
 
 describe('names and headers', () => {
+  test('the top of properties has the entry point, the properties, and at most ten folders', () => {
+    const own = files.filter((file) => isIn(file, 'properties'));
+    const names = [...new Set(own.map((file) => file.split('/')[1] ?? ''))];
+    expect(names.filter((name) => name.endsWith('.ts') && !name.endsWith('.property.ts'))).toEqual(['index.ts']);
+    expect(names.filter((name) => !name.endsWith('.ts')).length).toBeLessThanOrEqual(10);
+  });
+
   test('no file is called utils, helpers, common, misc or types', () => {
     expect(files.filter((file) => /\/(utils?|helpers?|common|misc|types?)\.ts$/.test(file))).toEqual([]);
   });

@@ -57,7 +57,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
         'src/account-host/',
         'machines/account/api.ts',
         'machines/account/step.ts',
-        'properties/store/accounts-contract.ts',
+        'properties/conformance/store/accounts-contract.ts',
       ],
     },
     {
@@ -65,7 +65,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'The hub has delivery, presence and rooms for your own sockets and logins.',
       guide: 'guides/hub.md',
       first: ['createHub', 'createHubClient'],
-      paths: ['src/hub/', 'src/stores/hub/', 'properties/chat/store-contract.ts'],
+      paths: ['src/hub/', 'src/stores/hub/', 'properties/conformance/chat/store-contract.ts'],
     },
     {
       title: 'Add an XMPP server to your program',
@@ -127,7 +127,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'The same theorems judge your XMPP server, or any other chat, by what its clients read.',
       guide: 'guides/check-with-adapter.md',
       first: ['checkServer', 'checkChat'],
-      paths: ['properties/server/', 'properties/chat/'],
+      paths: ['properties/conformance/server/', 'properties/conformance/chat/'],
     },
     {
       title: 'Test a client',
@@ -164,7 +164,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'A store keeps accounts, messages and rooms, and a file storage keeps uploads.',
       guide: 'guides/store.md',
       first: ['sqliteStore', 'postgresStore', 'memoryStore', 'Store', 'checkStore'],
-      paths: ['src/stores/', 'src/core/store/', 'src/runtime/files/', 'properties/store/'],
+      paths: ['src/stores/', 'src/core/store/', 'src/runtime/files/', 'properties/conformance/store/'],
     },
     {
       title: 'Authenticate your users',

@@ -1,7 +1,7 @@
 /** Every statement of every check, with its bounds and counts. The page of the theorems sums them up (page.ts), and
  *  `npm run report -- --show` prints them (show.ts). Not here: wrong servers and mutants (refuted.ts). @module */
-import { listOf } from '../../../properties/cluster/plan.ts';
-import { disturbances, programmes } from '../../../properties/cluster/programmes.ts';
+import { listOf } from '../../../properties/simulator/cluster/plan.ts';
+import { disturbances, programmes } from '../../../properties/simulator/cluster/programmes.ts';
 import { models } from '../../../properties/models/all.ts';
 import { assumed } from '../../../properties/prove/assumptions.ts';
 import { assumptionsOf, provedTheorems } from '../../../properties/prove/theorems.ts';

@@ -1,7 +1,7 @@
 /** What the checks have refuted or missed: wrong servers, mutants, and the failures of the campaign. Not here: the
  *  statements (details.ts). @module */
 import { wrongSites } from '../../../properties/checker/schedules/wrong-sites.ts';
-import { controls as wrongClusters } from '../../../properties/cluster/controls.ts';
+import { controls as wrongClusters } from '../../../properties/simulator/cluster/controls.ts';
 import labels from '../../../properties/mutants/code/labels.json' with { type: 'json' };
 import { isFound } from '../../../properties/mutants/code/report.ts';
 import type { Labels } from '../../../properties/mutants/code/report.ts';

@@ -2,8 +2,8 @@
  *  Not here: how they are made (../report.ts). @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CampaignRecord } from '../../../properties/campaign/record.ts';
-import { fingerprint } from '../../../properties/fingerprint.ts';
+import type { CampaignRecord } from '../../../properties/commands/campaign/record.ts';
+import { fingerprint } from '../../../properties/support/fingerprint.ts';
 import labels from '../../../properties/mutants/code/labels.json' with { type: 'json' };
 import { scoreOf } from '../../../properties/mutants/code/report.ts';
 import type { Report } from '../../../properties/mutants/code/report.ts';

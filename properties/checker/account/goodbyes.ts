@@ -1,7 +1,7 @@
 /** The second guarantee for an explored account, judged by what its clients send and read. Spec: RFC 6121 §4.5.2,
  *  XEP-0045 §7.14, DESIGN D1, D4, D5. Not here: the room (room.ts), messages (judge.ts). @module */
 import type { AccountEffect, AccountEvent } from '../../../machines/index.ts';
-import type { Allowance } from '../../allowances.ts';
+import type { Allowance } from '../../support/allowances.ts';
 import { GARDEN } from './room.ts';
 import type { Answer } from './room.ts';
 import { isLive, isOpen, union } from './world.ts';

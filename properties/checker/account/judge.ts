@@ -1,7 +1,7 @@
 /** What must hold of an account, judged by what its clients read and its store holds. It shares no code with the rules
  *  of delivery. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0198 §4, DESIGN D10, D17, D19, D20. @module */
 import type { AccountEvent } from '../../../machines/index.ts';
-import type { Allowance } from '../../allowances.ts';
+import type { Allowance } from '../../support/allowances.ts';
 import type { goodbyeStatements } from './goodbyes.ts';
 import type { AccountScope, Message } from './scope.ts';
 import { hasReceived, isAvailable, isEligible, isLive, isOpen, isRequeued, union, upTo } from './world.ts';

@@ -2,7 +2,7 @@
  *  apart from counters (counters.ts, renumber.ts). Not here: the moves (options.ts, host.ts). @module */
 import { initialAccount, stepAccount } from '../../../machines/account/step.ts';
 import type { AccountOptions, AccountState } from '../../../machines/index.ts';
-import type { Allowance } from '../../allowances.ts';
+import type { Allowance } from '../../support/allowances.ts';
 import type { Move, System } from '../explore.ts';
 import { Numbering } from '../numbering.ts';
 import { resetCounters } from './counters.ts';

@@ -1,5 +1,5 @@
 /** The home of a shard, alone: it serves only after recovery, hands its state over only at rest, and closes last.
- *  Spec: DESIGN D13. Not here: several homes and their failures (properties/cluster). @module */
+ *  Spec: DESIGN D13. Not here: several homes and their failures (properties/simulator/cluster). @module */
 import { checkAlone, nothing } from './alone.ts';
 import type { Memory } from './alone.ts';
 

@@ -1,7 +1,7 @@
 /** Two ends of a stream a second time, in Promela, for SPIN to check. The steps of the machine are written out of the
  *  table that an exploration has filled; a cell that it has not reached is `assert(false)`. All else is written by
  *  hand, and apart from ends/ends.ts: that two writings agree on every state is the point. Not here: how SPIN is run
- *  (properties/spin.ts), wrong habits of an end (ends/wrong-ends.ts). @module */
+ *  (properties/commands/spin.ts), wrong habits of an end (ends/wrong-ends.ts). @module */
 import { MOST, events, received, resumed } from '../ends/ends.ts';
 import type { Ends, EndsScope } from '../ends/ends.ts';
 import { all, count, move, when } from './text.ts';

@@ -2,7 +2,7 @@
  *  out of the tables that an exploration has filled, and joined by the wires; a cell that it has not
  *  reached is `assert(false)`. One process, one loop, one `d_step` a move; its state says what a state of
  *  resource.ts and remote.ts says, so states and transitions are equal in number. Not here: all that is
- *  written by hand (world.ts, moves.ts, judge.ts), how SPIN is run (properties/spin.ts). @module */
+ *  written by hand (world.ts, moves.ts, judge.ts), how SPIN is run (properties/commands/spin.ts). @module */
 import { newRoute, wires } from '../../../machines/wires.ts';
 import type { Wire, Wiring } from '../../../machines/wires.ts';
 import { pathOf } from '../../../machines/engine/states.ts';

@@ -1,7 +1,7 @@
 /** The check of a programme: every schedule is played and judged; of what is broken the shortest dialogue is
  *  kept. Checked within the bounds of the programme, not beyond. Not here: the programmes
  *  (programmes/), the search (schedules.ts). @module */
-import { list, shrink } from '../../shrink.ts';
+import { list, shrink } from '../../support/shrink.ts';
 import { commutes, lineOfMove } from './moves.ts';
 import type { Move } from './moves.ts';
 import { hasNetwork } from './programme.ts';

@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Channel, Input, StreamId } from '../../../src/core/input.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { parse } from '../../world/parse.ts';
+import { parse } from '../../random/world/parse.ts';
 
 /** One end of a line. */
 export interface End {

@@ -2,7 +2,7 @@
  *  one line (line.ts), when something arrives (world.ts). @module */
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Channel, StreamId } from '../../../src/core/input.ts';
-import { secureChannel } from '../../world/driver.ts';
+import { secureChannel } from '../../random/world/driver.ts';
 import { Line } from './line.ts';
 import type { End, Item } from './line.ts';
 import type { Move } from './moves.ts';

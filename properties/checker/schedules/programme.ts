@@ -3,9 +3,9 @@
  *  here: the orders (schedules.ts), the programmes themselves (programmes/). @module */
 import type { StoreOperation } from '../../../src/core/store/store.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
-import { wordsOf } from '../../arbitrary/history.ts';
-import type { Deed as DeedOfHistory } from '../../arbitrary/history.ts';
-import { stanzaOf } from '../../world/stanza.ts';
+import { wordsOf } from '../../random/arbitrary/history.ts';
+import type { Deed as DeedOfHistory } from '../../random/arbitrary/history.ts';
+import { stanzaOf } from '../../random/world/stanza.ts';
 
 /** One thing that a client does. */
 export type Deed =

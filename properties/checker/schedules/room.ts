@@ -2,7 +2,7 @@
  *  order. They answer one stanza at a time, when their turn comes. Spec: XEP-0045 §7.2, §7.14. Not here: how a server
  *  has them (component.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { parse } from '../../world/parse.ts';
+import { parse } from '../../random/world/parse.ts';
 
 /** Rooms, and who is in them. */
 export class ModelRooms {

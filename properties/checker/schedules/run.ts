@@ -1,8 +1,8 @@
 /** A run: what came of one schedule, as the clients and the store saw it. Data only. @module */
 import type { Fate } from '../../../src/core/kernel/observer.ts';
 import type { Census } from '../../../src/core/server.ts';
-import type { Statement } from '../../specification/statements.ts';
-import type { Heard, Transcript } from '../../world/transcript.ts';
+import type { Statement } from '../../simulator/specification/statements.ts';
+import type { Heard, Transcript } from '../../random/world/transcript.ts';
 import type { Deed } from './programme.ts';
 
 /** What a client did. */

@@ -1,11 +1,11 @@
 /** The deeds of a programme at one server: when each may be done, and by which session. Not here: whose turn it is
- *  (world.ts), how a client speaks (../../world/client.ts). @module */
+ *  (world.ts), how a client speaks (../../random/world/client.ts). @module */
 import type { StreamId } from '../../../src/core/input.ts';
-import { Client } from '../../world/client.ts';
-import type { Driver } from '../../world/driver.ts';
-import { requestXml } from '../../world/resumption.ts';
-import { heardIn, isAway } from '../../world/transcript.ts';
-import type { Heard } from '../../world/transcript.ts';
+import { Client } from '../../random/world/client.ts';
+import type { Driver } from '../../random/world/driver.ts';
+import { requestXml } from '../../random/world/resumption.ts';
+import { heardIn, isAway } from '../../random/world/transcript.ts';
+import type { Heard } from '../../random/world/transcript.ts';
 import type { Log } from './log.ts';
 import { stanzasOf } from './programme.ts';
 import type { Deed, Script } from './programme.ts';

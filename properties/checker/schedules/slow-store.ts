@@ -1,13 +1,13 @@
 /** A store whose every answer is a choice of when. It answers the requests of one account in the order in
  *  which they were made, and those of different accounts in any order: no more than a store promises
  *  (src/core/store/store.ts). A request that is to wait until a stream's output has left the process (`after`)
- *  is made only then. Not here: what a request does (world/contents.ts). @module */
+ *  is made only then. Not here: what a request does (random/world/contents.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Input, StreamId } from '../../../src/core/input.ts';
 import type { StoreOperation } from '../../../src/core/store/store.ts';
-import { accountsOf, contentsOf } from '../../world/contents.ts';
-import type { Contents } from '../../world/contents.ts';
+import { accountsOf, contentsOf } from '../../random/world/contents.ts';
+import type { Contents } from '../../random/world/contents.ts';
 
 type Asked = Extract<Effect, { type: 'store' }>;
 

@@ -3,12 +3,12 @@
  *  (schedules.ts), what a move is (moves.ts), what is between two servers (network.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Effect } from '../../../src/core/effect.ts';
-import type { Phase } from '../../specification/log.ts';
-import type { Contents } from '../../world/contents.ts';
-import type { Driver, StepClock } from '../../world/driver.ts';
-import { heardIn } from '../../world/transcript.ts';
-import type { Heard } from '../../world/transcript.ts';
-import { realCore } from '../../world/world.ts';
+import type { Phase } from '../../simulator/specification/log.ts';
+import type { Contents } from '../../random/world/contents.ts';
+import type { Driver, StepClock } from '../../random/world/driver.ts';
+import { heardIn } from '../../random/world/transcript.ts';
+import type { Heard } from '../../random/world/transcript.ts';
+import { realCore } from '../../random/world/world.ts';
 import { RoomComponent } from './component.ts';
 import { Log } from './log.ts';
 import type { Move } from './moves.ts';

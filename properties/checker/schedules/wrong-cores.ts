@@ -4,9 +4,9 @@ import type { Effect } from '../../../src/core/effect.ts';
 import type { Observer } from '../../../src/core/kernel/observer.ts';
 import {
   doubling, dropping, goodbye, isOfClient, isSend, puttingFirst, reading, rewriting, tampered, without,
-} from '../../world/tamper.ts';
-import { realCore } from '../../world/world.ts';
-import type { CoreMaker } from '../../world/world.ts';
+} from '../../random/world/tamper.ts';
+import { realCore } from '../../random/world/world.ts';
+import type { CoreMaker } from '../../random/world/world.ts';
 import type { WrongCore } from './check.ts';
 import { wrongReturns } from './wrong-returns.ts';
 

@@ -3,7 +3,7 @@
 import { parse } from 'ltx';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Input } from '../../../src/core/input.ts';
-import { enableXml, isStanza } from '../../world/acknowledging.ts';
+import { enableXml, isStanza } from '../../random/world/acknowledging.ts';
 import {
   attributeOf,
   dropping,
@@ -15,8 +15,8 @@ import {
   rewriting,
   stepping,
   tampered,
-} from '../../world/tamper.ts';
-import type { CoreMaker } from '../../world/world.ts';
+} from '../../random/world/tamper.ts';
+import type { CoreMaker } from '../../random/world/world.ts';
 import type { WrongCore } from './check.ts';
 
 const ns = 'urn:xmpp:sm:3';

@@ -3,10 +3,10 @@
 import { Element } from 'ltx';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Input, StreamId } from '../../../src/core/input.ts';
-import { doubling, isOfClient, isSend, reading, replacing, tampered, without } from '../../world/tamper.ts';
-import type { Send, Tamper } from '../../world/tamper.ts';
-import { realCore } from '../../world/world.ts';
-import type { CoreMaker } from '../../world/world.ts';
+import { doubling, isOfClient, isSend, reading, replacing, tampered, without } from '../../random/world/tamper.ts';
+import type { Send, Tamper } from '../../random/world/tamper.ts';
+import { realCore } from '../../random/world/world.ts';
+import type { CoreMaker } from '../../random/world/world.ts';
 import type { WrongCore } from './check.ts';
 import type { SiteMaker } from './site.ts';
 import { closesFirst, onlyToAvailable, ownGoodbye } from './wrong-cores.ts';

@@ -4,7 +4,7 @@ import { HANDOFF_KEY } from '../../../src/core/shards.ts';
 import type { Note } from '../../../src/core/shards.ts';
 import { TraceError } from '../../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../../src/core/traces/trace.ts';
-import { coresOf } from '../../simulation-trace.ts';
+import { coresOf } from '../../support/simulation-trace.ts';
 import { accept } from './ways.ts';
 import type { Accepted } from './ways.ts';
 

@@ -3,7 +3,7 @@
  *  are counted. Not here: how one full JID is followed (follower.ts), how a message is decided about (deliveries.ts).
  *  @module */
 import { presenceOf } from '../../../src/judges/presence.ts';
-import { peek } from '../../world/parse.ts';
+import { peek } from '../../random/world/parse.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { TraceStep } from '../../../src/core/traces/trace.ts';
 import { bareOf } from '../../../src/judges/presence.ts';

@@ -1,6 +1,6 @@
 /** Which JWTs and login tokens open an account, as time passes and the operator changes the account or the keys. Spec:
  *  XEP-0484 §3.6, decision 0048. Not here: what ends with a login that has expired
- *  (../../specification/authority.ts). @module */
+ *  (../../simulator/specification/authority.ts). @module */
 import { devicesOf } from '../../../src/runtime/sasl/tokens.ts';
 import { operator } from '../../../src/server/operations/operation.ts';
 import { perform } from '../../../src/server/operations/perform.ts';
@@ -8,7 +8,7 @@ import { PASSWORD, application, jwtFor, logIn } from '../../simulator/client/log
 import type { LoginOutcome, LoginRequest } from '../../simulator/client/login.ts';
 import { StreamEnded, type ClientStream } from '../../simulator/client/stream.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { DAY_MS, DOMAIN, JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';

@@ -7,7 +7,7 @@ import { readRemoval } from '../../../src/core/accounts/stored-removal.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { roomCommands } from '../../simulator/client/stanzas.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, NURSE, ROMEO, ROOM } from '../cast.ts';
 import { someHomes, type SingleNode } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';

@@ -11,7 +11,7 @@ import { roomForm } from '../../simulator/client/stanzas.ts';
 import type { ClientStream } from '../../simulator/client/stream.ts';
 import type { CoreWrapper } from '../../simulator/environment/server.ts';
 import { DOMAINS } from '../../simulator/world.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { DOMAIN, GATEWAY, JULIET, ROMEO, ROOM } from '../cast.ts';
 import { someHomes } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';

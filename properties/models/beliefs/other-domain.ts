@@ -9,7 +9,7 @@ import { shakeHands } from '../../simulator/client/scripted-peers.ts';
 import { Line } from '../../simulator/environment/line.ts';
 import type { Site } from '../../simulator/environment/site.ts';
 import type { World } from '../../simulator/world.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROOM } from '../cast.ts';
 
 /** Where servers differ. */

@@ -4,7 +4,7 @@ import { bareOf, presenceOf } from '../../../src/judges/presence.ts';
 import { bounds } from '../../simulator/bounds.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';

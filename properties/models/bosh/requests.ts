@@ -5,7 +5,7 @@ import type { Device } from '../../simulator/client/device.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
 import { enter } from '../../simulator/perform/clients.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { DOMAIN, JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';

@@ -7,7 +7,7 @@ import type { AccountScope } from '../../checker/account/scope.ts';
 import { accountScopes } from '../../checker/account/scopes.ts';
 import { AccountSystem } from '../../checker/account/system.ts';
 import type { Move } from '../../checker/explore.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { decision } from './decision.ts';
 
 /** One of the explored scopes, with the logins and messages of another. */

@@ -4,7 +4,7 @@
 import { SimulatedClock } from 'xstate';
 import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import type { Accounts, AccountsEffect, AccountsEvent } from '../../../machines/index.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { ModelRun } from '../run.ts';
 import { SlowStore } from './accounts-store.ts';
 import { decision } from './decision.ts';

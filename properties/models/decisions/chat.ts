@@ -1,8 +1,8 @@
 /** The exports for programs without XMPP: one connection, and the hub. Spec: DESIGN D1, D6, D7, D11. @module */
 import { createHubClient } from '../../../src/hub/client.ts';
-import type { ChatClock, TestedChat } from '../../chat/adapter.ts';
-import { checkChat } from '../../chat/check.ts';
-import { SteppedClock } from '../../world/stepped-clock.ts';
+import type { ChatClock, TestedChat } from '../../conformance/chat/adapter.ts';
+import { checkChat } from '../../conformance/chat/check.ts';
+import { SteppedClock } from '../../random/world/stepped-clock.ts';
 import { decision } from './decision.ts';
 import type { Machines } from './decision.ts';
 

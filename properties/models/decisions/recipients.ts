@@ -1,6 +1,6 @@
 /** Who gets a message, by the tables and by the states of resources. Spec: RFC 6121 §8.5, DESIGN D3. @module */
 import type { MessageType } from '../../../machines/index.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { decision } from './decision.ts';
 import { Login } from './resource.ts';
 

@@ -2,7 +2,7 @@
  *  What is expected follows from their view alone, never from the resource's state. Spec: DESIGN D1, D4, D5, D6.
  *  @module */
 import type { ResourceEffect, ResourceEvent, ResourceState, ResourceTimer } from '../../../machines/index.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { ModelRun } from '../run.ts';
 import { decision } from './decision.ts';
 import type { Machines } from './decision.ts';

@@ -3,7 +3,7 @@
  *  @module */
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { ROMEO } from '../cast.ts';
 
 const empty = (name: string, xmlns: string): string => `<${name} xmlns="${xmlns}"/>`;

@@ -6,7 +6,7 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Site } from '../../simulator/environment/site.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROMEO } from '../cast.ts';
 import { Stage } from '../stage.ts';
 import type { Facts } from './facts.ts';

@@ -1,6 +1,6 @@
 /** Single messages in a quiet world. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { GATEWAY, JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { Message } from './message.ts';

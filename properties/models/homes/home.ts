@@ -11,9 +11,9 @@ import type { Core } from '../../../src/core/server.ts';
 import type { FullStore } from '../../../src/core/store/operations.ts';
 import type { StoreReply, StoreRequest } from '../../../src/core/store/store.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
-import { operationOf } from '../../cluster/tap.ts';
+import { operationOf } from '../../simulator/cluster/tap.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
-import { accountsOf } from '../../world/contents.ts';
+import { accountsOf } from '../../random/world/contents.ts';
 
 /** Of two shards, Juliet has the second and all others the first. Tybalt has no account. */
 export const TYBALT = 'tybalt@verona.test' as BareJid;

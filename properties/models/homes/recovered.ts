@@ -7,7 +7,7 @@ import { plainProfile } from '../../simulator/generator/settings.ts';
 import { deviceOf, nickOf } from '../../simulator/perform/cast.ts';
 import { close, enter, messageOf } from '../../simulator/perform/clients.ts';
 import type { World } from '../../simulator/world.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';

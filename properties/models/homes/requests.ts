@@ -8,7 +8,7 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { pack } from '../../../src/core/xml/packed.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
 import { serverOf } from '../../simulator/perform/cast.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, NURSE, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';

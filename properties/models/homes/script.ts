@@ -11,7 +11,7 @@ import { deviceOf } from '../../simulator/perform/cast.ts';
 import { byClients, close } from '../../simulator/perform/clients.ts';
 import { byOperator } from '../../simulator/perform/operator.ts';
 import type { World } from '../../simulator/world.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { extraActs } from './extra-acts.ts';
 
 /** Juliet's phone and desk, Romeo's phone, and the nurse's, which alone can't resume. */

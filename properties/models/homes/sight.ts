@@ -1,13 +1,13 @@
 /** What Romeo's clients see of Juliet, who has another home. Spec: RFC 6121 §3, §4, XEP-0191 §3.3, XEP-0198 §5.
- *  Not here: what is owed (../../presence/), the limit of directed presence (places.ts). @module */
-import { becomeAvailable, becomeUnavailable, direct, endSession } from '../../presence/availability.ts';
-import { send } from '../../presence/contacts.ts';
-import { People } from '../../presence/people.ts';
-import type { Session as SessionState } from '../../presence/people.ts';
-import { block } from '../../presence/privacy.ts';
+ *  Not here: what is owed (../../random/presence/), the limit of directed presence (places.ts). @module */
+import { becomeAvailable, becomeUnavailable, direct, endSession } from '../../random/presence/availability.ts';
+import { send } from '../../random/presence/contacts.ts';
+import { People } from '../../random/presence/people.ts';
+import type { Session as SessionState } from '../../random/presence/people.ts';
+import { block } from '../../random/presence/privacy.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';

@@ -9,7 +9,7 @@ import { isOfRoom } from '../../simulator/client/view.ts';
 import { shortName } from '../../simulator/dialogue.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
 import type { World } from '../../simulator/world.ts';
-import { isStanza } from '../../world/acknowledging.ts';
+import { isStanza } from '../../random/world/acknowledging.ts';
 
 export class Summaries {
   readonly #world: World;

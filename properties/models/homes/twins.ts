@@ -8,7 +8,7 @@ import { shortName } from '../../simulator/dialogue.ts';
 import type { Judge } from '../../simulator/judge.ts';
 import { deviceOf } from '../../simulator/perform/cast.ts';
 import type { World } from '../../simulator/world.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { ModelRun } from '../run.ts';
 import { Stage } from '../stage.ts';
 import { CAST, LATECOMER, NURSE, ROMEO, actsAround, actsOf, perform, profilesOf, wordsOf } from './script.ts';

@@ -1,7 +1,7 @@
 /** The steps that several models of links take. Each does something, and tells the model. @module */
 import type { ConnectFailure } from '../../../src/core/input.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { Counts, LinkedStream } from './expected-link.ts';
 import { CLOSE_MS } from './expected-link.ts';
 import { turnsOf } from './negotiation.ts';

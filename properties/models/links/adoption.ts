@@ -1,6 +1,6 @@
 /** A link that sends over a stream that the other server has opened. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { Model } from '../model.ts';
 import { JULIET, TYBALT, acknowledges, answersPings, closes, closesSlowly, hurries } from './acts.ts';
 import { refuses, resets, sends, stalls, writes } from './acts.ts';

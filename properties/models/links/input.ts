@@ -1,6 +1,6 @@
 /** What the other server may send over a stream that this one has opened. @module */
 import { ping } from '../../simulator/client/stanzas.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { Model } from '../model.ts';
 import { JULIET, TYBALT, answers, closes, hurries, receive, resets, sends, writes } from './acts.ts';
 import type { ExpectedLink } from './expected-link.ts';

@@ -1,5 +1,5 @@
 /** Steps in which a link asks the other server about somebody's dialback key. Spec: XEP-0220 §2.1.2. @module */
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { ExpectedLink } from './expected-link.ts';
 import type { Choice, Scene } from './scene.ts';
 import { OURS, THEIRS, headerXml } from './wire.ts';

@@ -1,5 +1,5 @@
 /** What becomes of the stanzas that are on their way when the stream of a link ends, in whatever way. @module */
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { Model } from '../model.ts';
 import {
   JULIET,

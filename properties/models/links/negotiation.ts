@@ -1,7 +1,7 @@
 /** The dialogue by which a link is secured and proves its domain, as it follows from what the other server offers and
  *  what the configuration permits. Spec: RFC 6120 §4.7.5, §5, §6, XEP-0178 §3, XEP-0220 §2.1, XEP-0288 §2.2. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { OURS, THEIRS, headerXml } from './wire.ts';
 
 /** What the other server offers, and how it answers, on one connection. */

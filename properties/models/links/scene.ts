@@ -5,7 +5,7 @@ import type { ConnectFailure, StreamId } from '../../../src/core/input.ts';
 import { Line } from '../../simulator/environment/line.ts';
 import type { Peer, Server } from '../../simulator/environment/server.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { ModelRun } from '../run.ts';
 import { Stage } from '../stage.ts';
 import { ExpectedLink } from './expected-link.ts';

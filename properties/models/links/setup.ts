@@ -1,6 +1,6 @@
 /** A link comes up, or fails to, with a server that offers anything and answers rightly, wrongly or never. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { Model } from '../model.ts';
 import { JULIET, TYBALT, answers, closes, hurries, refuses, resets, sends, stalls } from './acts.ts';
 import type { ExpectedLink } from './expected-link.ts';

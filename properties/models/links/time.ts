@@ -1,5 +1,5 @@
 /** Links that nobody uses, that outlast their server, or whose other end says nothing. @module */
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { Model } from '../model.ts';
 import {
   TYBALT,

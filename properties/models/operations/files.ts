@@ -1,5 +1,5 @@
 /** The step of the operation that deletes a file. Not here: the other steps (operations.ts). @module */
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { ROMEO } from '../cast.ts';
 import { slotFor, statusOf } from '../uploads.ts';
 import type { State } from './state.ts';

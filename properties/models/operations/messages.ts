@@ -1,5 +1,5 @@
 /** The steps of the operations that send and change messages. Not here: the other steps (operations.ts). @module */
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROMEO, ROOM } from '../cast.ts';
 import type { State } from './state.ts';
 

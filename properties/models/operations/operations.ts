@@ -3,7 +3,7 @@ import { draftInvitation } from '../../../src/server/changes/invitations.ts';
 import { findPasswordLink } from '../../../src/server/changes/password-links.ts';
 import { PASSWORD } from '../../simulator/client/login.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { DOMAIN, JULIET, ROMEO, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { createConversation, markRead } from './conversations.ts';

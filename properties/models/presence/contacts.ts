@@ -1,19 +1,19 @@
 /** T5 and T7 for contacts elsewhere, who may send anything at any time, and a store that is slow or fails. Spec: RFC
- *  6121 §2.5, §3, §4.3. Not here: what is owed (../../presence/). @module */
+ *  6121 §2.5, §3, §4.3. Not here: what is owed (../../random/presence/). @module */
 import { isDeepStrictEqual } from 'node:util';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { becomeAvailable, becomeUnavailable, endSession } from '../../presence/availability.ts';
-import { changeOf, probe } from '../../presence/contacts.ts';
-import { People } from '../../presence/people.ts';
-import type { Presence, Session as SessionState } from '../../presence/people.ts';
-import { block } from '../../presence/privacy.ts';
-import { TYPES, isKept } from '../../presence/subscription.ts';
-import type { SubscriptionType } from '../../presence/subscription.ts';
+import { becomeAvailable, becomeUnavailable, endSession } from '../../random/presence/availability.ts';
+import { changeOf, probe } from '../../random/presence/contacts.ts';
+import { People } from '../../random/presence/people.ts';
+import type { Presence, Session as SessionState } from '../../random/presence/people.ts';
+import { block } from '../../random/presence/privacy.ts';
+import { TYPES, isKept } from '../../random/presence/subscription.ts';
+import type { SubscriptionType } from '../../random/presence/subscription.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Heard } from '../../simulator/client/stream.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { GATEWAY, JULIET, patience } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';

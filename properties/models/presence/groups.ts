@@ -1,14 +1,14 @@
 /** Shared groups while accounts come and go. Spec: RFC 6121 §2.1.6, §2.6, XEP-0077 §3.2. Not here: the order of what
- *  clients read (../../presence/). @module */
+ *  clients read (../../random/presence/). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { becomeAvailable, endSession, shownTo } from '../../presence/availability.ts';
-import { forgetContact, removeAccount, send } from '../../presence/contacts.ts';
-import { People } from '../../presence/people.ts';
-import type { User } from '../../presence/people.ts';
+import { becomeAvailable, endSession, shownTo } from '../../random/presence/availability.ts';
+import { forgetContact, removeAccount, send } from '../../random/presence/contacts.ts';
+import { People } from '../../random/presence/people.ts';
+import type { User } from '../../random/presence/people.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { someHomes } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';

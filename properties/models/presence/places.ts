@@ -1,13 +1,13 @@
 /** The limit of directed presence, for rooms and others elsewhere. Spec: RFC 6121 §4.6, decision 0024. Not here: what
- *  is owed (../../presence/), rooms that answer late (visits.ts). @module */
+ *  is owed (../../random/presence/), rooms that answer late (visits.ts). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
-import { becomeAvailable, becomeUnavailable, direct } from '../../presence/availability.ts';
-import { probe } from '../../presence/contacts.ts';
-import { People } from '../../presence/people.ts';
-import type { Presence, Session as SessionState } from '../../presence/people.ts';
-import { block } from '../../presence/privacy.ts';
+import { becomeAvailable, becomeUnavailable, direct } from '../../random/presence/availability.ts';
+import { probe } from '../../random/presence/contacts.ts';
+import { People } from '../../random/presence/people.ts';
+import type { Presence, Session as SessionState } from '../../random/presence/people.ts';
+import { block } from '../../random/presence/privacy.ts';
 import type { Session } from '../../simulator/client/session.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { DRAIN_MS, GATEWAY, JULIET, patience } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';

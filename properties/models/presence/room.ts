@@ -1,8 +1,8 @@
 /** A room elsewhere with one visitor. It answers in order, and only when a history says so. Spec: XEP-0045 §7.2, §7.6,
  *  §7.14, §8.2, RFC 6120 §10.1. Not here: what the server must make of it (visits.ts). @module */
-import type { Presence } from '../../presence/people.ts';
+import type { Presence } from '../../random/presence/people.ts';
 import type { Session } from '../../simulator/client/session.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 
 interface Request {
   /** `join` begins a visit. `again` is any other available presence: a repeated join, a status, a new nick. */

@@ -2,9 +2,9 @@
  *  Not here: how such a room answers (room.ts), how many a session may visit (places.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
-import type { Presence } from '../../presence/people.ts';
+import type { Presence } from '../../random/presence/people.ts';
 import type { Session } from '../../simulator/client/session.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { DRAIN_MS, GATEWAY, patience } from '../cast.ts';
 import { someHomes } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';

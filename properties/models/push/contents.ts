@@ -3,7 +3,7 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bounds } from '../../simulator/bounds.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';

@@ -2,7 +2,7 @@
  *  (timing.ts), the errors of a service (refusals.ts). @module */
 import { defaultDelays } from '../../../src/core/config.ts';
 import { bounds } from '../../simulator/bounds.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { joinXml } from '../stanzas.ts';

@@ -7,7 +7,7 @@ import { PASSWORD } from '../../simulator/client/login.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Profile } from '../../simulator/generator/settings.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { CALL, SERVICE, Scene, enabling } from './scene.ts';

@@ -4,7 +4,7 @@ import type { Feature } from '../../../src/core/index.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';

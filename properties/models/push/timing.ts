@@ -3,7 +3,7 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Heard } from '../../simulator/client/stream.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { App } from './app.ts';

@@ -2,7 +2,7 @@
  *  (places.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { bind2Xml, bindXml, enableXml } from './connection.ts';

@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { PASSWORD } from '../../simulator/client/login.ts';
 import type { ClientStream, Heard } from '../../simulator/client/stream.ts';
-import { isStanza } from '../../world/acknowledging.ts';
+import { isStanza } from '../../random/world/acknowledging.ts';
 import { DOMAIN } from '../cast.ts';
 
 /** What a client reads when the server ends its stream. */

@@ -1,7 +1,7 @@
 /** Which session gives way when a client binds a resource. Spec: RFC 6120 §7.6, §7.7, XEP-0386 §3.2, decision 0007,
  *  docs/reference/operations.md. Not here: how long a binding waits for what it replaces (replacement.ts).
  *  @module */
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { Model } from '../model.ts';
 import { bind2Xml, bindXml, enableXml, endedBy } from './connection.ts';
 import type { Connection } from './connection.ts';

@@ -1,7 +1,7 @@
 /** What the server remembers of sessions that have ended without their clients' knowledge. Spec: XEP-0198 §5.
  *  @module */
 import { ping } from '../../simulator/client/stanzas.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, NURSE } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { bindXml, enableXml, resumeXml } from './connection.ts';

@@ -2,7 +2,7 @@
  *  docs/explanation/connections.md. Not here: who is replaced (places.ts), rooms elsewhere (draining.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { FULL_SOCKET, JULIET, ROMEO, ROOM } from '../cast.ts';
 import { someHomes } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';

@@ -2,7 +2,7 @@
  *  in docs/reference/config.md. Not here: for how long an ended session is remembered (remembered.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { DOMAIN, JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { bindXml, enableXml, endedBy, resumeXml } from './connection.ts';

@@ -3,7 +3,7 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { CoreWrapper } from '../../simulator/environment/server.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET, NURSE, ROMEO, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';

@@ -3,7 +3,7 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { contents, ping } from '../../simulator/client/stanzas.ts';
-import { messageIn } from '../../world/copies.ts';
+import { messageIn } from '../../random/world/copies.ts';
 import { DOMAIN, GATEWAY, JULIET, NURSE, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';

@@ -3,7 +3,7 @@
 import type { Session } from '../../simulator/client/session.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
 import { enter } from '../../simulator/perform/clients.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { FULL_SOCKET, JULIET, NURSE, ROMEO, ROOM, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';

@@ -5,7 +5,7 @@ import type { AnyRequest, FullStore } from '../../../src/core/store/operations.t
 import type { Session } from '../../simulator/client/session.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
 import { DiskFailure } from '../../simulator/environment/disk.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { DAY_MS, DOMAIN, JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Scene } from './scene.ts';

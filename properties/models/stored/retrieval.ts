@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import { nodesIn, retrieval } from '../../simulator/client/retrieval.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Iq } from '../../simulator/client/stanzas.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';

@@ -4,7 +4,7 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
 import type { Content } from '../../simulator/client/stanzas.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Scene } from './scene.ts';

@@ -2,7 +2,7 @@
  *  written faults (fault.ts), or a sample of mechanical ones (generate.ts). Not here: the runs (search.ts). @module */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { fingerprint } from '../../fingerprint.ts';
+import { fingerprint } from '../../support/fingerprint.ts';
 import { codeFaults, root } from './fault.ts';
 import { population, sampleOf } from './generate.ts';
 import labels from './labels.json' with { type: 'json' };

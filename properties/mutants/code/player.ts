@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Worker } from 'node:worker_threads';
-import { startThread } from '../../campaign/pool.ts';
+import { startThread } from '../../commands/campaign/pool.ts';
 import { root } from './fault.ts';
 import { withSchemata } from './schemata.ts';
 import type { CodeMutant } from './schemata.ts';

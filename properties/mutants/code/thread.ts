@@ -27,7 +27,7 @@ registerHooks({
     return byUrl.has(url) ? { ...loaded, source: byUrl.get(url) } : loaded;
   },
 });
-const { perform } = await import('../../campaign/jobs.ts');
+const { perform } = await import('../../commands/campaign/jobs.ts');
 port.postMessage([...probe.passes.keys()].filter((id) => probe.passes[id] !== 0));
 
 for await (const [trial] of on(port, 'message') as AsyncIterable<[Trial]>) {

@@ -1,7 +1,7 @@
 /** The run of `npm run properties`, cut into units that take about a tenth of a second and can be played alone.
  *  @module */
-import type { Job, ReportJob } from '../../campaign/jobs.ts';
-import { jobsOf, serverJobsOf } from '../../campaign/plan.ts';
+import type { Job, ReportJob } from '../../commands/campaign/jobs.ts';
+import { jobsOf, serverJobsOf } from '../../commands/campaign/plan.ts';
 import { monitors } from '../../simulator/theorems/resources.ts';
 import type { Judge } from './report.ts';
 

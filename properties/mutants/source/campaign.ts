@@ -1,6 +1,6 @@
 /** `npm run mutants -- --source`: looks for a change of a guard or an update that the export doesn't show, or that
  *  breaks a guarantee and is still proved. @module */
-import { checks } from '../../checks.ts';
+import { checks } from '../../checker/checks.ts';
 import { remembering, startSolver } from '../../prove/solver.ts';
 import { Trial } from '../run.ts';
 import { mutatedMachines, sourceMutantsOf } from './generate.ts';

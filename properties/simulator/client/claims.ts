@@ -1,8 +1,8 @@
 /** Peers that prove one thing, and then send a stanza under a name that may be another's. Spec: RFC 6120 §8.1.2,
- *  XEP-0114 §3, XEP-0178 §3, XEP-0220 §2.2. Not here: what may come of it (../../specification/authority.ts).
+ *  XEP-0114 §3, XEP-0178 §3, XEP-0220 §2.2. Not here: what may come of it (../specification/authority.ts).
  *  @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { Claim } from '../../specification/log.ts';
+import type { Claim } from '../specification/log.ts';
 import { Granted, OWN_DOMAIN, ask, auth, opened, shakeHands } from './scripted-peers.ts';
 import type { Target } from './scripted-peers.ts';
 import type { ClientStream } from './stream.ts';

@@ -1,6 +1,6 @@
 /** The tokens and JWTs of one device, and what each of them stands for. Not here: how they are shown (login.ts).
  *  @module */
-import type { Credential } from '../../specification/log.ts';
+import type { Credential } from '../specification/log.ts';
 import { jwtFor } from './login.ts';
 import type { LoginOutcome, LoginRequest } from './login.ts';
 

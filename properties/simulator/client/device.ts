@@ -1,7 +1,7 @@
 /** One installation of a client: it logs in when it has something to do, resumes its session if it can, and begins each
  *  new session as its profile says. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { Credential } from '../../specification/log.ts';
+import type { Credential } from '../specification/log.ts';
 import type { Peer } from '../environment/server.ts';
 import type { Profile } from '../generator/settings.ts';
 import { Credentials } from './credentials.ts';

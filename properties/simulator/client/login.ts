@@ -1,7 +1,7 @@
 /** Each way to log in, from the first header to a session. Spec: RFC 6120 §5 to §7, XEP-0388, XEP-0386, XEP-0484,
  *  XEP-0198 §5, §9. @module */
 import type { Element } from 'ltx';
-import { beginScram } from '../../verify/scram.ts';
+import { beginScram } from '../../conformance/verify/scram.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { HMAC } from '../../../src/runtime/sasl/hash.ts';
 import type { Profile } from '../generator/settings.ts';

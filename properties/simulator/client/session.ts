@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
-import { Acknowledging, isStanza } from '../../world/acknowledging.ts';
+import { Acknowledging, isStanza } from '../../random/world/acknowledging.ts';
 import { firstConfigurations, ping, presences, statusOf } from './stanzas.ts';
 import type { Content, Iq, PresenceContent } from './stanzas.ts';
 import type { ClientStream, Heard } from './stream.ts';

@@ -10,7 +10,7 @@ import { EMBEDDING_ONLY, embeddingOf } from '../../../src/machine-formats/model.
 import type { CoreWrapper } from '../environment/server.ts';
 import { interruptions } from '../environment/unconfirmed.ts';
 import type { Interruption } from '../environment/unconfirmed.ts';
-import type { Allowance } from '../../allowances.ts';
+import type { Allowance } from '../../support/allowances.ts';
 import type { Outcome } from '../obligations.ts';
 import type { Statement } from '../theorem.ts';
 

@@ -7,7 +7,7 @@ import type { FullStore } from '../../../src/core/store/operations.ts';
 import { disabledMarkOf } from '../../../src/server/webhooks/disabled.ts';
 import type { Failure } from '../../../src/server/webhooks/endpoint.ts';
 import { Sender, type SenderParts } from '../../../src/server/webhooks/sender.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { Perform } from './disk.ts';
 import type { EventLoop } from './event-loop.ts';
 import { EPOCH, secretOf } from './server.ts';

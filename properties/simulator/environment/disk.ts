@@ -5,8 +5,8 @@ import type { AnyRequest, FullStore } from '../../../src/core/store/operations.t
 import type { Store } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import type { StoreLimits } from '../../../src/stores/sqlite/batched-store.ts';
-import { accountsOf } from '../../world/contents.ts';
-import type { Random } from '../../world/random.ts';
+import { accountsOf } from '../../random/world/contents.ts';
+import type { Random } from '../../random/world/random.ts';
 import { memoryDatabase, sqliteDatabase } from './database.ts';
 import type { Database } from './database.ts';
 import type { EventLoop } from './event-loop.ts';

@@ -3,7 +3,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Scheduler } from 'fast-check';
 import type { Clock, Timeout } from '../../../src/runtime/clock.ts';
-import { Agenda } from '../../world/agenda.ts';
+import { Agenda } from '../../random/world/agenda.ts';
 
 /** More tasks than any history needs: whatever causes them never ends. */
 const MAX_TASKS = 400_000;

@@ -1,10 +1,10 @@
 /** Which stanzas each server has in its memory and in its store, and so which of them a restart or a refused request
- *  destroys. Not here: whether that may lose them (../../specification/custody.ts). @module */
+ *  destroys. Not here: whether that may lose them (../specification/custody.ts). @module */
 import { parse } from 'ltx';
 import type { ArchiveOutcome } from '../../../src/core/store/archive-operations.ts';
 import type { AnyRequest } from '../../../src/core/store/operations.ts';
-import { bareOf } from '../../specification/log.ts';
-import type { Connection, Event, Stanza } from '../../specification/log.ts';
+import { bareOf } from '../specification/log.ts';
+import type { Connection, Event, Stanza } from '../specification/log.ts';
 import type { Failure } from '../failures.ts';
 import { messageItemOf } from './items.ts';
 import type { Messages } from './items.ts';

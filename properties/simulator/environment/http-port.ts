@@ -3,7 +3,7 @@
 import type { Server as HttpServer } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Config } from '../../../src/config/config.ts';
-import { createServer } from '../../../src/node-http.ts';
+import { createServer } from '../../../src/support/node-http.ts';
 import { BoshEndpoint } from '../../../src/runtime/bosh/endpoint.ts';
 import type { EndpointOptions } from '../../../src/runtime/bosh/endpoint.ts';
 import type { Surroundings } from '../../../src/runtime/connection/surroundings.ts';

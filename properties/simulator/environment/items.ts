@@ -2,9 +2,9 @@
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { presenceOf } from '../../../src/judges/presence.ts';
-import { bareOf } from '../../specification/log.ts';
-import type { Item, Message, MessageItem } from '../../specification/log.ts';
-import { messageIn } from '../../world/copies.ts';
+import { bareOf } from '../specification/log.ts';
+import type { Item, Message, MessageItem } from '../specification/log.ts';
+import { messageIn } from '../../random/world/copies.ts';
 import { notificationIn } from '../client/push-service.ts';
 import { isOfRoom } from '../client/view.ts';
 

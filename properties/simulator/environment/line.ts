@@ -1,6 +1,6 @@
 /** A simulated TCP connection: two bounded pipes that deliver late and in pieces, and can be half closed, reset or
  *  silent. Spec: RFC 9293 §3.6, THEOREMS A1, A2. Not here: the socket that a server holds (socket.ts). @module */
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { EventLoop } from './event-loop.ts';
 
 /** How often a slow reader reads. */

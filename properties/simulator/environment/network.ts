@@ -7,7 +7,7 @@ import type { ForeignServer } from '../client/foreign-server.ts';
 import type { Session } from '../client/session.ts';
 import type { Failures } from '../failures.ts';
 import type { Settings } from '../generator/settings.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import type { EventLoop } from './event-loop.ts';
 import { Line } from './line.ts';
 import type { Server } from './server.ts';

@@ -1,5 +1,5 @@
 /** Records the log of a history at the edges of its servers: their input and output, their stores, and their clients.
- *  Not here: what the log means (../../specification), what failures destroy (holdings.ts). @module */
+ *  Not here: what the log means (../specification), what failures destroy (holdings.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -12,10 +12,10 @@ import type { Core } from '../../../src/core/server.ts';
 import type { Account } from '../../../src/core/state/resources.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
 import { batchLength } from '../../../src/runtime/connection/output.ts';
-import { bareOf } from '../../specification/log.ts';
-import type { Connection, Entry, Event, Item, Message, Phase, Stanza } from '../../specification/log.ts';
-import { isStanza } from '../../world/acknowledging.ts';
-import { peek } from '../../world/parse.ts';
+import { bareOf } from '../specification/log.ts';
+import type { Connection, Entry, Event, Item, Message, Phase, Stanza } from '../specification/log.ts';
+import { isStanza } from '../../random/world/acknowledging.ts';
+import { peek } from '../../random/world/parse.ts';
 import type { ClientStream, Heard, StreamWatcher } from '../client/stream.ts';
 import type { Failures } from '../failures.ts';
 import type { EventLoop } from './event-loop.ts';

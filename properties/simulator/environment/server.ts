@@ -38,7 +38,7 @@ import type { Secured } from '../../../src/runtime/tls/securing.ts';
 import { TcpConnection } from '../../../src/runtime/connection/tcp.ts';
 import type { TcpSurroundings } from '../../../src/runtime/connection/tcp.ts';
 import { WebSocketConnection } from '../../../src/runtime/connection/websocket.ts';
-import type { Random } from '../../world/random.ts';
+import type { Random } from '../../random/world/random.ts';
 import { bearerOf } from './bearer.ts';
 import { DiskFailure } from './disk.ts';
 import type { Disk } from './disk.ts';

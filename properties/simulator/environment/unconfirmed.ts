@@ -1,5 +1,5 @@
 /** Tells of each failure that falls after a core has written a message and before it has a confirmation. Spec: decision
- *  0045, DESIGN D16. Not here: what may be lost then (../../specification/custody.ts), the acts that aim at this window
+ *  0045, DESIGN D16. Not here: what may be lost then (../specification/custody.ts), the acts that aim at this window
  *  (../generator/unconfirmed.ts). @module */
 import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input, StreamId } from '../../../src/core/input.ts';
@@ -29,7 +29,7 @@ type Cause = 'cut' | 'crash' | 'stop' | 'crash of the peer' | 'stop of the peer'
 /** A failure, and where it has met an unconfirmed write. */
 export type Interruption = `${Channel | 'link between nodes'}: ${Cause}`;
 
-/** All that a run must have. The cluster counts those between nodes (../../cluster/world.ts). */
+/** All that a run must have. The cluster counts those between nodes (../cluster/world.ts). */
 export const interruptions: readonly Interruption[] = [
   ...[...channels, 'link between nodes' as const].flatMap((channel) =>
     (['cut', 'crash', 'stop'] as const).map((cause) => `${channel}: ${cause}` as const),

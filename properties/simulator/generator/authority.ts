@@ -1,7 +1,7 @@
 /** What a history gains for T18: peers that claim names, logins that expire or are revoked, and names that pass to a
  *  new account. The history's seed decides, so that all other histories stay as they are. @module */
 import fc from 'fast-check';
-import { Random } from '../../world/random.ts';
+import { Random } from '../../random/world/random.ts';
 import { actOf } from './acts.ts';
 import type { Act } from './acts.ts';
 import { LOCAL_ROOM, NURSE, PHONE, ROMEO, join } from './openings.ts';

@@ -1,7 +1,7 @@
 /** Acts in which a failure falls between a write and its confirmation. On a socket with room that window is shorter
  *  than a turn of the event loop, so failures at random moments miss it. Not here: counting what has really happened
  *  (../environment/unconfirmed.ts). @module */
-import { Random } from '../../world/random.ts';
+import { Random } from '../../random/world/random.ts';
 import type { Channel } from '../environment/unconfirmed.ts';
 import type { Act } from './acts.ts';
 import { NURSE, PHONE, ROMEO, chat } from './openings.ts';

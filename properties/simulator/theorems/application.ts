@@ -1,8 +1,8 @@
 /** T16 for the application (`Settings.webhooks`), judged by what its endpoint has taken when all is over. Not here:
  *  devices (push.ts, absent-members.ts). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
-import type { Context } from '../../specification/context.ts';
-import { isLostInSocket } from '../../specification/custody.ts';
+import type { Context } from '../specification/context.ts';
+import { isLostInSocket } from '../specification/custody.ts';
 import type { Message, Session } from '../client/session.ts';
 import type { WebhookEvent } from '../environment/application.ts';
 import { citing, lostIn } from '../excuses.ts';

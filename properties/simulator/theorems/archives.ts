@@ -1,9 +1,9 @@
 /** T13 for every message: what the last clients find in their archives. Not here: carbons. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
-import type { Context } from '../../specification/context.ts';
-import { resendingOf } from '../../specification/custody.ts';
-import { abandonmentOf } from '../../specification/order.ts';
+import type { Context } from '../specification/context.ts';
+import { resendingOf } from '../specification/custody.ts';
+import { abandonmentOf } from '../specification/order.ts';
 import type { Message } from '../client/session.ts';
 import { EPOCH } from '../environment/server.ts';
 import { citing } from '../excuses.ts';

@@ -1,10 +1,10 @@
-/** What a message says when it is read, whichever way it has come. Not here: who reads it (../../specification).
+/** What a message says when it is read, whichever way it has come. Not here: who reads it (../specification).
  *  @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
-import type { Custody } from '../../specification/custody.ts';
+import type { Custody } from '../specification/custody.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents, quotedMarkup } from '../client/stanzas.ts';
 import { EPOCH } from '../environment/server.ts';

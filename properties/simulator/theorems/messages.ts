@@ -1,6 +1,6 @@
 /** What the theorems about messages share: which messages are judged when, and who has read them. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
-import type { Context } from '../../specification/context.ts';
+import type { Context } from '../specification/context.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { siteOf } from '../failures.ts';

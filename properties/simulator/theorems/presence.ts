@@ -1,7 +1,7 @@
 /** T5, T6 and T10: who hears of whose presence, what clients believe at rest, and blocking. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import { ToldJudge } from '../../../src/judges/told.ts';
-import { maySee, sees } from '../../presence/sight.ts';
+import { maySee, sees } from '../../random/presence/sight.ts';
 import type { Session } from '../client/session.ts';
 import { statusOf } from '../client/stanzas.ts';
 import { isOfRoom } from '../client/view.ts';

@@ -1,8 +1,8 @@
 /** T16: the notifications that a push service must not get, and what it must not learn from the others. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
-import type { Context } from '../../specification/context.ts';
-import { endOf } from '../../specification/sessions.ts';
-import type { Session } from '../../specification/sessions.ts';
+import type { Context } from '../specification/context.ts';
+import { endOf } from '../specification/sessions.ts';
+import type { Session } from '../specification/sessions.ts';
 import { bounds } from '../bounds.ts';
 import type { Device } from '../client/device.ts';
 import type { Notification } from '../client/push-service.ts';

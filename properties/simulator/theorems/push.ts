@@ -1,7 +1,7 @@
 /** T16: the notifications that a push service must get. Not here: those that it must not get (push-restraint.ts); how
  *  soon they come, and how long a session with push lasts (../../models/push). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
-import type { Sessions } from '../../specification/sessions.ts';
+import type { Sessions } from '../specification/sessions.ts';
 import { bounds } from '../bounds.ts';
 import type { Device } from '../client/device.ts';
 import type { Notification } from '../client/push-service.ts';

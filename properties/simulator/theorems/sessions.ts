@@ -2,7 +2,7 @@
  *  and requests are answered. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import { lingerOf } from '../../../src/runtime/limits.ts';
-import type { Context } from '../../specification/context.ts';
+import type { Context } from '../specification/context.ts';
 import { bounds } from '../bounds.ts';
 import type { Session } from '../client/session.ts';
 import type { ClientStream } from '../client/stream.ts';

@@ -1,10 +1,10 @@
 /** Joins a world to the specification: its premises, its messages, and its statements as theorems. @module */
 import { defaultSizes } from '../../../src/core/sizes.ts';
 import { lingerOf } from '../../../src/runtime/limits.ts';
-import type { Context, Ledger } from '../../specification/context.ts';
-import type { Message, Premises } from '../../specification/log.ts';
-import { Specification } from '../../specification/specification.ts';
-import { statements } from '../../specification/statements.ts';
+import type { Context, Ledger } from '../specification/context.ts';
+import type { Message, Premises } from '../specification/log.ts';
+import { Specification } from '../specification/specification.ts';
+import { statements } from '../specification/statements.ts';
 import { bounds } from '../bounds.ts';
 import type { Submission } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';

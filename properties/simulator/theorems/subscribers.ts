@@ -1,5 +1,5 @@
 /** T1 for the subscribers of a room (`Settings.hasMarket`). Not here: its occupants (views.ts). @module */
-import { publishedMessageIn } from '../../world/copies.ts';
+import { publishedMessageIn } from '../../random/world/copies.ts';
 import type { Session } from '../client/session.ts';
 import { citing, LOSSES, lostIn } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';

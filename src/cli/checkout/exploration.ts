@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Check, CheckScope } from '../../../properties/checker/check.ts';
 import { explore } from '../../../properties/checker/explore.ts';
 import { traceOf } from '../../../properties/checker/trace.ts';
-import { checks } from '../../../properties/checks.ts';
+import { checks } from '../../../properties/checker/checks.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
 
 export type Stage = 'machines' | 'systems';

@@ -44,7 +44,7 @@ export async function exploreSystems(job: Job): Promise<Explored | Unchecked> {
  *  @throws (rejects) Error if the proofs don't run */
 export async function checkProofs(job: Job, traces: Map<string, string>): Promise<ProofStatus> {
   const file = join(job.folder, 'proofs.json');
-  const { code, stderr } = await job.run('properties/prove.ts', ['--json', file, '--traces', job.folder]);
+  const { code, stderr } = await job.run('properties/commands/prove.ts', ['--json', file, '--traces', job.folder]);
   if (!existsSync(file)) throw new Error(stderr.trim() || `They have ended with code ${code}. Try npm run prove.`);
   const proofs = JSON.parse(readFileSync(file, 'utf8')) as readonly Proof[];
   for (const { name, trace } of proofs) if (trace !== undefined) traces.set(name, readFileSync(trace, 'utf8'));

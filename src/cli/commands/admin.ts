@@ -1,6 +1,6 @@
 /** `waystate admin`: has the server that runs with a data directory perform an operation. Not here: the arguments and
  *  options (../syntax/admin.ts). @module */
-import { printable } from '../../printable.ts';
+import { printable } from '../../support/printable.ts';
 import { performAt } from '../../server/control/control.ts';
 import { BackendError } from '../../server/calls/backend-error.ts';
 import { entriesOf, isEntryList, labelOf, membersOf, textOf, wordsOf } from '../../server/operations/members.ts';

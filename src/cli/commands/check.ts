@@ -8,7 +8,7 @@ import { loadConfig, type Config, type ConfigArguments } from '../../config/conf
 import { environmentSources } from '../../config/environment.ts';
 import { statusAt } from '../../server/control/control.ts';
 import { counted, misused, type Outcome } from '../terminal/outcome.ts';
-import { printable } from '../../printable.ts';
+import { printable } from '../../support/printable.ts';
 
 /** Runs all checks.
  *  @param resolver the name server to ask in place of the system's

@@ -10,7 +10,7 @@ import { Renderer } from '../../machine-formats/diagram/renderer.ts';
 import { formats } from '../../machine-formats/formats.ts';
 import { joinedFiles } from '../../machine-formats/joined/files.ts';
 import { modelOf } from '../../machine-formats/model.ts';
-import { printable } from '../../printable.ts';
+import { printable } from '../../support/printable.ts';
 import { ModuleFile } from '../modules/module-file.ts';
 import { writeDiagrams } from './inspect-module.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';

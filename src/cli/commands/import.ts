@@ -13,7 +13,7 @@ import { explainStopped, hasStore, openStopped, secretOfServer } from '../../ser
 import { placeOf } from '../../server/data/store.ts';
 import { ldapNoteWarning } from '../../server/logins/ldap-note.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
-import { printable } from '../../printable.ts';
+import { printable } from '../../support/printable.ts';
 import { Progress, type ProgressOutput } from '../terminal/progress.ts';
 
 /** Imports a file or a folder, or with `isDryRun` reports what that would do. */

@@ -5,7 +5,7 @@ import { DiagramError, Renderer } from '../../machine-formats/diagram/renderer.t
 import { mermaid } from '../../machine-formats/mermaid.ts';
 import type { OwnMachine } from '../../inspector/own/listing.ts';
 import { done, failed, type Outcome } from '../terminal/outcome.ts';
-import { printable } from '../../printable.ts';
+import { printable } from '../../support/printable.ts';
 
 type Machines = ReadonlyMap<string, OwnMachine>;
 

@@ -13,7 +13,7 @@ import { Checkout } from '../checkout/checkout.ts';
 import { ModuleFile } from '../modules/module-file.ts';
 import { isModuleFile } from '../modules/source-files.ts';
 import { readingOf, writeDiagrams } from './inspect-module.ts';
-import { printable } from '../../printable.ts';
+import { printable } from '../../support/printable.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { traceTextOf } from '../traces/trace-file.ts';
 

@@ -1,13 +1,13 @@
 /** `waystate replay`: plays a trace again on this build, step by step, and says whether it went as it is
- *  recorded. Not here: what a trace is (src/core/traces/trace.ts), how each kind is played again (properties/replay.ts), how a
+ *  recorded. Not here: what a trace is (src/core/traces/trace.ts), how each kind is played again (properties/commands/replay.ts), how a
  *  step looks (trace-text.ts). @module */
 import { isDeepStrictEqual } from 'node:util';
 import { inOwnOrder, withoutDrain } from '../../core/traces/order.ts';
-import { replayers } from '../../../properties/replay.ts';
+import { replayers } from '../../../properties/commands/replay.ts';
 import { TraceError, decodeTrace, encodeLine } from '../../core/traces/trace.ts';
 import type { Trace, TraceHeader, TraceStep } from '../../core/traces/trace.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
-import { printable } from '../../printable.ts';
+import { printable } from '../../support/printable.ts';
 import { traceTextOf } from '../traces/trace-file.ts';
 import { headerText, stepText } from '../traces/trace-text.ts';
 

@@ -1,17 +1,17 @@
 /** `waystate verify`: checks the project's theorems against a server that the user runs. It decides whether the check
  *  may begin, prepares accounts, and leaves them as they were. Not here: what is played and judged
- *  (verify/campaign.ts), how the outcome is written (verify/report.ts). @module */
+ *  and how the outcome is written (properties/conformance/verify). @module */
 import { randomInt } from 'node:crypto';
 import type { EventEmitter } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { isElsewhere } from '../../../properties/server/elsewhere.ts';
-import { isRoomJid } from '../../../properties/server/optional.ts';
-import type { ProfileName } from '../../../properties/server/profile.ts';
-import { isResuming } from '../../../properties/server/trials.ts';
-import { quoted } from '../../../properties/story/text.ts';
-import { printable } from '../../printable.ts';
+import { isElsewhere } from '../../../properties/conformance/server/elsewhere.ts';
+import { isRoomJid } from '../../../properties/conformance/server/optional.ts';
+import type { ProfileName } from '../../../properties/conformance/server/profile.ts';
+import { isResuming } from '../../../properties/conformance/server/trials.ts';
+import { quoted } from '../../../properties/random/story/text.ts';
+import { printable } from '../../support/printable.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
 import { loadCertificate } from '../../runtime/tls/certificate.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
@@ -22,23 +22,23 @@ import {
   readAccounts,
   register,
   unregister,
-} from '../../../properties/verify/accounts.ts';
-import type { WantedAccounts } from '../../../properties/verify/accounts.ts';
-import { bugReportOf } from '../../../properties/verify/bug-report.ts';
-import { verify } from '../../../properties/verify/campaign.ts';
-import type { Campaign, Outcomes } from '../../../properties/verify/campaign.ts';
-import { OtherServer } from '../../../properties/verify/other-server.ts';
-import type { OtherServerOptions } from '../../../properties/verify/other-server.ts';
-import { traceOf } from '../../../properties/server/trace.ts';
-import { readReplay, writeReplay } from '../../../properties/verify/replay.ts';
-import { junitOf, textOf } from '../../../properties/verify/report.ts';
-import type { CommandOf } from '../../../properties/verify/report.ts';
-import { goesTo } from '../../../properties/verify/room.ts';
-import { scenarioOf } from '../../../properties/verify/scenario.ts';
-import { ServerFault } from '../../../properties/verify/stream.ts';
-import type { Access } from '../../../properties/verify/stream.ts';
-import { readOtherTarget, readVerifyTarget, refusalOf } from '../../../properties/verify/target.ts';
-import type { OtherServerText } from '../../../properties/verify/target.ts';
+} from '../../../properties/conformance/verify/accounts.ts';
+import type { WantedAccounts } from '../../../properties/conformance/verify/accounts.ts';
+import { bugReportOf } from '../../../properties/conformance/verify/bug-report.ts';
+import { verify } from '../../../properties/conformance/verify/campaign.ts';
+import type { Campaign, Outcomes } from '../../../properties/conformance/verify/campaign.ts';
+import { OtherServer } from '../../../properties/conformance/verify/other-server.ts';
+import type { OtherServerOptions } from '../../../properties/conformance/verify/other-server.ts';
+import { traceOf } from '../../../properties/conformance/server/trace.ts';
+import { readReplay, writeReplay } from '../../../properties/conformance/verify/replay.ts';
+import { junitOf, textOf } from '../../../properties/conformance/verify/report.ts';
+import type { CommandOf } from '../../../properties/conformance/verify/report.ts';
+import { goesTo } from '../../../properties/conformance/verify/room.ts';
+import { scenarioOf } from '../../../properties/conformance/verify/scenario.ts';
+import { ServerFault } from '../../../properties/conformance/verify/stream.ts';
+import type { Access } from '../../../properties/conformance/verify/stream.ts';
+import { readOtherTarget, readVerifyTarget, refusalOf } from '../../../properties/conformance/verify/target.ts';
+import type { OtherServerText } from '../../../properties/conformance/verify/target.ts';
 
 /** The options of the command. */
 export interface VerifyOptions extends OtherServerText {

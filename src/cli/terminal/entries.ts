@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { parse, printParseErrorCode, type ParseError } from 'jsonc-parser';
-import { printable } from '../../printable.ts';
+import { printable } from '../../support/printable.ts';
 import { isDamaged, savedText } from '../../runtime/saved-text.ts';
 
 /** @param file a path, or `-` for standard input

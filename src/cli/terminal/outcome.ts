@@ -22,4 +22,4 @@ export const failed = (complaint: string): Outcome => ({ exitCode: 1, complaint 
 /** The command line itself is wrong. */
 export const misused = (complaint: string): Outcome => ({ exitCode: 2, complaint });
 
-export { counted } from '../../counted.ts';
+export { counted } from '../../support/counted.ts';

@@ -3,7 +3,7 @@
 import { styleText } from 'node:util';
 import type { Transition } from '../../core/kernel/observer.ts';
 import type { TraceHeader, TraceStep } from '../../core/traces/trace.ts';
-import { printable } from '../../printable.ts';
+import { printable } from '../../support/printable.ts';
 
 /** How it is shown. */
 export interface TextStyle {

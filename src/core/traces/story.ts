@@ -1,5 +1,6 @@
 /** A failure as a story: what users did, what their clients read, and what was owed. It is a field of a trace's header
- *  (docs/reference/trace.md). Not here: who tells it (properties/story), who shows it (the inspector). @module */
+ *  (docs/reference/trace.md). Not here: who tells it (properties/random/story), who shows it (the inspector).
+ *  @module */
 
 /** A failure, with one step for each action of a user. */
 export interface Story {

@@ -1,7 +1,7 @@
 /** A trace: what happened, step by step, as lines of JSON that a person, a page or a replay can read. One
  *  format for live sessions, random histories, the simulator and the explorer
  *  (docs/reference/trace.md). Not here: who records (recording.ts, properties), who plays a trace again
- *  (properties/replay.ts), who shows it. @module */
+ *  (properties/commands/replay.ts), who shows it. @module */
 import type { Decision, Transition } from '../kernel/observer.ts';
 import type { Story } from './story.ts';
 

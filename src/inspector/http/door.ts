@@ -3,7 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { ServerResponse, STATUS_CODES } from '../../node-http.ts';
+import { ServerResponse, STATUS_CODES } from '../../support/node-http.ts';
 import type { Feed } from './feed.ts';
 import { forwardingPage, isNear, isOfOneHost, isOwn, safeHeaders } from './gate.ts';
 import type { Gate } from './gate.ts';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { createServer } from '../../node-http.ts';
+import { createServer } from '../../support/node-http.ts';
 import { Gate } from './gate.ts';
 import { isLoopback } from './loopback.ts';
 

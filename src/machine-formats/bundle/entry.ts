@@ -2,7 +2,7 @@
  *  every engine passes to its host alike. docs/reference/export.md describes them. @module */
 import * as machines from '../../../machines/index.ts';
 import type { AccountEvent, AccountState } from '../../../machines/index.ts';
-import { version as release } from '../../version.ts';
+import { version as release } from '../../support/version.ts';
 
 function parse(json: unknown): unknown {
   if (typeof json !== 'string')

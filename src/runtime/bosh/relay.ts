@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { join } from 'node:path';
-import { createServer, request as send } from '../../node-http.ts';
+import { createServer, request as send } from '../../support/node-http.ts';
 import { terminalOf } from './body.ts';
 import { endResponse, respond, writeHead } from './http.ts';
 import type { Timing } from './http.ts';

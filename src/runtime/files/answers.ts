@@ -1,7 +1,7 @@
 /** The header fields and the refusals of HTTP responses for files. Spec: XEP-0363 §8, §9.1, Fetch §3.2
  *  (CORS). @module */
 import type { IncomingMessage } from 'node:http';
-import { ServerResponse } from '../../node-http.ts';
+import { ServerResponse } from '../../support/node-http.ts';
 
 /** The CORS fields, without which pages of other origins see no response, errors included. */
 export const corsHeaders = {

@@ -3,7 +3,7 @@
  *  so the request is parsed once more, without the offer. @module */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { createServer } from '../../node-http.ts';
+import { createServer } from '../../support/node-http.ts';
 
 /** Answers a request.
  *  @param proceed tells a client that waits for it to send the body; without it, the body is on its way */

@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { escapeXML } from 'ltx';
 import { WebSocketServer } from 'ws';
-import { STATUS_CODES } from '../../node-http.ts';
+import { STATUS_CODES } from '../../support/node-http.ts';
 import type { BoshEndpoint } from '../bosh/endpoint.ts';
 import { boshPath, isBoshPath, screen } from '../bosh/http.ts';
 import { channelBindings } from '../tls/channel-binding.ts';

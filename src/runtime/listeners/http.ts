@@ -2,7 +2,7 @@
  *  (http-door.ts). @module */
 import type { Server, ServerOptions } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import { createServer } from '../../node-http.ts';
+import { createServer } from '../../support/node-http.ts';
 import type { KeyAndCertificate } from '../tls/certificate.ts';
 import { answerRequests } from './declined-upgrade.ts';
 import { refuse } from './http-door.ts';

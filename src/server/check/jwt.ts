@@ -1,6 +1,6 @@
 /** Checks that the key `jwt` gives keys for its algorithms, by loading them as a server does. @module */
 import type { Config } from '../../config/config.ts';
-import { counted } from '../../counted.ts';
+import { counted } from '../../support/counted.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { KeyCache } from '../../runtime/jwt/key-cache.ts';
 import { keySourceOf } from '../../runtime/jwt/key-sources.ts';

@@ -1,6 +1,6 @@
 /** Checks the directory of the key `ldap` with the searches that a login and a synchronization make. @module */
 import type { Config } from '../../config/config.ts';
-import { counted } from '../../counted.ts';
+import { counted } from '../../support/counted.ts';
 import type { Listing } from '../../runtime/ldap/listing.ts';
 import { error, ok, warning, type Finding } from './finding.ts';
 

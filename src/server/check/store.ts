@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { parseBare } from '../../core/stanzas/jid.ts';
 import { existingAmong, readAccountPage } from '../../core/store/account-pages.ts';
 import { readOrigin, type StoreOrigin } from '../../core/store/origin.ts';
-import { counted } from '../../counted.ts';
+import { counted } from '../../support/counted.ts';
 import type { StoreSummary } from '../../stores/tables.ts';
 import { peekSqlite } from '../../stores/sqlite/peek.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';

@@ -7,7 +7,7 @@ import { statusOf, type NodeState, type Report, type Status } from '../../cluste
 import { PRE_AUTH, shardOf } from '../../core/shards.ts';
 import type { Driver } from '../../runtime/driver/driver.ts';
 import type { Metric, Metrics } from '../../runtime/driver/metrics.ts';
-import { version } from '../../version.ts';
+import { version } from '../../support/version.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { clusterMetrics } from './cluster-metrics.ts';
 

@@ -12,7 +12,7 @@ import type { Recorder } from '../../inspector/record/recorder.ts';
 import type { Find } from '../../inspector/views/find.ts';
 import type { Monitors } from '../../monitors/monitors.ts';
 import type { Log } from '../../runtime/log.ts';
-import { version } from '../../version.ts';
+import { version } from '../../support/version.ts';
 import type { Config } from '../../config/config.ts';
 import { isMonitored, type Engine, type EngineParts } from './engine.ts';
 import { openRecord, type RecordFile } from './record.ts';

@@ -17,7 +17,7 @@ import { passwordChange, register } from '../../core/features/register.ts';
 import type { RegistrationLimit } from '../../core/features/register.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
 import { retentionMs } from '../../core/retention.ts';
-import { version } from '../../version.ts';
+import { version } from '../../support/version.ts';
 import type { Config } from '../../config/config.ts';
 import { keptSecret, makeSecret, readSecret } from '../../config/secret.ts';
 import { passwordPolicyOf } from '../../config/config-logins.ts';

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { createServer } from '../../node-http.ts';
+import { createServer } from '../../support/node-http.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { textOfMetrics } from '../../runtime/driver/metrics.ts';
 import { ProxyProtocolReceiver, type ReceiverOptions } from '../../runtime/listeners/proxy-protocol.ts';

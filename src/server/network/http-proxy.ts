@@ -15,7 +15,7 @@ export interface ProxyUse {
 
 const longestTimerMs = 2 ** 31 - 1;
 
-/** Node's module for the scheme of a URL. It is loaded only here, as src/node-http.ts explains. */
+/** Node's module for the scheme of a URL. It is loaded only here, as src/support/node-http.ts explains. */
 const moduleOf = ({ protocol }: URL) =>
   protocol === 'https:' ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
 

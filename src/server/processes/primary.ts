@@ -8,7 +8,7 @@ import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
 import type { Log } from '../../runtime/log.ts';
 import { reshardNotes } from '../../stores/reshard.ts';
 import { loginThrottle, type LoginThrottle } from '../../runtime/logins/throttle.ts';
-import { version } from '../../version.ts';
+import { version } from '../../support/version.ts';
 import { Channel, type Call } from '../../cluster/workers/channel.ts';
 import { forkWorker } from '../../cluster/workers/child.ts';
 import type { MemberCalls, WorkerSlot } from '../../cluster/workers/membership.ts';

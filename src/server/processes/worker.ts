@@ -5,7 +5,7 @@ import { FIRST_SHARD } from '../../core/shards.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
 import type { LogLine } from '../../runtime/log.ts';
 import type { CountAttempt } from '../../runtime/logins/throttle.ts';
-import { version } from '../../version.ts';
+import { version } from '../../support/version.ts';
 import { Channel, type Port } from '../../cluster/workers/channel.ts';
 import { Membership, type MemberCalls, type WorkerSlot } from '../../cluster/workers/membership.ts';
 import { remoteFiles, type FileCalls, type UploadCalls } from '../../cluster/workers/shared-files.ts';

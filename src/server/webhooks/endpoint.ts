@@ -2,7 +2,7 @@
  *  failure (backlog.ts). @module */
 import { createHmac } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { version } from '../../version.ts';
+import { version } from '../../support/version.ts';
 import { httpClientFor } from '../network/http-proxy.ts';
 
 /** Why an attempt has failed. */

@@ -1,5 +1,5 @@
 /** What operators see of webhooks, in the server's health and in its metrics. @module */
-import { counted } from '../../counted.ts';
+import { counted } from '../../support/counted.ts';
 import type { Metric } from '../../runtime/driver/metrics.ts';
 import type { WebhookStatus } from '../engine/webhook-status.ts';
 

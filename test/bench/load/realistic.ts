@@ -1,7 +1,7 @@
 /** A busy hour: everybody is connected with a phone and a desktop, chats, talks in a room, and now and then loses the
  *  network. Every server gets the same actions at the same times. The server must be fresh. @module */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Random } from '../../../properties/world/random.ts';
+import { Random } from '../../../properties/random/world/random.ts';
 import { Deliveries } from './deliveries.ts';
 import { Device } from './device.ts';
 import { DEVICES, localparts, PEOPLE } from './job.ts';

@@ -2,7 +2,7 @@
  *  room and reads what is new in the archives. Meanwhile two quiet users chat. The server must be fresh. @module */
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Random } from '../../../properties/world/random.ts';
+import { Random } from '../../../properties/random/world/random.ts';
 import { Client } from './client.ts';
 import { localparts, PEOPLE } from './job.ts';
 import type { Job, Outcome, Restarted } from './job.ts';

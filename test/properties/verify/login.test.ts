@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { accountsByName } from '../../../properties/verify/accounts.ts';
-import { RemoteServer } from '../../../properties/verify/remote-server.ts';
-import { readVerifyTarget } from '../../../properties/verify/target.ts';
-import { itemOf } from '../../../properties/world/parse.ts';
+import { accountsByName } from '../../../properties/conformance/verify/accounts.ts';
+import { RemoteServer } from '../../../properties/conformance/verify/remote-server.ts';
+import { readVerifyTarget } from '../../../properties/conformance/verify/target.ts';
+import { itemOf } from '../../../properties/random/world/parse.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 
 /** What the server writes in one piece for each request, with `RESULT` for the result. */

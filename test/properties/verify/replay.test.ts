@@ -2,18 +2,18 @@
 import { parse } from 'ltx';
 import MarkdownIt from 'markdown-it';
 import { expect, test } from 'vitest';
-import { labelsOf } from '../../../properties/arbitrary/history.ts';
-import { noEcho } from '../../../properties/server/discrepancy.ts';
-import { inOrder, noLeak } from '../../../properties/server/explained.ts';
-import { readHistory, writeHistory } from '../../../properties/server/notation.ts';
-import { historiesFor } from '../../../properties/server/profile.ts';
-import { accountsByName } from '../../../properties/verify/accounts.ts';
-import { Addresses } from '../../../properties/verify/addresses.ts';
-import { bugReportOf } from '../../../properties/verify/bug-report.ts';
-import { readReplay } from '../../../properties/verify/replay.ts';
-import { roomHistories } from '../../../properties/verify/room.ts';
-import { Transcript } from '../../../properties/verify/transcript.ts';
-import type { Run } from '../../../properties/world/run.ts';
+import { labelsOf } from '../../../properties/random/arbitrary/history.ts';
+import { noEcho } from '../../../properties/conformance/server/discrepancy.ts';
+import { inOrder, noLeak } from '../../../properties/conformance/server/explained.ts';
+import { readHistory, writeHistory } from '../../../properties/conformance/server/notation.ts';
+import { historiesFor } from '../../../properties/conformance/server/profile.ts';
+import { accountsByName } from '../../../properties/conformance/verify/accounts.ts';
+import { Addresses } from '../../../properties/conformance/verify/addresses.ts';
+import { bugReportOf } from '../../../properties/conformance/verify/bug-report.ts';
+import { readReplay } from '../../../properties/conformance/verify/replay.ts';
+import { roomHistories } from '../../../properties/conformance/verify/room.ts';
+import { Transcript } from '../../../properties/conformance/verify/transcript.ts';
+import type { Run } from '../../../properties/random/world/run.ts';
 
 test('every history that verify plays is read back from its text', () => {
   const room = 'hall@rooms.localhost';

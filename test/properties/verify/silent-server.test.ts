@@ -6,12 +6,12 @@ import { EventEmitter, once } from 'node:events';
 import { createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { webSocketServer } from '../../../properties/server/web-socket.ts';
+import { webSocketServer } from '../../../properties/conformance/server/web-socket.ts';
 import { verifyServer } from '../../../src/cli/commands/verify.ts';
 import type { VerifyOptions } from '../../../src/cli/commands/verify.ts';
-import { accountsByName } from '../../../properties/verify/accounts.ts';
-import { RemoteServer } from '../../../properties/verify/remote-server.ts';
-import { readVerifyTarget } from '../../../properties/verify/target.ts';
+import { accountsByName } from '../../../properties/conformance/verify/accounts.ts';
+import { RemoteServer } from '../../../properties/conformance/verify/remote-server.ts';
+import { readVerifyTarget } from '../../../properties/conformance/verify/target.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 
 type Answer = string | ((question: string) => string);

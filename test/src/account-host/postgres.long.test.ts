@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { postgresAccountsStore } from '../../../machines/index.ts';
 import { checkModel } from '../../../properties/models/check.ts';
 import { accountsStoresAgree, judgeStores } from '../../../properties/models/decisions/accounts-parts.ts';
-import { checkAccountsStore } from '../../../properties/store/accounts-contract.ts';
+import { checkAccountsStore } from '../../../properties/conformance/store/accounts-contract.ts';
 import { withPostgres } from '../stores/postgres/suite.ts';
 import { expectLimits } from './limits.ts';
 

@@ -3,7 +3,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { memoryAccountsStore, sqliteAccountsStore } from '../../../machines/index.ts';
 import type { AccountsStore, SequenceRange, SqlAccountsStoreOptions } from '../../../machines/index.ts';
-import { checkAccountsStore } from '../../../properties/store/accounts-contract.ts';
+import { checkAccountsStore } from '../../../properties/conformance/store/accounts-contract.ts';
 import { expectLimits } from './limits.ts';
 
 type Store = AccountsStore<string>;

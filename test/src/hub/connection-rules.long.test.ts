@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { createConnection } from '../../../src/hub/connection.ts';
 import type { ConnectionOptions } from '../../../src/hub/connection.ts';
-import { SteppedClock } from '../../../properties/world/stepped-clock.ts';
+import { SteppedClock } from '../../../properties/random/world/stepped-clock.ts';
 
 const acts = [
   'deliver',

@@ -3,7 +3,7 @@ import { createHubClient } from '../../../src/hub/client.ts';
 import type { HubClient, HubClientOptions, HubEvent } from '../../../src/hub/client.ts';
 import type { Hub, HubOptions } from '../../../src/hub/hub-api.ts';
 import { createHub } from '../../../src/hub/hub.ts';
-import { SteppedClock } from '../../../properties/world/stepped-clock.ts';
+import { SteppedClock } from '../../../properties/random/world/stepped-clock.ts';
 
 /** One socket: what is on its way in each direction. Nothing arrives over a dead one. */
 export interface Wire {

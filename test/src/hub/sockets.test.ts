@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { createHubClient } from '../../../src/hub/client.ts';
 import { createHub } from '../../../machines/index.ts';
-import { SteppedClock } from '../../../properties/world/stepped-clock.ts';
+import { SteppedClock } from '../../../properties/random/world/stepped-clock.ts';
 import { codeOf, Network } from './network.ts';
 
 /** A socket that reads nothing, and how many characters it was given. */

@@ -3,7 +3,7 @@
 import { tell } from '../../../src/core/traces/recording.ts';
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { contentsOf } from '../../../properties/world/contents.ts';
+import { contentsOf } from '../../../properties/random/world/contents.ts';
 import { defaultConfig } from '../../../src/core/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';

@@ -6,7 +6,7 @@ import type * as Entry from '../../../src/machine-formats/bundle/entry.ts';
 import { machinesScript } from '../../../src/machine-formats/bundle/script.ts';
 import { accountVectors } from '../../../src/machine-formats/joined/account.ts';
 import type { AccountTrace } from '../../../src/machine-formats/joined/account.ts';
-import { version } from '../../../src/version.ts';
+import { version } from '../../../src/support/version.ts';
 
 const script = machinesScript();
 const bare = createContext(constants.DONT_CONTEXTIFY);

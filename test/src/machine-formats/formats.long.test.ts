@@ -14,7 +14,7 @@ import { formats } from '../../../src/machine-formats/formats.ts';
 import { goldenOf } from '../../../src/machine-formats/golden.ts';
 import { EMBEDDING_ONLY, modelOf } from '../../../src/machine-formats/model.ts';
 import { plainConfig } from '../../../src/machine-formats/plain.ts';
-import { missingPrograms, verify } from '../../../properties/spin.ts';
+import { missingPrograms, verify } from '../../../properties/commands/spin.ts';
 
 const route = catalogue.find(({ name }) => name === 'route');
 if (route === undefined) throw new Error('there is no route');

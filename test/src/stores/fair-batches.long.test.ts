@@ -1,6 +1,6 @@
 /** Which requests share a store's next transaction. @module */
 import { expect, test } from 'vitest';
-import { Random } from '../../../properties/world/random.ts';
+import { Random } from '../../../properties/random/world/random.ts';
 import type { AnyRequest } from '../../../src/core/store/operations.ts';
 import { activityOf, batchLimits, batchSize, FairBatches, ownersOf } from '../../../src/stores/fair-batches.ts';
 import { jid } from './fixtures.ts';

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodeStore } from '../../../src/cluster/network/store.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { credentials, record } from '../../../properties/store/records.ts';
+import { credentials, record } from '../../../properties/conformance/store/records.ts';
 import type { FullStore } from '../../../src/core/store/operations.ts';
 import type { Store } from '../../../src/core/store/store.ts';
 
-export { credentials, listing, record, roomRecord } from '../../../properties/store/records.ts';
+export { credentials, listing, record, roomRecord } from '../../../properties/conformance/store/records.ts';
 
 /** How a test speaks to its store. */
 export type Perform = FullStore['perform'];

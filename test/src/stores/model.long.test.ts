@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { checkStore } from '../../../properties/store/check.ts';
+import { checkStore } from '../../../properties/conformance/store/check.ts';
 import type { ArchivedMessage, ArchivingStore } from '../../../src/core/store/archive-operations.ts';
 import type { ItemPage, NodeStore } from '../../../src/core/store/node-operations.ts';
 import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';

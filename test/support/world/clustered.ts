@@ -1,6 +1,6 @@
 /** Several nodes in this process, behind the surroundings of one core: sockets go to them in turn, and frames arrive at
  *  once unless they are held. @module */
-import { Notes, isForNotes } from '../../../properties/world/notes.ts';
+import { Notes, isForNotes } from '../../../properties/random/world/notes.ts';
 import { Node } from '../../../src/cluster/node/node.ts';
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';

@@ -2,7 +2,7 @@
  *  @module */
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { writeRoom } from '../../../properties/world/contents.ts';
+import { writeRoom } from '../../../properties/random/world/contents.ts';
 import type { StoreRequest } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { drain, joining, temporaryFolder, until } from '../../src/embedded/embedded.ts';

@@ -2,7 +2,7 @@
  *  at each request (properties/models/authority/removal.ts). @module */
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { writeContact, writeRoom } from '../../../properties/world/contents.ts';
+import { writeContact, writeRoom } from '../../../properties/random/world/contents.ts';
 import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
 import { deriveCredentials } from '../../../src/runtime/sasl/credentials.ts';
 import { removeFromStore } from '../../../src/server/control/store-removal.ts';

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { publishedMessageIn } from '../../../properties/world/copies.ts';
+import { publishedMessageIn } from '../../../properties/random/world/copies.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { performAt } from '../../../src/server/control/control.ts';
 import { ownerOf } from '../../../src/stores/sqlite/owner.ts';

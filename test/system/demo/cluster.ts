@@ -1,7 +1,7 @@
 /** `npm run cluster-demo`: PostgreSQL, NATS and three nodes on loopback. Two people chat over different nodes while one
  *  is killed. The last lines are counted from what their clients have seen, and where anything is lost the
  *  demonstration fails. @module */
-import { readCommandLine } from '../../../properties/command-line.ts';
+import { readCommandLine } from '../../../properties/support/command-line.ts';
 import { Judge } from '../faults/judge.ts';
 import { missingPrograms } from '../faults/needs.ts';
 import { Site } from '../faults/site.ts';

@@ -1,7 +1,7 @@
 /** `npm run demo`: the three cases of the article that this server began with, on the real thing; `npm run demo -- 2` shows
  *  the second one only. Everything that is shown comes from the clients and the machines as it happens; the last lines of an act are
  *  counted, and where they don't hold the demonstration fails. @module */
-import { readCommandLine } from '../../../properties/command-line.ts';
+import { readCommandLine } from '../../../properties/support/command-line.ts';
 import { noPresence } from './act-1-no-presence.ts';
 import { roomElsewhere } from './act-2-room-elsewhere.ts';
 import { invisible } from './act-3-invisible.ts';

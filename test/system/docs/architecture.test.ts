@@ -19,3 +19,8 @@ test.each([
   const section = sections.find((text) => text.startsWith(heading)) ?? '';
   expect(names.filter((name) => !section.includes(`\`${name}\``))).toEqual([]);
 });
+
+test.each(['src', 'properties'])('the README of %s names each of its folders', (folder) => {
+  const text = readFileSync(join(root, folder, 'README.md'), 'utf8');
+  expect(foldersIn(folder).filter((name) => !text.includes(`\`${name}\``))).toEqual([]);
+});

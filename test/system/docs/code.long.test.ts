@@ -82,7 +82,7 @@ describe('docs: code', () => {
     ['jsonc', 'a configuration with a key that there is not', '{"domian": "capulet.lit"}', 'domian is not a key'],
     ['xml', 'a stanza that is not closed', '<message><body>Ay me!</message>', 'unexpected close tag'],
     ['sh', 'a script that there is not', 'npm run wherefore', 'there is no script wherefore'],
-    ['sh', 'an option that a script does not have', 'npm run properties -- --onyl x', 'properties/run.ts has no option --onyl'],
+    ['sh', 'an option that a script does not have', 'npm run properties -- --onyl x', 'properties/commands/run.ts has no option --onyl'],
     ['sh', 'an option without --', 'npm start --memory', 'npm keeps --memory for itself; -- belongs before it'],
     ['sh', 'a command that waystate does not have', 'waystate account rename juliet@capulet.lit', 'waystate account has no command rename'],
     ['sh', 'an option that waystate does not have', 'npm start -- --port 5222', 'waystate serve has no option --port'],

@@ -109,7 +109,7 @@ function faultOfNpm([first = '', ...words]: readonly string[]): string | undefin
 
 function faultOfNode([file, ...words]: readonly string[]): string | undefined {
   if (file === 'src/cli/main.ts' || file === 'src/build/start.js') return words.length === 0 ? undefined : faultOfWaystate(words);
-  if (file === 'properties/prove.ts') return faultOfNode(['properties/prove/command.ts', ...words]);
+  if (file === 'properties/commands/prove.ts') return faultOfNode(['properties/prove/command.ts', ...words]);
   if (file === savedFile && words.length === 0) return undefined;
   const solo = file === 'test/bench/run.ts' ? soloRunOf(words) : undefined;
   if (solo !== undefined) return faultOfNode([`test/bench/${solo.names[0]}.ts`, ...solo.rest]);

@@ -8,10 +8,10 @@ import { numbered } from '../../../docs/tools/theorems/numbered.ts';
 import { OLDER, theoremsPage } from '../../../docs/tools/theorems/page.ts';
 import { intervalOf, isOlder } from '../../../docs/tools/theorems/reports.ts';
 import { detailsOf } from '../../../docs/tools/theorems/show.ts';
-import { fingerprintOf } from '../../../properties/fingerprint.ts';
+import { fingerprintOf } from '../../../properties/support/fingerprint.ts';
 import { models } from '../../../properties/models/all.ts';
 import { provedTheorems } from '../../../properties/prove/theorems.ts';
-import { allTheorems } from '../../../properties/theorems.ts';
+import { allTheorems } from '../../../properties/random/theorems.ts';
 import type { TheoremsSheet } from '../../../src/inspector/data/theorems.ts';
 
 const sheet = theoremsData();

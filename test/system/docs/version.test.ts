@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import packageFile from '../../../package.json' with { type: 'json' };
 import { defaultConfig } from '../../../src/core/config.ts';
-import { version } from '../../../src/version.ts';
+import { version } from '../../../src/support/version.ts';
 import { pages, root } from './pages.ts';
 
 const textOf = (path: string): string => readFileSync(join(root, path), 'utf8');

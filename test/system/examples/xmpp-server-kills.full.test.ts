@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { client, xml } from '@xmpp/client';
 import type { Element } from 'ltx';
 import { expect, onTestFinished, test } from 'vitest';
-import { Random } from '../../../properties/world/random.ts';
+import { Random } from '../../../properties/random/world/random.ts';
 
 const patience = { timeout: 60_000, interval: 10 };
 

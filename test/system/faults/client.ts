@@ -1,10 +1,10 @@
 /** A client that never gives up: it connects to any node, resumes its session, or begins another and sends again the
- *  messages that were not acknowledged. Not here: resumption (properties/world/resumption.ts), and what it says
+ *  messages that were not acknowledged. Not here: resumption (properties/random/world/resumption.ts), and what it says
  *  (person.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { Resumption, requestXml } from '../../../properties/world/resumption.ts';
+import { Resumption, requestXml } from '../../../properties/random/world/resumption.ts';
 import { Lost, Wire } from './wire.ts';
 
 const password = 'nightingale';

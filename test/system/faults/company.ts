@@ -1,6 +1,6 @@
 /** Six people who are each other's contacts and sit in one room: they chat during faults, also with people of another
  *  server, and are asked afterwards. @module */
-import { Random } from '../../../properties/world/random.ts';
+import { Random } from '../../../properties/random/world/random.ts';
 import { illusions, Judge } from './judge.ts';
 import { Person } from './person.ts';
 import { PEER_DOMAIN } from './site.ts';

@@ -1,6 +1,6 @@
 /** What is done to a server, and in which rounds. Each fault ends with its repair. @module */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Random } from '../../../properties/world/random.ts';
+import type { Random } from '../../../properties/random/world/random.ts';
 import type { Daemon } from './daemon.ts';
 import { ports } from './site.ts';
 import type { Site } from './site.ts';

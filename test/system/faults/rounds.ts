@@ -2,7 +2,7 @@
  *  wrong, and keeps the logs. @module */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Random } from '../../../properties/world/random.ts';
+import { Random } from '../../../properties/random/world/random.ts';
 import type { Client } from './client.ts';
 import { Company } from './company.ts';
 import { inflict, restarts, schedule } from './faults.ts';

@@ -2,7 +2,7 @@
  *  network, and runs itself on the hub of that. Not here: the rounds (rounds.ts). @module */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readCommandLine, refuse } from '../../../properties/command-line.ts';
+import { readCommandLine, refuse } from '../../../properties/support/command-line.ts';
 import { kinds, needsNetwork } from './faults.ts';
 import { missingPrograms } from './needs.ts';
 import { Network } from './network.ts';

@@ -1,7 +1,7 @@
 /** A server on a clock that moves only when a test says so: rates are checked without measuring time. @module */
 import { onTestFinished } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { SteppedClock } from '../../../properties/world/stepped-clock.ts';
+import { SteppedClock } from '../../../properties/random/world/stepped-clock.ts';
 import { defaultConfig } from '../../../src/core/config.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
 import { createCore } from '../../../src/core/server.ts';

@@ -2,7 +2,7 @@
  *  a tag, a character. Half of the times the server hears nothing of it, as when a telephone changes networks.
  *  @module */
 import type { Socket } from 'node:net';
-import { Random } from '../../../properties/world/random.ts';
+import { Random } from '../../../properties/random/world/random.ts';
 import { startRelay } from '../../support/relay.ts';
 import type { Relay } from '../../support/relay.ts';
 

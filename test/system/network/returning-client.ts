@@ -1,8 +1,8 @@
 /** A client on sockets that comes back when its connection breaks, and sends again all that was not acknowledged,
- *  also in a new session. Not here: resumption (properties/world/resumption.ts), and libraries (test/system/clients).
- *  @module */
+ *  also in a new session. Not here: resumption (properties/random/world/resumption.ts), and libraries
+ *  (test/system/clients). @module */
 import { setTimeout } from 'node:timers/promises';
-import { Resumption } from '../../../properties/world/resumption.ts';
+import { Resumption } from '../../../properties/random/world/resumption.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { authenticated, closingTag } from '../hostile/dialogue.ts';
 import { FrameClient } from '../hostile/raw-client.ts';

@@ -9,7 +9,7 @@ import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isStale } from '../../../docs/tools/api-report.ts';
 import packageFile from '../../../package.json' with { type: 'json' };
-import { version } from '../../../src/version.ts';
+import { version } from '../../../src/support/version.ts';
 import { entryPoints, Project, programNamed } from './installed.ts';
 import { anywhere, saidAnywhere } from './portable-programs.ts';
 

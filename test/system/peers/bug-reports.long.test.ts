@@ -10,7 +10,7 @@ import { verifyServer } from '../../../src/cli/commands/verify.ts';
 import type { VerifyOptions } from '../../../src/cli/commands/verify.ts';
 import { startTestServer } from '../../../src/testing/server.ts';
 import type { TestServer } from '../../../src/testing/server.ts';
-import { version } from '../../../src/version.ts';
+import { version } from '../../../src/support/version.ts';
 import { createAuthority } from './authority.ts';
 import { startEjabberd } from './ejabberd.ts';
 import { installedPeers } from './installed.ts';

@@ -2,7 +2,7 @@
  *  reason in docs/reference/subscriptions.md. @module */
 import type { Element } from 'ltx';
 import { expect, onTestFinished, test } from 'vitest';
-import { publishedMessageIn } from '../../../properties/world/copies.ts';
+import { publishedMessageIn } from '../../../properties/random/world/copies.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import * as to from '../../src/core/rooms/venue.ts';
 import {

@@ -1,8 +1,8 @@
 /** What must hold of archives and copies in every schedule: T13. Not here: longer histories (archive.property.ts).
  *  @module */
-import { messageIn } from '../../../world/copies.ts';
-import { peek } from '../../../world/parse.ts';
-import type { Heard } from '../../../world/transcript.ts';
+import { messageIn } from '../../../random/world/copies.ts';
+import { peek } from '../../../random/world/parse.ts';
+import type { Heard } from '../../../random/world/transcript.ts';
 import { bareOf } from '../programme.ts';
 import type { Run, Session } from '../run.ts';
 import { fatesOf, sentIn } from './messages.ts';

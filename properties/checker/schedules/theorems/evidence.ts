@@ -1,7 +1,7 @@
 /** What the judges of two servers ask of a run. @module */
 import { presenceOf } from '../../../../src/judges/presence.ts';
-import { peek } from '../../../world/parse.ts';
-import type { Heard } from '../../../world/transcript.ts';
+import { peek } from '../../../random/world/parse.ts';
+import type { Heard } from '../../../random/world/transcript.ts';
 import { bareOf, siteOf } from '../programme.ts';
 import type { Deed } from '../programme.ts';
 import type { Mishap, Run, Session } from '../run.ts';

@@ -1,5 +1,5 @@
 /** What the specification doesn't say of the messages of a schedule: their reported fates, and T1.b. @module */
-import type { Heard } from '../../../world/transcript.ts';
+import type { Heard } from '../../../random/world/transcript.ts';
 import { bareOf } from '../programme.ts';
 import type { Script, Deed } from '../programme.ts';
 import type { Run, Said, Session } from '../run.ts';

@@ -1,10 +1,10 @@
 /** What must hold of presence and of sessions in every schedule: T1.d, T5, T6, T8 and T12. All of it is
  *  judged by what clients heard; whoever is told something may have to wait for the store, so beliefs are
  *  judged when the store has answered everything. @module */
-import { isAway } from '../../../world/transcript.ts';
+import { isAway } from '../../../random/world/transcript.ts';
 import { ToldJudge } from '../../../../src/judges/told.ts';
-import { maySee } from '../../../presence/sight.ts';
-import type { Heard } from '../../../world/transcript.ts';
+import { maySee } from '../../../random/presence/sight.ts';
+import type { Heard } from '../../../random/world/transcript.ts';
 import { bareOf } from '../programme.ts';
 import type { Deed } from '../programme.ts';
 import { isEndedByServer } from '../run.ts';

@@ -1,5 +1,5 @@
 /** T10: blocking. What a block denies is denied from the moment that its user hears that it is in force. @module */
-import type { Heard } from '../../../world/transcript.ts';
+import type { Heard } from '../../../random/world/transcript.ts';
 import { bareOf, siteOf } from '../programme.ts';
 import type { Run, Session } from '../run.ts';
 import { believedBy } from './presence.ts';

@@ -1,8 +1,8 @@
 /** What must hold in every schedule of sessions that outlive their streams: T9. The other theorems hold of them as
  *  well. Spec: XEP-0198 §4, §5. @module */
-import { isStanza } from '../../../world/acknowledging.ts';
-import { isAway } from '../../../world/transcript.ts';
-import type { Acknowledged, Heard } from '../../../world/transcript.ts';
+import { isStanza } from '../../../random/world/acknowledging.ts';
+import { isAway } from '../../../random/world/transcript.ts';
+import type { Acknowledged, Heard } from '../../../random/world/transcript.ts';
 import { bareOf } from '../programme.ts';
 import type { Run, Session } from '../run.ts';
 import type { ScheduleTheorem } from './theorem.ts';

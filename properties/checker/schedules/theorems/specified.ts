@@ -1,6 +1,6 @@
 /** The statements of the specification that are judged in each schedule. Not here: their log (../log.ts). @module */
-import { statements } from '../../../specification/statements.ts';
-import type { Statement } from '../../../specification/statements.ts';
+import { statements } from '../../../simulator/specification/statements.ts';
+import type { Statement } from '../../../simulator/specification/statements.ts';
 import { withFates } from './messages.ts';
 import type { ScheduleTheorem } from './theorem.ts';
 

@@ -15,9 +15,9 @@ import type { Answer, ReplayContext } from '../../../../src/cli/commands/replay.
 import type { Outcome } from '../../../../src/cli/terminal/outcome.ts';
 import { decodeTrace, encodeTrace } from '../../../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../../../src/core/traces/trace.ts';
-import { check } from '../../../../properties/theorem.ts';
-import { allTheorems as theorems } from '../../../../properties/theorems.ts';
-import { coreNamed, traceOf } from '../../../../properties/random-trace.ts';
+import { check } from '../../../../properties/random/theorem.ts';
+import { allTheorems as theorems } from '../../../../properties/random/theorems.ts';
+import { coreNamed, traceOf } from '../../../../properties/random/random-trace.ts';
 import { waystate } from '../command-line.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'waystate-traces-'));
@@ -131,7 +131,7 @@ test('replay: keys typed ahead answer one question each', async () => {
 
 describe('replay: from the command line', () => {
   test('a property that fails prints a command, and the command plays the failure again', async () => {
-    const run = spawn(process.execPath, ['properties/run.ts', '--runs', '300', '--seed', '6121', '--only', theorem.name, '--core', 'no-goodbye', '--traces', directory], { cwd: root });
+    const run = spawn(process.execPath, ['properties/commands/run.ts', '--runs', '300', '--seed', '6121', '--only', theorem.name, '--core', 'no-goodbye', '--traces', directory], { cwd: root });
     const [output, errors, [code]] = await Promise.all([text(run.stdout), text(run.stderr), once(run, 'exit')]);
     expect([code, output], errors).toEqual([1, expect.stringContaining(`FAILED  ${theorem.name}\n`)]);
     expect(output).toMatch(/ 1 {2}Romeo connects\n[^]* 2 {2}Romeo becomes available\n/);

@@ -1,8 +1,8 @@
 /** A client of a cluster in one process, which comes back when it is polled and finds itself disconnected.
- *  Not here: resumption (properties/world/resumption.ts). @module */
+ *  Not here: resumption (properties/random/world/resumption.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { Resumption } from '../../../../properties/world/resumption.ts';
+import { Resumption } from '../../../../properties/random/world/resumption.ts';
 import type { StreamId } from '../../../../src/core/input.ts';
 import type { Clustered } from '../../../support/world/clustered.ts';
 

@@ -1,7 +1,7 @@
 /** Whatever happens between users whose groups change, nobody is told of an end twice, and nobody goes on believing in
  *  who is gone. THEOREMS T5, T6. @module */
 import { expect, test } from 'vitest';
-import { Random } from '../../../../properties/world/random.ts';
+import { Random } from '../../../../properties/random/world/random.ts';
 import { Monitors } from '../../../../src/monitors/monitors.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../../support/world/in-process.ts';

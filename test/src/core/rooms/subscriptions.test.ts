@@ -2,7 +2,7 @@
  *  (test/system/backend/subscriptions.long.test.ts). @module */
 import { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
-import { publishedMessageIn } from '../../../../properties/world/copies.ts';
+import { publishedMessageIn } from '../../../../properties/random/world/copies.ts';
 import type { CoreConfig } from '../../../../src/core/config.ts';
 import type { Feature } from '../../../../src/core/kernel/feature.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';

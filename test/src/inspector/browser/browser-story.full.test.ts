@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { endingOf } from '../../../../properties/guarantees/owed.ts';
 import { startServers } from '../../../../properties/guarantees/servers.ts';
 import { tell } from '../../../../properties/guarantees/story.ts';
-import { checkServer, serverTheorems } from '../../../../properties/server/check.ts';
+import { checkServer, serverTheorems } from '../../../../properties/conformance/server/check.ts';
 import { bundleOf } from '../../../../src/inspector/http/bundle.ts';
 import { startInspector } from '../../../../src/inspector/server.ts';
 import type { Inspector } from '../../../../src/inspector/server.ts';

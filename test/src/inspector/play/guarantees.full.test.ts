@@ -2,7 +2,7 @@
  *  for what a client misses. Not here: the cases as they are shown (test/system/package/guarantees.full.test.ts).
  *  @module */
 import { expect, test } from 'vitest';
-import { Random } from '../../../../properties/world/random.ts';
+import { Random } from '../../../../properties/random/world/random.ts';
 import type { Action, Case, Step } from '../../../../src/inspector/play/guarantees/cases.ts';
 import {
   actions,

@@ -9,7 +9,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import type { EmbeddedServerOptions } from '../../../../src/index.ts';
 import { chat, drain, embedded, joining, ports, until } from '../../embedded/embedded.ts';
-import { Random } from '../../../../properties/world/random.ts';
+import { Random } from '../../../../properties/random/world/random.ts';
 import { KeptLog, running } from '../running.ts';
 import { creation, post, postUnfinished, RawClient, xmlns } from './client.ts';
 

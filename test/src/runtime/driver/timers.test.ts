@@ -1,6 +1,6 @@
 /** Named timers, with and without slack. @module */
 import { expect, it } from 'vitest';
-import { Random } from '../../../../properties/world/random.ts';
+import { Random } from '../../../../properties/random/world/random.ts';
 import { Timers } from '../../../../src/runtime/driver/timers.ts';
 
 /** Timers on a clock that runs only in `runOut`, which tells how often it has woken. */

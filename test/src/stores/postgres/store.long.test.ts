@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { checkStore } from '../../../../properties/store/check.ts';
+import { checkStore } from '../../../../properties/conformance/store/check.ts';
 import { migrate } from '../../../../src/stores/sqlite/schema.ts';
 import { durableContract } from '../contract.ts';
 import { create, credentials, jid, juliet, romeo } from '../fixtures.ts';

@@ -1,6 +1,6 @@
 /** `npm run libraries`: plays the table of libraries against Waystate and Prosody, and prints it for
  *  docs/reference/libraries.md. @module */
-import { readCommandLine, refuse } from '../../../../properties/command-line.ts';
+import { readCommandLine, refuse } from '../../../../properties/support/command-line.ts';
 import { prosody } from '../../../bench/servers/prosody.ts';
 import { transports } from '../claims.ts';
 import { startProsody } from './prosody.ts';

@@ -16,7 +16,7 @@ import type { Peer, Server } from '../../../../properties/simulator/environment/
 import { SimulatedSocket } from '../../../../properties/simulator/environment/socket.ts';
 import { plainSettings } from '../../../../properties/simulator/generator/settings.ts';
 import { World } from '../../../../properties/simulator/world.ts';
-import { Random } from '../../../../properties/world/random.ts';
+import { Random } from '../../../../properties/random/world/random.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { compile, variant } from './source.ts';
 import type { Socket } from './source.ts';

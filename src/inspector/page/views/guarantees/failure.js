@@ -1,5 +1,6 @@
 /** The story of a failure, in the parts of the first screen: the users' actions as steps, the three machines, and what
- *  each client has read. Not here: who tells the story (properties/story), all steps of a trace (../traces). @module */
+ *  each client has read. Not here: who tells the story (properties/random/story), all steps of a trace (../traces).
+ *  @module */
 import { resourceDiagrams } from '../../resource/diagrams.js';
 import { routeMovedByPresence } from '../../resource/fired.js';
 import { cites, h, setText } from '../../shared/dom.js';
