@@ -3,7 +3,7 @@
 import { advanceLogin } from './early.ts';
 import { advanceEntry } from './entries.ts';
 import type { Parcel } from './entry.ts';
-import { releaseBeforeStored, takeHeld } from './held.ts';
+import { releaseBeforeStored, schedule, takeHeld } from './held.ts';
 import type { Account, Copy, Host, Session } from './host.ts';
 import { catchUp, noteTakers, offerUnreceived } from './offer.ts';
 import { advanceReceiver } from './joining.ts';
@@ -84,6 +84,9 @@ export function resumeWriting(host: Host, session: Session): void {
 export function noteDraining(host: Host, session: Session): void {
   advanceLogin(host, session, { type: 'session.ended' });
   for (const entry of session.account.inbox.noteEnded(session)) noteTakers(host, entry);
+  // The route may wait for a room, and a later message must not overtake its held copies meanwhile (RFC 6120 §10.1).
+  if (session.account.inbox.waiting.stanzasFor(session).some(({ parcel }) => parcel.entry !== undefined))
+    schedule(host, session.account);
 }
 
 /** A route has left the routing table, and what was held back for it goes elsewhere. */

@@ -31,6 +31,7 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['a headline for an ended session is dropped after the next login', accountKeepsMessages, 650466541],
   ['a headline stays with a detached session that has opted out since', accountKeepsMessages, 3993],
   ['a chat state that was held for a detached session comes late', accountKeepsMessages, 6584],
+  ['a held message is stored in order while its route waits for a room', accountKeepsMessages, 1488778095],
 ])('%s', async (_what, model, seed, variations = {}) => {
   expect(await checkModel(model, seed, { variations })).toBeUndefined();
 });
