@@ -545,3 +545,15 @@ test('an error that comes behind the closing tag of a blocked link has not reach
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a block keeps from a detached session what has waited for it', async () => {
+  const fault = await faultOf({ seed: 1978266543 }, { [JULIET_DESK]: { management: 'resumption' } }, [
+    { do: 'carbons', by: JULIET_DESK, is: true, then: 'rest' },
+    { do: 'cut', by: JULIET_DESK, how: 'reset', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET_DESK, isFull: true, count: 20, then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 1, content: 'plain', then: 'rest' },
+    { do: 'block', by: JULIET, to: ROMEO, is: true, how: 'command', then: 'rest' },
+    { do: 'carbons', by: JULIET_DESK, is: true, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

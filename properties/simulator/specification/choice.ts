@@ -80,7 +80,12 @@ export function judgeChoice(context: Context, tracked: Tracked): void {
   if (stray) return ledgers.choice.check(`${message.name} is read by ${stray.session.name}, which is not chosen`);
   const inTime = readings.filter(({ session, written }) => written.step <= sessions.deadlineOf(session, last));
   const missing = chosenFor(tracked, last).filter((session) => !inTime.some((copy) => copy.session === session));
-  const hindrances = missing.map((session) => hindranceOf(context, tracked, session, last));
+  // A new block also holds for what waits for a detached session (XEP-0191 §3.3).
+  const mayBeScreened = (session: Session): boolean =>
+    mayPart(context, tracked) && session.statesIn(last.step, Infinity).some(({ route }) => route === 'detached');
+  const hindrances = missing.map(
+    (session) => hindranceOf(context, tracked, session, last) ?? firstOf({ block: mayBeScreened(session) }),
+  );
   const passed = missing[hindrances.indexOf(undefined)];
   if (passed === undefined && hindrances[0] !== undefined) ledgers.choice.skip(hindrances[0]);
   else ledgers.choice.check(passed && `${message.name} is for ${passed.name}, which does not read it`);
