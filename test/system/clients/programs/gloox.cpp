@@ -3,15 +3,17 @@
 #include <QTimer>
 #include <gloox/client.h>
 #include <gloox/connectionlistener.h>
+#include <gloox/eventhandler.h>
 #include <gloox/message.h>
 #include <gloox/messagehandler.h>
 #include <memory>
 
 static std::string textOf(const QJsonValue &value) { return value.toString().toStdString(); }
 
-struct Bot : gloox::ConnectionListener, gloox::MessageHandler {
+struct Bot : gloox::ConnectionListener, gloox::MessageHandler, gloox::EventHandler {
   gloox::Client client;
   QTimer reading;
+  bool hasRead = false;
 
   explicit Bot(const QJsonValue &login)
       : client(gloox::JID(textOf(login["username"]) + "@localhost"), textOf(login["password"])) {
@@ -40,7 +42,18 @@ struct Bot : gloox::ConnectionListener, gloox::MessageHandler {
   }
 
   void handleMessage(const gloox::Message &message, gloox::MessageSession *) override {
+    hasRead = true;
     sawMessage(message.from().full().c_str(), message.body().c_str());
+  }
+
+  // The library closes its socket at once. With unread input that is a reset, which discards what is under way.
+  void logOut() {
+    if (hasRead) client.disconnect();
+    else client.xmppPing(gloox::JID("localhost"), this);
+  }
+
+  void handleEvent(const gloox::Event &) override {
+    QTimer::singleShot(0, [this] { client.disconnect(); });
   }
 };
 
@@ -53,6 +66,6 @@ int main(int count, char **arguments) {
       bot->client.send(gloox::Message(gloox::Message::Chat, gloox::JID(textOf(given[0])), textOf(given[1])));
       succeed();
     }},
-    {"disconnect", [&](const QJsonArray &) { bot->client.disconnect(); }},
+    {"disconnect", [&](const QJsonArray &) { bot->logOut(); }},
   });
 }
