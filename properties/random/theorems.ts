@@ -1,5 +1,7 @@
 /** All theorems that are checked over random histories of the real core. @module */
-import { inOrder, inOrderArchived, oneFate, oneFateArchived, presenceDecidesNothing, reached } from '../message.property.ts';
+import {
+  inOrder, inOrderArchived, oneFate, oneFateArchived, presenceDecidesNothing, reached,
+} from '../message.property.ts';
 import { everyDevice } from '../archive.property.ts';
 import { blocksCommute, blocksCommuteArchived, blocksCommutePublishing } from '../blocking.property.ts';
 import { goodbyeFirst, noGhosts, noGhostsBehindLists, noLeak, nothingLeft } from '../presence.property.ts';

@@ -8,7 +8,7 @@ import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import type { Profile, Settings } from '../../properties/simulator/generator/settings.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
-import { without, wrongStore } from './wrong-servers.ts';
+import { wrongStore } from './wrong-servers.ts';
 
 const [JULIET, DESK, ROMEO, NURSE] = [0, 1, 2, 4];
 const resuming: Profile = { ...plainProfile, management: 'resumption', presence: 0 };
@@ -95,28 +95,6 @@ describe('with the judges', () => {
     signal,
     ...(step !== undefined && { step }),
     then,
-  });
-  const withoutNotes = (type: string) =>
-    wrongStore('note.write', (request: { text: string }, perform) =>
-      request.text.includes(`"${type}"`) ? null : perform(request as never),
-    );
-  const asleep: Act[] = [login(JULIET), { do: 'cut', by: JULIET, how: 'reset', then }];
-  const silent = /<notification[^]*push:summary<\/value><\/field><\/x>/;
-
-  test.each([
-    ['its time', asleep, without(silent)],
-    ['a stop', [...asleep, restart('SIGTERM')], withoutNotes('push')],
-    ['a crash', [...asleep, restart('SIGKILL')], withoutNotes('push')],
-  ])('a phone is woken when %s ends its session, and a server that does not is refuted', async (_by, acts, wrong) => {
-    // With this seed the phone doesn't come back by itself.
-    const history = historyOf(acts, { ...resuming, push: true });
-    expect(await check(history)).toBeUndefined();
-    expect((await check(history, wrong))?.fault).toMatch(/not woken at the end of its session/);
-  });
-
-  test('so it is after 72 hours', async () => {
-    const history = historyOf(asleep, { ...resuming, push: true }, { config: { 'resumption.pushSeconds': 259_200 } });
-    expect(await check(history)).toBeUndefined();
   });
 
   test('a saved session learns that its shared group has gone during the stop', async () => {

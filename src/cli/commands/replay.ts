@@ -1,6 +1,6 @@
 /** `waystate replay`: plays a trace again on this build, step by step, and says whether it went as it is
- *  recorded. Not here: what a trace is (src/core/traces/trace.ts), how each kind is played again (properties/commands/replay.ts), how a
- *  step looks (trace-text.ts). @module */
+ *  recorded. Not here: what a trace is (src/core/traces/trace.ts), how each kind is played again
+ *  (properties/commands/replay.ts), how a step looks (trace-text.ts). @module */
 import { isDeepStrictEqual } from 'node:util';
 import { inOwnOrder, withoutDrain } from '../../core/traces/order.ts';
 import { replayers } from '../../../properties/commands/replay.ts';

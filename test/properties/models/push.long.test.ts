@@ -19,6 +19,10 @@ const ignoring = (isIgnored: (input: Input) => boolean): RunOptions => ({
 });
 const withoutTimer = (name: string): RunOptions =>
   ignoring((input) => input.type === 'timer.fired' && input.timer.startsWith(name));
+const withoutPushNotes = wrongStore('note.write', (request: { text: string }, perform) =>
+  request.text.includes('"push"') ? null : perform(request as never),
+);
+
 /** Doubles the timers of push that last from `least` to `most` milliseconds. */
 const longer = (least: number, most: number): RunOptions =>
   withDelay(/^push /, (ms) => (ms >= least && ms <= most ? 2 * ms : ms));
@@ -34,6 +38,7 @@ const cases: readonly (readonly [Model, about: string, wrong: RunOptions, fault:
   [delayed, 'retries too late', longer(2_000, 2_000), /^(the service is away|a request is lost|the server restarts)/],
   [wokenAtEnd, 'gives a sleeping device ten minutes', withDelay(/^session /, () => 600_000), /woken silently/],
   [wokenAtEnd, 'lets a sleeping session keep a message', longer(16_000, Infinity), /woken silently/],
+  [wokenAtEnd, 'forgets at a restart whom to wake', withoutPushNotes, /seconds: \[\]/],
   [wokenAtEnd, 'ends a session in silence', without(/<notification(?!.*last-message-body)/), /seconds: \[\]/],
   [eventsArrive, 'forgets a refused batch', wrongStore('batch.read', () => null), /^the messages that the endpoint/],
 ];

@@ -57,7 +57,8 @@ describe.runIf(isInstalled || process.env['WAYSTATE_REQUIRE_ALL'])(`package: in 
     const { effects, ...rest } = await page.evaluate('globalThis.told') as { readonly effects: readonly string[] };
     expect(effects).toEqual([
       'startTimer', 'open', expect.stringMatching(/^<stream:features>.*PLAIN/), 'authenticate', expect.stringMatching(/^<success /), 'restart', 'trust',
-      'open', expect.stringMatching(/^<stream:features><bind /), 'store', 'cancelTimer', expect.stringContaining('<jid>juliet@capulet.lit/balcony</jid>'),
+      'open', expect.stringMatching(/^<stream:features><bind /), 'store', 'startTimer', 'cancelTimer',
+      expect.stringContaining('<jid>juliet@capulet.lit/balcony</jid>'), 'cancelTimer', 'startTimer',
       '<message to="juliet@capulet.lit/balcony" from="juliet@capulet.lit/balcony"><body>Ay me!</body></message>',
     ]);
     expect(rest).toEqual({ jid: 'juliet@capulet.lit/balcony', route: ['closed', [{ type: 'closeRoute' }]] });

@@ -114,7 +114,9 @@ describe('stately: what is told', () => {
     });
     const root = await tool.hears(({ type, sessionId }) => type === '@xstate.actor' && sessionId === 'c1/stream');
     expect(root).not.toHaveProperty('parentId');
-    expect(new Set(tool.heard.map(({ type }) => type))).toEqual(new Set(['@xstate.actor', '@xstate.snapshot']));
+    // The timers of the login may run out meanwhile.
+    const others = tool.heard.filter(({ sessionId }) => sessionId !== 'c1/login');
+    expect(new Set(others.map(({ type }) => type))).toEqual(new Set(['@xstate.actor', '@xstate.snapshot']));
   });
 
   test('then each event and the state after it, and whose effect it was (machines/wires.ts)', async () => {
