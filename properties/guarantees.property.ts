@@ -76,7 +76,13 @@ function arrives(message: Message, rest: Rest): void {
     ?? (isStored(message) || detached.length > 0 ? undefined : willing[0]);
   if (taker) delivery.expect('arrivals', { id, to: user, taker }, usersWith(message, rest)).toContain(user);
   else if (eligible.length > 0) allow('later-login');
-  else allow(connected.length > 0 ? 'negative-priority' : detached.length > 0 ? 'connection-lost' : 'no-recipient');
+  else allow(absenceOf(sessions));
+}
+
+/** Why none of a user's sessions can take a message. */
+function absenceOf(sessions: readonly Session[]): Allowance {
+  if (sessions.some(({ state }) => state === 'connected')) return 'negative-priority';
+  return sessions.some(({ state }) => state === 'detached') ? 'connection-lost' : 'no-recipient';
 }
 
 /** What is said in a room reaches each subscriber as soon as a client can take it. No session reads it twice. */
@@ -87,6 +93,7 @@ function reachesSubscribers({ id, subscribers }: Speech, rest: Rest): void {
     const readers = sessions.filter((session) => timesRead(session) > 0);
     const taker = sessions.find(({ state, hasOptedOut }) => state === 'connected' && !hasOptedOut)?.client;
     if (taker) delivery.expect('subscribed', { id, to: user, taker }, readers.length).toBeGreaterThan(0);
+    else if (readers.length === 0) delivery.allow(absenceOf(sessions), id, user);
     for (const session of readers) {
       const isRequeued = eventsOf(session, id).some(({ attrs }) => timesRequeued(String(attrs.id), rest) > 0);
       if (isRequeued) delivery.allow('requeued', id, session.nick);
