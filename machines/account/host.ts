@@ -165,8 +165,10 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
   write(session: SessionRecord, copy: MessageCopy): void {
     if (session.isDraining) return settleCopy(this, copy, false);
     const { message, resource, senders, traits } = copy.entry;
-    if (session.early !== undefined)
-      recordEarly(session, { message, arrival: { senders, traits, ...(resource !== undefined && { resource }) } }, 1);
+    if (session.early !== undefined) {
+      const arrival = { senders, traits, ...(resource !== undefined && { resource }) };
+      recordEarly(session, { message, arrival }, 1, copy.entry);
+    }
     const number = this.#write(session, message, copy.isDelayed);
     if (session.acknowledges) session.queue.push({ number, copy });
     else copy.receipt?.(true);
@@ -185,9 +187,9 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
     return session.acknowledges ? number : 0;
   }
 
-  requeueEarly({ account }: SessionRecord, { position, message: written }: EarlyMessage<WrittenMessage>): void {
-    const { message, arrival = fromStore } = written;
-    const entry = new MessageEntry(account, position, message, { resource: undefined, ...arrival });
+  requeueEarly({ account }: SessionRecord, early: EarlyMessage<WrittenMessage>): void {
+    const [{ position, receivers }, { message, arrival = fromStore }] = [early, early.message];
+    const entry = new MessageEntry(account, position, message, { resource: undefined, ...arrival, receivers });
     advanceEntry(this, account.inbox.add(entry), { type: 'copy.lost' });
   }
 

@@ -1,5 +1,6 @@
 /** Copies of a message and their receipts. Spec: XEP-0198 §4, DESIGN D10, D11. Not here: what follows from a receipt
  *  (inbox.ts), what counts as one (the host). @module */
+import { recordReceiver } from './early.ts';
 import { advanceEntry } from './entries.ts';
 import { isWithoutPresence, markAvailability } from './entry.ts';
 import { put } from './held.ts';
@@ -29,7 +30,11 @@ export function sendCopies(host: Host, copies: readonly Copy[], isLate = false):
     const isInOrder = !isBehindStore(host, route) || route.isHeldBack || route.hasOptedOut || route.isDraining;
     invariant(isInOrder || isUrgent(entry), 'a session gets the stored messages first');
   }
-  for (const copy of copies) if (host.ports.sending?.(copy, isLate) !== false) put(host, copy.route, copy);
+  for (const copy of copies) {
+    // A message that has entered anew after another session's login keeps its receivers (DESIGN D22).
+    if (copy.entry.receivers.includes(copy.route.resourcepart)) settleCopy(host, copy, true);
+    else if (host.ports.sending?.(copy, isLate) !== false) put(host, copy.route, copy);
+  }
 }
 
 /** An error that no archive has is written at once, before its message is acknowledged. */
@@ -37,6 +42,7 @@ export const isUrgent = ({ traits, isArchived }: Entry): boolean => traits.routi
 
 /** Tells the message what came of one of its copies, unless it has left the inbox. */
 export function settleCopy(host: Host, copy: Copy, isReceived: boolean): void {
+  if (isReceived && copy.route.account.resources.size > 1) recordReceiver(copy);
   if (copy.entry.hasLeft) return;
   const type = !isReceived ? 'copy.lost' : isWithoutPresence(copy) ? 'copy.seen' : 'copy.received';
   advanceEntry(host, copy.entry, { type }, copy);

@@ -5,7 +5,7 @@
 import { delaysIn, runsIn } from '../engine/delays.ts';
 import type { TimerEvent } from '../engine/step.ts';
 import { releaseBeforeStored, schedule } from './held.ts';
-import type { EarlyMessages, Host, LoginTimer, Session } from './host.ts';
+import type { Copy, EarlyMessage, EarlyMessages, Entry, Host, LoginTimer, Session } from './host.ts';
 import { stepLogin } from './login.ts';
 import type { LoginEvent } from './login.ts';
 import { beginWait, canFlush, flush, isBehindStore } from './stored.ts';
@@ -40,7 +40,7 @@ export function advanceLogin(host: Host, session: Session, event: LoginEvent | T
     if (effect.type === 'writeAgain') writeAgain(host, session, early);
     else if (effect.type === 'releaseHeld') releaseHeld(host, session);
     else if (effect.type === 'requestAck') ports.requestAck(session);
-    else if (effect.type === 'requeueEarly') for (const each of early.messages) ports.requeueEarly(session, each);
+    else if (effect.type === 'requeueEarly') requeue(host, session, early);
     else if (effect.type === 'startTimer' || effect.type === 'cancelTimer')
       ports[effect.type](session, timerNames.get(effect.params.timer) as LoginTimer);
   }
@@ -61,18 +61,45 @@ export function confirmEarly(host: Host, session: Session): void {
 }
 
 /** Remembers a message that is being written, if it is early and there is room. Its position keeps it before later
- *  ones, should it enter the inbox anew. */
-export function recordEarly({ early, login, account }: Session, message: unknown, size: number): void {
+ *  ones, should it enter the inbox anew.
+ *  @param entry the one of which it is a copy, if any */
+export function recordEarly({ early, login, account }: Session, message: unknown, size: number, entry?: Entry): void {
   if (early === undefined || !login.hasTag('records') || size > early.room) return;
   early.room -= size;
-  early.messages.push({ position: account.inbox.nextPosition(), message });
+  const shared = entry && account.resources.size > 1 && { origin: entry.position, receivers: entry.receivers };
+  early.messages.push({ position: account.inbox.nextPosition(), message, ...shared });
+}
+
+/** A session has received a copy, and is spared the message if another session's login has it enter the inbox anew. */
+export function recordReceiver({ entry, route }: Copy): void {
+  for (const { messages } of loginsBeside(route)) {
+    const index = messages.findLastIndex(({ origin }) => origin === entry.position);
+    const found = messages[index];
+    if (found) messages[index] = { ...found, receivers: [...(found.receivers ?? []), route.resourcepart] };
+  }
+}
+
+function* loginsBeside({ account, resourcepart }: Session): Generator<EarlyMessages> {
+  for (const [name, { early }] of account.resources) if (early !== undefined && name !== resourcepart) yield early;
+}
+
+function requeue({ ports }: Host, session: Session, { messages }: EarlyMessages): void {
+  // Its own receipts have turned out to be worth nothing.
+  const withoutOwn = (each: EarlyMessage): EarlyMessage =>
+    each.receivers ? { ...each, receivers: each.receivers.filter((name) => name !== session.resourcepart) } : each;
+  for (const other of loginsBeside(session)) other.messages = other.messages.map(withoutOwn);
+  for (const each of messages) ports.requeueEarly(session, withoutOwn(each));
 }
 
 function writeAgain({ ports }: Host, session: Session, early: EarlyMessages): void {
   const { messages } = early;
   // The host records them again as it writes them.
   if (session.login.hasTag('records')) [early.messages, early.room] = [[], ports.limits.held];
-  for (const { message } of messages) early.awaitedCount = ports.writeAgain(session, message);
+  for (const each of messages) {
+    const index = early.messages.length;
+    early.awaitedCount = ports.writeAgain(session, each.message);
+    if (index < early.messages.length) early.messages[index] = { ...each, ...early.messages[index] };
+  }
 }
 
 /** The end of a login brings the stored messages only where a message or a wait has called for them meanwhile. */

@@ -214,7 +214,8 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
       for (const { route } of this.#copies) invariant(route !== copy.route, 'a session has one copy of a message');
       this.#copies = this.#copies === NONE ? [copy] : this.#copies.concat(copy);
     } else if (copy !== undefined && type !== 'copy.written') {
-      if (type === 'copy.seen' || (type === 'copy.received' && this.siblings !== NONE))
+      const isReceiver = type === 'copy.seen' || (type === 'copy.received' && this.siblings !== NONE);
+      if (isReceiver && !this.#receivers.includes(copy.route.resourcepart))
         this.#receivers = this.#receivers.concat(copy.route.resourcepart);
       if (!this.hasLeft) this.#copies = without(this.#copies, copy);
     }

@@ -53,6 +53,10 @@ export interface Session extends Recipient, Eligibility, PresenceView {
 export interface EarlyMessage<Message = unknown> {
   readonly position: number;
   readonly message: Message;
+  /** Where the user had other sessions: the position of the entry of which it was a copy. */
+  readonly origin?: number | undefined;
+  /** The resourceparts of the other sessions that have received that entry. */
+  readonly receivers?: readonly string[];
 }
 
 export interface EarlyMessages<Message = unknown> {

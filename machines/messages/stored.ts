@@ -22,7 +22,7 @@ export function advanceDelivery(host: Host, resource: Session, event: AnyDeliver
   const { ports } = host;
   if (state.hasTag('closed')) ports.cancelTimer(resource, 'storeRetry');
   for (const { type } of effects) {
-    if (type === 'readPage') ports.readStored(resource, readOf(resource));
+    if (type === 'readPage') readPage(host, resource);
     else if (type === 'releaseHeld') schedule(host, resource.account);
     else if (type === 'requestAck') ports.requestAck(resource);
     else if (type === 'deliverUnreceived') host.inboxes.add('toCatchUp', resource);
@@ -30,6 +30,13 @@ export function advanceDelivery(host: Host, resource: Session, event: AnyDeliver
     else if (type === 'startLimit') ports.startTimer(resource, 'offlineWaitLimit');
     else if (type === 'cancelLimit') ports.cancelTimer(resource, 'offlineWaitLimit');
   }
+}
+
+/** Reading the store takes the place of the wait, so the session is then offered what is in memory too (DESIGN D17). */
+function readPage({ ports, inboxes }: Host, resource: Session): void {
+  ports.readStored(resource, readOf(resource));
+  const isAlone = resource.account.resources.size === 1;
+  if (ports.limits.offlineWait !== undefined && !isAlone && !hasJoined(resource)) inboxes.add('toCatchUp', resource);
 }
 
 function readOf(resource: Session): Read {

@@ -113,7 +113,8 @@ export class User extends AccountDraft {
   }
 
   /** The message has lost its record when it left the inbox, and gets a new one. */
-  override requeueEarly(session: SessionRecord, { position, message: written }: EarlyMessage<WrittenMessage>): void {
+  override requeueEarly(session: SessionRecord, early: EarlyMessage<WrittenMessage>): void {
+    const written = early.message;
     const { senders: [from = ''] = [], resource, traits } = written.arrival ?? {};
     const { message, order = 0 } = written.message as Partial<Tracked>;
     const known = { from, resource, messageType: traits?.routingType };
@@ -122,7 +123,7 @@ export class User extends AccountDraft {
     const saved = { number: this.#shared.nextNumber(), order, event };
     const tracked = track(saved, true, textOf(saved));
     if (traits?.isStorable !== false) this.#save(tracked);
-    super.requeueEarly(session, { position, message: { ...written, message: tracked } });
+    super.requeueEarly(session, { ...early, message: { ...written, message: tracked } });
   }
 
   override performerOf(session: SessionRecord, event: LifecycleEvent | undefined): Performer {

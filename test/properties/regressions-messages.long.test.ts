@@ -369,3 +369,15 @@ test('a new session gets the message that is stuck in the socket of the one that
   );
   expect(fault).toBeUndefined();
 });
+
+test("a room's message that ends the wait brings a detached session's messages with the stored ones", async () => {
+  const acts: Act[] = [
+    { do: 'message', by: JULIET, to: ROMEO_DESK, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'read', by: ROMEO_DESK, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: JULIET, to: ROMEO_DESK, isFull: true, count: 20, then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGTERM', then: 'rest' },
+    { do: 'visit', by: ROMEO, room: 1, then: 'rest' },
+  ];
+  const settings = { seed: 1_851_263_303, hasGroup: true, config: { 'resumption.acrossRestarts': true } };
+  expect(await faultOf(settings, { [ROMEO_DESK]: { management: 'resumption' } }, acts)).toBeUndefined();
+});

@@ -163,7 +163,7 @@ export function unpackSession(
     const { early } = moved;
     resource.early = early && {
       ...early,
-      messages: early.messages.map((each) => ({ ...each, position: account.inbox.nextPosition() })),
+      messages: early.messages.map((each) => ({ ...each, position: account.inbox.nextPosition(), origin: undefined })),
     };
     account.resources.set(resource.resourcepart, resource);
     kernel.resumable.set(id, resource);

@@ -16,7 +16,7 @@ import { traitsOf } from '../messages/content.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { HeldProbe, Inboxes, Origin } from '../state/inboxes.ts';
 import type { Parcel } from '../state/parcel.ts';
-import { Account, Resource } from '../state/resources.ts';
+import { Account, isCopy, Resource } from '../state/resources.ts';
 import type { Entry, Stream } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
 import { CoreCursor } from './cursor.ts';
@@ -92,8 +92,10 @@ export class CoreInboxes extends Schedule implements Inboxes {
     const socket = socketOf(host, resource);
     socket.push(parcel);
     const { xml, kind, sequence } = parcel;
-    if (resource.early !== undefined && kind.source !== 'archive')
-      recordEarly(resource, { xml: detached(xml), kind, sequence, at: host.at }, xml.length);
+    if (resource.early !== undefined && kind.source !== 'archive') {
+      const written = { xml: detached(xml), kind, sequence, at: host.at };
+      recordEarly(resource, written, xml.length, isCopy(parcel) ? parcel.entry : undefined);
+    }
     if (socket.confirms) return sequence;
     if (socket.parcels.length >= host.sizes.socketCopies || socket.length >= MOST_UNASKED) this.add('toAsk', resource);
     return undefined;

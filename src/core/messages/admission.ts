@@ -3,6 +3,7 @@
  *  archive (accept.ts), the decision (machines/messages/decide.ts). @module */
 import type { Element } from 'ltx';
 import { acceptMessage, noteAccount, noteCopy, noteMessage, settleAccount } from '../../../machines/account/advance.ts';
+import type { EarlyMessage } from '../../../machines/messages/host.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { invariant } from '../invariant.ts';
@@ -70,9 +71,10 @@ function deliverToAbsent(kernel: Kernel, message: Element, to: Jid): Task | unde
 }
 
 /** Takes a message that no client has received, and that has never been in this inbox.
- *  @param at when it was accepted, in milliseconds since the epoch */
-export function admitLost(kernel: Kernel, message: Element, to: Jid, at: number, position?: number): void {
-  const entry = kernel.inboxes.admit(message, to, { at, position });
+ *  @param at when it was accepted, in milliseconds since the epoch
+ *  @param early its record, if it was written during a login */
+export function admitLost(kernel: Kernel, message: Element, to: Jid, at: number, early?: EarlyMessage): void {
+  const entry = kernel.inboxes.admit(message, to, { at, position: early?.position, receivers: early?.receivers });
   if (entry !== undefined) {
     entry.xml = serialize(message);
     noteMessage(kernel, entry, 'copy.lost');

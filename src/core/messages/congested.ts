@@ -116,7 +116,7 @@ export function requeueEarly(kernel: Kernel, resource: Resource, early: EarlyMes
   const { xml, kind, at } = early.message;
   if (kind.source === 'carbon') return;
   reportReturn(kernel, resource, parcelAs(kind, xml));
-  admitUnsent(kernel, resource.account.jid, parse(xml), at, early.position);
+  admitUnsent(kernel, resource.account.jid, parse(xml), at, early);
 }
 
 /** Takes what the socket of a former home's client gives back. The parcels are gone with that home, so a message comes
@@ -129,8 +129,8 @@ export function takeBackOrphaned(kernel: Kernel, account: BareJid, stanzas: read
 }
 
 /** For a message that was written without entering this inbox, such as a room's, or the error for a refused stanza. */
-function admitUnsent(kernel: Kernel, account: BareJid, message: Element, at = kernel.at, position?: number): void {
+function admitUnsent(kernel: Kernel, account: BareJid, message: Element, at = kernel.at, early?: EarlyMessage): void {
   const to = parseJid(message.attrs.to ?? account);
   if (isSigned(kernel, message)) ensureSender(kernel, message);
-  if (to !== undefined) admitLost(kernel, message, to, at, position);
+  if (to !== undefined) admitLost(kernel, message, to, at, early);
 }

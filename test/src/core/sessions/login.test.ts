@@ -177,6 +177,36 @@ describe('what was written before', () => {
   });
 });
 
+describe('a message that a broken login puts back', () => {
+  /** Both are silent, and have been written the message. */
+  async function both(): Promise<[phone: Client, desk: Client]> {
+    await nextLogin();
+    world.isLoginHeld = true;
+    const [phone, desk] = [await world.connect('juliet', 'phone'), await world.connect('juliet', 'desk')];
+    expire('loginWait');
+    say('order');
+    for (const each of [phone, desk]) expect(await answers(each)).toEqual(['order']);
+    return [phone, desk];
+  }
+
+  test.each([SESSION, ENABLE, SESSION + PING + ENABLE])('spares the session that has received it: %s', async (xml) => {
+    const [phone, desk] = await both();
+    await answers(phone, xml);
+    phone.drop();
+    expect(await nextLogin()).toEqual(['order']);
+    expect(await answers(desk)).toEqual([]);
+  });
+
+  test('reaches a later session of that name if its login breaks too', async () => {
+    const [phone, desk] = await both();
+    for (const each of [phone, desk]) await answers(each, SESSION);
+    desk.drop();
+    const next = await world.connect('juliet', 'desk');
+    phone.drop();
+    expect(await answers(next, PING)).toContain('order');
+  });
+});
+
 test('an acknowledgement does not wait behind a stanza that the store holds up', async () => {
   const phone = await crossed();
   await answers(phone, ENABLE);
