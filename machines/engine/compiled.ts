@@ -18,7 +18,7 @@ type Guard = ((given: Given) => boolean) & {
   readonly check?: (state: Snapshot, given: Given, guard: Guard) => boolean;
 };
 type Params = (given: Given) => unknown;
-/** Gives new values of the context. */
+/** Gives a context, or new values of it. */
 type Assign = (given: Given, params: unknown) => object;
 
 /** An action as XState keeps it: new values all at once, or one by one. */
@@ -29,6 +29,7 @@ interface Action {
 
 /** One thing that a branch does, in its order. */
 interface Deed {
+  /** Gives the whole next context. */
   readonly assign: Assign | undefined;
   /** Works the parameters out, where they are not fixed. */
   readonly params: Params | undefined;
@@ -37,7 +38,10 @@ interface Deed {
 
 interface Branch {
   readonly guard: Guard | undefined;
+  /** Those that depend on the context or the event. */
   readonly deeds: readonly Deed[];
+  /** All effects in their order, without the parameters that are worked out. */
+  readonly effects: readonly Ordered[];
   readonly next: Place;
 }
 
@@ -77,11 +81,15 @@ export function compile(machine: AnyStateMachine, initial: Snapshot): EngineStep
   };
 
   const branchesOf = ({ snapshot }: Place, type: string): readonly Branch[] =>
-    flat(snapshot.value as StateValue, type).map((branch) => ({
-      guard: branch.guard === undefined ? undefined : guards[branch.guard],
-      deeds: branch.actions.map((action) => deedOf(action, actions)),
-      next: placeOf(branch.next),
-    }));
+    flat(snapshot.value as StateValue, type).map((branch) => {
+      const deeds = branch.actions.map((action) => deedOf(action, actions));
+      return {
+        guard: branch.guard === undefined ? undefined : guards[branch.guard],
+        deeds: deeds.filter(({ assign, params }) => (assign ?? params) !== undefined),
+        effects: deeds.flatMap(({ assign, effect }) => (assign === undefined ? [effect] : [])),
+        next: placeOf(branch.next),
+      };
+    });
 
   placeOf(initial.value, initial);
   const take = (state: Snapshot, event: EventObject, type: string): ReturnType<EngineStep> => {
@@ -92,19 +100,15 @@ export function compile(machine: AnyStateMachine, initial: Snapshot): EngineStep
       branches = branchesOf(place, type);
       place.cells.set(type, branches);
     }
-    for (const { guard, deeds, next } of branches) {
+    for (const { guard, deeds, effects: fixed, next } of branches) {
       let context: unknown = state.context;
       if (guard !== undefined && !holds(guard, state, event)) continue;
-      const effects: Ordered[] = [];
+      const effects = fixed.slice();
       for (const { assign, params, effect } of deeds) {
-        if (assign === undefined && params === undefined) {
-          effects.push(effect);
-          continue;
-        }
         const given = { context, event, self: surroundings.self, system: surroundings.system };
         const worked = params === undefined ? effect.params : params(given);
-        if (assign !== undefined) context = { ...(context as object), ...assign(given, worked) };
-        else effects.push(worked === undefined ? { type: effect.type } : { type: effect.type, params: worked });
+        if (assign !== undefined) context = assign(given, worked);
+        else if (worked !== undefined) effects[fixed.indexOf(effect)] = { type: effect.type, params: worked };
       }
       const { snapshot } = next;
       return {
@@ -168,16 +172,20 @@ function deedOf({ type, params }: Ordered, actions: Readonly<Record<string, Acti
   const assignment = actions[type]?.assignment;
   const isComputed = params instanceof ComputedParams;
   return {
-    assign: typeof assignment === 'object' ? oneByOne(assignment) : assignment,
+    assign: typeof assignment === 'object' ? oneByOne(assignment) : assignment && allAtOnce(assignment),
     params: isComputed ? params.compute : undefined,
     effect: isComputed || params === undefined ? { type } : { type, params },
   };
 }
 
+const allAtOnce =
+  (assignment: Assign): Assign =>
+  (given, params) => ({ ...(given.context as object), ...assignment(given, params) });
+
 function oneByOne(assignment: Readonly<Record<string, unknown>>): Assign {
   const names = Object.keys(assignment);
   return (given, params) => {
-    const values: Record<string, unknown> = {};
+    const values: Record<string, unknown> = { ...(given.context as object) };
     for (const name of names) {
       const value = assignment[name];
       values[name] = typeof value === 'function' ? (value as Assign)(given, params) : value;

@@ -19,13 +19,21 @@ const views: readonly StateView[] = Array.from({ length: 8 }, (_, bits) =>
 /** Gives the sum of the bits of a state's tags. Each message asks many times, so the sums are cached. */
 function bitsBy<M extends AnyStateMachine>(machine: M, bits: readonly (readonly [TagsFrom<M>, number])[]) {
   const sums = new Map<string, number>();
-  return (state: StateValue): number => {
-    const value = typeof state === 'string' ? state : pathOf(state);
+  const sumOf = (value: string): number => {
     const known = sums.get(value);
     if (known !== undefined) return known;
     const sum = bits.reduce((sofar, [tag, bit]) => sofar + (hasTag(machine, { value }, tag) ? bit : 0), 0);
     sums.set(value, sum);
     return sum;
+  };
+  // Nearly all sessions are in the same state, and a comparison costs less than a lookup.
+  let lastValue: string | undefined;
+  let lastSum = 0;
+  return (state: StateValue): number => {
+    const value = typeof state === 'string' ? state : pathOf(state);
+    if (value !== lastValue) lastSum = sumOf(value);
+    lastValue = value;
+    return lastSum;
   };
 }
 

@@ -44,12 +44,18 @@ export function peerSecurity(policy: SecurityPolicy, secure: boolean, startTls: 
 }
 
 function describe(policy: SecurityPolicy, secure: boolean, startTls: boolean, bindings: ReadonlyMap<string, Uint8Array>, tolerated = noBindings): Security {
-  const accepted = new Map([...bindings, ...tolerated]);
-  const sasl: SaslChannel = { secure, insecurePlain: policy.insecurePlain, domain: policy.domain, bindings: accepted };
+  const { authenticator, insecurePlain, domain } = policy;
+  const accepted = new Map(bindings);
+  tolerated.forEach((data, type) => accepted.set(type, data));
+  const sasl: SaslChannel = { secure, insecurePlain, domain, bindings: accepted };
   const tlsRequired = policy.tlsRequired && !secure;
-  const offered = { mechanisms: tlsRequired ? [] : policy.authenticator.mechanisms(sasl), channelBindings: [...bindings.keys()] };
-  const tokenMechanisms = policy.authenticator.tokenMechanisms?.(sasl) ?? [];
-  const upgrades = policy.authenticator.upgrades?.(sasl) ?? [];
-  const channel = { secure, startTls, tlsRequired, ...offered, tokenMechanisms };
-  return { channel: upgrades.length === 0 ? channel : { ...channel, upgrades }, sasl: { ...sasl, offered } };
+  const mechanisms = tlsRequired ? [] : authenticator.mechanisms(sasl);
+  const channelBindings = [...bindings.keys()];
+  const tokenMechanisms = authenticator.tokenMechanisms?.(sasl) ?? [];
+  const upgrades = authenticator.upgrades?.(sasl) ?? [];
+  const channel = { secure, startTls, tlsRequired, mechanisms, channelBindings, tokenMechanisms };
+  return {
+    channel: upgrades.length === 0 ? channel : { ...channel, upgrades },
+    sasl: { secure, insecurePlain, domain, bindings: accepted, offered: { mechanisms, channelBindings } },
+  };
 }

@@ -2,7 +2,6 @@
  *  costs twice as much as its compression function, so this fills the one block itself. Spec: FIPS 180-4 §5.1.1, §6.2.
  *  @module */
 import { _SHA256 } from '@noble/hashes/sha2.js';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import { invariant } from '../invariant.ts';
 
 const BLOCK_BYTES = 64;
@@ -13,7 +12,8 @@ class OneBlock extends _SHA256 {
   readonly #initial = this.get();
   readonly #block = new Uint8Array(BLOCK_BYTES);
   readonly #view = new DataView(this.#block.buffer);
-  readonly #digest = this.#block.subarray(0, 8);
+  /** Character codes: a string that is appended to would be allocated anew for each byte. */
+  readonly #digits = new Array<number>(16).fill(0);
 
   hash(key: Uint8Array, text: string): string {
     const length = key.length + text.length;
@@ -24,9 +24,9 @@ class OneBlock extends _SHA256 {
     this.#view.setUint32(BLOCK_BYTES - 4, 8 * length);
     this.set(...this.#initial);
     this.process(this.#view, 0);
-    this.#view.setInt32(0, this.A);
-    this.#view.setInt32(4, this.B);
-    return bytesToHex(this.#digest);
+    for (let at = 0; at < 16; at += 1)
+      this.#digits[at] = '0123456789abcdef'.charCodeAt(((at < 8 ? this.A : this.B) >>> (28 - 4 * (at % 8))) & 15);
+    return String.fromCharCode(...this.#digits);
   }
 }
 

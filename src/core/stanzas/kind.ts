@@ -16,6 +16,7 @@ export interface StanzaKind {
 }
 
 const plain = { name: 'message', source: 'live', isBroadcast: false, isChatState: false, isDelayed: false } as const;
+const broadcast: StanzaKind = { ...plain, isBroadcast: true };
 
 /** The kinds of the stanzas that the server makes without an element, or whose content doesn't matter. */
 export const kinds = {
@@ -46,9 +47,8 @@ export function kindOf({ name, attrs: { type }, children }: Element): StanzaKind
   }
   const isBroadcast = type === 'groupchat' || type === 'headline';
   const isChatState = hasState && !hasMore;
-  return isBroadcast || isChatState || isDelayed
-    ? { name, source: 'live', isBroadcast, isChatState, isDelayed }
-    : plain;
+  if (isChatState || isDelayed) return { name, source: 'live', isBroadcast, isChatState, isDelayed };
+  return isBroadcast ? broadcast : plain;
 }
 
 /** The kind of a stanza that a former core has written for a session of an account. */

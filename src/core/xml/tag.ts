@@ -1,6 +1,7 @@
 /** A start tag as it is written (XML 1.0 §3.1): its name and attributes, prefixes and all.
  *  Not here: what the prefixes mean (tree.ts). @module */
 import { attributeOf, endOfName, isSpace, isSpecial, malformed, StreamFault } from './characters.ts';
+import { interned } from './interned.ts';
 
 /** What a start tag says. There is one, used again and again: it holds until the next is read. */
 export interface StartTag {
@@ -81,7 +82,7 @@ export function readStartTag(text: string, start: number, end: number, plain: bo
   const limit = tag.empty ? end - 1 : end;
   let at = endOfName(text, start + 1);
   if (at === start + 1) throw malformed();
-  tag.name = text.slice(start + 1, at);
+  tag.name = interned(text, start + 1, at);
   for (let count = 1; at < limit; count += 1) {
     const name = skipSpace(text, at);
     if (name === limit) break;
@@ -92,9 +93,9 @@ export function readStartTag(text: string, start: number, end: number, plain: bo
     const quote = text.charCodeAt(value);
     if (text.charCodeAt(sign) !== equals || (quote !== quotation && quote !== apostrophe)) throw malformed();
     const valueEnd = text.indexOf(quote === quotation ? '"' : "'", value + 1);
-    const raw = text.slice(value + 1, valueEnd);
+    const raw = interned(text, value + 1, valueEnd);
     if (count > maxAttributes) throw new StreamFault('policy-violation', 'too many attributes');
-    setAttribute(text.slice(name, nameEnd), plain ? raw : attributeOf(raw));
+    setAttribute(interned(text, name, nameEnd), plain ? raw : attributeOf(raw));
     at = valueEnd + 1;
   }
   return tag;

@@ -22,6 +22,16 @@ interface Batch {
   waiters: ((isSent: boolean) => void)[] | undefined;
 }
 
+/** This runs for each message of a client that acknowledges. `splice` would allocate, and shrink the list's storage. */
+function removeLast(list: string[], text: string): boolean {
+  let index = list.length - 1;
+  while (index >= 0 && list[index] !== text) index -= 1;
+  if (index < 0) return false;
+  for (; index + 1 < list.length; index += 1) list[index] = list[index + 1] as string;
+  list.pop();
+  return true;
+}
+
 export class Output {
   /** Oldest first; the first `#writing` of them have been handed to the socket. */
   #batches: Batch[] = [];
@@ -84,10 +94,8 @@ export class Output {
   /** Takes an element out of the newest batch, if that waits and has it. */
   remove(frame: string, stanza: string): void {
     const batch = this.waiting > 0 ? this.#batches.at(-1) : undefined;
-    const index = batch?.stanzas.lastIndexOf(stanza) ?? -1;
-    if (batch === undefined || index < 0) return;
-    batch.stanzas.splice(index, 1);
-    batch.frames.splice(batch.frames.lastIndexOf(frame), 1);
+    if (batch === undefined || !removeLast(batch.stanzas, stanza)) return;
+    removeLast(batch.frames, frame);
     batch.length -= frame.length;
     this.#length -= frame.length;
   }

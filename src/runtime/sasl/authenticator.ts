@@ -132,7 +132,7 @@ export function authenticatorWith(options: SaslOptions, bearer: BearerVerifier |
       return secure ? families.filter((family) => !common.includes(family)).map(taskOf) : [];
     },
     begin(channel, mechanism, inTurn = (task) => task(), agent) {
-      const tokenFor = tokenMechanisms(channel).find((candidate) => candidate === agent?.tokenFor);
+      const tokenFor = agent && tokenMechanisms(channel).find((candidate) => candidate === agent.tokenFor);
       if (tokens !== undefined && agent?.fast !== undefined && tokenMechanisms(channel).includes(mechanism)) {
         return hashedToken(channel, mechanism, tokens.redeemer(mechanism, agent, tokenFor));
       }
