@@ -1,5 +1,8 @@
 /** Every source has its types, also the scripts of the inspector's and the console's page. @module */
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { compileProject } from '../../src/build/compiler.ts';
 
 test('types: tsc -p . has nothing to say', { timeout: 360_000 }, () => {
@@ -14,4 +17,28 @@ test("types: the console's page agrees with the operations that it calls", { tim
   // The operations bring in the server's sources, which are checked above, and not meant for the types of the DOM.
   const ofServer = /^\S+\.ts\(\d+,\d+\): .*\n(?: .*\n)*/gm;
   expect(compileProject('src/console/page').replaceAll(ofServer, '')).toBe('');
+});
+
+test('types: machines, core and properties use only ES2023, as Node 20 has it', () => {
+  const root = join(import.meta.dirname, '../..');
+  const files = ['machines/index.ts', 'src/core/index.ts', 'properties/index.ts', 'src/ltx.d.ts', 'src/tr46.d.ts'].map(
+    (file) => join(root, file),
+  );
+  const compilerOptions = {
+    strict: true,
+    exactOptionalPropertyTypes: true,
+    noEmit: true,
+    skipLibCheck: true,
+    allowImportingTsExtensions: true,
+    resolveJsonModule: true,
+    types: [],
+    // Whatever runs it has TextEncoder, URL and atob, as a worker of a browser does.
+    module: 'nodenext',
+    target: 'es2023',
+    lib: ['es2023', 'webworker'],
+  };
+  const folder = mkdtempSync(join(tmpdir(), 'waystate-types-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }));
+  expect(compileProject(folder)).toBe('');
 });

@@ -149,8 +149,10 @@ export function markDisplaced(host: InboxHost, { written, waiting }: Outbox): vo
     .filter(({ entry }) => entry.state.hasTag('seen') && entry.copies.length === 1 && entry.isArchived);
   const kept = Math.max(host.config.offlineLimit, host.sizes.releaseBatch);
   if (aside.length <= kept) return;
-  const kinds = Map.groupBy(aside, ({ entry }) => roomOfEntry(host, entry) === undefined);
-  for (const copies of kinds.values()) for (const { entry } of copies.slice(0, -kept)) entry.isDisplaced = true;
+  for (const isOfRoom of [false, true]) {
+    const copies = aside.filter(({ entry }) => (roomOfEntry(host, entry) !== undefined) === isOfRoom);
+    for (const { entry } of copies.slice(0, -kept)) entry.isDisplaced = true;
+  }
 }
 
 /** Prepares to have the store keep a message for the first client that becomes available; undefined if it can't. */

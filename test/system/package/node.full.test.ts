@@ -3,7 +3,6 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { compileProject } from '../../../src/build/compiler.ts';
 import { Project, programNamed } from './installed.ts';
 import { doJob, wellDone } from './job.ts';
 
@@ -98,30 +97,5 @@ describe('package: machines, core and properties', () => {
     `,
     );
     expect(await project.run(node, 'properties.js')).toEqual({ code: 0, stdout: '', stderr: '' });
-  });
-
-  test('they use nothing that is newer than Node 20 (ES2023), and nothing of Node', { timeout: 120_000 }, async () => {
-    const root = join(import.meta.dirname, '../../..');
-    const files = [
-      'machines/index.ts',
-      'src/core/index.ts',
-      'properties/index.ts',
-      'src/ltx.d.ts',
-      'src/tr46.d.ts',
-    ].map((file) => join(root, file));
-    const compilerOptions = {
-      strict: true,
-      exactOptionalPropertyTypes: true,
-      noEmit: true,
-      skipLibCheck: true,
-      allowImportingTsExtensions: true,
-      resolveJsonModule: true,
-      types: [],
-      // Whatever runs it has TextEncoder, URL and atob, as a worker of a browser does.
-      module: 'nodenext',
-      target: 'es2023',
-      lib: ['es2023', 'webworker'],
-    };
-    expect(compileProject(project.write('portable.json', JSON.stringify({ compilerOptions, files })))).toBe('');
   });
 });
