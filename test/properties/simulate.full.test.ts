@@ -20,6 +20,14 @@ const seeds = (count: number, first = 1) => Array.from({ length: count }, (_, in
 const isWoken = ({ by }: { readonly by: number }, { settings, acts }: History): boolean =>
   settings.profiles[by]?.push === true || acts.some((act) => act.do === 'doze' && act.by === by);
 
+/** Whether a device goes to sleep, and somebody then speaks in a room that it had joined before. */
+function isVisitedAsleep(act: Act, { acts }: History): boolean {
+  if (act.do !== 'doze') return false;
+  const at = acts.indexOf(act);
+  const rooms = acts.slice(0, at).flatMap((each) => (each.do === 'join' && each.by === act.by ? each.room : []));
+  return acts.slice(at).some((each) => (each.do === 'visit' || each.do === 'say') && rooms.includes(each.room));
+}
+
 /** For wrong servers that few histories can show: the act that such a history has. */
 const needs: readonly (readonly [about: RegExp, (act: Act, history: History) => boolean])[] = [
   [/expires an archive/, (act) => act.do === 'clock' && act.aheadMs > 3_600_000],
@@ -32,6 +40,7 @@ const needs: readonly (readonly [about: RegExp, (act: Act, history: History) => 
   [/a crash has left/, (act) => act.do === 'restart' && act.signal === 'SIGKILL' && Boolean(act.step)],
   [/bookmark/, (act) => act.do === 'bookmark' && act.how === 'mute'],
   [/marker/, (act) => act.do === 'mark' && act.isGroup],
+  [/nobody for a room/, isVisitedAsleep],
   [/wake/, (act) => act.do === 'doze'],
   [/certificate/, (act) => act.do === 'peer' && /dialback/.test(act.stage) && /somebody else/.test(act.ending)],
   [/without a deadline/, (act) => act.do === 'link' && act.how !== 'reset' && act.forMs > 500],
