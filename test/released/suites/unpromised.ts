@@ -55,7 +55,7 @@ export const unpromised: readonly Difference[] = [
   },
   {
     reason: 'The result of `server.health` also has `limits`. The published schema allows further fields.',
-    commits: ['741f7705', 'b6b4fd04'],
+    commits: ['741f7705'],
     tests: { 'operations/live': ['health has every process', 'a certificate that expires within a week'] },
   },
   {

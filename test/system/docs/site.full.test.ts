@@ -175,7 +175,7 @@ describe.runIf(isInstalled)(isInstalled ? 'site: in a browser' : 'site: in a bro
     await page.goto(pathToFileURL(join(out, 'index.html')).href);
     await page.getByRole('link', { name: 'Try the inspector' }).click();
     await page.getByRole('radio', { name: 'Openfire' }).press('Space');
-    await page.getByLabel('What Juliet has read').getByText('Lost: You have left the room').waitFor();
+    await page.getByLabel('Openfire’s rule').getByText(/You have left the room.* is lost/).waitFor();
     await page.getByRole('link', { name: 'route', exact: true }).click();
     await page.locator('.diagram [data-state="draining"]').first().waitFor();
     await page.getByRole('link', { name: 'Traces' }).click();

@@ -115,7 +115,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     await page.locator('.states').getByRole('link', { name: 'draining' }).click();
     const node = page.locator('.diagram [data-state="draining"].lit');
     await node.waitFor();
-    await details(page).getByText('answers that are owed to its route go out').waitFor();
+    await details(page).getByRole('paragraph').getByText('answers that are owed to its route go out').waitFor();
     const box = await node.boundingBox();
     expect(box?.y).toBeGreaterThan(0);
     expect(box?.y).toBeLessThan(860);
