@@ -1099,3 +1099,19 @@ test('a message that a crash has left in the archive alone waits for no session'
   );
   expect(fault).toBeUndefined();
 });
+
+test('a dead socket is stalled while the end of its session waits behind its own messages', async () => {
+  const fault = await faultOf(
+    { seed: 1_106_917_019, contacts: 'any', store: 'batched', latencyMs: 2 },
+    { [ROMEO]: { presence: 0 }, [ROMEO_DESK]: { login: 'scram', presence: 1 } },
+    [
+      { do: 'invisible', by: JULIET, is: true, probe: false, then: 'rest' },
+      { do: 'unavailable', by: JULIET, then: 'none' },
+      { do: 'relogin', by: JULIET, resume: false, then: 'none' },
+      { do: 'close', by: ROMEO_DESK, how: 'unavailable first', then: 'moment' },
+      { do: 'burst', by: ROMEO, to: ROMEO_DESK, isFull: true, count: 48, then: 'moment' },
+      { do: 'cut', by: ROMEO, how: 'hang-up', step: 11, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

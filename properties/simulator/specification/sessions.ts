@@ -284,7 +284,8 @@ export class Sessions {
         connection: !known || known.isDetached || has('connected'),
         presence: !known || may(({ priority }) => priority === known.priority),
         carbons: !known || may(({ hasCarbons }) => hasCarbons === known.hasCarbons),
-        stall: !known?.isStalled || session.blocks.length > 0,
+        // A dead socket takes no more than a full one, and the end of its session may wait behind its stanzas.
+        stall: !known?.isStalled || session.blocks.length > 0 || session.released !== undefined,
       };
       const [wrong] = Object.entries(causes).find(([, hasCause]) => !hasCause) ?? [];
       this.#ledger.check(wrong && `the account of ${session.name} is wrong about its ${wrong}`);
