@@ -31,6 +31,8 @@ export class Prediction {
   failing: 'privacy.read' | 'offline.append' | undefined;
   /** What only the deaf client was sent. */
   readonly #unreceived: { readonly message: Message; readonly archiving: Archiving }[] = [];
+  /** What only clients without presence have received. An available one gets it through the store (DESIGN D10). */
+  readonly #kept: { account: Account; message: Message; receivers: readonly Client[] }[] = [];
   /** By account and message, how often it has been archived in this step. */
   readonly #entries = new Facts();
   readonly #premises: Premises;
@@ -123,6 +125,12 @@ export class Prediction {
       if (this.#keepsError(account, message)) this.deliver(account, message, 'due');
       else if (!isForTheMoment || isChosenAgain) this.deliver(account, message, archiving);
     }
+    for (const { account, message, receivers } of this.#kept) {
+      const takes = (each: Client): boolean => isAvailable(each) && !hasOptedOut(each) && admits(each, message);
+      if (!account.clients.some(takes)) continue;
+      this.facts.add(subjectOf(`${account.jid} stores`, message), nameOf(message));
+      for (const { jid } of receivers) this.facts.takeOutOfOrder(`${jid} reads`, message);
+    }
   }
 
   isForArchive(message: Message): boolean {
@@ -168,7 +176,9 @@ export class Prediction {
     const eligible = readers.filter((each) => !hasOptedOut(each));
     if (eligible.length > 0) account.stored = (account.waiting = withheldFrom(account, eligible)).length;
     if (receivers.length === 0) this.#unreceived.push({ message, archiving });
-    account.hasStored ||= verdict.reach !== 'route' && !receivers.some(isAvailable);
+    const isKept = verdict.reach !== 'route' && !receivers.some(isAvailable);
+    if (isKept && receivers.length > 0 && isStorable(message)) this.#kept.push({ account, message, receivers });
+    account.hasStored ||= isKept;
   }
 
   #copyReceived(account: Account, message: Message, others: readonly Client[]): readonly Client[] {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { accountKeepsMessages } from '../../../properties/models/decisions/account.ts';
 import { boshRequests } from '../../../properties/models/bosh/requests.ts';
 import { checkModel } from '../../../properties/models/check.ts';
+import { decidedAgain } from '../../../properties/models/delivery/changes.ts';
 import { followsTheTables } from '../../../properties/models/delivery/tables.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from '../../../properties/models/homes/moved.ts';
 import type { Model } from '../../../properties/models/model.ts';
@@ -32,6 +33,7 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['a headline stays with a detached session that has opted out since', accountKeepsMessages, 3993],
   ['a chat state that was held for a detached session comes late', accountKeepsMessages, 6584],
   ['a held message is stored in order while its route waits for a room', accountKeepsMessages, 1488778095],
+  ['a carbon without presence leaves its message to the others', decidedAgain, 1703456792, { contacts: 'both' }],
 ])('%s', async (_what, model, seed, variations = {}) => {
   expect(await checkModel(model, seed, { variations })).toBeUndefined();
 });
