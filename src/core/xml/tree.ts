@@ -5,6 +5,7 @@ import { Element } from 'ltx';
 import type { Node } from 'ltx';
 import type { StreamHeader } from '../input.ts';
 import { detached } from './detached.ts';
+import { internedOrDetached } from './interned.ts';
 import { NS } from './namespaces.ts';
 import { isNameStart, malformed, StreamFault } from './characters.ts';
 import type { StartTag } from './tag.ts';
@@ -112,10 +113,10 @@ export function openRoot(tag: StartTag): { readonly root: OpenElement; readonly 
 
 /** The header's strings live as long as the stream. */
 function detach(tag: StartTag): void {
-  tag.name = detached(tag.name);
-  tag.xmlns = tag.xmlns && detached(tag.xmlns);
-  for (const name in tag.attrs) tag.attrs[name] = detached(tag.attrs[name] as string);
-  tag.prefixed.forEach(([name, value], i) => { tag.prefixed[i] = [detached(name), detached(value)]; });
+  tag.name = internedOrDetached(tag.name);
+  tag.xmlns = tag.xmlns && internedOrDetached(tag.xmlns);
+  for (const name in tag.attrs) tag.attrs[name] = internedOrDetached(tag.attrs[name] as string);
+  tag.prefixed.forEach(([name, value], i) => { tag.prefixed[i] = [detached(name), internedOrDetached(value)]; });
 }
 
 /** Opens an element inside another.

@@ -52,11 +52,14 @@ export const webSocketFraming: Framing = {
 export const boshFraming: Framing = { open: () => '', element: standAlone, close: '</stream:stream>' };
 
 function attributesOf({ from, id, lang, version, to }: ServerHeader): string {
-  const addressee = to === undefined ? '' : ` to='${escapeXML(to)}'`;
-  const name = id === undefined ? '' : ` id='${escapeXML(id)}'`;
-  const ofVersion = version === undefined ? '' : ` version='${escapeXML(version)}'`;
-  return ` from='${escapeXML(from)}'${addressee}${name}${ofVersion} xml:lang='${escapeXML(lang)}'`;
+  const addressee = to === undefined ? '' : ` to='${escaped(to)}'`;
+  const name = id === undefined ? '' : ` id='${escaped(id)}'`;
+  const ofVersion = version === undefined ? '' : ` version='${escaped(version)}'`;
+  return ` from='${escaped(from)}'${addressee}${name}${ofVersion} xml:lang='${escaped(lang)}'`;
 }
+
+/** Hardly any header has a character to escape, and the test costs a fraction of the replacement. */
+const escaped = (text: string): string => (/["&'<>]/.test(text) ? escapeXML(text) : text);
 
 /** The name of the first start tag, and the attributes before an `xmlns`, if there is one. */
 const name = /^<[^\s/>]+/;

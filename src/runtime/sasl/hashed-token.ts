@@ -19,9 +19,11 @@ const bindingOf = new Map<string, string | undefined>([
 /** The mechanisms that a channel allows: a token is shown under TLS only (XEP-0484 §6), bound to it as well as can
  *  be. */
 export function hashedTokenMechanisms({ secure, bindings }: SaslChannel): readonly string[] {
-  return secure
-    ? [...bindingOf].filter(([, binding]) => binding === undefined || bindings.has(binding)).map(([name]) => name)
-    : [];
+  const names: string[] = [];
+  bindingOf.forEach((binding, name) => {
+    if (secure && (binding === undefined || bindings.has(binding))) names.push(name);
+  });
+  return names;
 }
 
 /** Finds the token that a client has shown, and says what becomes of it; undefined when it has none that is good.

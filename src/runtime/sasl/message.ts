@@ -8,8 +8,8 @@ export interface ClientFirst {
   /** `p` binds to the channel; `y` would, but saw no offer; `n` can't. */
   readonly flag: 'p' | 'y' | 'n';
   /** The type of channel binding, with the flag `p`. */
-  readonly binding?: string;
-  readonly authzid?: string;
+  readonly binding: string | undefined;
+  readonly authzid: string | undefined;
   readonly username: string;
   readonly nonce: string;
   /** gs2-header, as sent. */
@@ -29,7 +29,7 @@ export interface ClientFinal {
 }
 
 const gs2Header = /^(?:([ny])|p=([A-Za-z0-9.-]+)),(?:a=([^,]+))?,/;
-const attribute = /^([A-Za-z])=([^\0]+)$/;
+const attribute = /^[A-Za-z]=[^\0]+$/;
 const printable = /^[\x21-\x7e]+$/;
 const saslname = /^(?:[^=\0]|=2C|=3D)+$/;
 
@@ -45,12 +45,8 @@ export function readClientFirst(message: string): ClientFirst | undefined {
   const username = readSaslname(n.value);
   const authzid = match[3] === undefined ? undefined : readSaslname(match[3]);
   if (username === undefined || (authzid === undefined) !== (match[3] === undefined)) return undefined;
-  return {
-    flag: match[2] !== undefined ? 'p' : match[1] === 'y' ? 'y' : 'n',
-    ...(match[2] === undefined ? {} : { binding: match[2] }),
-    ...(authzid === undefined ? {} : { authzid }),
-    username, nonce: r.value, header, bare,
-  };
+  const flag = match[2] !== undefined ? 'p' : match[1] === 'y' ? 'y' : 'n';
+  return { flag, binding: match[2], authzid, username, nonce: r.value, header, bare };
 }
 
 /** Reads a client-final-message.
@@ -72,10 +68,7 @@ interface Attribute {
 
 /** The attributes of a message; a part that is none has an empty name, which no rule accepts. */
 function attributes(text: string): Attribute[] {
-  return text.split(',').map((part) => {
-    const [, name = '', value = ''] = attribute.exec(part) ?? [];
-    return { name, value };
-  });
+  return text.split(',').map((part) => ({ name: attribute.test(part) ? part.charAt(0) : '', value: part.slice(2) }));
 }
 
 /** An optional extension is passed over, a mandatory one is not (RFC 5802 §5.1, §7). */
@@ -84,5 +77,6 @@ function isIgnorable({ name }: Attribute): boolean {
 }
 
 function readSaslname(value: string): string | undefined {
-  return saslname.test(value) ? value.replaceAll('=2C', ',').replaceAll('=3D', '=') : undefined;
+  if (!saslname.test(value)) return undefined;
+  return value.includes('=') ? value.replaceAll('=2C', ',').replaceAll('=3D', '=') : value;
 }
