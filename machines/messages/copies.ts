@@ -32,7 +32,7 @@ export function sendCopies(host: Host, copies: readonly Copy[], isLate = false):
   }
   for (const copy of copies) {
     // A message that has entered anew after another session's login keeps its receivers (DESIGN D22).
-    if (copy.entry.receivers.includes(copy.route.resourcepart)) settleCopy(host, copy, true);
+    if (copy.entry.receivers.includes(copy.route.resourcepart)) copy.receipt?.(true);
     else if (host.ports.sending?.(copy, isLate) !== false) put(host, copy.route, copy);
   }
 }

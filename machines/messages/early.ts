@@ -73,9 +73,13 @@ export function recordEarly({ early, login, account }: Session, message: unknown
 /** A session has received a copy, and is spared the message if another session's login has it enter the inbox anew. */
 export function recordReceiver({ entry, route }: Copy): void {
   for (const { messages } of loginsBeside(route)) {
-    const index = messages.findLastIndex(({ origin }) => origin === entry.position);
+    // A record is younger than its entry, so the search ends at the first older one.
+    const index = messages.findLastIndex(
+      ({ origin, position }) => origin === entry.position || position < entry.position,
+    );
     const found = messages[index];
-    if (found) messages[index] = { ...found, receivers: [...(found.receivers ?? []), route.resourcepart] };
+    if (found?.origin === entry.position)
+      messages[index] = { ...found, receivers: [...(found.receivers ?? []), route.resourcepart] };
   }
 }
 

@@ -197,6 +197,19 @@ describe('a message that a broken login puts back', () => {
     expect(await answers(desk)).toEqual([]);
   });
 
+  test('has one fate again, though it is written to nobody', async () => {
+    const reports: unknown[] = [];
+    world.core.observe({
+      onFollowUp: ({ id, event }) => id === 'order' && event.code === 'returned' && reports.push(event.isFateWithdrawn),
+      onFate: ({ id, fate }) => id === 'order' && reports.push(fate),
+    });
+    const [phone] = await both();
+    await answers(phone, SESSION);
+    phone.drop();
+    await world.settle();
+    expect(reports).toEqual(['delivered', true, 'delivered']);
+  });
+
   test('reaches a later session of that name if its login breaks too', async () => {
     const [phone, desk] = await both();
     for (const each of [phone, desk]) await answers(each, SESSION);
