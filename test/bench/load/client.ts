@@ -97,7 +97,8 @@ export class Client {
     return new Promise((resolve, reject) => {
       if (this.ended) return reject(new Error(`no ${what}: the connection has ended`));
       const timer = setTimeout(() => reject(new Error(`no ${what} within ${REPLY_MS} ms`)), REPLY_MS);
-      this.#waiters.push({ matches, resolve, reject, timer });
+      const fail = (cause: Error): void => reject(new Error(`no ${what}: ${cause.message}`, { cause }));
+      this.#waiters.push({ matches, resolve, reject: fail, timer });
     });
   }
 
