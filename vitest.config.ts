@@ -42,7 +42,11 @@ export default defineConfig(({ mode }) => {
   const guarantees = process.argv.join().includes('guarantees') ? ['properties/guarantees/tests.ts'] : [];
   const projects = [
     project('tests', { ...native, globalSetup: 'test/support/built.ts', isolate: false }),
-    project('isolated', { ...native, globalSetup: 'test/support/built.ts' }),
+    project('isolated', {
+      ...native,
+      globalSetup: 'test/support/built.ts',
+      setupFiles: [...common.setupFiles, 'test/support/runner-timers.ts'],
+    }),
     project('mocked'),
     project('alone', { maxWorkers: 1, sequence: { groupOrder: 1 } }),
     project('guarantees', { ...native, include: guarantees, testTimeout: 0 }),

@@ -18,13 +18,10 @@ export interface Outcome {
 /** @throws (rejects) if vitest breaks off, or if it fails and no test does, as after an unhandled error */
 export async function runTests(folder: string, files: readonly string[]): Promise<readonly Outcome[]> {
   const report = join(folder, 'report.json');
-  const test = {
-    include: files,
+  const common = {
     setupFiles: ['causes.js'],
     // From 0.6.0 on, tests make their projects in this folder.
     provide: { built: `${folder}-projects` },
-    // One worker loads the package once.
-    isolate: false,
     maxWorkers: 1,
     experimental: { viteModuleRunner: false, nodeLoader: false },
     execArgv: process.execArgv.filter((flag) => /^--(invocation-count|.*-space-size|single-threaded)/.test(flag)),
@@ -32,6 +29,20 @@ export async function runTests(folder: string, files: readonly string[]): Promis
     hookTimeout: 180_000,
     expect: { poll: { timeout: 25_000 } },
     env: { WAYSTATE_TESTS: 'short', WAYSTATE_MODE: 'test' },
+  };
+  const countsHandles = (file: string): boolean =>
+    readFileSync(join(folder, file), 'utf8').includes('process.getActiveResourcesInfo(');
+  // One worker loads the package once.
+  const shared = { ...common, name: 'shared', include: files.filter((file) => !countsHandles(file)), isolate: false };
+  // In that worker, a count would include the sockets and timers that earlier files have left.
+  const isolated = {
+    ...common,
+    name: 'isolated',
+    include: files.filter(countsHandles),
+    setupFiles: [...common.setupFiles, join(root, 'test/support/runner-timers.ts')],
+  };
+  const test = {
+    projects: [{ test: shared }, { test: isolated }],
     reporters: ['minimal', ['json', { outputFile: report }]],
   };
   writeFileSync(join(folder, 'vitest.config.js'), `export default ${JSON.stringify({ cacheDir: 'cache', test })};`);
