@@ -27,7 +27,8 @@ const premises = [
 
 test.concurrent(
   'explore: every interleaving keeps the theorems, none for want of its premise, and each wrong server breaks one',
-  { timeout: 3_600_000 },
+  // The larger scopes need half an hour of one core, and get little of it while other tests run.
+  { timeout: isWhole ? 10_800_000 : 3_600_000 },
   async ({ onTestFinished }) => {
     const folder = mkdtempSync(join(tmpdir(), 'waystate-explore-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
