@@ -45,6 +45,9 @@ export const childrenOf = (pid: number, all = parents()): number[] => all.filter
 /** Looked up once: that takes too long to be done amid a measurement again and again. */
 const families = new Map<number, readonly number[]>();
 
+/** Needed after a server's restart: its database keeps its first process, but has a new one for each connection. */
+export const clearDescendantCache = (): void => families.clear();
+
 /** @throws when one of the processes themselves has ended */
 export function withDescendants(processes: Processes): number[] {
   return [processes].flat().flatMap((pid) => {

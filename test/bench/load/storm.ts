@@ -8,7 +8,7 @@ import { localparts, PEOPLE } from './job.ts';
 import type { Job, Outcome, Restarted } from './job.ts';
 import { measureOf } from './measurement.ts';
 import { mutual } from './presence.ts';
-import { atRest, startWatch } from './process.ts';
+import { atRest, clearDescendantCache, startWatch } from './process.ts';
 import { quietUsers } from './quiet-users.ts';
 import { PARTNERS, ROOM_SIZE } from './realistic.ts';
 import { roomsOf, unlock } from './room.ts';
@@ -51,6 +51,8 @@ export async function storm(first: Job): Promise<Outcome> {
     }),
   );
   const chat = await quiet.end();
+  // A server can listen before it has connected to its database, so the new processes are looked up at the end.
+  clearDescendantCache();
   const work = measureOf(read(), devices.length);
   const percent = (count: number): { value: number } => ({ value: (100 * count) / devices.length });
   return {
