@@ -88,6 +88,8 @@ export interface EnteringStanza {
   readonly resource: ResourceView | undefined;
   /** How it has entered the server. The core always gives it. */
   readonly source?: Source | undefined;
+  /** Set for the presence that stands for a request to subscribe to a room. The verdict decides about that request. */
+  readonly isSubscription?: true;
 }
 
 /** What is to become of a stanza: `undefined`, it goes on; an element, that goes on in its place, under the same addresses; an

@@ -54,7 +54,7 @@ export function denyingItemOf(kernel: Server, asked: Asked, kind: PrivacyKind, p
 export function itemAgainst(kernel: Server, asked: Asked, stanza: Element): DenyingItem | undefined {
   if (accountOf(asked).privacy === undefined) return undefined;
   // The event of a room counts as the message within it, so the block of one occupant holds.
-  const from = parseJid((publishedIn(kernel.config, stanza) ?? stanza).attrs.from ?? '');
+  const from = parseJid(publishedIn(kernel.config, stanza)?.attrs.from ?? stanza.attrs.from ?? '');
   const ofSender = from && denyingItemOf(kernel, asked, incomingKind(stanza), from);
   const ofAuthor = (author: Jid): DenyingItem | never[] => denyingItemOf(kernel, asked, 'message', author) ?? [];
   return ofSender ?? relayedAuthorsOf(stanza).flatMap(ofAuthor)[0];

@@ -31,6 +31,7 @@ export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
     bare === user || key.startsWith(`${user} `) || !key.includes(' ');
   for (const pending of [room.invitations, room.underWay]) pending.forget(isTheirs);
   if (!isKnownTo(recordOf(room), user)) return [];
+  // The account is gone, so its notice is not sent.
   cancelSubscription(room, user);
   const isOwner = room.affiliations.get(user)?.affiliation === 'owner';
   const sent = [
@@ -60,6 +61,9 @@ function transferOwnership(room: Room): readonly Sent[] {
   if (users.length > 0) room.creator = room.jid.domain as BareJid;
   if (users.length > 0 || !room.state.hasTag('persistent')) return [];
   room.configuration = { ...room.configuration, isPersistent: false };
-  reviewSubscribers(room);
-  return advanceRoom(room, { type: 'configuration.submitted', persistent: false, occupied: room.occupants.size > 0 });
+  const occupied = room.occupants.size > 0;
+  return [
+    ...reviewSubscribers(room),
+    ...advanceRoom(room, { type: 'configuration.submitted', persistent: false, occupied }),
+  ];
 }

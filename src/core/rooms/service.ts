@@ -120,6 +120,7 @@ class Rooms implements Service, RoomsAtHome {
       transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event),
       serverDomain: kernel.config.domain, hasSubscriptions: kernel.config.roomSubscriptions === true,
       events: kernel.events,
+      now: () => kernel.at,
       privilegeOf({ stanza, from }) {
         if (isServer(kernel.config, from, sourceOf(stanza))) return 'server';
         return isAdmin(kernel.config, from, sourceOf(stanza)) ? 'admin' : undefined;

@@ -16,6 +16,7 @@ import { unpromised } from '../kernel/promised.ts';
 import { StanzaError, bounceOf, dropAuthorClaim } from '../stanzas/error.ts';
 import { isTask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
+import { adoptEntry, entryFor } from './subscription-entry.ts';
 
 /** The addresses of a stanza that a peer has sent who is no client. One that can't be prepared is an error of that stanza alone
  *  (RFC 6120 §8.3.3.8): who has sent it is told, and nobody else on the stream notices.
@@ -40,21 +41,32 @@ export function admit(kernel: Kernel, stanza: Element, from: Jid, to: Jid, sourc
 export function intercept(kernel: Kernel, entering: EnteringStanza, onward: (stanza: Element) => Task | undefined): Task | undefined {
   const { name, attrs } = entering.stanza;
   onward = reportingAccepted(kernel, entering, onward);
-  if (kernel.interceptors.length === 0 || name === 'iq' || (name === 'presence' && attrs.type === 'unavailable')) return onward(entering.stanza);
-  return askFrom(kernel, 0, entering, onward);
+  if (kernel.interceptors.length === 0 || (name === 'presence' && attrs.type === 'unavailable'))
+    return onward(entering.stanza);
+  if (name !== 'iq') return askFrom(kernel, 0, entering, onward);
+  const entry = entryFor(entering);
+  if (entry === undefined) return onward(entering.stanza);
+  return askFrom(kernel, 0, entry, () => onward(entering.stanza), entering);
 }
 
-function askFrom(kernel: Kernel, index: number, entering: EnteringStanza, onward: (stanza: Element) => Task | undefined): Task | undefined {
+/** @param request the request to subscribe that `entering` stands for. It gets the error, also where a presence would
+ *    get none (RFC 6120 §8.2.3). */
+function askFrom(
+  kernel: Kernel, index: number, entering: EnteringStanza, onward: (stanza: Element) => Task | undefined,
+  request?: EnteringStanza,
+): Task | undefined {
   const feature = kernel.interceptors[index];
   if (feature?.stanza === undefined) return onward(entering.stanza);
   const restore = restoring(entering.stanza);
   const proceed = (verdict: StanzaVerdict): Task | undefined => {
     restore(entering.stanza, feature.name);
+    if (verdict instanceof StanzaError) return refuse(kernel, request ?? entering, verdict, feature.name);
+    if (request !== undefined && (verdict === null || !adoptEntry(request.stanza, verdict ?? entering.stanza)))
+      return refuse(kernel, request, new StanzaError('forbidden'), feature.name);
     if (verdict === null) return end(kernel, entering, feature.name);
-    if (verdict instanceof StanzaError) return refuse(kernel, entering, verdict, feature.name);
-    if (verdict === undefined) return askFrom(kernel, index + 1, entering, onward);
+    if (verdict === undefined) return askFrom(kernel, index + 1, entering, onward, request);
     restore(verdict, feature.name);
-    return askFrom(kernel, index + 1, { ...entering, stanza: withSource(verdict, entering.source) }, onward);
+    return askFrom(kernel, index + 1, { ...entering, stanza: withSource(verdict, entering.source) }, onward, request);
   };
   const verdict = unpromised(feature, entering.stanza, feature.stanza(kernel, entering));
   if (!isTask(verdict)) return proceed(verdict);

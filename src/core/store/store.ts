@@ -99,8 +99,10 @@ export interface AffiliationRecord {
   /** The user has subscribed to the room (MUC/Sub). Only then can `affiliation` be `none`. */
   readonly subscription?: {
     readonly nick: string;
-    /** Any of `messages` and `subject`. */
+    /** Any of `messages`, `subject`, `subscribers`, `affiliations` and `config`. */
     readonly nodes: readonly string[];
+    /** The role that a moderator has given her, where entering would give her another. */
+    readonly role?: 'visitor' | 'participant' | 'moderator';
     /** How many removed accounts have had her address, if any have. Her occupant id depends on it. */
     readonly predecessors?: number;
   };

@@ -157,7 +157,7 @@ function receiveStanza(kernel: Kernel, stream: Stream, resource: Resource, stanz
         advanceStream(kernel, stream, { type: 'bind.requested' });
         return undefined;
       }
-      return receiveIq(kernel, resource, stanza, to);
+      return enter(kernel, resource, stanza, to, (passed) => receiveIq(kernel, resource, passed, to));
     default:
       advanceStream(kernel, stream, { type: 'stream.failed', condition: 'unsupported-stanza-type' });
       return undefined;

@@ -25,16 +25,17 @@ import { startWaystate } from './waystate.ts';
 const users = ['juliet', 'romeo', 'nurse'] as const;
 const say = (text: string): string => groupchat(`<body>${text}</body>`, text);
 const allow = to.owner('set', to.form(NS.mucRoomConfig, [['allow_subscription', 1]]));
+const withNotices = subscribe('Nurse', '', ['subscribers', 'affiliations', 'config']);
 const mine = subscriptions('rooms.localhost');
 
-/** Who sends what. Juliet owns the room, and stays in it. */
+/** Who sends what. Juliet owns the room. */
 const script: Readonly<Record<string, readonly [(typeof users)[number], ...string[]]>> = {
   'a new room': ['juliet', enter('juliet'), configure({ persistentroom: 1, moderatedroom: 0 })],
   'without the option': ['romeo', subscribe('Romeo')],
   'the option': ['juliet', allow],
   'without a nick': ['romeo', subscribe(''), subscribe('').replace('nick=""', '')],
   'a taken nick': ['romeo', subscribe('juliet')],
-  'other nodes': ['romeo', subscribe('Romeo', '', ['messages', 'config'])],
+  'other nodes': ['romeo', subscribe('Romeo', '', ['messages', 'presence'])],
   subscribing: ['romeo', subscribe('Romeo')],
   'a message before presence': ['juliet', say('one')],
   presence: ['romeo', '<presence/>'],
@@ -60,20 +61,41 @@ const script: Readonly<Record<string, readonly [(typeof users)[number], ...strin
   'a ban': ['juliet', affiliate('romeo', 'outcast'), say('nine')],
   'after the ban': ['romeo', mine, subscribe('Romeo', 'password="rose"')],
   'a temporary room': ['juliet', configure({ persistentroom: 0 }), subscribe('juliet', 'password="rose"')],
+  'an owner outside': [
+    'juliet',
+    configure({ persistentroom: 1, passwordprotectedroom: 0 }),
+    subscribe('juliet'),
+    to.leave.replace('/any', '/juliet'),
+  ],
+  'asking for notices': ['nurse', '<presence/>', withNotices],
+  'a membership': ['juliet', affiliate('nurse', 'member')],
+  'a new name': ['juliet', configure({ roomname: 'Verona' })],
+  "another's affiliation": ['juliet', affiliate('romeo', 'none')],
+  'an invitation': ['juliet', to.toRoom('<invite to="romeo@localhost"/>')],
+  'a ban by nick': ['juliet', to.admin('set', 'nick="Nurse" affiliation="outcast"')],
+  'a pardon': ['juliet', affiliate('nurse', 'none')],
+  'asking again': ['nurse', withNotices],
+  'the destruction': ['juliet', to.owner('set', '<destroy/>')],
 };
 
 const event = (text: string): string => `romeo: messages verona>romeo verona/juliet>romeo groupchat ${text}`;
+const ended = 'nurse: subscribers: unsubscribe Nurse';
+const gone = 'juliet: ok; nurse: config: presence unavailable none none';
 
 /** What is read from Waystate, and from ejabberd 23.01. */
 const differences = {
   'without the option': ['romeo: Romeo messages subject', 'romeo: not-allowed'],
-  'other nodes': ['romeo: Romeo messages', 'romeo: Romeo config messages'],
+  'other nodes': ['romeo: Romeo messages', 'romeo: Romeo messages presence'],
   'a message before presence': [`juliet: one; ${event('one')}`, 'juliet: one'],
   presence: ['', event('one')],
   'a private message': ['juliet: item-not-found', 'romeo: psst'],
   'subscribing another': ['juliet: forbidden', 'juliet: Nurse messages subject'],
   'a new password': ['juliet: ok; juliet: seven', `juliet: ok; juliet: seven; ${event('seven')}`],
   'a temporary room': ['juliet: ok; juliet: not-allowed', 'juliet: ok; juliet: juliet messages subject'],
+  'a membership': ['juliet: ok; nurse: affiliations: message member none', 'juliet: ok'],
+  "another's affiliation": ['juliet: ok', 'juliet: ok; nurse: affiliations: message none none'],
+  'a ban by nick': [`juliet: ok; nurse: affiliations: message outcast none; ${ended}`, `juliet: ok; ${ended}`],
+  'the destruction': [`${gone} 110 destroy; ${ended}`, `${gone} destroy`],
 };
 
 const lastPartOf = (urn = ''): string => urn.slice(urn.lastIndexOf(':') + 1);
@@ -93,6 +115,9 @@ const subscriptionOf = (element: Element): string =>
 /** A stanza without what each server chooses for itself; undefined for what MUC/Sub doesn't concern. */
 function wordsOf(stanza: Element): string | undefined {
   if (stanza.attrs.type === 'error') return to.outcomeOf([stanza]);
+  if (stanza.getChild('x', NS.mucUser)?.getChild('invite')) return 'invited';
+  const [notice] = to.noticesIn([stanza]);
+  if (notice !== undefined) return notice;
   const published = publishedMessageIn(stanza);
   if (published !== undefined) {
     const node = lastPartOf(stanza.getChild('event')?.getChild('items')?.attrs.node);

@@ -10,6 +10,7 @@ import type { Configuration } from './configuration.ts';
 import { affiliationOf, roleOf, sessionsOf } from './room.ts';
 import type { Received, Room } from './room.ts';
 import { StanzaError } from '../../stanzas/error.ts';
+import { subscriberRoleOf } from './subscriber-role.ts';
 
 /** A list of a room's affiliations. */
 export type List = Exclude<Affiliation, 'none'>;
@@ -17,7 +18,7 @@ export type List = Exclude<Affiliation, 'none'>;
 /** What a user may ask of a room. An affiliation stands for reading its list. */
 export type Right = 'profile' | 'content' | 'addresses' | 'registration' | List;
 
-/** Decides one right. The role of a user who is not in the room is `none`. */
+/** Decides one right. The role of a user who is neither in the room nor subscribed is `none`. */
 type Rule = (configuration: Configuration, user: Standing) => boolean;
 
 /** The rule for each right; docs/reference/access.md has them in words. */
@@ -58,10 +59,11 @@ function isNamedMember(configuration: Configuration, user: Standing): boolean {
   return configuration.whois === 'anyone' && user.affiliation !== 'none' && rights.content(configuration, user);
 }
 
-/** A user's affiliation, and the highest role that any of its sessions has. */
+/** A user's affiliation, and the highest role that any of its sessions has, or else that of its subscription. */
 export function standingOf(room: Room, user: BareJid): Standing {
   const roles = sessionsOf(room, user).map(roleOf);
-  return { affiliation: affiliationOf(room, user), role: presentRoles.find((role) => roles.includes(role)) ?? 'none' };
+  const role = presentRoles.find((each) => roles.includes(each)) ?? subscriberRoleOf(room, user);
+  return { affiliation: affiliationOf(room, user), role };
 }
 
 /** The affiliation by which a sender may configure a room and change its affiliations. Administrators of the server may
@@ -79,10 +81,7 @@ export function auditOverride(room: Room, request: Received, action: string, det
 
 /** Whether a user has a right in a room now. */
 export function may(room: Room, user: BareJid, right: Right): boolean {
-  const { configuration, subscribers } = room;
-  // A subscriber has given the password, as an occupant has.
-  const unlocked = subscribers.has(user) ? { ...configuration, isPasswordProtected: false } : configuration;
-  return rights[right](unlocked, standingOf(room, user));
+  return rights[right](room.configuration, standingOf(room, user));
 }
 
 /** Why a user's affiliation keeps her out of a room (XEP-0045 §7.2.6, §7.2.7). */

@@ -10,7 +10,8 @@ import { advanceOccupant } from './occupants.ts';
 import type { Word } from './presence.ts';
 import { addressesOf, affiliationOf, roleOf } from './room.ts';
 import type { Affiliated, Occupant, Room, Sent } from './room.ts';
-import { reviewSubscribers } from './subscribers.ts';
+import { affiliationNotice } from './subscriber-notices.ts';
+import { reviewSubscriber, subscribersAt } from './subscribers.ts';
 
 /** Writes down what a user is to the room. A nick stays registered for who is more than nothing to it (XEP-0045 §9.1). */
 export function record(room: Room, user: BareJid, affiliated: Affiliated): void {
@@ -41,15 +42,22 @@ export function changeAffiliation(room: Room, user: BareJid, to: Affiliated, wor
     .map((occupant) => ({ occupant, from: affiliationOf(room, occupant.user) }));
   const before = room.affiliations.get(user)?.affiliation ?? 'none';
   const wasShown = concerned.some(({ occupant }) => occupant.user === user && occupant.isShown);
+  const subscribers = subscribersAt(room, user).map((each) => [each, affiliationOf(room, each.jid.bare)] as const);
   record(room, user, to);
   if (isAbove(before, 'none') && !isAbove(to.affiliation, 'none')) (room.formerMembers ??= new Set()).add(user);
-  reviewSubscribers(room, user.includes('@') ? [user] : undefined);
+  const notices = subscribers.flatMap(([subscriber, from]) => {
+    const { bare } = subscriber.jid;
+    const now = affiliationOf(room, bare);
+    if (now === from) return [];
+    const change = { type: 'affiliation.changed', from, to: now, moderated, membersOnly } as const;
+    return [...affiliationNotice(room, subscriber, word), ...reviewSubscriber(room, bare, change)];
+  });
   const presence = concerned.flatMap(({ occupant, from }) => {
     const now = affiliationOf(room, occupant.user);
     return now === from ? [] : advanceOccupant(room, occupant, { type: 'affiliation.changed', from, to: now, moderated, membersOnly }, word);
   });
   // The presence of a visible occupant tells of its affiliation.
-  return wasShown ? presence : [...presence, ...announce(room, user, before, to.affiliation)];
+  return [...presence, ...(wasShown ? [] : announce(room, user, before, to.affiliation)), ...notices];
 }
 
 /** Tells the occupants of a non-anonymous room how the lists that they may read have changed, so that they encrypt for

@@ -132,6 +132,8 @@ export interface Surroundings {
   readonly sizes: Sizes;
   /** The domain of the server's accounts, from which the server itself sends. */
   readonly serverDomain: string;
+  /** The time of the core's step, in milliseconds since the epoch. */
+  now?(): number;
   /** Whether the sender of a stanza is the server itself, or one of its administrators. */
   privilegeOf?(received: Received): 'server' | 'admin' | undefined;
   /** Why these users can't get an affiliation now; undefined if they can. */
@@ -216,7 +218,7 @@ export class Room {
 export const addressOf = (jid: Jid): string => jid.full ?? jid.bare;
 
 /** The role of an occupant (XEP-0045 §5.1). */
-export function roleOf({ state }: Occupant): Role {
+export function roleOf({ state }: Pick<Occupant, 'state'>): Role {
   if (state.hasTag('participant')) return 'participant';
   return state.hasTag('moderator') ? 'moderator' : state.hasTag('visitor') ? 'visitor' : 'none';
 }

@@ -1,10 +1,10 @@
 /** The subscribers of a room (MUC/Sub): advances a subscription, and carries out what its machine orders. Spec:
  *  XEP-0045 §7.2. Not here: the requests (../subscriptions/requests.ts), the events (../subscriptions/publisher.ts).
  *  @module */
-import { stepOccupant } from '../../../../machines/rooms/occupant.ts';
+import { stepOccupant, type OccupantEvent } from '../../../../machines/rooms/occupant.ts';
 import { stepSubscriber } from '../../../../machines/rooms/subscriber.ts';
 import type { SubscriberEvent } from '../../../../machines/rooms/subscriber.ts';
-import type { BareJid } from '../../../../machines/vocabulary.ts';
+import type { BareJid, Role } from '../../../../machines/vocabulary.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { comparableNickname } from '../../stanzas/precis.ts';
@@ -12,8 +12,11 @@ import { exclusionOf } from './access.ts';
 import { allowsSubscription } from './configuration.ts';
 import { noteChange } from './lifecycle.ts';
 import { strangerOf } from './occupants.ts';
-import { affiliationOf, occupantAt, sessionsOf } from './room.ts';
-import type { Occupant, Room, Subscriber, Subscription } from './room.ts';
+import type { Word } from './presence.ts';
+import { affiliationOf, occupantAt, roleOf, sessionsOf } from './room.ts';
+import type { Occupant, Room, Sent, Subscriber, Subscription } from './room.ts';
+import { roleNotice, subscriptionNotice } from './subscriber-notices.ts';
+import { entryStateOf, grantedStateOf, subscriberRoleOf } from './subscriber-role.ts';
 
 /** A temporary room ends with its last occupant, so their presence would decide about a subscriber's messages. */
 export const takesSubscribers = ({ configuration }: Room): boolean =>
@@ -28,41 +31,96 @@ function put(room: Room, user: BareJid, state: Subscriber['state'], subscription
 
 /** Advances a user's subscription by one event.
  *  @param requested what a request asks for
- *  @returns false if the request is to be refused */
-export function advanceSubscriber(room: Room, user: BareJid, event: SubscriberEvent, requested?: Subscription) {
-  const before = room.subscribers.get(user)?.state ?? stepSubscriber.initial;
-  const name = `${room.jid.bare} ${user}`;
-  const { state, effects } = room.surroundings.transit('subscriber', name, stepSubscriber, before, event);
+ *  @returns the notice of its beginning or end; undefined if the request is to be refused */
+export function advanceSubscriber(
+  room: Room,
+  user: BareJid,
+  event: SubscriberEvent,
+  requested?: Subscription,
+): readonly Sent[] | undefined {
+  const before = room.subscribers.get(user);
+  const [name, from] = [`${room.jid.bare} ${user}`, before?.state ?? stepSubscriber.initial];
+  const { state, effects } = room.surroundings.transit('subscriber', name, stepSubscriber, from, event);
   for (const { type } of effects) {
-    if (type === 'refuseSubscription') return false;
+    if (type === 'refuseSubscription') return undefined;
     if (type === 'forgetSubscription') {
       room.subscribers.delete(user);
       if (!room.affiliations.has(user)) (room.formerMembers ??= new Set()).add(user);
     } else if (requested !== undefined) {
-      put(room, user, state, requested);
+      // Another request, as for a new nick, gives no voice back.
+      const role = before?.subscription.role;
+      put(room, user, state, { ...requested, ...(role && { role }) });
       // From now on, switching the archive off must not end the subscriptions.
       room.configuration = { ...room.configuration, maySubscribe: true };
     }
     room.changedUsers?.add(user);
     noteChange(room);
   }
-  return true;
+  const after = room.subscribers.get(user);
+  if (before === undefined) return after === undefined ? [] : subscriptionNotice(room, after, 'subscribe');
+  return after === undefined ? subscriptionNotice(room, before, 'unsubscribe') : [];
 }
 
 /** Ends a user's subscription, if she has one. */
-export function cancelSubscription(room: Room, user: BareJid): void {
-  if (room.subscribers.has(user)) advanceSubscriber(room, user, { type: 'subscription.cancelled' });
+export function cancelSubscription(room: Room, user: BareJid): readonly Sent[] {
+  return room.subscribers.has(user) ? (advanceSubscriber(room, user, { type: 'subscription.cancelled' }) ?? []) : [];
 }
 
-/** Ends the subscriptions of those among some users who could not enter any more.
- *  @param knowsPassword for a room that has a new one */
-export function reviewSubscribers(
+/** Ends a user's subscription if she could not enter any more. Otherwise a role that she was given changes as an
+ *  occupant's does.
+ *  @param change of her affiliation or of the room, as an occupant would hear it
+ *  @param knowsPassword false if somebody else has set a new one */
+export function reviewSubscriber(
   room: Room,
-  users: Iterable<BareJid> = room.subscribers.keys(),
-  knowsPassword: (user: BareJid) => boolean = () => true,
-): void {
-  for (const user of [...users].filter((each) => room.subscribers.has(each)))
-    advanceSubscriber(room, user, { type: 'access.changed', admitted: mayStay(room, user) && knowsPassword(user) });
+  user: BareJid,
+  change: OccupantEvent,
+  knowsPassword = true,
+): readonly Sent[] {
+  const sent = advanceSubscriber(room, user, {
+    type: 'access.changed',
+    admitted: mayStay(room, user) && knowsPassword,
+  });
+  const granted = grantedStateOf(room, user);
+  if (granted !== undefined) keepRole(room, user, roleOf(stepOccupant(granted, change)));
+  return sent ?? [];
+}
+
+/** Reviews all subscriptions after a change of the configuration. */
+export function reviewSubscribers(room: Room, knowsPassword?: (user: BareJid) => boolean): readonly Sent[] {
+  const { isModerated: moderated, isMembersOnly: membersOnly } = room.configuration;
+  const change = { type: 'configuration.changed', moderated, membersOnly } as const;
+  return [...room.subscribers.keys()].flatMap((user) =>
+    reviewSubscriber(room, user, { ...change, affiliation: affiliationOf(room, user) }, knowsPassword?.(user)),
+  );
+}
+
+/** The subscribers whom the affiliation of a bare JID or of a domain concerns (XEP-0045 §9.2). */
+export function subscribersAt({ subscribers }: Room, address: BareJid): readonly Subscriber[] {
+  if (!address.includes('@')) return [...subscribers.values()].filter(({ jid }) => jid.domain === address);
+  const subscriber = subscribers.get(address);
+  return subscriber === undefined ? [] : [subscriber];
+}
+
+/** Gives a user's subscription a role, if she has one; `none` ends it. */
+export function changeSubscriberRole(room: Room, user: BareJid, role: Role, word: Word): readonly Sent[] {
+  const subscriber = room.subscribers.get(user);
+  if (subscriber === undefined || role === subscriberRoleOf(room, user)) return [];
+  const notices = roleNotice(room, subscriber, role, word);
+  if (role === 'none') return [...notices, ...cancelSubscription(room, user)];
+  keepRole(room, user, role);
+  return notices;
+}
+
+/** Stores a role only if it is not the default, which follows the room's options. */
+function keepRole(room: Room, user: BareJid, role: Role): void {
+  const subscriber = room.subscribers.get(user);
+  if (subscriber === undefined || role === 'none') return;
+  const { role: before, ...rest } = subscriber.subscription;
+  const kept = role === roleOf({ state: entryStateOf(room, user) }) ? undefined : role;
+  if (kept === before) return;
+  put(room, user, subscriber.state, { ...rest, ...(kept && { role: kept }) });
+  room.changedUsers?.add(user);
+  noteChange(room);
 }
 
 /** Takes a stored subscription back. A release that knows none may have withdrawn the right since. */
@@ -73,15 +131,14 @@ export function restoreSubscriber(room: Room, user: BareJid, subscription: Subsc
 }
 
 /** As whom a session speaks: its occupant, or else its user's subscription. A subscriber has the role of her visit, so
- *  that a muted occupant can't speak from another client, and without a visit the role that entering would give her. */
+ *  that a muted occupant can't speak from another client, and without a visit the role of her subscription. */
 export function speakerAt(room: Room, from: Jid): Occupant | undefined {
   const occupant = occupantAt(room, from);
   const subscription = occupant === undefined ? room.subscribers.get(from.bare)?.subscription : undefined;
   if (subscription === undefined) return occupant;
   const speaker = strangerOf(room, subscription.nick, from.bare, subscription.predecessors);
-  const entry = { affiliation: affiliationOf(room, from.bare), moderated: room.configuration.isModerated };
-  const [visit] = sessionsOf(room, from.bare);
-  speaker.state = (visit ?? stepOccupant(speaker.state, { type: 'occupant.entered', ...entry })).state;
+  speaker.state =
+    sessionsOf(room, from.bare)[0]?.state ?? grantedStateOf(room, from.bare) ?? entryStateOf(room, from.bare);
   return speaker;
 }
 

@@ -4,7 +4,7 @@ import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { parseJid } from '../../stanzas/jid.ts';
-import { nodeUrnOf, roomNodes } from '../../stanzas/room-event.ts';
+import { nodeUrnOf } from '../../stanzas/room-event.ts';
 import { childIn, ownChildren, resultOf } from '../../stanzas/stanza.ts';
 import { ask, type Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
@@ -14,6 +14,7 @@ import { isAdministrator, mayChangeRole } from '../state/affiliations.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
 import { isTaken, nickOf, type Nick } from '../state/nick.ts';
 import type { Received, Room, Sent, Subscription } from '../state/room.ts';
+import { nodesAmong } from '../state/subscriber-notices.ts';
 import { advanceSubscriber, cancelSubscription, takesSubscribers } from '../state/subscribers.ts';
 
 /** An element that lists the nodes of a subscription. */
@@ -51,14 +52,13 @@ function* subscribe(room: Room, received: Received, request: Element): Task<read
   if (!(yield* mayBeAccount(room, user)))
     return refuse(received, new StanzaError('not-allowed', 'A subscription needs an account.'));
   const refusal = refusalOf(room, user, nick, isBackend ? room.configuration.password : request.attrs['password']);
-  const asked = ownChildren(request, 'event').map(({ attrs }) => attrs.node);
-  const nodes = roomNodes.filter((node) => asked.includes(nodeUrnOf(node)));
+  const nodes = nodesAmong(ownChildren(request, 'event').map(({ attrs }) => attrs.node));
   const subscription = { nick: nick.nick, nodes, ...(predecessors > 0 && { predecessors }) };
-  if (!advanceSubscriber(room, user, { type: 'subscription.requested', admitted: !refusal }, subscription))
-    return refuse(received, refusal ?? 'not-allowed');
+  const notices = advanceSubscriber(room, user, { type: 'subscription.requested', admitted: !refusal }, subscription);
+  if (notices === undefined) return refuse(received, refusal ?? 'not-allowed');
   noteExit(room, user, undefined);
   const result = resultOf(received.stanza, withNodes('subscribe', { xmlns: NS.mucSub }, subscription));
-  return [{ stanza: result, to: [received.from], isResult: true }];
+  return [{ stanza: result, to: [received.from], isResult: true }, ...notices];
 }
 
 function* mayBeAccount({ surroundings }: Room, account: BareJid): Task<boolean> {
@@ -103,16 +103,14 @@ function unsubscribe(room: Room, received: Received, request: Element): readonly
     if (permission !== 'permitted') return refuse(received, permission);
     auditOverride(room, received, 'unsubscribe', { user });
   }
-  cancelSubscription(room, user);
-  return confirm(received);
+  return [...confirm(received), ...cancelSubscription(room, user)];
 }
 
 /** Subscribers are shown to those who take part in the room, and their addresses as those of occupants are. */
 function listSubscribers(room: Room, received: Received): readonly Sent[] {
   const { bare } = received.from;
   const administers = isAdministrator(authorityOf(room, received));
-  if (!administers && !room.subscribers.has(bare) && standingOf(room, bare).role === 'none')
-    return refuse(received, 'forbidden');
+  if (!administers && standingOf(room, bare).role === 'none') return refuse(received, 'forbidden');
   const seesAddresses = administers || may(room, bare, 'addresses');
   const list = new Element('subscriptions', { xmlns: NS.mucSub });
   for (const [jid, { subscription }] of room.subscribers)

@@ -14,12 +14,11 @@ import { textIn } from '../../stanzas/forms.ts';
 import { affiliate } from './invitations.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { needsOwner, withAffiliation } from '../state/members.ts';
-import { isTaken, nickOf, occupantOf } from '../state/nick.ts';
-import { advanceOccupant } from '../state/occupants.ts';
+import { isTaken, nickOf } from '../state/nick.ts';
 import { affiliationOf, roleOf, sessionsOf, shownOf } from '../state/room.ts';
 import type { Affiliated, Occupant, Received, Room, Sent } from '../state/room.ts';
-import { noteExit } from '../state/absence.ts';
-import { cancelSubscription } from '../state/subscribers.ts';
+import { subscriberRoleOf } from '../state/subscriber-role.ts';
+import { changeRole, holderOf, type NickHolder } from './roles.ts';
 
 const affiliations: readonly string[] = ['owner', 'admin', 'member', 'none', 'outcast'] satisfies readonly Affiliation[];
 const roles: readonly string[] = ['moderator', 'participant', 'visitor', 'none'] satisfies readonly Role[];
@@ -44,7 +43,7 @@ export function receiveAdmin(room: Room, received: Received, query: Element): re
   if (fault !== undefined) return refuse(received, fault);
   const users = changes.flatMap((change) => ('user' in change ? [[change.user, change.to.affiliation] as const] : []));
   if (users.length > 0) auditOverride(room, received, 'change-affiliations', Object.fromEntries(users));
-  const actor = actorOf(room, received)?.nick;
+  const actor = actorOf(room, received)?.nick ?? room.subscribers.get(received.from.bare)?.subscription.nick;
   const sent = changes.flatMap((change) => apply(room, received, change, actor));
   if (changes.some((change) => 'user' in change)) noteChange(room);
   return [...confirm(received), ...sent];
@@ -52,7 +51,7 @@ export function receiveAdmin(room: Room, received: Received, query: Element): re
 
 /** A change that was asked for, and that its asker may make. */
 type Change =
-  | { readonly occupant: Occupant; readonly role: Role; readonly reason: string | undefined }
+  | { readonly holder: NickHolder; readonly role: Role; readonly reason: string | undefined }
   | { readonly user: BareJid; readonly to: Affiliated };
 
 /** The occupant who asks: of several, the one with the most to say. */
@@ -65,22 +64,25 @@ function changeOf(room: Room, received: Received, item: Element): Change | Stanz
   const { affiliation, role, nick, jid } = item.attrs;
   const reason = textIn(item, 'reason');
   if (affiliation !== undefined && role !== undefined) return new StanzaError('bad-request', 'Either a role or an affiliation is changed.'); // §17.4
-  if (isRole(role)) return roleChange(room, received, occupantOf(room, nick), role, reason);
+  if (isRole(role)) return roleChange(room, received, holderOf(room, nick), role, reason);
   if (!isAffiliation(affiliation)) return new StanzaError('bad-request');
   // Checked before the nick is looked up, or the error would tell anybody whether that nick is in the room.
   if (!isAdministrator(authorityOf(room, received))) return new StanzaError('forbidden');
-  const user = jid === undefined ? occupantOf(room, nick)?.user : parseJid(jid)?.bare;
+  const user = jid === undefined ? holderOf(room, nick)?.user : parseJid(jid)?.bare;
   if (user === undefined) return new StanzaError(jid === undefined ? 'item-not-found' : 'jid-malformed');
   return affiliationChange(room, received, user, affiliation, jid === undefined ? undefined : nick, reason);
 }
 
-function roleChange(room: Room, received: Received, occupant: Occupant | undefined, role: Role, reason: string | undefined): Change | StanzaError {
+function roleChange(
+  room: Room, received: Received, holder: NickHolder | undefined, role: Role, reason: string | undefined,
+): Change | StanzaError {
   const actor = standingOf(room, received.from.bare);
-  if (occupant === undefined) return new StanzaError(actor.role === 'moderator' || isAdministrator(actor.affiliation) ? 'item-not-found' : 'forbidden');
-  const permission = mayChangeRole(actor, { affiliation: affiliationOf(room, occupant.user), role: roleOf(occupant) }, role);
+  const moderates = actor.role === 'moderator' || isAdministrator(actor.affiliation);
+  if (holder === undefined) return new StanzaError(moderates ? 'item-not-found' : 'forbidden');
+  const permission = mayChangeRole(actor, { affiliation: affiliationOf(room, holder.user), role: holder.role }, role);
   if (permission !== 'permitted') return new StanzaError(permission);
-  if (role === 'none' && occupant.user === received.from.bare) return new StanzaError('conflict'); // §8.2
-  return { occupant, role, reason };
+  if (role === 'none' && holder.user === received.from.bare) return new StanzaError('conflict'); // §8.2
+  return { holder, role, reason };
 }
 
 function affiliationChange(
@@ -121,9 +123,7 @@ function keepsOwner({ affiliations }: Room, changed: ReadonlyMap<BareJid, Affili
 function apply(room: Room, { from }: Received, change: Change, actor: string | undefined): readonly Sent[] {
   const reason = 'user' in change ? change.to.reason : change.reason;
   const word = { ...(actor === undefined ? {} : { actor }), ...(reason === undefined ? {} : { reason }) };
-  if (!('user' in change) && change.role === 'none') noteExit(room, change.occupant.user, 'kicked');
-  if (!('user' in change) && change.role === 'none') cancelSubscription(room, change.occupant.user);
-  if (!('user' in change)) return advanceOccupant(room, change.occupant, change.role === 'none' ? { type: 'occupant.kicked' } : { type: 'role.changed', role: change.role }, word);
+  if (!('user' in change)) return changeRole(room, change.holder, change.role, word);
   return affiliate(room, change.user, change.to, from, word);
 }
 
@@ -142,6 +142,10 @@ function list(room: Room, received: Received, items: readonly Element[]): readon
   const { role: own, affiliation: ownAffiliation } = standingOf(room, received.from.bare);
   if (role === 'moderator' ? !isAdministrator(ownAffiliation) : own !== 'moderator') return refuse(received, 'forbidden'); // §8.5, §9.8
   for (const occupant of room.occupants.values()) if (roleOf(occupant) === role) listOccupant(room, query, occupant);
+  for (const [jid, { key, subscription: { nick } }] of room.subscribers) {
+    if (!room.occupants.has(key) && subscriberRoleOf(room, jid) === role)
+      query.c('item', { affiliation: affiliationOf(room, jid), role, nick, jid });
+  }
   return answer(received, query);
 }
 

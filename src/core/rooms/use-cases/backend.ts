@@ -21,7 +21,9 @@ import { broadcast } from './messages.ts';
 import { receiveOwner } from './owner.ts';
 import { roomNodes } from '../../stanzas/room-event.ts';
 import { exclusionOf } from '../state/access.ts';
-import { advanceSubscriber } from '../state/subscribers.ts';
+import { servedNodes } from '../state/subscriber-notices.ts';
+import { subscriberRoleOf } from '../state/subscriber-role.ts';
+import { advanceSubscriber, cancelSubscription } from '../state/subscribers.ts';
 import { closureOf } from '../subscriptions/requests.ts';
 
 export const isFromServer = (surroundings: Surroundings, received: Received): boolean =>
@@ -50,6 +52,10 @@ export function receiveBackend(room: Room, received: Received, payload: Element)
       return answer(received, describe(room, payload));
     case 'occupants':
       return answer(received, occupantsOf(room));
+    case 'subscribers':
+      return answer(received, subscribersOf(room));
+    case 'unsubscribe':
+      return unsubscribe(room, received, payload);
     default:
       return refuse(received, 'bad-request');
   }
@@ -82,10 +88,12 @@ function ensure(room: Room, received: Received, payload: Element): readonly Sent
       : affiliate(room, user, { affiliation: 'member' }, received.from),
   );
   reserve(room, nicks);
-  for (const item of ownChildren(payload, 'item')) subscribe(room, item, nicks, subscribes);
+  const asked: readonly string[] = payload.attrs['nodes']?.split(' ') ?? roomNodes;
+  const nodes = subscribes ? servedNodes.filter((node) => asked.includes(node)) : undefined;
+  const notices = ownChildren(payload, 'item').flatMap((item) => subscribe(room, item, nicks, nodes));
   noteChange(room);
   const result = resultOf(received.stanza, isNew ? new Element('created', { xmlns: NS.roomsBackend }) : null);
-  return [{ stanza: result, to: [received.from], isResult: true }, ...invitations];
+  return [{ stanza: result, to: [received.from], isResult: true }, ...invitations, ...notices];
 }
 
 /** The nicks to reserve (XEP-0045 §7.10). A registered nick is free if the same request gives its holder another. */
@@ -116,15 +124,32 @@ function reserve(room: Room, nicks: ReadonlyMap<BareJid, Nick>): void {
   }
 }
 
-/** Subscribes a member to all nodes on request. A subscription that she has stays, and follows her reserved nick. */
-function subscribe(room: Room, { attrs }: Element, nicks: ReadonlyMap<BareJid, Nick>, isWanted: boolean): void {
+/** Subscribes a member if nodes are given. A subscription that she has stays, and follows her reserved nick. */
+function subscribe(
+  room: Room,
+  { attrs }: Element,
+  nicks: ReadonlyMap<BareJid, Nick>,
+  wanted: readonly string[] | undefined,
+): readonly Sent[] {
   const user = parseBare(attrs.jid ?? '');
   const known = user && room.subscribers.get(user)?.subscription;
-  if (user === undefined || !(known === undefined ? isWanted : nicks.has(user))) return;
+  const nodes = known?.nodes ?? wanted;
+  if (user === undefined || nodes === undefined || (known !== undefined && !nicks.has(user))) return [];
   const predecessors = Number(attrs['predecessors'] ?? 0);
   const nick = room.affiliations.get(user)?.nick ?? freeNickOf(room, user, predecessors);
-  const subscription = { nodes: roomNodes, ...(predecessors > 0 && { predecessors }), ...known, nick };
-  advanceSubscriber(room, user, { type: 'subscription.requested', admitted: !exclusionOf(room, user) }, subscription);
+  const subscription = { nodes, ...(predecessors > 0 && { predecessors }), ...known, nick };
+  const admitted = !exclusionOf(room, user);
+  return advanceSubscriber(room, user, { type: 'subscription.requested', admitted }, subscription) ?? [];
+}
+
+/** The answer says whether there was a subscription. A repetition writes again, as that of `ensure` does. */
+function unsubscribe(room: Room, received: Received, { attrs }: Element): readonly Sent[] {
+  const user = parseBare(attrs.jid ?? '');
+  if (user === undefined) return refuse(received, 'jid-malformed');
+  const ended = room.subscribers.has(user) ? new Element('ended', { xmlns: NS.roomsBackend }) : null;
+  const notices = cancelSubscription(room, user);
+  noteChange(room);
+  return [{ stanza: resultOf(received.stanza, ended), to: [received.from], isResult: true }, ...notices];
 }
 
 /** The nick under which a post shows a user, with a number if somebody else has it. */
@@ -194,6 +219,18 @@ function describe(room: Room, payload: Element): Element {
     if (affiliation !== undefined) description.c('item', { jid, affiliation });
   }
   return description;
+}
+
+function subscribersOf(room: Room): Element {
+  const list = new Element('subscribers', { xmlns: NS.roomsBackend });
+  for (const [jid, { subscription }] of room.subscribers)
+    list.c('item', {
+      jid,
+      nick: subscription.nick,
+      role: subscriberRoleOf(room, jid),
+      nodes: subscription.nodes.join(' '),
+    });
+  return list;
 }
 
 function occupantsOf(room: Room): Element {

@@ -1,6 +1,7 @@
 /** Entering a room, and what an occupant says of itself afterwards. Spec: XEP-0045 §7.2, §7.6, §7.7, §10.1.
  *  Not here: leaving (leave.ts), what goes out (presence.ts). @module */
 import type { Element } from 'ltx';
+import type { OccupantEvent } from '../../../../machines/rooms/occupant.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { childIn, ownChildren, ownText } from '../../stanzas/stanza.ts';
@@ -20,6 +21,7 @@ import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 import { noteExit } from '../state/absence.ts';
 import { predecessorsOf } from '../../kernel/predecessor-count.ts';
 import { entryRefusal } from '../state/access.ts';
+import { grantedStateOf } from '../state/subscriber-role.ts';
 
 /** Available presence for the room: somebody enters, or an occupant changes its presence or its nick. */
 export function receiveAvailable(room: Room, received: Received): readonly Sent[] {
@@ -60,7 +62,12 @@ function enter(room: Room, nick: Nick, x: Element, received: Received): readonly
   noteExit(room, received.from.bare, undefined);
   const isCreated = room.isLocked && room.occupants.size === 0;
   const { occupant, session, isNew } = add(room, nick, received, contentOf(received.stanza));
-  return advanceOccupant(room, occupant, isNew ? { type: 'occupant.entered', affiliation: affiliationOf(room, occupant.user), moderated: room.configuration.isModerated } : { type: 'session.entered' }, {
+  // A subscriber enters with the role that a moderator has given her, so entering gives no voice back.
+  const granted = isNew ? grantedStateOf(room, occupant.user) : undefined;
+  if (granted !== undefined) occupant.state = granted;
+  const entry = { affiliation: affiliationOf(room, occupant.user), moderated: room.configuration.isModerated };
+  const event: OccupantEvent = isNew && !granted ? { type: 'occupant.entered', ...entry } : { type: 'session.entered' };
+  return advanceOccupant(room, occupant, event, {
     session, ...idOf(received), history: pastFor(room, x, received), ownStatuses: [...welcomesOf(room, occupant, received), ...(isCreated ? [201] : [])],
   });
 }

@@ -14,17 +14,17 @@ import { messageIdOf } from '../state/identifiers.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { changeAffiliation, isAppointed } from '../state/members.ts';
 import type { Word } from '../state/presence.ts';
-import { affiliationOf, occupantAt, sessionsOf } from '../state/room.ts';
+import { affiliationOf, sessionsOf } from '../state/room.ts';
 import type { Affiliated, Received, Room, Sent } from '../state/room.ts';
 import { asGranted, noteExit } from '../state/absence.ts';
+import { speakerAt } from '../state/subscribers.ts';
 
-/** An occupant invites others. Into a members-only room that takes who may edit the member list, unless the room lets
- *  every member; the invited become members then, and only then (XEP-0045 §9.5). */
+/** An occupant or a subscriber invites others. Into a members-only room that takes who may edit the member list, unless
+ *  the room lets every member; the invited become members then, and only then (XEP-0045 §9.5). */
 export function invite(room: Room, received: Received, x: Element): readonly Sent[] {
   const { stanza, from, at } = received;
   const { configuration, surroundings: { limits } } = room;
-  const occupant = occupantAt(room, from);
-  if (occupant === undefined) return refuse(received, 'not-acceptable');
+  if (speakerAt(room, from) === undefined) return refuse(received, 'not-acceptable');
   if (configuration.isMembersOnly && !configuration.mayInvite && !isAdministrator(affiliationOf(room, from.bare))) return refuse(received, 'forbidden');
   const invites = ownChildren(x, 'invite').map((each) => ({ invitee: parseJid(each.attrs.to ?? ''), each }));
   if (invites.length > limits.items) return refuse(received, beyond(limits.items, 'invitations at once'));

@@ -22,6 +22,7 @@ import { advanceOccupant } from '../state/occupants.ts';
 import { broadcastPresence } from '../state/presence.ts';
 import { affiliationOf, everybody, roleOf } from '../state/room.ts';
 import type { Affiliated, Received, Room, Sent } from '../state/room.ts';
+import { configurationNotices, destructionNotices } from '../state/subscriber-notices.ts';
 import { reviewSubscribers } from '../state/subscribers.ts';
 
 const fields = { admin: 'muc#roomconfig_roomadmins', owner: 'muc#roomconfig_roomowners' } as const;
@@ -69,10 +70,10 @@ function submit(room: Room, received: Received, form: Element): readonly Sent[] 
   const sent = [...changes].flatMap(([user, to]) => affiliate(room, user, to, received.from));
   const { isPasswordProtected, password } = configuration;
   const isNewPassword = isPasswordProtected && !(before.isPasswordProtected && before.password === password);
-  reviewSubscribers(room, undefined, (user) => !isNewPassword || user === received.from.bare);
-  sent.push(...adapt(room), ...(wasLocked ? [] : announcement(room, before)));
+  const ended = reviewSubscribers(room, (user) => !isNewPassword || user === received.from.bare);
+  const told = [...adapt(room), ...(wasLocked ? [] : announcement(room, before))];
   advanceRoom(room, { type: 'configuration.submitted', persistent: configuration.isPersistent, occupied: room.occupants.size > 0 });
-  return [...confirm(received), ...sent];
+  return [...confirm(received), ...sent, ...told, ...ended];
 }
 
 /** The options that differ, for the audit record, which must not have the password. */
@@ -126,14 +127,14 @@ function adapt(room: Room): readonly Sent[] {
   return [...adapted, ...shown.flatMap((occupant) => broadcastPresence(room, occupant, {}))];
 }
 
-/** What has changed, for those who are in the room (XEP-0045 §10.2.1). */
+/** What has changed, for the occupants and the subscribers (XEP-0045 §10.2.1). */
 function announcement(room: Room, before: Configuration): readonly Sent[] {
   const statuses = statusesOfChange(before, room.configuration, (configuration) => isArchiving({ surroundings: room.surroundings, configuration }));
   if (statuses.length === 0) return [];
   const message = new Element('message', { from: room.jid.bare, type: 'groupchat' });
   const x = message.c('x', { xmlns: NS.mucUser });
   for (const code of statuses) x.c('status', { code: String(code) });
-  return [{ stanza: message, to: everybody(room) }];
+  return [{ stanza: message, to: everybody(room) }, ...configurationNotices(room, message)];
 }
 
 function destroyRoom(room: Room, received: Received, request: Element): readonly Sent[] {
@@ -155,6 +156,7 @@ function destroyRoom(room: Room, received: Received, request: Element): readonly
     ...(isOpen && alternative !== undefined && { venue: alternative.bare }),
     ...(isOpen && reason !== undefined && { reason: detached(reason) }),
   };
-  return [...advanceRoom(room, { type: 'room.destroyed' }, { destroy }), ...confirm(received)];
+  const notices = destructionNotices(room, destroy);
+  return [...advanceRoom(room, { type: 'room.destroyed' }, { destroy }), ...notices, ...confirm(received)];
 }
 

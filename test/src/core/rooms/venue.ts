@@ -61,6 +61,21 @@ export const outcomeOf = (heard: readonly Element[]): string =>
 export const stanzaIdIn = (heard: readonly Element[]): string =>
   heard.flatMap((stanza) => stanza.getChildren('stanza-id')).find(({ attrs }) => attrs.by === room)?.attrs.id ?? '';
 
+/** A subscriber's notices among stanzas, each as its node and what it says. */
+export const noticesIn = (heard: readonly Element[]): string[] =>
+  heard.flatMap((stanza) => {
+    const items = stanza.getChild('event')?.getChild('items');
+    const node = /:(subscribers|affiliations|config)$/.exec(items?.attrs.node ?? '')?.[1];
+    const [payload] = items?.getChild('item')?.getChildElements() ?? [];
+    if (node === undefined || payload === undefined) return [];
+    const x = payload.getChild('x', NS.mucUser);
+    const { affiliation, role } = x?.getChild('item')?.attrs ?? {};
+    const codes = x?.getChildren('status').map(({ attrs }) => attrs.code) ?? [];
+    const { type, nick } = payload.attrs;
+    const words = [payload.name, type, nick, affiliation, role, ...codes.sort(), x?.getChild('destroy')?.name];
+    return `${node}: ${words.filter(Boolean).join(' ')}`;
+  });
+
 export const features = [...standardFeatures, registration()];
 
 /** A server with archives. A user, `name` or `name/resource`, is connected when first named. */
