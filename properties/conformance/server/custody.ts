@@ -181,6 +181,19 @@ export function custodyFault(run: PlayedRun): string | undefined {
   return faults[0] ?? disordered(facts);
 }
 
+/** D19: a resource name that has had no message yet gets, without presence, none that was read before its login. */
+function repeatedUnderNewName({ id, readings }: Message, facts: Facts): string | undefined {
+  const all = facts.messages.flatMap((message) => message.readings);
+  for (const reading of readings) {
+    const { jid, hasBeenAvailable } = readerOf(facts, reading);
+    const isKnown = all.some((each) => each.session < reading.session && readerOf(facts, each).jid === jid);
+    const earlier = readings.find(({ moment }) => facts.moments[moment]?.sessions[reading.session] === undefined);
+    if (hasBeenAvailable || isKnown || earlier === undefined) continue;
+    return `${jid} logs in without presence, and gets message ${id}, which ${readerOf(facts, earlier).jid} has had`;
+  }
+  return undefined;
+}
+
 /** D19: a client that has logged out in order doesn't get the same message at a later login without presence. */
 export function repetitionFault(run: PlayedRun): string | undefined {
   const facts = factsOf(run);
@@ -191,7 +204,7 @@ export function repetitionFault(run: PlayedRun): string | undefined {
     );
     if (again !== undefined) return `${again.jid} logs in again without presence, and gets message ${id} once more`;
   }
-  return undefined;
+  return facts.messages.flatMap((message) => repeatedUnderNewName(message, facts) ?? [])[0];
 }
 
 /** How many messages were heard only after the act that sent them. */

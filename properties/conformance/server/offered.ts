@@ -127,8 +127,8 @@ export const onceWithoutPresence = theoremOf({
   name: 'a client without presence gets each stored message once',
   statement:
     'The store marks exactly the messages that a client without presence has had. That client gets none of them at '
-    + 'its next login, and no client misses another message for it.',
-  formula: '□ (out(r, m) ∧ ¬available(r′) ∧ name(r′) = name(r) ⇒ □ ¬out(r′, m))',
+    + 'its next login, also under a new name, and no client misses another message for it.',
+  formula: '□ (out(r, m) ∧ ¬available(r′) ∧ (name(r′) = name(r) ∨ new(name(r′))) ⇒ □ ¬out(r′, m))',
   spec: ['DESIGN D10', 'DESIGN D19', 'DESIGN D20'],
   acts: ({ logIn, close, optOut }) => [logIn, close, optOut, wait],
   examples: [
@@ -136,6 +136,8 @@ export const onceWithoutPresence = theoremOf({
     [a.logIn, write, a.close, write, a.logIn, wait],
     // The second client's receipt is for a range that leaves the first message out.
     [write, a.logIn, wait, a.close, write, b.logIn, wait, b.show],
+    // A bot comes back under a new name, and a live message ends its wait.
+    [a.logIn, write, a.close, b.logIn, write],
     // The session reads on behind a message that is gone, so it would miss one with the same sequence.
     [write, a.logIn, a.show, a.optOut, write, a.show],
   ],

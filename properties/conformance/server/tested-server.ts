@@ -35,7 +35,7 @@ export interface ServerOffers {
   /** The server stores messages. A client without presence gets them at most this many milliseconds after its login. */
   readonly offlineWaitMs?: number;
   /** The server remembers which resources have had a stored message, as `createAccounts` does, so a client without
-   *  presence gets each once. It needs `offlineWaitMs`. */
+   *  presence gets each once, also under a new resource name. It needs `offlineWaitMs`. */
   readonly setsAside?: boolean;
   /** `connect` may be called for a full JID that is connected, and the server ends the older session. */
   readonly replacement?: boolean;

@@ -75,6 +75,14 @@ test.each([
   expect(failures.map(({ failure }) => failure?.fault).join()).toMatch(fault);
 });
 
+test('a server whose bot reads old messages again under a new name is refuted', async () => {
+  const wrong = serverOf(variant(' store, perform,', ' store, settings: { storeRanges: false }, perform,'));
+  const { failures } = await checkServer(wrong, { runs: 1, seed: 1, only: ['stored messages'] });
+  expect(failures.map(({ failure }) => failure?.fault)).toEqual([
+    'juliet@localhost/b logs in without presence, and gets message 1, which juliet@localhost/a has had',
+  ]);
+});
+
 test('a server that delivers only to available resources is refuted', async () => {
   const wrong = skipping("effect.type === 'write' && !sessionsAt(user).length");
   const { failure } = await checkServer(theorems[0]!, serverOf(wrong), { runs: 100, seed: 1 });
