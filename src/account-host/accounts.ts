@@ -6,11 +6,12 @@ import { defaultsOf } from '../../machines/editions.ts';
 import { StepQueue } from '../../machines/engine/queue.ts';
 import { embedderTable } from '../../machines/resource/rules.ts';
 import { saveResource } from '../../machines/resource/saved.ts';
-import { report, systemClock } from '../hub/platform.ts';
+import { randomPrefix, report, systemClock } from '../hub/platform.ts';
 import type { AccountsEvent, AccountsHost, AccountsOptions, AccountsRecord } from './api.ts';
 import { CallLimit } from './call-limit.ts';
-import { savedIn, textOf } from './journal.ts';
+import { orderOf, savedIn, textOf } from './journal.ts';
 import type { Acceptance, SavedMessage } from './journal.ts';
+import { firstNumberOf } from './numbers.ts';
 import { isPromise } from './store-queue.ts';
 import { track } from './tracked.ts';
 import type { Tracked } from './tracked.ts';
@@ -20,8 +21,8 @@ import type { Shared } from './user.ts';
 const methods = ['append', 'load', 'delete', 'setAside', 'save', 'restore'] as const;
 
 /** Runs the accounts of your XMPP server. You give it a store and a way to write, and tell it what clients and rooms
- *  do. A message that it has called safe survives a crash, after which it may come twice. One process uses a store at a
- *  time.
+ *  do. A message that it has called safe survives a crash, after which it may come twice. It also survives a
+ *  deployment in which two processes overlap; see `onReplaced`.
  *  @typeParam Message your messages, as JSON can hold them
  *  @throws TypeError if `perform` or a method of the store is missing
  *  @throws RangeError for an unknown edition, a bad limit, or settings that `initialAccount` refuses
@@ -41,6 +42,8 @@ export function createAccounts<Message, Cause = undefined>(
   options: AccountsOptions<Message, Cause>,
 ): AccountsHost<Message, Cause> {
   if (typeof options?.perform !== 'function') throw new TypeError('createAccounts needs the function `perform`.');
+  if (options.onReplaced !== undefined && typeof options.onReplaced !== 'function')
+    throw new TypeError('The `onReplaced` of createAccounts must be a function.');
   const missing = methods.filter((name) => typeof options.store?.[name] !== 'function');
   if (missing.length > 0) throw new TypeError(`The \`store\` of createAccounts lacks ${missing.join(', ')}.`);
   const host = new Host(options);
@@ -67,8 +70,12 @@ class Host implements Shared {
   readonly storeAttempts: number;
   readonly calls: CallLimit;
   returned: Shared['returned'];
+  isReplaced = false;
   #phase: 'new' | 'starting' | 'running' | 'stopping' | 'closed' = 'new';
   #lastNumber = 0;
+  #lastOrder = 0;
+  #idPrefix: string | undefined;
+  #lastId = 0;
   readonly #closers: (() => void)[] = [];
   /** What waits until a user is at rest. */
   readonly #waiters = new Map<User, (() => void)[]>();
@@ -110,7 +117,8 @@ class Host implements Shared {
     if (this.#phase !== 'new') throw new Error('These accounts have been started or closed already.');
     this.#phase = 'starting';
     try {
-      const records = this.options.store.restore();
+      const { store, onReplaced } = this.options;
+      const records = onReplaced ? store.restore({ onReplaced: () => this.#noteReplaced() }) : store.restore();
       const all = [...(isPromise(records) ? await records : records)];
       if (!this.isClosed) this.#restore(all);
     } finally {
@@ -118,12 +126,20 @@ class Host implements Shared {
     }
   }
 
+  /** The program is told after the write has failed, so that a returned message still finds its sender's session. */
+  #noteReplaced(): void {
+    if (this.isReplaced) return;
+    this.isReplaced = true;
+    const tell = async (): Promise<unknown> => this.options.onReplaced?.();
+    this.clock.setTimeout(() => void tell().catch((error: unknown) => this.report(error)), 0);
+  }
+
   /** It is all one step, so that no new event overtakes a restored message. */
   #restore(records: readonly AccountsRecord[]): void {
     const messages = records.flatMap((record) => this.#read(record));
-    messages.sort(
-      (one, other) => (one.order ?? one.number) - (other.order ?? other.number) || one.number - other.number,
-    );
+    messages.sort((one, other) => orderOf(one) - orderOf(other) || one.number - other.number);
+    this.#lastOrder = orderOf(messages.at(-1) ?? { number: 0 });
+    this.#lastNumber = firstNumberOf(records, this.options.clock);
     this.#phase = 'running';
     const event = { type: 'server.restarted' } as const;
     this.events.run(this, event, () => {
@@ -135,7 +151,6 @@ class Host implements Shared {
   /** Restores a session, or gives a message. A record that can't be read stays in the store, and stops no other. */
   #read(record: AccountsRecord): (SavedMessage & { user: User })[] {
     const user = this.#userOf(record.user);
-    this.#lastNumber = Math.max(this.#lastNumber, Number(/^message (\d+)$/.exec(record.key)?.[1] ?? 0));
     try {
       const saved = savedIn(record);
       user.journal.keys.add(record.key);
@@ -179,7 +194,8 @@ class Host implements Shared {
 
   #accept(given: Acceptance, onSafe: (() => void) | undefined): Acceptance & { readonly message: Tracked } {
     const { returned } = this;
-    const saved = { number: this.nextNumber(), event: returned === undefined ? given : { isReturned: true, ...given } };
+    const event = returned === undefined ? given : { isReturned: true, ...given };
+    const saved = { number: this.nextNumber(), order: (this.#lastOrder += 1), event };
     const text = textOf(saved);
     const release = returned?.retain();
     return { ...saved.event, message: track(saved, returned?.isOwed === true, text, () => (release?.(), onSafe?.())) };
@@ -187,6 +203,10 @@ class Host implements Shared {
 
   nextNumber(): number {
     return (this.#lastNumber += 1);
+  }
+
+  nextId(): string {
+    return `${(this.#idPrefix ??= randomPrefix())}.${(this.#lastId += 1)}`;
   }
 
   #userOf(name: string): User {

@@ -13,16 +13,20 @@ import type { ResourceObserver } from '../../machines/resource/api.ts';
 import type { HubClock } from '../hub/platform.ts';
 
 /** Your database. Each method answers at once or with a promise, when its change is durable. It gets one call for a
- *  user at a time, unless one has timed out. A call that fails is made again. `checkAccountsStore` tests a store. */
+ *  user at a time, unless one has timed out. A call that fails is made again. Give an error `isTemporary: true` if
+ *  no message is at fault, as with a full disk or a lost connection, so that none is returned for it.
+ *  `checkAccountsStore` tests a store. */
 export interface AccountsStore<Message> {
   /** Adds messages behind the user's stored ones, each with the next `sequence` and its `had`. Only those without
    *  `had` count towards a limit; of the others, keep the newest.
-   *  @param options with `ignoresLimit`, take them all: it is too late to refuse them
+   *  @param options with `ignoresLimit`, take them all: it is too late to refuse them. `ids` has a text for each
+   *  message, which is the same when a call is repeated. To avoid a duplicate, answer true for an id that you have
+   *  taken, and add nothing.
    *  @returns for each whether it was taken; one that finds the store full is returned to its sender */
   append(
     user: string,
     messages: readonly Omit<AccountStoredMessage<Message>, 'sequence'>[],
-    options?: { readonly ignoresLimit?: boolean },
+    options?: { readonly ignoresLimit?: boolean; readonly ids?: readonly string[] | undefined },
   ): readonly boolean[] | PromiseLike<readonly boolean[]>;
   /** Reads the oldest `limit` messages whose `sequence` is above `after`. */
   load(
@@ -36,8 +40,12 @@ export interface AccountsStore<Message> {
   setAside(user: string, ranges: readonly SequenceRange[], resource: string): unknown;
   /** Keeps the texts that a restart needs under their keys, and deletes those without a text, all or none. */
   save(user: string, records: readonly { readonly key: string; readonly text: string | undefined }[]): unknown;
-  /** Reads all that `save` has kept, in any order. It is the first call of a process. */
-  restore(): Iterable<AccountsRecord> | PromiseLike<Iterable<AccountsRecord>>;
+  /** Reads all that `save` has kept, in any order. It is the first call of a process.
+   *  @param options with `onReplaced`, a store may first make this process its owner. Once there is a newer owner,
+   *  `append` and `save` call that function, change nothing, and fail. */
+  restore(options?: {
+    readonly onReplaced?: () => void;
+  }): Iterable<AccountsRecord> | PromiseLike<Iterable<AccountsRecord>>;
 }
 
 /** A text that `AccountsStore.save` has kept. */
@@ -68,8 +76,8 @@ export interface AccountsOptions<Message, Cause = undefined> {
   /** After so many milliseconds without an answer, a call other than `restore` has failed: 10,000. Without an edition
    *  the call is waited for, and `onError` is told after 30 seconds. */
   readonly storeTimeout?: number | undefined;
-  /** A message is returned once `append` has failed at it so often while the store took other writes: 5. Without an
-   *  edition it is tried until the store or a client takes it. */
+  /** A message is returned once `append` has failed at it so often while the store took other writes: 5. A timeout
+   *  and a temporary error don't count. Without an edition it is tried until the store or a client takes it. */
   readonly storeAttempts?: number | undefined;
   /** How many calls of the store may be open, beside those that a client waits for: 64. Without an edition, any. */
   readonly storeConcurrency?: number | undefined;
@@ -82,6 +90,10 @@ export interface AccountsOptions<Message, Cause = undefined> {
   readonly clock?: Pick<HubClock, 'setTimeout' | 'clearTimeout'>;
   /** Gives the observer of a session's machines; see `inspectResource`. */
   observerOf?(user: string, session: string): ResourceObserver | undefined;
+  /** With this function, `start` takes a store in SQLite or PostgreSQL from the last process that had one. It is
+   *  called once, after a write has shown that a newer process has done the same. That process has all safe messages,
+   *  and this one returns what it would have to store. Close your port, and call `stop`. */
+  readonly onReplaced?: (() => unknown) | undefined;
   /** Told what the store, `perform` or a queued event has thrown; the console unless given. */
   readonly onError?: (error: unknown) => void;
 }

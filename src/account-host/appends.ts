@@ -2,6 +2,7 @@
  *  goes alone, and only later ones of its sender wait behind it. Spec: RFC 6120 §10.1, DESIGN D7, D8. @module */
 import type { AccountEffect } from '../../machines/account/api.ts';
 import type { AccountsStore } from './api.ts';
+import { isPromise } from './store-queue.ts';
 import type { StoreQueue, Surroundings } from './store-queue.ts';
 import type { Tracked } from './tracked.ts';
 
@@ -13,6 +14,10 @@ export type Append = Extract<AccountEffect<Tracked>, { type: 'store' }>;
 export interface AppendSurroundings extends Surroundings {
   readonly store: AccountsStore<unknown>;
   readonly storeAttempts: number;
+  /** Another process owns the store, and has the safe messages. */
+  readonly isReplaced: boolean;
+  /** A text that no other call and no other process gets. */
+  nextId(): string;
 }
 
 interface Owner {
@@ -23,8 +28,18 @@ interface Owner {
   decideAgain(appends: readonly Append[]): void;
 }
 
-/** Nobody can be told that an error was refused (RFC 6120 §8.3.1). */
-const ignoresLimit = ({ message }: Append): boolean => message.isOwed || message.isReturned;
+/** Nobody can be told that an error was refused (RFC 6120 §8.3.1), and a failed call may have stored its message. */
+const ignoresLimit = ({ message }: Append): boolean => message.isOwed || message.isReturned || message.hasFailed;
+
+/** A copy that is set aside is another row than the unreceived message. */
+const idOf = ({ message, had }: Append): string => `${message.appendId}.${had?.length ?? 0}`;
+
+const isTaken = (append: Append): boolean => append.message.takenAs === idOf(append);
+
+/** Such a message is never returned, or it would have two fates. */
+const mayBeWritten = (append: Append): boolean => append.message.openAppends > 0 || isTaken(append);
+
+const isTemporary = (error: unknown): boolean => (error as { isTemporary?: unknown } | undefined)?.isTemporary === true;
 
 export class Appends {
   readonly #shared: AppendSurroundings;
@@ -43,6 +58,11 @@ export class Appends {
     this.#owner = owner;
   }
 
+  /** Whether a message that awaits another attempt may still be written by an earlier one. */
+  get hasOpenWrites(): boolean {
+    return [...this.#postponed.values()].flat().some(({ message }) => message.openAppends > 0);
+  }
+
   add(append: Append): void {
     if (this.#postponed.has(append.message.sender)) return this.#postpone(append);
     if (this.#open !== undefined && mayJoin(append, this.#open)) return void this.#open.push(append);
@@ -52,7 +72,7 @@ export class Appends {
       method: 'append',
       begin: () => this.#begin(batch),
       done: (answer) => this.#conclude(batch, answer),
-      failed: () => this.#fail(batch),
+      failed: (error) => this.#fail(batch, error),
     });
   }
 
@@ -64,7 +84,7 @@ export class Appends {
   retry(): void {
     const again: Append[] = [];
     for (const append of this.#takePostponed()) {
-      if (append.message.rejections < this.#shared.storeAttempts) again.push(append);
+      if (append.message.rejections < this.#shared.storeAttempts || mayBeWritten(append)) again.push(append);
       else this.#owner.concludeAppend(append, false);
     }
     if (this.#shared.isClosed) for (const append of again) this.add(append);
@@ -88,9 +108,12 @@ export class Appends {
   #begin(batch: Append[]): unknown {
     this.#batches.delete(batch);
     if (this.#open === batch) this.endBatch();
-    if (batch.length === 0) return [];
+    if (batch.every(isTaken)) return batch.map(() => true);
+    for (const { message } of batch) message.appendId ??= this.#shared.nextId();
     const messages = batch.map(({ message: { message }, had }) => ({ message, ...(had && { had }) }));
-    return this.#shared.store.append(this.#owner.name, messages, { ignoresLimit: batch.some(ignoresLimit) });
+    const options = { ignoresLimit: batch.some(ignoresLimit), ids: batch.map(idOf) };
+    const answer = this.#shared.store.append(this.#owner.name, messages, options);
+    return isPromise(answer) ? noteOutcome(batch, Promise.resolve(answer)) : answer;
   }
 
   #conclude(batch: readonly Append[], answer: unknown): void {
@@ -102,19 +125,28 @@ export class Appends {
     const kept: Append[] = [];
     for (const [index, append] of batch.entries()) {
       // This error is all that is left of a safe message, so it waits until the store has room.
-      if (!taken[index] && append.message.isReturned && append.message.isOwed) kept.push(append);
+      const isOwedError = append.message.isReturned && append.message.isOwed;
+      if (!taken[index] && (isOwedError || mayBeWritten(append))) kept.push(append);
       else this.#owner.concludeAppend(append, taken[index] === true);
     }
     if (kept.length > 0 && !this.#shared.isClosed) this.#postponeFrom(kept);
   }
 
-  #fail(batch: readonly Append[]): void {
+  #fail(batch: readonly Append[], error: unknown): void {
+    const hasTimedOut = batch.some(mayBeWritten);
+    if (this.#shared.isReplaced && !hasTimedOut && !batch.some(ignoresLimit)) return this.#refuse(batch);
     for (const { message } of batch) message.hasFailed = true;
     this.#postponeFrom(batch);
+    if (hasTimedOut || isTemporary(error)) return;
     const only = batch.length === 1 ? batch[0]?.message : undefined;
     if (only === undefined || only.isReturned || this.#shared.storeAttempts === Infinity) return;
     if (this.#suspects.size === 0) this.#probe();
     this.#suspects.add(only);
+  }
+
+  /** No later attempt can work, and a sender without acknowledgements would never repeat its message. */
+  #refuse(batch: readonly Append[]): void {
+    for (const append of batch) this.#owner.concludeAppend(append, false);
   }
 
   /** Postpones messages, and the later ones of their senders. If a client waits, no other sender is tried either. */
@@ -157,6 +189,19 @@ export class Appends {
       failed: () => suspects.forEach((each) => (each.rejections = 0)),
     });
   }
+}
+
+/** Follows a call to its end, which the queue doesn't after a timeout. */
+function noteOutcome(batch: readonly Append[], answer: Promise<unknown>): Promise<unknown> {
+  const end = (taken?: unknown): void => {
+    for (const [index, append] of batch.entries()) {
+      append.message.openAppends -= 1;
+      if (Array.isArray(taken) && taken[index] === true) append.message.takenAs = idOf(append);
+    }
+  };
+  for (const { message } of batch) message.openAppends += 1;
+  answer.then(end, () => end());
+  return answer;
 }
 
 function mayJoin(append: Append, batch: readonly Append[]): boolean {

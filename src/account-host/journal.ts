@@ -19,7 +19,8 @@ export interface Seen {
 
 export interface SavedMessage {
   readonly number: number;
-  /** For one that has entered the inbox anew: its first `number`, or 0 if it came from the store. */
+  /** Its place at a restart, or else `number` is. One that enters the inbox anew keeps it, or has 0 if it came from the
+   *  store. */
   readonly order?: number;
   readonly event: Acceptance;
 }
@@ -27,6 +28,8 @@ export interface SavedMessage {
 export type Saved = SavedMessage | Seen;
 
 export const textOf = (saved: Saved): string => JSON.stringify({ version: VERSION, ...saved });
+
+export const orderOf = ({ order, number }: Omit<SavedMessage, 'event'>): number => order ?? number;
 
 export const keyOf = (saved: { readonly number: number } | Seen): string =>
   'number' in saved ? `message ${saved.number}` : `session ${JSON.stringify([saved.session, saved.room])}`;

@@ -1,6 +1,6 @@
 /** An accepted message, with what the host must know until a client or the stored messages have it. @module */
 import { sendersOf } from '../../machines/messages/entry.ts';
-import { keyOf } from './journal.ts';
+import { keyOf, orderOf } from './journal.ts';
 import type { SavedMessage } from './journal.ts';
 
 /** The account holds this in place of the embedder's message. One from the store has only `message`. */
@@ -20,6 +20,12 @@ export interface Tracked {
   /** Its sender may have been told that it is safe; for an error, the sender of the returned message. */
   isOwed: boolean;
   onSafe: (() => void) | undefined;
+  /** What the ids of its appends begin with, from the first one on. */
+  appendId: string | undefined;
+  /** How many calls of `append` with it have no answer yet. One that has timed out may still write it. */
+  openAppends: number;
+  /** The id under which the store has taken it, perhaps after the timeout. */
+  takenAs: string | undefined;
   /** An `append` with it has failed. */
   hasFailed: boolean;
   /** How often the store has failed at it alone, and then taken another write. */
@@ -31,13 +37,16 @@ export function track(saved: SavedMessage, isOwed: boolean, text?: string, onSaf
   return {
     message,
     key: keyOf(saved),
-    order: saved.order ?? saved.number,
+    order: orderOf(saved),
     sender: sendersOf({ from, type })[0],
     isReturned: type === 'error' && isReturned === true,
     text,
     users: 1,
     isOwed,
     onSafe,
+    appendId: undefined,
+    openAppends: 0,
+    takenAs: undefined,
     hasFailed: false,
     rejections: 0,
   };

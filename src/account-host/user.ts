@@ -97,6 +97,7 @@ export class User extends AccountDraft {
     this.queue.add({
       method: 'delete',
       begin: async () => {
+        if (this.#appends.hasOpenWrites) throw new Error(`The store may still write a message for ${name}.`);
         const records = [...journal.keys].map((key) => ({ key, text: undefined }));
         if (records.length > 0) await store.save(name, records);
         await store.delete(name, [{ after: 0, upTo: Number.MAX_SAFE_INTEGER }]);
@@ -184,7 +185,7 @@ export class User extends AccountDraft {
 
   #append(effect: Append): void {
     effect.message.users += 1;
-    if (this.isLeaving) this.concludeAppend(effect, false);
+    if (this.isLeaving && effect.message.openAppends === 0) this.concludeAppend(effect, false);
     else this.#appends.add(effect);
   }
 

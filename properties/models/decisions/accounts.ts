@@ -36,6 +36,7 @@ class Program {
   /** What was written to Juliet's clients, in the order of the first copies. */
   readonly #written = new Set<string>();
   readonly #returned = new Set<string>();
+  readonly #returnedByThisProcess = new Set<string>();
   readonly #errors: string[] = [];
   #clock = new SimulatedClock();
   #accounts!: Accounts<string>;
@@ -55,6 +56,7 @@ class Program {
     this.#store.calls.length = 0;
     this.#clients.clear();
     this.#unsafe.clear();
+    this.#returnedByThisProcess.clear();
     this.#accounts = this.#machines.createAccounts<string>({
       edition: NEWEST_EDITION,
       storeConcurrency: 1,
@@ -123,6 +125,7 @@ class Program {
   #perform(effect: AccountsEffect<string>): void {
     if (effect.type === 'return') {
       this.#returned.add(effect.message);
+      this.#returnedByThisProcess.add(effect.message);
       const error = { message: nameOf(effect.message), from: 'juliet', messageType: 'error', resource: 'orchard' };
       this.#send('romeo', { type: 'message.accepted', ...error });
     } else if (effect.type === 'closeRoute') this.#clients.delete(effect.session);
@@ -146,7 +149,13 @@ class Program {
     await this.#rest();
   }
 
-  /** A message that was returned may have been stored too, and one that was never safe is its sender's to repeat. */
+  judgeReturns(): void {
+    const stored = this.#store.rowsOf('juliet').map(({ message }) => message);
+    const both = stored.filter((message) => this.#returnedByThisProcess.has(message));
+    this.#run.expect('returned and also stored are', both, []);
+  }
+
+  /** A restart may store a returned message, and one that was never safe is its sender's to repeat. */
   #judgeOrder(): void {
     for (const sent of Object.values(this.#sent)) {
       const owed = sent.filter((message) => this.#safe.has(message) && !this.#returned.has(message));
@@ -196,7 +205,10 @@ export const accountsSurviveCrashes = decision({
   async judge(run, machines) {
     const program = new Program(run, machines);
     await program.start();
-    for (const random of run.steps(60)) await program.act(random);
+    for (const random of run.steps(60)) {
+      await program.act(random);
+      program.judgeReturns();
+    }
     await program.finish();
   },
 });

@@ -1,8 +1,9 @@
 /** The store of `createAccounts` in memory. @module */
 import { includes } from '../../../machines/messages/ranges.ts';
 import type { AccountsRecord, AccountsStore } from '../api.ts';
-import { settingsOf, takenOf } from './options.ts';
+import { settingsOf } from './options.ts';
 import type { AccountsStoreOptions } from './options.ts';
+import { TakenIds } from './taken.ts';
 
 interface Row {
   readonly sequence: number;
@@ -20,6 +21,7 @@ export function memoryAccountsStore<Message>(options: AccountsStoreOptions = {})
   const { limit, asideLimit, asideMs, clock } = settingsOf(options);
   const stored = new Map<string, Row[]>();
   const saved = new Map<string, AccountsRecord>();
+  const takenIds = new TakenIds();
   let lastSequence = 0;
   const rowsOf = (user: string): Row[] => stored.get(user) ?? [];
 
@@ -35,16 +37,18 @@ export function memoryAccountsStore<Message>(options: AccountsStoreOptions = {})
   }
 
   return {
-    append(user, messages, { ignoresLimit = false } = {}) {
+    append(user, messages, { ignoresLimit = false, ids } = {}) {
       const rows = rowsOf(user);
-      const taken = takenOf(messages, ignoresLimit ? Infinity : limit - rows.filter(({ had }) => !had).length);
-      for (const { message, had } of messages.filter((_, index) => taken[index])) {
+      const room = ignoresLimit ? Infinity : limit - rows.filter(({ had }) => !had).length;
+      const plan = takenIds.plan(user, messages, ids, room);
+      for (const { message, had } of plan.rows) {
         const expires = had ? clock.now() + asideMs : Infinity;
         rows.push({ sequence: (lastSequence += 1), json: JSON.stringify(message), had, expires });
         stored.set(user, rows);
       }
       if (messages.some(({ had }) => had)) trimAside(user);
-      return taken;
+      takenIds.add(user, plan.ids);
+      return plan.taken;
     },
     load(user, after, count) {
       const now = clock.now();

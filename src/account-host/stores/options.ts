@@ -1,7 +1,6 @@
 /** The limits that the three stores of `createAccounts` share. @module */
 import { systemClock } from '../../hub/platform.ts';
 import type { HubClock } from '../../hub/platform.ts';
-import type { AccountsStore } from '../api.ts';
 
 /** How much a store keeps for each user. */
 export interface AccountsStoreOptions {
@@ -30,10 +29,4 @@ export function settingsOf(options: SqlAccountsStoreOptions) {
   if (!/^([a-z_][a-z\d_]{0,39})?$/.test(tablePrefix))
     throw new RangeError('tablePrefix may have up to 40 of a-z, 0-9 and _, and must not begin with a digit.');
   return { limit, asideLimit, asideMs, clock, tablePrefix };
-}
-
-/** Which messages a store takes that has room for so many unreceived ones. What is set aside needs no room. */
-export function takenOf(messages: Parameters<AccountsStore<unknown>['append']>[1], room: number): boolean[] {
-  let count = 0;
-  return messages.map(({ had }) => had !== undefined || (count += 1) <= room);
 }

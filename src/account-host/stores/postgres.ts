@@ -1,13 +1,21 @@
 /** The store of `createAccounts` in the embedder's PostgreSQL database. Each change is one statement, so it needs no
  *  connection of its own. @module */
 import type { Ranges } from '../../../machines/messages/ranges.ts';
+import { randomPrefix } from '../../hub/platform.ts';
 import type { AccountsStore } from '../api.ts';
-import { settingsOf, takenOf } from './options.ts';
+import { refuseFormerOwner } from './failures.ts';
+import type { Owner } from './failures.ts';
+import { settingsOf } from './options.ts';
 import type { SqlAccountsStoreOptions } from './options.ts';
+import { rowsOf } from './postgres-driver.ts';
+import type { PostgresConnection } from './postgres-driver.ts';
+import { claimOf, statementsOf } from './postgres-statements.ts';
+import { TakenIds } from './taken.ts';
 
-/** A `Pool` of `pg`, or a `Client` on which you open no transactions. */
-export interface PostgresConnection {
-  query(sql: string, values?: unknown[]): PromiseLike<{ readonly rows: readonly unknown[] }>;
+/** What the database notes of a user's last append. `nonce` tells apart two that have no ids. */
+interface LastAppend {
+  readonly nonce: string;
+  readonly ids: readonly string[];
 }
 
 /** JSON in ASCII, which a database of any encoding takes. */
@@ -31,19 +39,38 @@ export function postgresAccountsStore<Message>(
   if (typeof connection?.query !== 'function') throw new TypeError('postgresAccountsStore needs a pool or a client.');
   const { limit, asideLimit, asideMs, clock, tablePrefix } = settingsOf(options);
   const statements = statementsOf(tablePrefix);
-  const query = async <Row>(name: keyof typeof statements, ...values: unknown[]): Promise<readonly Row[]> =>
-    (await connection.query(statements[name], values)).rows as readonly Row[];
+  const takenIds = new TakenIds();
+  let owner: Owner | undefined;
+  const query = <Row>(name: keyof typeof statements, ...values: unknown[]): Promise<readonly Row[]> =>
+    rowsOf(connection, statements[name], values);
+
+  async function asOwner<Row>(name: 'append' | 'save', user: string, ...values: unknown[]): Promise<Row> {
+    const writer = owner;
+    const [row] = await query<Row>(name, encode(user), writer ? encode(writer.epoch) : null, ...values);
+    return row === undefined && writer !== undefined ? refuseFormerOwner(writer) : (row as Row);
+  }
+
+  const append: AccountsStore<Message>['append'] = async (user, messages, { ignoresLimit = false, ids } = {}) => {
+    const [before] = await query('beforeAppend', encode(user), !ignoresLimit);
+    const { count, last } = before as { count: string; last: string | null };
+    // That append may be one of this process whose answer was lost.
+    if (last !== null) takenIds.add(user, decode<LastAppend>(last).ids);
+    const plan = takenIds.plan(user, messages, ids, ignoresLimit ? Infinity : limit - Number(count));
+    if (plan.rows.length > 0) {
+      const next = encode({ nonce: randomPrefix(), ids: plan.ids } satisfies LastAppend);
+      const texts = plan.rows.map(({ message }) => encode(message));
+      const hads = plan.rows.map(({ had }) => had?.map(encode).join('\n') ?? null);
+      const swaps = await asOwner<{ count: string }>('append', user, last, next, texts, hads, clock.now() + asideMs);
+      // Another append has come between, perhaps with the same messages.
+      if (Number(swaps.count) === 0) return append(user, messages, { ignoresLimit, ids });
+      takenIds.add(user, plan.ids);
+    }
+    if (messages.some(({ had }) => had)) await query('trim', encode(user), asideLimit);
+    return plan.taken;
+  };
+
   return {
-    async append(user, messages, { ignoresLimit = false } = {}) {
-      const [counted] = ignoresLimit ? [] : await query<{ count: string }>('count', encode(user));
-      const taken = takenOf(messages, counted === undefined ? Infinity : limit - Number(counted.count));
-      const rows = messages.filter((_, index) => taken[index]);
-      const texts = rows.map(({ message }) => encode(message));
-      const hads = rows.map(({ had }) => had?.map(encode).join('\n') ?? null);
-      await query('insert', encode(user), texts, hads, clock.now() + asideMs);
-      if (rows.some(({ had }) => had)) await query('trim', encode(user), asideLimit);
-      return taken;
-    },
+    append,
     async load(user, after, count) {
       type Row = { sequence: string; message: string; had: string[] | null };
       const rows = await query<Row>('load', encode(user), after, clock.now(), count);
@@ -51,7 +78,11 @@ export function postgresAccountsStore<Message>(
         return { sequence: Number(sequence), message: decode<Message>(message), had: had?.map(decode<string>) };
       });
     },
-    delete: (user, ranges) => query('delete', encode(user), ...columnsOf(ranges)),
+    async delete(user, ranges) {
+      await query('delete', encode(user), ...columnsOf(ranges));
+      // Only `removeUser` deletes this far, and her name must not stay.
+      if (ranges.at(-1)?.upTo === Number.MAX_SAFE_INTEGER) await query('forgetAppend', encode(user));
+    },
     async setAside(user, ranges, resource) {
       await query('setAside', encode(user), ...columnsOf(ranges), encode(resource));
       await query('trim', encode(user), asideLimit);
@@ -59,45 +90,19 @@ export function postgresAccountsStore<Message>(
     save(user, records) {
       const keys = records.map(({ key }) => encode(key));
       const texts = records.map(({ text }) => (text === undefined ? null : encode(text)));
-      return query('save', encode(user), keys, texts);
+      return asOwner('save', user, keys, texts);
     },
-    async restore() {
+    async restore({ onReplaced } = {}) {
       await query('create');
+      if (onReplaced !== undefined) {
+        owner = { epoch: randomPrefix(), onReplaced };
+        await rowsOf(connection, claimOf(tablePrefix, owner.epoch), []);
+      }
+      await query('forgetAppends');
       // `load` only passes over expired messages, since it must work while writes fail.
       await query('expire', clock.now());
       const rows = await query<{ account: string; key: string; text: string }>('restore');
       return rows.map(({ account, key, text }) => ({ user: decode(account), key: decode(key), text: decode(text) }));
     },
-  };
-}
-
-function statementsOf(prefix: string) {
-  const [stored, saved] = [`${prefix}stored`, `${prefix}saved`];
-  const ranges = `unnest($2::bigint[], $3::bigint[]) AS ranges (low, high)
-    WHERE account = $1 AND sequence > low AND sequence <= high`;
-  return {
-    // IF NOT EXISTS would need the right to create tables also where they exist.
-    create: `DO $$ BEGIN IF to_regclass('${stored}') IS NULL THEN
-      CREATE TABLE ${stored} (account text, sequence bigint GENERATED ALWAYS AS IDENTITY, message text NOT NULL,
-        had text[], expires double precision, PRIMARY KEY (account, sequence));
-      CREATE TABLE ${saved} (account text, key text, text text NOT NULL, PRIMARY KEY (account, key));
-      END IF; END $$`,
-    count: `SELECT count(*) FROM ${stored} WHERE account = $1 AND had IS NULL`,
-    insert: `INSERT INTO ${stored} (account, message, had, expires)
-      SELECT $1, message, string_to_array(had, chr(10)), CASE WHEN had IS NOT NULL THEN $4::double precision END
-      FROM unnest($2::text[], $3::text[]) WITH ORDINALITY AS given (message, had, place) ORDER BY place`,
-    trim: `DELETE FROM ${stored} WHERE account = $1 AND sequence IN
-      (SELECT sequence FROM ${stored} WHERE account = $1 AND had IS NOT NULL ORDER BY sequence DESC OFFSET $2)`,
-    load: `SELECT sequence, message, had FROM ${stored}
-      WHERE account = $1 AND sequence > $2 AND (expires IS NULL OR expires > $3) ORDER BY sequence LIMIT $4`,
-    delete: `DELETE FROM ${stored} USING ${ranges}`,
-    setAside: `UPDATE ${stored} SET had = array_append(had, $4::text) FROM ${ranges}
-      AND array_position(had, $4::text) IS NULL`,
-    expire: `DELETE FROM ${stored} WHERE expires <= $1`,
-    save: `WITH given AS (SELECT * FROM unnest($2::text[], $3::text[]) AS given (key, text)),
-      gone AS (DELETE FROM ${saved} WHERE account = $1 AND key IN (SELECT key FROM given WHERE text IS NULL))
-      INSERT INTO ${saved} SELECT $1, key, text FROM given WHERE text IS NOT NULL
-      ON CONFLICT (account, key) DO UPDATE SET text = excluded.text`,
-    restore: `SELECT account, key, text FROM ${saved}`,
   };
 }

@@ -1,19 +1,22 @@
 /** The store of `createAccounts` in the embedder's SQLite database. Each change is one transaction. @module */
+import { randomPrefix } from '../../hub/platform.ts';
 import type { AccountsRecord, AccountsStore } from '../api.ts';
-import { settingsOf, takenOf } from './options.ts';
+import { refuseFormerOwner } from './failures.ts';
+import type { Owner } from './failures.ts';
+import { settingsOf } from './options.ts';
 import type { SqlAccountsStoreOptions } from './options.ts';
+import { driverOf } from './sqlite-driver.ts';
+import type { DurableSqliteStorage, SqliteConnection } from './sqlite-driver.ts';
+import { TakenIds } from './taken.ts';
 
-/** An open database, as `node:sqlite` and `bun:sqlite` give it. */
-export interface SqliteConnection {
-  exec(sql: string): unknown;
-  prepare(sql: string): {
-    run(...values: (string | number | null)[]): unknown;
-    all(...values: (string | number | null)[]): unknown[];
-  };
-}
+/** The user and the key under which `saved` has the owner's epoch. */
+const OWNER = ['', 'waystate owner'] as const;
+
+/** A driver can be set to give every integer as a `bigint`. */
+type Integer = number | bigint;
 
 interface Row {
-  readonly sequence: number;
+  readonly sequence: Integer;
   readonly message: string;
   readonly had: string | null;
 }
@@ -26,48 +29,67 @@ interface Row {
  *  const store = sqliteAccountsStore<string>(new DatabaseSync(':memory:'));
  *  await store.append('juliet', [{ message: 'Good night' }]); // [true] */
 export function sqliteAccountsStore<Message>(
-  database: SqliteConnection,
+  database: SqliteConnection | DurableSqliteStorage,
   options: SqlAccountsStoreOptions = {},
 ): AccountsStore<Message> {
-  if (typeof database?.prepare !== 'function') throw new TypeError('sqliteAccountsStore needs an open database.');
+  const driver = driverOf(database);
   const { limit, asideLimit, asideMs, clock, tablePrefix } = settingsOf(options);
-  const statements = prepare(database, tablePrefix);
+  const statements = prepare(driver, tablePrefix);
+  const takenIds = new TakenIds();
+  let owner: Owner | undefined;
+  const countOf = (user: string): number => Number((statements.count.all(user)[0] as { count: Integer }).count);
+  const asOwner = <Result>(change: () => Result): Result =>
+    driver.transaction(() => {
+      if (owner !== undefined && statements.has.all(...OWNER, owner.epoch).length === 0) refuseFormerOwner(owner);
+      return change();
+    });
   return {
-    append: (user, messages, { ignoresLimit = false } = {}) =>
-      transaction(database, () => {
-        const room = ignoresLimit ? Infinity : limit - (statements.count.all(user)[0] as { count: number }).count;
-        const taken = takenOf(messages, room);
-        for (const { message, had } of messages.filter((_, index) => taken[index])) {
+    append(user, messages, { ignoresLimit = false, ids } = {}) {
+      const written = asOwner(() => {
+        const plan = takenIds.plan(user, messages, ids, ignoresLimit ? Infinity : limit - countOf(user));
+        for (const { message, had } of plan.rows) {
           const aside = had ? [JSON.stringify(had), clock.now() + asideMs] : [null, null];
           statements.insert.run(user, JSON.stringify(message), ...aside);
         }
         if (messages.some(({ had }) => had)) statements.trim.run(user, asideLimit);
-        return taken;
-      }),
+        return plan;
+      });
+      takenIds.add(user, written.ids);
+      return written.taken;
+    },
     load: (user, after, count) =>
       (statements.load.all(user, after, clock.now(), count) as Row[]).map(({ sequence, message, had }) => {
-        return { sequence, message: JSON.parse(message), had: had === null ? undefined : JSON.parse(had) };
+        return {
+          sequence: Number(sequence),
+          message: JSON.parse(message),
+          had: had === null ? undefined : JSON.parse(had),
+        };
       }),
     delete: (user, ranges) =>
-      transaction(database, () => {
+      driver.transaction(() => {
         for (const { after, upTo } of ranges) statements.delete.run(user, after, upTo);
       }),
     setAside: (user, ranges, resource) =>
-      transaction(database, () => {
+      driver.transaction(() => {
         for (const { after, upTo } of ranges) statements.setAside.run(resource, user, after, upTo, resource);
         statements.trim.run(user, asideLimit);
       }),
     save: (user, records) =>
-      transaction(database, () => {
+      asOwner(() => {
         for (const { key, text } of records) {
           if (text === undefined) statements.forget.run(user, key);
           else statements.save.run(user, key, text);
         }
       }),
-    restore() {
+    restore({ onReplaced } = {}) {
+      if (onReplaced !== undefined) {
+        const epoch = randomPrefix();
+        driver.transaction(() => statements.save.run(...OWNER, epoch));
+        owner = { epoch, onReplaced };
+      }
       // `load` only passes over expired messages, since it must work while writes fail.
       statements.expire.run(clock.now());
-      return statements.restore.all() as AccountsRecord[];
+      return statements.restore.all(...OWNER) as AccountsRecord[];
     },
   };
 }
@@ -93,22 +115,7 @@ function prepare(database: SqliteConnection, prefix: string) {
     expire: database.prepare(`DELETE FROM ${stored} WHERE expires <= ?`),
     save: database.prepare(`REPLACE INTO ${saved} VALUES (?, ?, ?)`),
     forget: database.prepare(`DELETE FROM ${saved} WHERE user = ? AND key = ?`),
-    restore: database.prepare(`SELECT user, key, text FROM ${saved}`),
+    has: database.prepare(`SELECT 1 FROM ${saved} WHERE user = ? AND key = ? AND text = ?`),
+    restore: database.prepare(`SELECT user, key, text FROM ${saved} WHERE NOT (user = ? AND key = ?)`),
   };
-}
-
-function transaction<Result>(database: SqliteConnection, change: () => Result): Result {
-  database.exec('BEGIN IMMEDIATE');
-  try {
-    const result = change();
-    database.exec('COMMIT');
-    return result;
-  } catch (error) {
-    try {
-      database.exec('ROLLBACK');
-    } catch {
-      // After some errors, such as a full disk, SQLite has rolled back by itself.
-    }
-    throw error;
-  }
 }

@@ -17,3 +17,20 @@ export async function expectLimits(open: (options: AccountsStoreOptions) => Acco
   expect(await stored()).toBe('be');
   expect(() => open({ limit: -1 })).toThrow('limit must be');
 }
+
+/** A repeated append adds nothing, also when the store is full, or the message is gone. */
+export async function expectRepetitions(open: (options: AccountsStoreOptions) => AccountsStore<string>): Promise<void> {
+  const store = open({ limit: 2 });
+  const stored = async () => (await store.load('juliet', 0, 9)).map(({ message }) => message).join('');
+  async function append(texts: string, ids = [...texts]) {
+    const messages = [...texts].map((message) => ({ message }));
+    return store.append('juliet', messages, { ids });
+  }
+  await store.restore();
+  expect(await Promise.all([append('a'), append('a'), append('a')])).toEqual([[true], [true], [true]]);
+  expect([await append('abc'), await stored()]).toEqual([[true, true, false], 'ab']);
+  await store.delete('juliet', [{ after: 0, upTo: 99 }]);
+  expect([await append('abc'), await stored()]).toEqual([[true, true, true], 'c']);
+  // These ids are those of a batch that a wrapper has split.
+  expect([await append('d', ['c', 'd']), await stored()]).toEqual([[true], 'cd']);
+}

@@ -1,31 +1,119 @@
-/** The store of `createAccounts` on a pool of `pg`, in a database that has only Latin-1. @module */
+/** The store of `createAccounts` on a pool and on a client of `pg`. @module */
 import pg from 'pg';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { postgresAccountsStore } from '../../../machines/index.ts';
 import { checkModel } from '../../../properties/models/check.ts';
 import { accountsStoresAgree, judgeStores } from '../../../properties/models/decisions/accounts-parts.ts';
 import { checkAccountsStore } from '../../../properties/conformance/store/accounts-contract.ts';
 import { withPostgres } from '../stores/postgres/suite.ts';
-import { expectLimits } from './limits.ts';
+import { expectOverlap, expectTakeover } from './deployments.ts';
+import { expectLimits, expectRepetitions } from './limits.ts';
+import { startProcess, storedIn } from './process.ts';
+
+function poolOf(connectionString: string): pg.Pool {
+  const pool = new pg.Pool({ connectionString });
+  // The server may stop before an ended pool has closed its sockets.
+  pool.on('error', () => {});
+  onTestFinished(() => pool.end());
+  return pool;
+}
+
+async function clientOf(connectionString: string): Promise<pg.Client> {
+  const client = new pg.Client({ connectionString });
+  await client.connect();
+  onTestFinished(() => client.end());
+  return client;
+}
 
 withPostgres('the store of accounts in PostgreSQL', (cluster) => {
-  test('keeps the contract, its limits, and the model', async () => {
+  const opener = (tablePrefix: string) => () => postgresAccountsStore<string>(poolOf(cluster.url()), { tablePrefix });
+  const waiting = () => cluster.sql("SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock'");
+
+  test('keeps the contract, its limits, and the model in a database that has only Latin-1', async () => {
     await cluster.sql(
       "CREATE DATABASE latin OWNER waystate ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0",
       'postgres',
     );
-    const pool = new pg.Pool({ connectionString: cluster.url('latin') });
-    // The server may stop before an ended pool has closed its sockets.
-    pool.on('error', () => {});
-    onTestFinished(() => pool.end());
+    const pool = poolOf(cluster.url('latin'));
     let count = 0;
     const open = (options = {}) =>
       postgresAccountsStore<string>(pool, { ...options, tablePrefix: `t${(count += 1)}_` });
     expect(await checkAccountsStore(open)).toEqual([]);
     await expectLimits(open);
+    await expectRepetitions(open);
     for (const seed of [1, 2, 3])
       expect(
         await checkModel({ ...accountsStoresAgree, play: (run) => judgeStores(run, [open()]) }, seed),
       ).toBeUndefined();
   });
+
+  test('keeps the contract on a client, and gives it one query at a time', async () => {
+    const client = await clientOf(cluster.url());
+    const query = client.query.bind(client);
+    let [count, running, most] = [0, 0, 0];
+    vi.spyOn(client, 'query').mockImplementation(((sql: string, values: unknown[]) => {
+      most = Math.max(most, (running += 1));
+      return query(sql, values).finally(() => (running -= 1));
+    }) as never);
+    const open = (options = {}) =>
+      postgresAccountsStore<string>(client, { ...options, tablePrefix: `c${(count += 1)}_` });
+    await expect(open().load('juliet', 0, 1)).rejects.toMatchObject({ code: '42P01', isTemporary: true });
+    const [failures] = await Promise.all([checkAccountsStore(open), expectRepetitions(open)]);
+    expect([failures, most]).toEqual([[], 1]);
+  });
+
+  test('a message whose appends all wait for an index is stored once, and not returned', async () => {
+    const store = opener('index_')();
+    const append = vi.spyOn(store, 'append');
+    const { write, wait, safe, returned } = await startProcess(store);
+    const administrator = await clientOf(cluster.url());
+    await administrator.query('BEGIN; CREATE INDEX ON index_stored (account)');
+    write('1');
+    while (append.mock.calls.length < 7 && returned.length === 0) await wait(1);
+    await expect.poll(waiting).toHaveLength(7);
+    await administrator.query('COMMIT');
+    await Promise.all(append.mock.results.map(({ value }) => value));
+    await expect.poll(() => safe).toEqual(['1']);
+    expect([await storedIn(store), returned]).toEqual([['1'], []]);
+  });
+
+  test('an append whose answer is lost is not written again, and removeUser leaves no row', async () => {
+    const pool = poolOf(cluster.url());
+    const losses = [new Error('Connection terminated unexpectedly')];
+    async function query(sql: string, values?: unknown[]) {
+      const result = await pool.query(sql, values);
+      const loss = sql.includes('INSERT INTO lost_stored') && losses.pop();
+      return loss ? Promise.reject(loss) : result;
+    }
+    const store = postgresAccountsStore<string>({ query }, { tablePrefix: 'lost_' });
+    const { accounts } = await startProcess(store);
+    const append = (message: string) => store.append('juliet', [{ message }], { ids: [message] });
+    await expect(append('1')).rejects.toMatchObject({ isTemporary: true });
+    for (const message of '21') await append(message);
+    expect(await storedIn(store)).toEqual(['1', '2']);
+    await pool.query(`ALTER TABLE lost_stored ADD CHECK (message <> '"spam"')`);
+    await expect(append('spam')).rejects.not.toHaveProperty('isTemporary');
+    await accounts.removeUser('juliet');
+    expect(await cluster.sql('SELECT account FROM lost_stored UNION SELECT account FROM lost_saved')).toEqual([]);
+  });
+
+  test('an append and a takeover wait for a write that is not committed', async () => {
+    const [open, client] = [opener('slow_'), await clientOf(cluster.url())];
+    const slow = postgresAccountsStore<string>(client, { tablePrefix: 'slow_' });
+    await slow.restore({ onReplaced() {} });
+    await client.query('BEGIN');
+    await slow.append('juliet', [{ message: '1' }]);
+    await slow.save('juliet', [{ key: 'a', text: 'late' }]);
+    const appended = open().append('juliet', [{ message: '2' }]);
+    await expect.poll(waiting).toHaveLength(1);
+    const restored = open().restore({ onReplaced() {} });
+    await expect.poll(waiting).toHaveLength(2);
+    await client.query('COMMIT');
+    expect([await appended, await restored]).toEqual([[true], [{ user: 'juliet', key: 'a', text: 'late' }]]);
+    expect(await storedIn(slow)).toEqual(['1', '2']);
+  });
+
+  test('two processes lose nothing', () => expectOverlap(opener('overlap_')));
+
+  test('a process with onReplaced takes the store over', () => expectTakeover(opener('owned_')));
 });

@@ -4,18 +4,22 @@ import { expect, test } from 'vitest';
 import { memoryAccountsStore, sqliteAccountsStore } from '../../../machines/index.ts';
 import type { AccountsStore, SequenceRange, SqlAccountsStoreOptions } from '../../../machines/index.ts';
 import { checkAccountsStore } from '../../../properties/conformance/store/accounts-contract.ts';
-import { expectLimits } from './limits.ts';
+import { expectLimits, expectRepetitions } from './limits.ts';
 
 type Store = AccountsStore<string>;
 const sqlite = (options?: SqlAccountsStoreOptions): Store => sqliteAccountsStore(new DatabaseSync(':memory:'), options);
+const withBigInts = (options?: SqlAccountsStoreOptions): Store =>
+  sqliteAccountsStore(new DatabaseSync(':memory:', { readBigInts: true }), options);
 const fromStart = (ranges: readonly SequenceRange[]) => ranges.slice(-1).map(({ upTo }) => ({ after: 0, upTo }));
 
 test.for([
   ['memory', memoryAccountsStore<string>],
   ['SQLite', sqlite],
+  ['SQLite with readBigInts', withBigInts],
 ] as const)('the store in %s keeps the contract and its limits', async ([, open]) => {
   expect(await checkAccountsStore(open)).toEqual([]);
   await expectLimits(open);
+  await expectRepetitions(open);
 });
 
 test.for<[string, (right: Store) => Partial<Store>, string]>([

@@ -1,0 +1,54 @@
+/** Two processes that overlap on one database. `open` gives another store on the same tables each time. @module */
+import { expect, vi } from 'vitest';
+import type { createAccounts } from '../../../machines/index.ts';
+import { startProcess, storedIn } from './process.ts';
+import type { Store } from './process.ts';
+
+/** Both run, and each saves messages for a client of its own. Then the older one crashes. */
+export async function expectOverlap(open: () => Store, first = open(), create?: typeof createAccounts): Promise<void> {
+  const older = await startProcess(first, {}, create);
+  older.logIn('phone');
+  older.write('before');
+  await expect.poll(() => older.safe).toEqual(['before']);
+  const newer = await startProcess(open());
+  newer.logIn('desk');
+  older.write('old 1', 'old 2');
+  await expect.poll(() => older.safe).toHaveLength(3);
+  newer.write('new 1', 'new 2');
+  await expect.poll(() => [newer.safe.length, newer.written]).toEqual([2, ['before', 'new 1', 'new 2']]);
+  newer.acknowledge('desk');
+  await Promise.all([older.accounts.close(), newer.accounts.stop()]);
+  const last = await startProcess(open());
+  await last.accounts.stop();
+  expect(await storedIn(open())).toEqual(['old 1', 'old 2']);
+  expect([older.errors, newer.errors, last.errors, await open().restore()]).toEqual([[], [], [], []]);
+}
+
+/** With `onReplaced`, the newer one has all that is safe at once, and the older one stores nothing more. */
+export async function expectTakeover(open: () => Store): Promise<void> {
+  const onReplaced = vi.fn();
+  const older = await startProcess(open(), { onReplaced });
+  older.logIn('phone');
+  // A tool that only reads the records takes nothing over.
+  await open().restore();
+  older.write('before');
+  await expect.poll(() => older.safe).toEqual(['before']);
+  const newer = await startProcess(open(), { onReplaced });
+  newer.logIn('desk');
+  older.write('not saved');
+  older.accounts.send('nurse', { type: 'message.accepted', message: 'not stored', from: 'romeo' });
+  await expect.poll(() => [older.errors.length, older.returned]).toEqual([2, ['not stored']]);
+  await older.wait(0);
+  expect([onReplaced.mock.calls.length, older.safe]).toEqual([1, ['before']]);
+  await older.accounts.stop();
+  expect(older.types.join()).toMatch(/echoUnavailable.*closeRoute/);
+  expect(older.returned).not.toContain('before');
+
+  newer.write('after');
+  await expect.poll(() => [newer.safe, newer.written]).toEqual([['after'], ['before', 'after']]);
+  // The newer one crashes, and its successor waits for nothing.
+  const last = await startProcess(open(), { onReplaced });
+  await last.accounts.stop();
+  expect([await storedIn(open()), await open().load('nurse', 0, 9)]).toEqual([['before', 'after'], []]);
+  expect([newer.errors, last.errors, await open().restore()]).toEqual([[], [], []]);
+}
