@@ -1,32 +1,17 @@
 /** `waystate/machines`: each lifecycle as a statechart of XState and as a step function, the two tables of delivery, and the
  *  catalogue of them all. Needs nothing but XState; runs in a browser. Not here: who carries out the effects
  *  (`waystate/core`). @module waystate/machines */
-export { createAccounts } from '../src/account-host/accounts.ts';
-export type {
-  Accounts, AccountsEffect, AccountsEvent, AccountsHost, AccountsOptions, AccountsRecord, AccountsStore,
-} from '../src/account-host/api.ts';
-export type { Edition } from './editions.ts';
-export { memoryAccountsStore } from '../src/account-host/stores/memory.ts';
-export type { AccountsStoreOptions, SqlAccountsStoreOptions } from '../src/account-host/stores/options.ts';
-export { postgresAccountsStore } from '../src/account-host/stores/postgres.ts';
-export type { PostgresConnection } from '../src/account-host/stores/postgres-driver.ts';
-export { sqliteAccountsStore } from '../src/account-host/stores/sqlite.ts';
-export type { DurableSqliteStorage, SqliteConnection } from '../src/account-host/stores/sqlite-driver.ts';
-export { createStreamManagement } from '../src/account-host/stream-management.ts';
-export type { StreamManagement, StreamManagementOptions } from '../src/account-host/stream-management.ts';
+export * from '../src/account-host/index.ts';
 export { initialAccount, stepAccount } from './account/step.ts';
 export type {
-  AccountEffect, AccountEvent, AccountOptions, AccountSession, AccountSettings, AccountState, AccountStep,
-  AccountStoredMessage,
+  AccountEffect, AccountEvent, AccountOptions, AccountSettings, AccountState, AccountStep,
 } from './account/api.ts';
 export { initialResource, stepResource } from './resource/step.ts';
-export { hearsPresence, isAvailable, recipientsOf } from './resource/recipients.ts';
-export { fromResource, inspectResource } from './resource/actor.ts';
+export { isAvailable, recipientsOf } from './resource/recipients.ts';
 export type { ResourceSnapshot } from './resource/actor.ts';
 export type { Recipients } from './resource/recipients.ts';
 export type {
-  PlainState, ResourceEffect, ResourceEvent, ResourceObserver, ResourceState, ResourceStep, ResourceTimer,
-  ResourceTransition, ResourceVisit,
+  PlainState, ResourceStep, ResourceTimer, ResourceTransition, ResourceVisit,
 } from './resource/api.ts';
 
 export { catalogue } from './catalogue.ts';
@@ -35,7 +20,7 @@ export { stepOf } from './engine/step.ts';
 export type { CancelTimer, Cite, EffectOf, Section, StartTimer, Step, Stepper, TimerEvent } from './engine/step.ts';
 export { createConnection } from '../src/hub/connection.ts';
 export type { Connection, ConnectionCalls, ConnectionOptions } from '../src/hub/connection.ts';
-export * from '../src/hub/index.ts';
+export * from '../src/hub/deprecated.ts';
 export { routeStaysOpen, routeWaitsForRoom, watch } from './compat/watch.ts';
 export type { ActorStep, ActorTheorem, ActorViolation, WatchedActors } from './compat/watch.ts';
 export { wires } from './wires.ts';
@@ -53,7 +38,6 @@ export { loginMachine, stepLogin } from './messages/login.ts';
 export type { LoginEvent } from './messages/login.ts';
 export { receiverMachine, stepReceiver } from './messages/receiver.ts';
 export type { ReceiverEvent } from './messages/receiver.ts';
-export type { SequenceRange } from './messages/ranges.ts';
 export { directedPresenceMachine, stepDirectedPresence } from './resource/directed-presence.ts';
 export type { DirectedPresenceEvent } from './resource/directed-presence.ts';
 export { farewellMachine, stepFarewell } from './compat/farewell.ts';

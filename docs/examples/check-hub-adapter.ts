@@ -1,11 +1,11 @@
 /** An adapter with all optional steps of `checkChat`: a slow and failing store, crashes, rolling deploys, copied tabs,
  *  and calls of the program. check-hub.ts has only the steps that every adapter needs. @module */
 import type * as clients from 'waystate/client';
-import type * as machines from 'waystate/machines';
-import type { Hub, HubOwnership, HubSnapshot, HubStore } from 'waystate/machines';
+import type * as hubs from 'waystate/hub';
+import type { Hub, HubOwnership, HubSnapshot, HubStore } from 'waystate/hub';
 import type { ChatHost, TestedChat } from 'waystate/properties';
 
-export type Tested = Pick<typeof machines & typeof clients, 'createHub' | 'createHubClient' | 'createMemoryHubStore'>;
+export type Tested = Pick<typeof hubs & typeof clients, 'createHub' | 'createHubClient' | 'createMemoryHubStore'>;
 
 /** What a database does for the processes that share it: one has its lock, until that one lets go or dies. */
 function createLock(): HubOwnership {

@@ -2,7 +2,7 @@
  *  and client in their place. @module */
 import { writeFileSync } from 'node:fs';
 import { createHubClient } from 'waystate/client';
-import { createHub } from 'waystate/machines';
+import { createHub } from 'waystate/hub';
 import { checkChat } from 'waystate/properties';
 import type { ChatClock, TestedChat } from 'waystate/properties';
 

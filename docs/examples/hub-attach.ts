@@ -1,5 +1,5 @@
 /** Joins a socket of the `ws` package to a hub. The tests run `checkChat` on this function. @module */
-import type { Hub, HubSocket } from 'waystate/machines';
+import type { Hub, HubSocket } from 'waystate/hub';
 
 /** What is used of a `WebSocket` of `ws`. */
 export interface Socket extends HubSocket {

@@ -4,9 +4,9 @@
  *  Run `node xmpp-server.ts 5280 messages.sqlite`, and log in as juliet, romeo or nurse with "secret". @module */
 import type { DatabaseSync } from 'node:sqlite';
 import { Element, parse } from 'ltx';
-import { createAccounts, createStreamManagement, sqliteAccountsStore } from 'waystate/machines';
-import { hearsPresence, inspectResource } from 'waystate/machines';
-import type { Accounts, AccountsEffect, AccountsStore, ResourceObserver, StreamManagement } from 'waystate/machines';
+import { createAccounts, createStreamManagement, sqliteAccountsStore } from 'waystate/accounts';
+import { hearsPresence, inspectResource } from 'waystate/accounts';
+import type { Accounts, AccountsEffect, AccountsStore, ResourceObserver, StreamManagement } from 'waystate/accounts';
 import { WebSocketServer, type WebSocket } from 'ws';
 
 const NS = 'urn:ietf:params:xml:ns:xmpp';

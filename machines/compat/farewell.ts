@@ -8,7 +8,8 @@ import { assign, setup } from 'xstate';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
 
-/** What the resource tells the room, and what the room answers. */
+/** What the resource tells the room, and what the room answers.
+ *  @deprecated Use {@link VisitEvent}. */
 export type FarewellEvent =
   | { readonly type: 'directed.available' }
   /** Once more, before the room has answered: it will answer both. */
@@ -24,7 +25,8 @@ export type FarewellEvent =
   /** The full JID has been bound again: what is owed, is owed to a route that is gone. */
   | { readonly type: 'session.replaced' };
 
-/** What is kept of the visits, since a client may leave and come back before the room has answered. */
+/** What is kept of the visits, since a client may leave and come back before the room has answered.
+ *  @deprecated Use {@link VisitContext}. */
 export interface FarewellContext {
   /** Visits of this session that have been begun, and of which the room has not said the end. */
   readonly visits: number;
@@ -37,6 +39,7 @@ export interface FarewellContext {
 }
 
 /** The statechart; {@link stepFarewell} advances it.
+ *  @deprecated Use {@link visitMachine}, which also knows lost presence.
  *  @example
  *  import { createActor } from 'xstate';
  *  const farewell = createActor(farewellMachine).start();
@@ -124,6 +127,7 @@ export const farewellMachine = setup({
 });
 
 /** Advances what one room owes to one full JID by one event; performs nothing.
+ *  @deprecated Use {@link stepVisit}.
  *  @example
  *  // From the join on, the room owes Juliet a last word; that it refuses her is one.
  *  const { state: asked, effects } = stepFarewell(stepFarewell.initial, { type: 'directed.available' });

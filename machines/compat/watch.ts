@@ -7,10 +7,12 @@ import type { farewellMachine } from './farewell.ts';
 import type { routeMachine } from '../route.ts';
 import type { sessionMachine } from '../session.ts';
 
-/** Running actors, by names of your choice. */
+/** Running actors, by names of your choice.
+ *  @deprecated Use {@link fromResource} in place of `watch`. */
 export type WatchedActors = Readonly<Record<string, AnyActorRef>>;
 
-/** One step of one of them. */
+/** One step of one of them.
+ *  @deprecated Use {@link fromResource} in place of `watch`. */
 export type ActorStep<Actors extends WatchedActors> = {
   readonly [Name in keyof Actors]: {
     readonly actor: Name;
@@ -20,7 +22,8 @@ export type ActorStep<Actors extends WatchedActors> = {
   };
 }[keyof Actors];
 
-/** What must hold of every step of some actors. */
+/** What must hold of every step of some actors.
+ *  @deprecated Use {@link fromResource} in place of `watch`. */
 export interface ActorTheorem<Actors extends WatchedActors> {
   /** In a sentence. */
   readonly statement: string;
@@ -29,7 +32,8 @@ export interface ActorTheorem<Actors extends WatchedActors> {
   readonly holds: (step: ActorStep<Actors>, actors: Actors) => boolean;
 }
 
-/** A step that was not right. */
+/** A step that was not right.
+ *  @deprecated Use {@link fromResource} in place of `watch`. */
 export interface ActorViolation {
   readonly statement: string;
   /** The last steps of the watched actors, the oldest first, and the wrong one last. */
@@ -45,6 +49,8 @@ const MOST_AT_ONCE = 100;
 
 /** Watches actors, and calls back at each step that breaks the theorem. The actors go on, whatever happens here.
  *  @returns ends it
+ *  @deprecated Use {@link fromResource}, which joins the machines so that both theorems hold. For a rule about other
+ *  actors, use XState's option `inspect`.
  *  @example
  *  import { createActor } from 'xstate';
  *  const actors = { session: createActor(sessionMachine).start(), route: createActor(routeMachine).start() };
@@ -137,6 +143,7 @@ function stateOf(snapshot: unknown): string {
 }
 
 /** For a session and its route (THEOREMS T2.a).
+ *  @deprecated Use {@link fromResource}, which keeps this rule.
  *  @example
  *  import { createActor } from 'xstate';
  *  const [session, route] = [createActor(sessionMachine).start(), createActor(routeMachine).start()];
@@ -167,6 +174,7 @@ export const hasties: ReadonlySet<string> = new Set([
 const isIn = ({ value }: { readonly value: unknown }, name: string): boolean => pathOf(value).split('.')[0] === name;
 
 /** For a route and what one room owes to it (THEOREMS T2.c). Watch it once for each room.
+ *  @deprecated Use {@link fromResource}, which keeps this rule.
  *  @example
  *  import { createActor } from 'xstate';
  *  const [farewell, route] = [createActor(farewellMachine).start(), createActor(routeMachine).start()];

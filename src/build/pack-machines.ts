@@ -12,6 +12,7 @@ const root = join(import.meta.dirname, '..', '..');
 
 const entries = Object.entries({
   '.': whole.exports['./machines'],
+  './accounts': whole.exports['./accounts'],
   './hub': whole.exports['./hub'],
   './client': whole.exports['./client'],
 });
@@ -33,7 +34,9 @@ const manifest = {
 
 /** Names the entry points as this package has them. */
 const renamed = (text: string): string =>
-  text.replaceAll(/waystate\/machines\b/g, manifest.name).replaceAll(/waystate(?=\/(hub|client)[`' ])/g, manifest.name);
+  text
+    .replaceAll(/waystate\/machines\b/g, manifest.name)
+    .replaceAll(/waystate(?=\/(accounts|hub|client)[`' ])/g, manifest.name);
 
 function assemble(folder: string): void {
   checkMachines();

@@ -5,7 +5,8 @@ import type { ActorOptions, AnyActorLogic } from 'xstate';
 import { Lifecycle } from './lifecycle.ts';
 import { report, systemClock } from './platform.ts';
 
-/** What your program does for a connection. */
+/** What your program does for a connection.
+ *  @deprecated Use {@link createHub} with {@link HubOptions}. */
 export interface ConnectionCalls<Message, Status> {
   /** Write a message to the client's socket. If this throws, the message counts as not written: it stays first in the
    *  queue, and is tried again at the next `deliver` or `resume`. Without `acknowledged`, a message that fails inside
@@ -20,7 +21,8 @@ export interface ConnectionCalls<Message, Status> {
   readonly closed: () => void;
 }
 
-/** How a connection behaves. An option that is `undefined` counts as left out. */
+/** How a connection behaves. An option that is `undefined` counts as left out.
+ *  @deprecated Use {@link createHub} with {@link HubOptions}. */
 export interface ConnectionOptions {
   /** The inspector shows the machines of one connection together: `ID/session`, `ID/presence`, `ID/route`. */
   readonly id?: string;
@@ -41,7 +43,8 @@ export interface ConnectionOptions {
   readonly inspect?: Required<ActorOptions<AnyActorLogic>>['inspect'];
 }
 
-/** A connection, from log-in until others have been told of its end. */
+/** A connection, from log-in until others have been told of its end.
+ *  @deprecated Use {@link createHub}, which gives a {@link Hub}. */
 export interface Connection<Message, Status> {
   /** What others see; `undefined` while they see nothing. */
   readonly status: Status | undefined;
@@ -67,13 +70,13 @@ export interface Connection<Message, Status> {
 /** A program whose callbacks keep undoing each other gets an error after so many rounds, instead of a hang. */
 const MAX_ROUNDS = 100;
 
-/** Joins the machines `session`, `presence` and `route` of one connection. For users with several connections, rooms
- *  and a store, use {@link createHub}.
+/** Joins the machines `session`, `presence` and `route` of one connection.
  *
  *  Callbacks run to completion: a call from inside one waits until it has returned, and then runs before the next
  *  message is written. A callback that throws doesn't stop the others: the outermost call finishes its work, and then
  *  throws the first error. Any other error goes to `onError`.
  *  @throws RangeError if `queueLimit` is not a number of at least 1
+ *  @deprecated Use {@link createHub}, which also has several connections for a user, rooms and a store.
  *  @example
  *  const heard: string[] = [];
  *  const juliet = createConnection<string, string>({

@@ -45,6 +45,15 @@ Each of the three keeps both guarantees.`,
   },
 ];
 
+/** The page of all that is deprecated, wherever it is declared. */
+export const deprecated: Task = {
+  title: 'Deprecated exports',
+  about: 'These keep working, but new programs use their successors. Import the hub from `waystate/hub`.',
+  guide: 'reference/embedding.md#deprecated-exports',
+  first: [],
+  paths: [],
+};
+
 /** The tasks under their headings, in the order in which they are shown. */
 export const tasks: Readonly<Record<string, readonly Task[]>> = {
   'Recommended ways to embed': [
@@ -138,10 +147,10 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
     },
     {
       title: 'Watch theorems at run time',
-      about: 'Monitors report a violation in a running core, or in your XState actors.',
+      about: 'Monitors report a violation in a running core.',
       guide: 'reference/embedding.md#add-monitors-and-metrics',
-      first: ['Monitors', 'watch'],
-      paths: ['src/monitors/', 'machines/compat/watch.ts'],
+      first: ['Monitors'],
+      paths: ['src/monitors/'],
     },
   ],
   'Adapt a server': [
@@ -184,13 +193,10 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
   'Other ways to embed': [
     {
       title: 'Step one login',
-      about: 'The session, presence, route and rooms of one resource run as a pure step, an actor or callbacks.',
+      about: 'The session, presence, route and rooms of one resource run as a pure step or an actor.',
       guide: 'reference/embedding.md#one-resource-or-one-machine',
-      first: ['stepResource', 'fromResource', 'createConnection'],
-      paths: [
-        ...['actor', 'api', 'recipients', 'step'].map((name) => `machines/resource/${name}.ts`),
-        'src/hub/connection.ts',
-      ],
+      first: ['stepResource', 'fromResource'],
+      paths: ['actor', 'api', 'recipients', 'step'].map((name) => `machines/resource/${name}.ts`),
     },
     {
       title: 'Run the core yourself',
@@ -207,6 +213,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       paths: ['src/runtime/'],
     },
   ],
+  'For older programs': [deprecated],
 };
 
 /** The task of what a file declares.

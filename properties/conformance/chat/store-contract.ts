@@ -193,7 +193,7 @@ const shortened = (value: unknown): string => JSON.stringify(value).replace(/^(.
  *  @throws (rejects) what `makeStore` throws
  *  @public
  *  @example
- *  import { createMemoryHubStore } from 'waystate/machines';
+ *  import { createMemoryHubStore } from 'waystate/hub';
  *  await checkHubStore(() => createMemoryHubStore()); // [] */
 export async function checkHubStore(makeStore: () => Awaitable<HubStore>): Promise<HubStoreFailure[]> {
   return brokenRules(rules, makeStore);

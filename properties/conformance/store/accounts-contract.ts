@@ -162,7 +162,7 @@ const rules: Readonly<Record<string, StoreRule<Trial<unknown>>>> = {
  *  @throws (rejects) what `makeStore` or the first `restore` throws
  *  @public
  *  @example
- *  import { memoryAccountsStore } from 'waystate/machines';
+ *  import { memoryAccountsStore } from 'waystate/accounts';
  *  await checkAccountsStore(() => memoryAccountsStore()); // [] */
 export function checkAccountsStore<Message>(
   makeStore: () => Awaitable<AccountsStore<Message>>,

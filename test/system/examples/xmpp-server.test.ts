@@ -39,7 +39,7 @@ const resumable = `<enable ${SM} resume="true"/>`;
 
 test('the example imports nothing of ours but the machines', () => {
   expect(new Set(source.match(/(?<=^import .* from ')[^']+/gm))).toEqual(
-    new Set(['node:sqlite', 'ltx', 'waystate/machines', 'ws']),
+    new Set(['node:sqlite', 'ltx', 'waystate/accounts', 'ws']),
   );
 });
 
