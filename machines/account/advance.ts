@@ -1,14 +1,14 @@
 /** The steps of an account, which change it in place. The core calls these, and `stepAccount` is their pure form. Each
  *  runs to its end, and one that arises meanwhile waits. Spec: DESIGN D8, D11, D18, D21. @module */
 import type { EventObject } from 'xstate';
-import { decide } from '../messages/decide.ts';
-import { advanceLogin, beginLogin, confirmEarly, expireLogin, isLoginTimer } from '../messages/early.ts';
+import { decide } from '../messages/routing/decide.ts';
+import { advanceLogin, beginLogin, confirmEarly, expireLogin, isLoginTimer } from '../messages/sessions/early.ts';
 import type { Account, Copy, Entry, Host, Read, Removal } from '../messages/host.ts';
-import { takePage } from '../messages/pages.ts';
-import type { Page } from '../messages/pages.ts';
-import { endRemoval } from '../messages/removals.ts';
+import { takePage } from '../messages/offline/pages.ts';
+import type { Page } from '../messages/offline/pages.ts';
+import { endRemoval } from '../messages/offline/removals.ts';
 import { expire, postponeWait } from '../messages/stored.ts';
-import { takeTurns } from '../messages/turns.ts';
+import { runDueWork } from '../messages/order/turns.ts';
 import type { LifecycleEvent } from '../resource/rules.ts';
 import { takeAccountEvent, takeCopyEvent, takeMessageEvent, takeSessionEvent } from './delivery-events.ts';
 import type {
@@ -49,7 +49,7 @@ export function advanceSession<Given>(
   const step = (): boolean => {
     const isMeant = take(host, session, event, given) !== false;
     // Nothing may be written to a new session before the result of its binding.
-    if (event.type !== 'resource.bound') takeTurns(host, session.account);
+    if (event.type !== 'resource.bound') runDueWork(host, session.account);
     return isMeant;
   };
   return host.steps.run(session.account, event, step, session);
@@ -90,15 +90,14 @@ function takeTimer(host: AccountHost, session: BoundSession, timer: TimerKind): 
 }
 
 /** Advances an account by a message that has entered its inbox.
- *  @param text the message, where the host has written it already
  *  @returns what the host's `store` has returned, if the message goes there */
-export function acceptMessage<Work>(host: Host<Work>, entry: Entry, message: unknown, text?: string): Work | undefined {
+export function acceptMessage<Work>(host: Host<Work>, entry: Entry): Work | undefined {
   const isQueued = host.steps.account !== undefined;
   const step = (): Work | undefined => {
-    const work = decide(host, entry, message, text);
+    const work = decide(host, entry);
     // The work has yet to ask the store, and no later message may do so before.
-    if (work === undefined) takeTurns(host, entry.account);
-    else if (isQueued) host.ports.run?.(work);
+    if (work === undefined) runDueWork(host, entry.account);
+    else if (isQueued) host.ports.run(work);
     return work;
   };
   return host.steps.run(entry.account, accepted, step, entry);

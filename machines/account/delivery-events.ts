@@ -1,17 +1,17 @@
 /** What a host tells an account of its sockets, filters, store and receipts, and the rule that takes each event. An
  *  event is plain data, and goes to one subject: the account, a session, a message or a copy. Spec: DESIGN D18, D21.
  *  Not here: when an event is a step of its own, and the events of a session's client (advance.ts). @module */
-import { settleCopy } from '../messages/copies.ts';
-import { advanceLogin } from '../messages/early.ts';
-import { advanceEntry } from '../messages/entries.ts';
+import { settleCopy } from '../messages/routing/copies.ts';
+import { advanceLogin } from '../messages/sessions/early.ts';
+import { advanceEntry } from '../messages/routing/entries.ts';
 import type { Parcel } from '../messages/entry.ts';
-import { schedule, takeHeld } from '../messages/held.ts';
+import { schedule, takeHeld } from '../messages/order/held.ts';
 import type { Account, Copy, Entry, Host, Removal, Session, StoredCopy } from '../messages/host.ts';
-import { awaitStored, settleStored, takeReceipt } from '../messages/removals.ts';
-import { beginFetching, followFilter, followSessions } from '../messages/sessions.ts';
-import * as socket from '../messages/socket.ts';
+import { awaitStored, settleStored, takeReceipt } from '../messages/offline/removals.ts';
+import { beginFetching, onFilterWidened, reroutePending } from '../messages/sessions/sessions.ts';
+import * as socket from '../messages/sessions/socket.ts';
 import { advanceDelivery, beginWait, offerStored } from '../messages/stored.ts';
-import { nextSlice, takeTurns } from '../messages/turns.ts';
+import { nextSlice, runDueWork } from '../messages/order/turns.ts';
 import type { AccountHost, BoundSession } from './lifecycle.ts';
 
 /** No lifecycle takes these events, so their host needs no table. */
@@ -61,11 +61,11 @@ export function takeSessionEvent(host: DeliveryHost, session: BoundSession, even
     case 'fetch.requested':
       return beginFetching(host, session);
     case 'filter.narrowed': {
-      const admits = host.ports.screen?.(session);
-      return loseHeld(host, session, (parcel) => admits?.(parcel) === false);
+      const admits = host.ports.screen(session);
+      return loseHeld(host, session, (parcel) => !admits(parcel));
     }
     case 'filter.widened':
-      return followFilter(host, session);
+      return onFilterWidened(host, session);
     case 'messages.stored':
       return offerStored(host, session);
     case 'stored.settled':
@@ -73,7 +73,7 @@ export function takeSessionEvent(host: DeliveryHost, session: BoundSession, even
     case 'page.settled':
       return takeReceipt(host, session, event.removal, event.isReceived);
     case 'session.crashed':
-      host.ports.performerOf(session, undefined).releaseQueue();
+      host.ports.createPerformer(session, undefined).releaseQueue();
       loseHeld(host, session, () => true);
       return void advanceLogin(host, session, { type: 'session.ended' });
     default:
@@ -94,29 +94,26 @@ export type AccountDeliveryEvent =
   | { readonly type: 'backlog.unblocked' }
   /** Other sessions may be chosen now for what nobody has received. */
   | { readonly type: 'sessions.changed' }
-  /** Another host has saved the account. Nothing is delivered before `recovery.ended`. */
-  | { readonly type: 'account.restored'; readonly saved: object; readonly at: number }
+  /** The host has restored all saved sessions and messages, so delivery may go on. */
   | { readonly type: 'recovery.ended' };
 
 export function takeAccountEvent(host: Host, account: Account, event: AccountDeliveryEvent): void {
   switch (event.type) {
     case 'turn.due':
-      return takeTurns(host, account);
+      return runDueWork(host, account);
     case 'slice.due':
       return nextSlice(host, account);
     case 'backlog.unblocked':
       return schedule(host, account);
     case 'sessions.changed':
-      return followSessions(host, account);
-    case 'account.restored':
-      return host.ports.restore?.(account, event.saved, event.at);
+      return reroutePending(host, account);
     case 'recovery.ended':
-      for (const resource of account.resources.values()) {
-        awaitStored(host, resource);
-        beginWait(host, resource);
+      for (const session of account.resources.values()) {
+        awaitStored(host, session);
+        beginWait(host, session);
       }
       schedule(host, account);
-      return takeTurns(host, account);
+      return runDueWork(host, account);
     default:
       return event satisfies never;
   }

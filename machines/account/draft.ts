@@ -96,9 +96,9 @@ export class AccountDraft extends EffectCollector {
   #accept(event: EventOf<'message.accepted'>): true {
     const [{ account }, { message, from, resource }] = [this, event];
     const [type, traits] = [messageTypeOf(event.messageType), traitsOf(event)];
-    const arrival = { resource: resource || undefined, senders: sendersOf({ from, type }), traits };
+    const arrival = { resourcepart: resource || undefined, senders: sendersOf({ from, type }), traits };
     const entry = account.inbox.add(new MessageEntry(account, account.inbox.nextPosition(), message, arrival));
-    acceptMessage(this, entry, message);
+    acceptMessage(this, entry);
     return true;
   }
 
@@ -154,7 +154,7 @@ export class AccountDraft extends EffectCollector {
       this.account.requests.delete(request);
       asked.entry.isDelayed = true;
       noteMessage(this, asked.entry, 'store.refused');
-      acceptMessage(this, asked.entry, asked.entry.message);
+      acceptMessage(this, asked.entry);
     } else {
       this.storeAgain(request);
       this.offerStored();

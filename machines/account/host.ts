@@ -1,14 +1,14 @@
 /** `stepAccount` as the host of an account: what a step asks for becomes an effect. Not here: the step (advance.ts),
  *  the events (draft.ts). @module */
 import { StepQueue } from '../engine/queue.ts';
-import { settleCopy } from '../messages/copies.ts';
-import type { StoredMessage } from '../messages/cursor.ts';
-import { isLoginTimer, loginDelayOf, recordEarly } from '../messages/early.ts';
-import { advanceEntry, noteRefused } from '../messages/entries.ts';
+import { settleCopy } from '../messages/routing/copies.ts';
+import type { StoredMessage } from '../messages/offline/cursor.ts';
+import { isLoginTimer, loginDelayOf, recordEarly } from '../messages/sessions/early.ts';
+import { advanceEntry, noteRefused } from '../messages/routing/entries.ts';
 import { Schedule } from '../messages/host.ts';
 import type { EarlyMessage, Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
-import { settleStored, takeReceipt } from '../messages/removals.ts';
-import { resumeWriting } from '../messages/sessions.ts';
+import { settleStored, takeReceipt } from '../messages/offline/removals.ts';
+import { resumeWriting } from '../messages/sessions/sessions.ts';
 import { advanceDelivery, delayOf } from '../messages/stored.ts';
 import type { ResourceEvent, ResourceObserver } from '../resource/api.ts';
 import type { LifecycleEvent, Table } from '../resource/rules.ts';
@@ -18,6 +18,7 @@ import { fixedTimers } from '../resource/timers.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
 import { advanceSession, noteCopy, noteSession } from './advance.ts';
 import type { AccountEffect, AccountState } from './api.ts';
+import { DefaultPorts } from './default-ports.ts';
 import type { AccountHost, Performer, TimerKind } from './lifecycle.ts';
 import { MessageEntry, retryTimerOf, timerOf } from './records.ts';
 import type { AccountRecord, AsideRequest, MessageCopy, Request, SessionRecord, WrittenMessage } from './records.ts';
@@ -29,21 +30,20 @@ export type ObserverOf = (session: string) => ResourceObserver | undefined;
 /** The store doesn't say who has sent a message, so those that come back from it share one order. */
 const fromStore = { senders: [''], traits: { isStorable: true, isForTheMoment: false, routingType: 'chat' } } as const;
 
-export class EffectCollector implements AccountHost<undefined>, Ports<undefined> {
+export class EffectCollector extends DefaultPorts implements AccountHost<undefined>, Ports<undefined> {
   readonly steps = new StepQueue();
   readonly effects: AccountEffect[] = [];
   readonly inboxes = new Schedule();
   readonly ports = this;
   readonly account: AccountRecord;
   readonly limits: Limits;
-  /** The sessions that end in a restart. None of them takes what another leaves. */
-  readonly ending = new Set<SessionRecord>();
   observerOf: ObserverOf | undefined;
   /** The sessions that are to be asked for an acknowledgement. */
   readonly unasked = new Set<SessionRecord>();
 
   constructor(state: AccountState) {
-    this.account = load(state, (...parts) => this.copyOf(...parts));
+    super();
+    this.account = load(state, (...parts) => this.createCopy(...parts));
     const { offlineWait, queueLimit } = this.account.settings;
     this.limits = { offlineWait, held: queueLimit, repeated: Infinity, allHeld: Infinity, slice: Infinity };
   }
@@ -58,7 +58,7 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
     return this.account.table;
   }
 
-  performerOf(session: SessionRecord, event: LifecycleEvent | undefined): Performer {
+  createPerformer(session: SessionRecord, event: LifecycleEvent | undefined): Performer {
     const observer = event && this.observerOf?.(session.id);
     // An observer gets the step as JSON, which nobody else needs.
     if (observer !== undefined) stepResource(saveResource(session, this.table), event as ResourceEvent, observer);
@@ -71,12 +71,12 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
     };
   }
 
-  reachOf(entry: MessageEntry): ReturnType<Ports['reachOf']> {
-    const { traits, resource, message } = entry;
-    const routes = [...this.account.resources.values()].filter((each) => !this.ending.has(each));
-    const named = routes.find(({ resourcepart }) => resourcepart === resource);
+  routeOrRefuse(entry: MessageEntry): ReturnType<Ports['routeOrRefuse']> {
+    const { traits, resourcepart, message } = entry;
+    const sessions = [...this.account.resources.values()].filter((each) => !each.isEnding);
+    const named = sessions.find((session) => session.resourcepart === resourcepart);
     const type = traits.routingType;
-    const reach = resource === undefined ? whetherToBare(type, routes) : whetherToFull(type, named, routes);
+    const reach = resourcepart === undefined ? whetherToBare(type, sessions) : whetherToFull(type, named, sessions);
     if (reach.reach === 'bounce') this.returnToSender(entry);
     else if (reach.reach === 'drop') this.effects.push({ type: 'drop', message, rule: reach.rule });
     else return reach;
@@ -89,16 +89,10 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
     else this.effects.push({ type: 'return', message, isReturned: true });
   }
 
-  isStopping(): boolean {
-    return this.ending.size > 0;
-  }
-
-  isDisconnected(session: SessionRecord): boolean {
-    return this.ending.has(session);
-  }
-
-  wouldStore({ traits }: MessageEntry): boolean {
-    return traits.isStorable;
+  /** Marks the sessions that a restart or a stop ends one after the other, and unmarks them afterwards. */
+  setEnding(sessions: readonly SessionRecord[], isEnding: boolean): void {
+    for (const session of sessions) session.isEnding = isEnding;
+    this.inboxes.isStopping = isEnding && sessions.length > 0;
   }
 
   store(entry: MessageEntry): undefined {
@@ -130,31 +124,26 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
     for (const each of this.account.resources.values()) noteSession(this, each, { type: 'messages.stored' });
   }
 
-  keep({ message }: MessageEntry): { readonly message: unknown } {
-    return { message };
-  }
-
-  repeat(entry: MessageEntry, isOutdated: boolean): unknown {
+  prepareRedelivery(entry: MessageEntry, isOutdated: boolean): boolean {
     const { message } = entry;
     entry.isDelayed = true;
-    if (!isOutdated) return message;
+    if (!isOutdated) return true;
     this.effects.push({ type: 'drop', message, rule: 'XEP-0198 §5: it was for the moment, and for who has gone' });
-    return undefined;
+    return false;
   }
 
-  /** A copy is its message, and whether that is delayed. */
-  contentOf({ isDelayed }: MessageEntry): boolean {
-    return isDelayed;
+  createCopies(entry: MessageEntry, chosen: readonly SessionRecord[]): readonly MessageCopy[] {
+    return chosen.map((session) => this.createCopy(entry, session, entry.isDelayed));
   }
 
-  lateContentOf({ message }: MessageEntry): { readonly message: unknown; readonly content: boolean } {
-    return { message, content: true };
+  createDelayedCopies(entry: MessageEntry, chosen: readonly SessionRecord[]): readonly MessageCopy[] {
+    return chosen.map((session) => this.createCopy(entry, session, true));
   }
 
-  copyOf(entry: MessageEntry, route: SessionRecord, isDelayed: boolean, mark?: number): MessageCopy {
+  createCopy(entry: MessageEntry, session: SessionRecord, isDelayed: boolean, mark?: number): MessageCopy {
     const copy: MessageCopy = {
       entry,
-      route,
+      session,
       isDelayed,
       mark,
       receipt: (isReceived) => noteCopy(this, copy, { type: 'copy.settled', isReceived }),
@@ -164,7 +153,7 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
 
   write(session: SessionRecord, copy: MessageCopy): void {
     if (session.isDraining) return settleCopy(this, copy, false);
-    const { message, resource, senders, traits } = copy.entry;
+    const { message, resourcepart: resource, senders, traits } = copy.entry;
     if (session.early !== undefined) {
       const arrival = { senders, traits, ...(resource !== undefined && { resource }) };
       recordEarly(session, { message, arrival }, 1, copy.entry);
@@ -181,7 +170,7 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
     return 'written';
   }
 
-  writeAgain(session: SessionRecord, written: WrittenMessage): number {
+  writeAgain(session: SessionRecord, { message: written }: EarlyMessage<WrittenMessage>): number {
     recordEarly(session, written, 1);
     const number = this.#write(session, written.message, true);
     return session.acknowledges ? number : 0;
@@ -189,7 +178,8 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
 
   requeueEarly({ account }: SessionRecord, early: EarlyMessage<WrittenMessage>): void {
     const [{ position, receivers }, { message, arrival = fromStore }] = [early, early.message];
-    const entry = new MessageEntry(account, position, message, { resource: undefined, ...arrival, receivers });
+    const resourcepart = early.message.arrival?.resource;
+    const entry = new MessageEntry(account, position, message, { ...arrival, resourcepart, receivers });
     advanceEntry(this, account.inbox.add(entry), { type: 'copy.lost' });
   }
 
@@ -264,12 +254,9 @@ export class EffectCollector implements AccountHost<undefined>, Ports<undefined>
     this.effects.push(isAside ? { type: 'setAside', ...named, resource } : { type: 'delete', ...named });
   }
 
-  asideOf({ message }: MessageEntry): ReturnType<Ports['asideOf']> {
-    return {
-      denied: [],
-      store: (had) =>
-        void this.effects.push({ type: 'store', request: this.#ask({ type: 'aside', message, had }), message, had }),
-    };
+  setAside({ message }: MessageEntry, had: readonly string[]): true {
+    this.effects.push({ type: 'store', request: this.#ask({ type: 'aside', message, had }), message, had });
+    return true;
   }
 
   #ask(request: Request): number {

@@ -3,10 +3,16 @@
  *  @module */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { Snapshot } from '../engine/interpreter.ts';
-import { advanceLogin, confirmEarly } from '../messages/early.ts';
+import { advanceLogin, confirmEarly } from '../messages/sessions/early.ts';
 import type { Host, LoginTimer, Session, SessionTimer } from '../messages/host.ts';
-import { followRank, followSessions, noteClosed, noteDraining, takeOver } from '../messages/sessions.ts';
-import { noteArrival } from '../messages/socket.ts';
+import {
+  onPresenceChanged,
+  reroutePending,
+  noteClosed,
+  noteDraining,
+  onAvailable,
+} from '../messages/sessions/sessions.ts';
+import { markOtherSocketsOverdue } from '../messages/sessions/socket.ts';
 import { beginWait } from '../messages/stored.ts';
 import type { ResourceEffect, ResourceTimer } from '../resource/api.ts';
 import { dispatch, roomEvents } from '../resource/composition.ts';
@@ -53,7 +59,7 @@ export interface Performer {
 export interface AccountHost<Work = unknown, Given = never> extends Host<Work> {
   readonly table: Table;
   readonly ports: Host<Work>['ports'] & {
-    performerOf(session: BoundSession, event: LifecycleEvent | undefined, given?: Given): Performer;
+    createPerformer(session: BoundSession, event: LifecycleEvent | undefined, given?: Given): Performer;
     /** Gives each stanza that a client has acknowledged its receipt. */
     acknowledge(session: Session, upTo: number): void;
     startTimer(session: Session, timer: TimerKind): void;
@@ -70,7 +76,7 @@ export function takeLifecycleEvent<Given>(
   given?: Given,
 ): boolean {
   const { isDetached, hasEnded, route } = session;
-  const run = new SessionRun(host, session, host.ports.performerOf(session, event, given));
+  const run = new SessionRun(host, session, host.ports.createPerformer(session, event, given));
   const endsLogin = session.early !== undefined && isPresence(event);
   const hasEndedLogin = endsLogin && advanceLogin(host, session, { type: 'presence.received' });
   run.take(event);
@@ -80,7 +86,7 @@ export function takeLifecycleEvent<Given>(
   // A wrong wiring has closed the route while the session went on; the rest of that is due now.
   if (session.hasEnded && !hasEnded && route.hasTag('closed')) dispatch(run, { to: 'route', event }, closing);
   // A session that another stream has claimed keeps its messages.
-  if (!isDetached && session.session.hasTag('detached')) followSessions(host, session.account);
+  if (!isDetached && session.session.hasTag('detached')) reroutePending(host, session.account);
   return !run.ignored || hasEndedLogin;
 }
 
@@ -93,13 +99,13 @@ export function bind(host: AccountHost, session: BoundSession, former: BoundSess
   const { ports, table } = host;
   if (former !== undefined) {
     takeLifecycleEvent(host, former, { type: 'resource.replaced' });
-    new SessionRun(host, session, ports.performerOf(session, undefined)).succeed(former);
+    new SessionRun(host, session, ports.createPerformer(session, undefined)).succeed(former);
     if (table.restartsWait) ports.cancelTimer(former, 'formerTimeout');
     if (table.restartsWait && formerRooms(session).length > 0) ports.startTimer(session, 'formerTimeout');
   }
   session.account.resources.set(session.resourcepart, session);
   for (const { timer } of fixedTimersIn(session)) ports.startTimer(session, timer);
-  noteArrival(host, session);
+  markOtherSocketsOverdue(host, session);
   beginWait(host, session);
 }
 
@@ -121,29 +127,29 @@ class SessionRun extends ResourceRun<BoundSession> {
   }
 
   override send(sent: Sent, effect?: string): void {
-    const { resource } = this;
+    const { resource: session } = this;
     const { to, event, room = '' } = sent;
     const { steps } = this.#host;
     // Only a wrong wiring has this wire. As in the server that it shows, a local room answers before the route closes.
     if (to === 'route' && effect === 'endDirected' && steps.hasWaiting)
-      return void steps.run(resource.account, event, () => super.send(sent));
+      return void steps.run(session.account, event, () => super.send(sent));
     const rest = to === 'stream' ? this.#performer.tellStream?.(event) : undefined;
     // The end of a session sees to its messages itself.
     if (to === 'presence' && event.type !== 'session.ended') {
-      const { isAvailable, hasOptedOut, priority } = resource;
+      const { isAvailable, hasOptedOut, priority } = session;
       super.send(sent);
-      followRank(this.#host, resource, { isAvailable, hasOptedOut, priority });
+      onPresenceChanged(this.#host, session, { isAvailable, hasOptedOut, priority });
     } else super.send(effect === 'endDirected' && this.#performer.knows?.(room) ? { to, event: known, room } : sent);
     if (to === 'presence') this.#performer.presenceChanged?.();
     if (rest !== undefined) steps.defer(rest);
   }
 
   protected transit(sent: Sent, state: Snapshot): Step<AnyStateMachine> {
-    const [{ resource }, { to, event, room }] = [this, sent];
+    const [{ resource: session }, { to, event, room }] = [this, sent];
     const stepper = steppers[to as keyof typeof steppers];
     // The full JID may belong to another session by now, to which observers would attribute the step.
-    if (room === undefined && isGone(resource) && state.status === 'done') return stepper(state, event);
-    const of = room === undefined ? resource.jid : `${resource.jid} ${room}`;
+    if (room === undefined && isGone(session) && state.status === 'done') return stepper(state, event);
+    const of = room === undefined ? session.jid : `${session.jid} ${room}`;
     const step = this.#host.transit(to === 'directed' ? 'directed-presence' : to, of, stepper, state, event);
     // This effect is carried out in the state before, since nothing can be written to a closed route.
     if (step.effects[0]?.type === 'flushPresence') this.performInner('flushPresence', sent);
@@ -151,48 +157,47 @@ class SessionRun extends ResourceRun<BoundSession> {
   }
 
   protected moved(sent: Sent, before: Snapshot): void {
-    const { resource } = this;
-    if (sent.to === 'route' && resource.isDraining && before.hasTag('takesMessages'))
-      noteDraining(this.#host, resource);
+    const { resource: session } = this;
+    if (sent.to === 'route' && session.isDraining && before.hasTag('takesMessages')) noteDraining(this.#host, session);
     this.#performer.moved?.(sent, before);
   }
 
   protected emit(effect: ResourceEffect, cause: Cause<string>): void {
-    const [host, { resource }] = [this.#host, this];
+    const [host, { resource: session }] = [this.#host, this];
     switch (effect.type) {
       case 'deliverOffline':
-        noteArrival(host, resource);
-        return takeOver(host, resource);
+        markOtherSocketsOverdue(host, session);
+        return onAvailable(host, session);
       case 'startTimer':
       case 'cancelTimer':
-        return host.ports[effect.type](resource, effect.timer);
+        return host.ports[effect.type](session, effect.timer);
       case 'closeRoute':
         // A session whose route a wrong wiring closes keeps what it has.
-        return resource.hasEnded ? this.#close(effect, cause) : undefined;
+        return session.hasEnded ? this.#close(effect, cause) : undefined;
       case 'redistributeQueue':
         this.#release();
     }
     this.#performer.perform(effect, cause);
-    if (effect.type === 'deliverQueue') followSessions(host, resource.account);
+    if (effect.type === 'deliverQueue') reroutePending(host, session.account);
   }
 
   /** The client will acknowledge nothing more, and what it has not is decided about again. */
   #release(): void {
     this.#performer.releaseQueue();
-    followSessions(this.#host, this.resource.account);
+    reroutePending(this.#host, this.resource.account);
   }
 
   #close(effect: SessionEffect, cause: Cause<string>): void {
-    const [host, { resource }] = [this.#host, this];
-    resource.account.resources.delete(resource.resourcepart);
+    const [host, { resource: session }] = [this.#host, this];
+    session.account.resources.delete(session.resourcepart);
     this.#performer.perform(effect, cause);
     // What was written is older than what was held back (RFC 6120 §10.1).
-    if (resource.session.context.isAcknowledged === true) this.#release();
-    noteClosed(host, resource);
-    host.ports.cancelTimer(resource, 'offlineWait');
-    host.ports.cancelTimer(resource, 'formerTimeout');
+    if (session.session.context.isAcknowledged === true) this.#release();
+    noteClosed(host, session);
+    host.ports.cancelTimer(session, 'offlineWait');
+    host.ports.cancelTimer(session, 'formerTimeout');
     // A room that lives answers within this time, for whoever binds the full JID next (THEOREMS A4).
-    if (owingRooms(resource).length > 0) host.ports.startTimer(resource, 'formerTimeout');
+    if (owingRooms(session).length > 0) host.ports.startTimer(session, 'formerTimeout');
   }
 
   performInner(effect: string, cause: Cause<string>): void {

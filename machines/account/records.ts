@@ -1,6 +1,6 @@
 /** An account's sessions and messages as steps change them, in the form that the rules of delivery work on.
  *  Not here: their JSON (saved.ts), the rules (machines/messages/). @module */
-import { StoreCursor } from '../messages/cursor.ts';
+import { StoreCursor } from '../messages/offline/cursor.ts';
 import { EntryOf } from '../messages/entry.ts';
 import type { Arrival, Parcel } from '../messages/entry.ts';
 import type { Account, Copy, HeldMessage, HeldStanza } from '../messages/host.ts';
@@ -30,7 +30,7 @@ export class MessageEntry extends EntryOf<MessageCopy> {
 
 export interface MessageCopy extends Copy {
   readonly entry: MessageEntry;
-  readonly route: SessionRecord;
+  readonly session: SessionRecord;
   readonly isDelayed: boolean;
 }
 
@@ -54,6 +54,8 @@ export class SessionRecord extends SessionBase<Parcel, WrittenMessage> implement
   written = 0;
   received = 0;
   queue: Unacknowledged[] = [];
+  /** The session is one of several that a restart or a stop is ending, so it must not get the others' messages. */
+  isEnding = false;
 
   constructor(account: AccountRecord, id: string, resourcepart: string) {
     super();
@@ -69,6 +71,10 @@ export class SessionRecord extends SessionBase<Parcel, WrittenMessage> implement
 
   get isDetached(): boolean {
     return this.route.hasTag('detached');
+  }
+
+  override get isDisconnected(): boolean {
+    return this.isEnding || super.isDisconnected;
   }
 
   get isReachable(): boolean {

@@ -5,11 +5,13 @@ import type { EffectCollector } from './host.ts';
 
 /** @param resumable the sessions that are to wait for their clients, if they have enabled resumption */
 export function restart(host: EffectCollector, resumable: readonly string[]): void {
-  const { account, ending } = host;
+  const { account } = host;
   const [sessions, requests] = [[...account.resources.values()], [...account.requests]];
   for (const [timer, delayMs] of account.timers) host.effects.push({ type: 'startTimer', timer, delayMs });
-  for (const each of sessions)
-    if (!resumable.includes(each.id) || each.session.hasTag('connected') || each.hasEnded) ending.add(each);
+  const ending = sessions.filter(
+    (each) => !resumable.includes(each.id) || each.session.hasTag('connected') || each.hasEnded,
+  );
+  host.setEnding(ending, true);
   // The store may have taken more than the state knows of.
   account.inbox.noteStored('unreceived');
   for (const [request] of requests) host.storeAgain(request);
@@ -17,9 +19,9 @@ export function restart(host: EffectCollector, resumable: readonly string[]): vo
   for (const session of ending) noteSession(host, session, { type: 'session.crashed' });
   for (const session of sessions) {
     advanceSession(host, session, { type: 'stream.lost' });
-    if (ending.has(session)) advanceSession(host, session, { type: 'stream.ended' });
+    if (session.isEnding) advanceSession(host, session, { type: 'stream.ended' });
   }
-  ending.clear();
+  host.setEnding(ending, false);
   // The page that a removal is for may not have left the process, so it stays in the store.
   for (const [request, each] of requests) {
     if ('session' in each) account.requests.delete(request);

@@ -2,11 +2,11 @@
  *  `version`, and goes on reading the last. @module */
 import { stepDelivery } from '../messages/delivery.ts';
 import { stepInbox } from '../messages/inbox.ts';
-import type { CursorState } from '../messages/cursor.ts';
+import type { CursorState } from '../messages/offline/cursor.ts';
 import type { MessageTraits } from '../messages/entry.ts';
 import type { HeldMessage, HeldStanza, Read, Removal, StoredCopy } from '../messages/host.ts';
 import type { InboxCounts } from '../messages/account-inbox.ts';
-import { formerStateOf } from '../messages/joining.ts';
+import { formerStateOf } from '../messages/sessions/joining.ts';
 import { stepLogin } from '../messages/login.ts';
 import { stepReceiver } from '../messages/receiver.ts';
 import { loadResource, plain, resolve, saveResource } from '../resource/saved.ts';
@@ -112,7 +112,7 @@ function saveSession(session: SessionRecord): SavedSession {
     received,
     queue: queue.flatMap((each): SavedSession['queue'] => {
       if (!('copy' in each)) return [each];
-      return each.copy.entry.hasLeft ? [] : [{ number: each.number, ...saveCopy(each.copy) }];
+      return each.copy.entry.isSettled ? [] : [{ number: each.number, ...saveCopy(each.copy) }];
     }),
     held: account.inbox.waiting
       .stanzasFor(session)
@@ -121,7 +121,7 @@ function saveSession(session: SessionRecord): SavedSession {
 }
 
 function saveMessage(entry: MessageEntry, waits: HeldMessage['type'] | undefined): SavedMessage {
-  const { message, position, resource, senders, traits, state, receivers, isDelayed } = entry;
+  const { message, position, resourcepart: resource, senders, traits, state, receivers, isDelayed } = entry;
   return {
     message,
     position,
@@ -138,10 +138,10 @@ function saveMessage(entry: MessageEntry, waits: HeldMessage['type'] | undefined
 }
 
 /** Makes a copy whose receipt reaches its message. */
-export type CopyMaker = (entry: MessageEntry, route: SessionRecord, isDelayed: boolean, mark?: number) => MessageCopy;
+export type CopyMaker = (entry: MessageEntry, session: SessionRecord, isDelayed: boolean, mark?: number) => MessageCopy;
 
 /** @throws TypeError for what doesn't have the parts of a state, and for a state of a later format */
-export function load(state: AccountState, copyOf: CopyMaker): AccountRecord {
+export function load(state: AccountState, createCopy: CopyMaker): AccountRecord {
   const { version, settings, sessions, messages, requests, timers, counts } = (state ?? {}) as Saved;
   if (version > VERSION) throw new TypeError(`This state has format ${version}, which needs a later Waystate.`);
   if (version !== VERSION || !settings || !counts || ![sessions, messages, requests, timers].every(Array.isArray))
@@ -151,7 +151,7 @@ export function load(state: AccountState, copyOf: CopyMaker): AccountRecord {
   [inbox.counts, account.lastRequest, account.at] = [counts.inbox, counts.lastRequest, counts.at];
   for (const { timer, delayMs } of timers) account.timers.set(timer, delayMs);
   const entries = new Map(messages.map((saved) => [saved.position, loadMessage(account, saved)]));
-  for (const saved of sessions) loadSession(account, saved, entries, copyOf);
+  for (const saved of sessions) loadSession(account, saved, entries, createCopy);
   for (const { request, ...saved } of requests) {
     const refers = 'session' in saved ? { session: account.sessions.get(saved.session) } : {};
     const entry = 'position' in saved ? { entry: entries.get(saved.position) } : {};
@@ -162,14 +162,14 @@ export function load(state: AccountState, copyOf: CopyMaker): AccountRecord {
 
 function loadMessage(account: AccountRecord, saved: SavedMessage): MessageEntry {
   const { message, position, resource, senders, traits, receivers, waits } = saved;
-  const entry = new MessageEntry(account, position, message, { resource, senders, traits, receivers });
+  const entry = new MessageEntry(account, position, message, { resourcepart: resource, senders, traits, receivers });
   entry.isDelayed = saved.isDelayed === true;
   entry.isRedirected = saved.isRedirected === true;
   entry.fallbacks = saved.fallbacks ?? [];
   entry.restore(resolve(stepInbox, saved.state), []);
-  if (!entry.hasLeft) account.inbox.add(entry);
+  if (!entry.isSettled) account.inbox.add(entry);
   const place = { position, length: entry.size, senders, entry };
-  if (waits === 'queued') account.inbox.hold({ type: waits, ...place, message, onTurn: undefined });
+  if (waits === 'queued') account.inbox.hold({ type: waits, ...place, onTurn: undefined });
   else if (waits === 'repeated') account.inbox.hold({ type: waits, ...place });
   return entry;
 }
@@ -178,13 +178,13 @@ function loadSession(
   account: AccountRecord,
   saved: SavedSession,
   entries: ReadonlyMap<number, MessageEntry>,
-  copyOf: CopyMaker,
+  createCopy: CopyMaker,
 ): void {
   const session = loadResource(new SessionRecord(account, saved.session, saved.resource), checked(saved.state));
   const loadCopy = ({ position, mark, isDelayed }: SavedCopy): MessageCopy => {
     const entry = entries.get(position) as MessageEntry;
-    const copy = copyOf(entry, session, isDelayed === true, mark);
-    if (!entry.hasLeft) entry.restore(entry.state, [...entry.copies, copy]);
+    const copy = createCopy(entry, session, isDelayed === true, mark);
+    if (!entry.isSettled) entry.restore(entry.state, [...entry.copies, copy]);
     return copy;
   };
   session.delivery = resolve(stepDelivery, saved.delivery);
@@ -206,7 +206,7 @@ function loadSession(
       type: 'stanza',
       position,
       length: 1,
-      resource: session,
+      session,
       parcel: loadCopy(held),
       precedesStored,
     };

@@ -5,7 +5,7 @@ import type { Parcel } from '../messages/entry.ts';
 import type { EarlyMessages } from '../messages/host.ts';
 import { stepLogin } from '../messages/login.ts';
 import { stepReceiver } from '../messages/receiver.ts';
-import type { SocketQueue } from '../messages/socket-queue.ts';
+import type { SocketQueue } from '../messages/sessions/socket-queue.ts';
 import { ResourceRecord } from '../resource/record.ts';
 
 /** @typeParam Written what the host remembers of an early message */
@@ -44,6 +44,11 @@ export abstract class SessionBase<P extends Parcel, Written> extends ResourceRec
   /** A full socket would begin to hold its stanzas back. */
   get canCongest(): boolean {
     return !this.acknowledges && !this.isDraining && !this.isCongested;
+  }
+
+  /** The connection is gone for good, although the route is still open. */
+  get isDisconnected(): boolean {
+    return this.socket?.isLost === true && !this.acknowledges;
   }
 
   get isStalled(): boolean {

@@ -17,9 +17,9 @@ import { BacklogOf } from './backlog.ts';
 import type { BacklogView, HeldMessageOf, HeldStanzaOf } from './backlog.ts';
 import type { CopyOf, EntryOf, InboxStep, Recipient } from './entry.ts';
 import { invariant } from '../engine/invariant.ts';
-import { LeftBehind } from './left-behind.ts';
+import { OrphanedEntries } from './order/orphaned-entries.ts';
 
-/** The numbers of an inbox, for a host that keeps it as data. */
+/** The counters of an inbox, for a host that saves it as JSON. */
 export type InboxCounts = readonly [
   last: number,
   lastStored: number,
@@ -31,22 +31,22 @@ export type InboxCounts = readonly [
 export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldStanzaOf> {
   /** The size of what is on its way to the store, to be set aside. */
   asideLength = 0;
-  /** The request to the store is pending whose reply begins the next slice of repeated messages. */
+  /** Redelivery is paused until the host answers `awaitSlice`. */
   awaitsSlice = false;
-  /** Further sessions may be chosen for the entries. After a binding that waits for the next message, since the new
-   *  client may opt out. */
+  /** The entries may have additional recipients. After a binding the offer is put off until the next message, since the
+   *  new client may still opt out. */
   isOfferDue = false;
   readonly #backlog = new BacklogOf<M, S>();
   #newest: E | undefined;
-  #leftBehind: LeftBehind<E> | undefined;
-  /** By resourcepart, the position of the newest entry that it has seen. */
+  #orphans: OrphanedEntries<E> | undefined;
+  /** For each resourcepart, the position of the newest entry that it has received without presence. */
   #lastSeen: Map<string, number> | undefined;
   #size = 0;
   #last = 0;
   #lastStored = 0;
   #version = 0;
   #emptyAt = 0;
-  /** The last version that has brought a message which no client had received; 0 once all such are set aside. */
+  /** The last `storedVersion` that added an unreceived message; 0 once all those are set aside. */
   #unreceivedAt = 0;
 
   get counts(): InboxCounts {
@@ -62,15 +62,15 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     return this.#size;
   }
 
-  /** Whether none is. */
+  /** Whether no message is in memory. */
   get isEmpty(): boolean {
     return this.#newest === undefined;
   }
 
-  /** Whether all that is in memory is in one socket each, and presumed to be received. */
+  /** Whether each entry has exactly one copy, in a socket whose writes are presumed to be received. */
   get isPresumedEmpty(): boolean {
     for (let entry = this.#newest; entry !== undefined; entry = entry.previous) {
-      const isPresumed = entry.copies.length === 1 && entry.copies[0]?.route.presumesReceipt === true;
+      const isPresumed = entry.copies.length === 1 && entry.copies[0]?.session.presumesReceipt === true;
       if (!isPresumed || entry.neededBy !== 'nobody') return false;
     }
     return true;
@@ -86,7 +86,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     return this.#lastStored;
   }
 
-  /** A position behind all others. */
+  /** Allocates a position after all others. */
   nextPosition(): number {
     return (this.#last += 1);
   }
@@ -102,7 +102,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     return entry;
   }
 
-  /** The position of the newest message in memory that a client without presence has received under a name. */
+  /** The position of the newest message in memory that a client without presence has received under a resourcepart. */
   lastSeenBy(resourcepart: string): number | undefined {
     return this.#lastSeen?.get(resourcepart);
   }
@@ -110,7 +110,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
   #noteReceivers(entry: E): void {
     for (const name of entry.receivers) {
       const last = this.lastSeenBy(name) ?? 0;
-      if (!entry.hasLeft) (this.#lastSeen ??= new Map()).set(name, Math.max(last, entry.position));
+      if (!entry.isSettled) (this.#lastSeen ??= new Map()).set(name, Math.max(last, entry.position));
       else if (last === entry.position) this.#lastSeen?.delete(name);
     }
   }
@@ -118,15 +118,15 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
   /** Applies a step of an entry's machine. This is the only way out of the inbox.
    *  @param copy the one that the event is about */
   apply(entry: E, event: AnyInboxEvent, step: InboxStep, copy?: CopyOf): void {
-    invariant(!entry.hasLeft, 'a message leaves its inbox once');
+    invariant(!entry.isSettled, 'a message leaves its inbox once');
     if (event.type === 'store.asked' || event.type === 'copy.sent') this.#assertInTurn(entry, event.type);
     entry.follow(event, step, copy);
     this.#noteReceivers(entry);
     if (event.type === 'store.asked') this.#lastStored = Math.max(this.#lastStored, entry.position);
-    this.#leftBehind?.update(entry);
+    this.#orphans?.update(entry);
     if (step.state.status !== 'done') return;
     this.#size -= 1;
-    if (this.#leftBehind?.isEmpty === true) this.#leftBehind = undefined;
+    if (this.#orphans?.isEmpty === true) this.#orphans = undefined;
     const { previous, next } = entry;
     if (previous !== undefined) previous.next = next;
     if (next === undefined) this.#newest = previous;
@@ -143,13 +143,14 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     }
   }
 
-  /** Whether something of these senders, or for these sessions, waits before a position. */
+  /** Whether the backlog has an item before a position, from one of these senders or for one of these sessions. */
   isBehind(keys: readonly (string | Recipient)[], position = Infinity): boolean {
     if (this.#backlog.isEmpty) return false;
     return keys.some((key) => (this.#backlog.first(key)?.position ?? position) < position);
   }
 
-  /** Whether the store may get a message now, since no earlier one of its senders could follow it there. */
+  /** Whether a message may be stored now, without overtaking an earlier one from its senders that may still be
+   *  stored. */
   mayStore(senders: readonly string[], position = Infinity): boolean {
     for (const sender of senders) {
       const earlier: HeldMessageOf | undefined = this.#backlog.lastBefore(sender, position);
@@ -160,43 +161,44 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
 
   /** Whether a message of these senders, before a position, may still come back from an ended session. */
   awaitsEnded(senders: readonly string[], position = Infinity): boolean {
-    const left = this.#leftBehind;
+    const left = this.#orphans;
     return left !== undefined && senders.some((sender) => left.awaits(sender, position));
   }
 
   /** Whether an ended session may have a copy. */
-  get hasLeftBehind(): boolean {
-    return this.#leftBehind !== undefined;
+  get hasOrphans(): boolean {
+    return this.#orphans !== undefined;
   }
 
-  /** For a host that keeps an inbox as data: the entries of ended sessions, and whether later ones wait for each. */
-  get leftBehind(): readonly (readonly [E, boolean])[] {
-    return [...(this.#leftBehind?.all ?? [])];
+  /** For saving the inbox: the orphaned entries, and whether later messages wait for each. */
+  get orphans(): readonly (readonly [E, boolean])[] {
+    return [...(this.#orphans?.all ?? [])];
   }
 
-  set leftBehind(all) {
-    this.#leftBehind = all.length === 0 ? undefined : new LeftBehind();
-    for (const [entry, isAwaited] of all) this.#leftBehind?.add(entry, isAwaited);
+  set orphans(all) {
+    this.#orphans = all.length === 0 ? undefined : new OrphanedEntries();
+    for (const [entry, isAwaited] of all) this.#orphans?.add(entry, isAwaited);
   }
 
-  /** A session has ended. The next one of its name is no fallback for earlier messages.
-   *  @returns the messages of which it has copies */
+  /** Orphans the entries of a session that has ended. It is also removed from all fallbacks, so that the next session
+   *  with its resourcepart gets no stale message.
+   *  @returns the entries of which it has copies */
   noteEnded(session: Recipient): readonly E[] {
     const all = this.entries();
     for (const entry of all.filter(({ fallbacks }) => fallbacks.includes(session.resourcepart)))
       entry.fallbacks = entry.fallbacks.filter((name) => name !== session.resourcepart);
-    const entries = all.filter(({ copies }) => copies.some(({ route }) => route === session));
-    for (const entry of entries) (this.#leftBehind ??= new LeftBehind()).add(entry);
+    const entries = all.filter(({ copies }) => copies.some((copy) => copy.session === session));
+    for (const entry of entries) (this.#orphans ??= new OrphanedEntries()).add(entry);
     return entries;
   }
 
-  /** Later messages no longer wait for those of ended sessions, unless these are bound for the store in any case.
-   *  @returns whether any has been awaited */
+  /** Lets later messages be stored without waiting for orphaned entries (`OrphanedEntries.stopAwaiting`).
+   *  @returns whether that has released any entry */
   stopAwaiting(): boolean {
-    return this.#leftBehind?.stopAwaiting() === true;
+    return this.#orphans?.stopAwaiting() === true;
   }
 
-  /** What waits for its turn. */
+  /** The backlog: the messages and stanzas that wait for their turn. */
   get waiting(): BacklogView<M, S> {
     return this.#backlog;
   }
@@ -227,7 +229,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     return isSorted ? entries : entries.sort((a, b) => a.position - b.position);
   }
 
-  /** The version of the stored part: it grows whenever the store is asked to keep something. */
+  /** Increases whenever a message is stored or set aside, so that a session can tell whether it has read them all. */
   get storedVersion(): number {
     return this.#version;
   }
@@ -248,7 +250,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     return entry !== undefined;
   }
 
-  /** To be called in the step in which the store is asked to keep something, or turns out to have something. */
+  /** Call this in the step that asks the store to append a message, or that finds stored messages. */
   noteStored(kind: 'unreceived' | 'aside'): void {
     this.#version += 1;
     if (kind === 'unreceived') this.#unreceivedAt = this.#version;

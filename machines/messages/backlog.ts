@@ -1,8 +1,8 @@
-/** What waits for its turn in an account: messages of its inbox, and stanzas for a session that is held back. Each has
- *  a position of the inbox, and waits for whatever is before it with the same sender or for the same session. Spec: RFC
- *  6120 §10.1. Only the inbox has one (account-inbox.ts). @module */
+/** The backlog of an account: held messages, and stanzas for sessions that are held back. Each item has a position in
+ *  the inbox, and waits for earlier items from the same sender or for the same session. Spec: RFC 6120 §10.1. Only the
+ *  inbox has one (account-inbox.ts). @module */
 import type { EntryOf, Parcel, Recipient } from './entry.ts';
-import { PositionQueue } from './position-queue.ts';
+import { PositionQueue } from './order/position-queue.ts';
 
 interface Slot {
   readonly position: number;
@@ -10,12 +10,12 @@ interface Slot {
   readonly length: number;
 }
 
-/** A stanza for one resource. */
+/** A stanza for one session. */
 export interface HeldStanzaOf<R = Recipient, P = Parcel> extends Slot {
   readonly type: 'stanza';
-  readonly resource: R;
+  readonly session: R;
   readonly parcel: P;
-  /** The resource had had all stored messages when this was held, so it goes before those that it lacks later. */
+  /** The session had read the whole store when this stanza was held, so it precedes anything stored since. */
   readonly precedesStored?: boolean;
 }
 
@@ -23,21 +23,21 @@ interface Place extends Slot {
   readonly senders: readonly string[];
 }
 
-/** The archive takes the message; meanwhile it only keeps later ones waiting. */
+/** A placeholder while the message is being archived. It takes no turn, and only blocks later messages. */
 interface Archiving<E> extends Place {
   readonly type: 'archiving';
   readonly entry: E;
 }
 
-/** The message has not been decided about. `onTurn` tells the host when it has. */
-interface Queued<E, M> extends Place {
+/** A message that awaits its decision. `onTurn` is called after its next turn. */
+interface Queued<E> extends Place {
   readonly type: 'queued';
   readonly entry: E;
-  readonly message: M;
+
   readonly onTurn: (() => void) | undefined;
 }
 
-/** Sessions have had copies of the message. Thousands of these come at once, so they take their turns in slices. */
+/** A message that awaits redelivery or an offer. A session's end can bring thousands, so they take turns in slices. */
 interface Repeated<E> extends Place {
   readonly type: 'repeated';
   readonly entry: E;
@@ -49,12 +49,14 @@ interface Probe extends Place {
   readonly answer: () => void;
 }
 
-/** What has a place in the order of its senders.
- *  @typeParam P what else the host keeps of a probe */
-export type HeldMessageOf<E = EntryOf, M = unknown, P = object> =
-  Archiving<E> | Queued<E, M> | Repeated<E> | (Probe & P);
+/** An item that stays in order with others from its senders.
+ *  @typeParam _Unused has no meaning; src/core/state/resources.ts passes it
+ *  @typeParam P the host's own fields of a probe */
+// eslint-disable-next-line @typescript-eslint/no-unused-vars
+export type HeldMessageOf<E = EntryOf, _Unused = unknown, P = object> =
+  Archiving<E> | Queued<E> | Repeated<E> | (Probe & P);
 
-/** A backlog as others than its inbox see it. */
+/** A backlog without the methods that only its inbox may call. */
 export type BacklogView<M extends HeldMessageOf, S extends HeldStanzaOf> = Omit<
   BacklogOf<M, S>,
   'add' | 'remove' | 'take'
@@ -62,9 +64,10 @@ export type BacklogView<M extends HeldMessageOf, S extends HeldStanzaOf> = Omit<
 
 const NONE: readonly never[] = [];
 
-/** What waits of one sender, or for one resource. */
+/** The items from one sender, or for one session. */
 class Queue<T extends Slot> extends PositionQueue<T> {
-  /** A message and its copies share a position. There the older queue, which has the lower rank, goes first. */
+  /** Breaks ties, since a message and its copies share a position: the older queue has the lower rank and goes
+   *  first. */
   readonly rank: number;
 
   constructor(rank: number) {
@@ -75,9 +78,10 @@ class Queue<T extends Slot> extends PositionQueue<T> {
 
 export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
   readonly #queues = new Map<string | Recipient, Queue<M | S>>();
-  /** What waits behind nothing else, and not for the archive. A pass looks only at these, however much waits. */
+  /** The items that are first in all their queues, except placeholders. A pass visits only these, so its cost doesn't
+   *  grow with the backlog. */
   #heads: Record<'repeated' | 'other', PositionQueue<M | S>> | undefined;
-  /** During a pass, what has had its turn or has come since the pass began. */
+  /** The items that the running pass must skip: those it has visited, and those added since it began. */
   #passed: Set<M | S> | undefined;
   #lastRank = 0;
   #length = 0;
@@ -92,7 +96,7 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     return this.#length;
   }
 
-  /** The size of the repeated messages among it. */
+  /** The size of the `repeated` items alone. */
   get repeatedLength(): number {
     return this.#repeatedLength;
   }
@@ -121,24 +125,24 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     if (this.isEmpty) this.#heads = undefined;
   }
 
-  /** Takes out some of the stanzas for a resource. */
-  take(resource: Recipient, isTaken: (parcel: S['parcel']) => boolean): readonly S[] {
-    const queue = this.#queues.get(resource);
+  /** Takes out some of the stanzas for a session. */
+  take(session: Recipient, isTaken: (parcel: S['parcel']) => boolean): readonly S[] {
+    const queue = this.#queues.get(session);
     if (queue === undefined) return NONE;
-    const [kept, taken]: [Queue<M | S>, S[]] = [new Queue(queue.rank), []];
-    for (const held of this.stanzasFor(resource))
+    const [remaining, taken]: [Queue<M | S>, S[]] = [new Queue(queue.rank), []];
+    for (const held of this.stanzasFor(session))
       if (isTaken(held.parcel)) taken.push(held);
-      else kept.add(held);
+      else remaining.add(held);
     for (const held of taken) this.#count(held, -held.length);
-    if (kept.first === undefined) this.#queues.delete(resource);
-    else this.#queues.set(resource, kept);
-    this.#replaceHead(queue.first, kept.first);
+    if (remaining.first === undefined) this.#queues.delete(session);
+    else this.#queues.set(session, remaining);
+    this.#replaceHead(queue.first, remaining.first);
     return taken;
   }
 
-  /** Goes once through what waits now, by position, and visits each that is behind nothing else when it is reached.
-   *  Messages that the archive takes are left out. A visit may change the backlog, but not begin another pass.
-   *  @param skipsRepeated asked before each visit */
+  /** Visits each item that is first in its queues when the pass reaches it, in order of position. Placeholders and
+   *  items added meanwhile are skipped. A visit may change the backlog, but must not begin another pass.
+   *  @param skipsRepeated called before each visit; true skips the `repeated` items */
   pass(visit: (held: M | S) => void, skipsRepeated: () => boolean): void {
     if (this.#heads === undefined) return;
     const passed = (this.#passed = new Set());
@@ -154,11 +158,11 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     }
   }
 
-  stanzasFor(resource: Recipient): readonly S[] {
-    return (this.#queues.get(resource)?.toArray() ?? NONE) as readonly S[];
+  stanzasFor(session: Recipient): readonly S[] {
+    return (this.#queues.get(session)?.toArray() ?? NONE) as readonly S[];
   }
 
-  /** What has waited longest of a sender, or for a resource. */
+  /** The oldest item from a sender, or for a session. */
   first(key: string | Recipient): M | S | undefined {
     return this.#queues.get(key)?.first;
   }
@@ -174,7 +178,7 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     return held?.type !== 'probe' && held?.entry === entry;
   }
 
-  /** Whether something waits still, and behind nothing else. */
+  /** Whether an item is in the backlog, and first in all its queues. */
   isFirst(held: M | S): boolean {
     return keysOf(held).every((key) => this.#queues.get(key)?.first === held);
   }
@@ -185,7 +189,7 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     return [...new Set(all)].sort((a, b) => a.position - b.position);
   }
 
-  /** The first head from a position and a rank on that the pass has yet to visit. */
+  /** The next head that the pass must visit, starting at a position and a rank. */
   #next(position: number, rank: number, skipsRepeated: boolean): M | S | undefined {
     let next: M | S | undefined;
     for (const heads of [this.#heads?.other, skipsRepeated ? undefined : this.#heads?.repeated])
@@ -201,7 +205,7 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     return Math.min(...keysOf(held).map((key) => this.#queues.get(key)?.rank ?? Infinity));
   }
 
-  /** The first of a queue has changed. */
+  /** Updates the heads after the first item of a queue has changed. */
   #replaceHead(before: M | S | undefined, now: M | S | undefined): void {
     if (before !== undefined) this.#headsFor(before)?.delete(before);
     if (now !== undefined && now.type !== 'archiving' && this.isFirst(now)) {
@@ -221,4 +225,4 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
 }
 
 const keysOf = (held: HeldMessageOf | HeldStanzaOf): readonly (string | Recipient)[] =>
-  held.type === 'stanza' ? [held.resource] : held.senders;
+  held.type === 'stanza' ? [held.session] : held.senders;

@@ -1,4 +1,4 @@
-/** Whether stanzas for one connected resource are written at once or held back: behind its stored messages, or because
+/** Whether stanzas for one session are written at once or held back: behind its stored messages, or because
  *  its socket is full. Every way out of a state that holds back releases what was held. Stored messages go out after a
  *  wait at the latest. Spec: RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8, D17, D19. Not here: who gets a message
  *  (whether.ts, which.ts), acknowledgements (acknowledged.ts), the held stanzas and the position in the store, which
@@ -7,21 +7,21 @@ import { assign, setup } from 'xstate';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
 
-/** What concerns the delivery to one resource. */
+/** What concerns the delivery to one session. */
 export type DeliveryEvent =
-  /** The resource is due to get stored messages that it has not had. */
+  /** The session is due to get stored messages that it has not had. */
   | { readonly type: 'messages.stored' }
   /** A page of stored messages was written, and the store has more. */
   | { readonly type: 'page.sent' }
-  /** Another read is due at once: more was stored while the page was read, or the page had nothing for the resource. */
+  /** Another read is due at once: more was stored while the page was read, or the page had nothing for the session. */
   | { readonly type: 'page.outdated' }
   /** The client has acknowledged the page; if it doesn't acknowledge, the page has left the process. */
   | { readonly type: 'page.confirmed' }
-  /** No page follows: all were written, the store has failed, or the resource takes no more stored messages. */
+  /** No page follows: all were written, the store has failed, or the session takes no more stored messages. */
   | { readonly type: 'reading.ended' }
   /** The socket of a client that doesn't acknowledge takes no more: it is full, or dead. */
   | { readonly type: 'socket.congested' }
-  /** The socket has taken all that was written. `isBehind`: the resource is due to get stored messages. */
+  /** The socket has taken all that was written. `isBehind`: the session is due to get stored messages. */
   | { readonly type: 'socket.drained'; readonly isBehind: boolean }
   | { readonly type: 'route.closed' };
 
@@ -30,9 +30,9 @@ export type AnyDeliveryEvent =
   | DeliveryEvent
   /** The client has unacknowledged stanzas, and would be asked for them only after the usual delay. */
   | { readonly type: 'ack.delayed' }
-  /** The resource takes messages, and its account has an earlier one that it may be owed. */
+  /** The session takes messages, and its account has an earlier one that it may be owed. */
   | { readonly type: 'messages.unreceived' }
-  /** Nothing is left to wait for: the resource has been offered these messages, or has opted out. */
+  /** Nothing is left to wait for: the session has been offered these messages, or has opted out. */
   | { readonly type: 'wait.ended' }
   /** The client has sent a request other than a ping. */
   | { readonly type: 'request.received' }
@@ -45,7 +45,7 @@ export const deliveryExamples: readonly AnyDeliveryEvent[] = [
   { type: 'socket.drained', isBehind: true },
 ];
 
-/** What is kept while stored messages go out. */
+/** What the machine remembers while stored messages go out. */
 export interface DeliveryContext {
   /** The socket has become congested meanwhile. */
   readonly isCongested: boolean;
@@ -97,7 +97,7 @@ export const deliveryMachine = setup({
     releaseHeld: () => {},
     /** Ask the client for an acknowledgement at once. */
     requestAck: () => {},
-    /** Send the resource what is stored, and then what else no client has received, as before a live message. */
+    /** Send the session what is stored, and then what else no client has received, as before a live message. */
     deliverUnreceived: () => {},
     /** Start a timer of nine times `offlineWait`, so that a busy client can't postpone its messages for ever. */
     startLimit: () => {},
@@ -118,7 +118,7 @@ export const deliveryMachine = setup({
   states: {
     live: {
       tags: 'live',
-      description: 'Stanzas for the resource are written at once.',
+      description: 'Stanzas for the session are written at once.',
       meta: { spec: 'RFC 6121 §8.5.3.1' },
       on: { ...whileWritten, 'messages.unreceived': { target: 'waiting', meta: wait } },
     },
@@ -188,7 +188,7 @@ export const deliveryMachine = setup({
   },
 });
 
-/** Advances the delivery to one resource by one event; performs nothing.
+/** Advances the delivery to one session by one event; performs nothing.
  *  @example
  *  // The route of a slow client closes: what was held back for it goes elsewhere.
  *  const { state: congested } = stepDelivery(stepDelivery.initial, { type: 'socket.congested' });

@@ -17,26 +17,27 @@ export interface Recipient {
   readonly cursor: { readonly takeovers: number };
 }
 
-/** Told once whether a stanza has been acknowledged, where the client does that, or else written. */
+/** Called once for a stanza, with whether the client has acknowledged it. Without XEP-0198, a write counts instead. */
 export type Receipt = (isReceived: boolean) => void;
 
 /** A stanza on its way to one session. */
 export interface Parcel {
-  /** Nothing more is done about a stanza without one. */
+  /** Undefined if nobody needs to know whether the stanza arrives. */
   receipt: Receipt | undefined;
   /** The message of which it is a copy. */
   readonly entry?: { readonly position: number };
   /** Its number in the socket's queue, from its write until it is confirmed or lost. */
   sequence?: number | undefined;
-  /** Those who wait for the receipt of all that was written up to it. */
+  /** Callbacks that wait for the receipt of this stanza and all before it, such as the removal of a page. */
   waiters?: Receipt[];
 }
 
 /** A message, or a carbon of it, on its way to one session. */
 export interface CopyOf<R extends Recipient = Recipient> extends Parcel {
-  readonly route: R;
-  /** Present where the client's receipt counts only once it has been available (`markAvailability`, DESIGN D10). */
-  readonly mark: number | undefined;
+  readonly session: R;
+  /** Set by `addCopy` for a session without available presence. Its receipt then sets the message aside, unless the
+   *  session has become available meanwhile (`markAvailability`, DESIGN D10). */
+  mark: number | undefined;
 }
 
 /** One message that comes as a stanza for each of several sessions, as a room's private message does. */
@@ -50,32 +51,33 @@ export interface SharedMessageOf<E> {
 export type Need =
   /** No client has received it. */
   | 'any-client'
-  /** Only clients without available presence have (DESIGN D10). */
+  /** Only clients without available presence have received it (DESIGN D10). */
   | 'available-client'
-  /** Only ended sessions have copies, so the store may yet get it. */
+  /** Only ended sessions have copies, so the message may still have to be stored. */
   | 'next-session'
   | 'nobody';
 
 /** What is known of a message of an inbox from its acceptance on. */
 export interface MessageTraits {
-  /** It would wait for a user who is away. */
+  /** The message is stored if the user has no eligible session. */
   readonly isStorable: boolean;
-  /** It is dropped with its last copy, unless presence has chosen the sessions for it (XEP-0198 §5, DESIGN D20). */
+  /** The message is of no use later, like a chat state. It is dropped when its last copy is lost, unless presence chose
+   *  its recipients and another session is eligible (XEP-0198 §5, DESIGN D20). */
   readonly isForTheMoment: boolean;
   readonly routingType: MessageType;
-  /** It is an error that goes the way of a chat message, and is answered by no other. */
+  /** The message is the error for a bounced message. It is routed like chat, and is never bounced itself. */
   readonly isReturned?: boolean;
 }
 
 /** What is known of a message when it enters. */
 export interface Arrival {
   /** The resourcepart that it is addressed to, if any. */
-  readonly resource: string | undefined;
-  /** Those whose order it keeps (`sendersOf`). */
+  readonly resourcepart: string | undefined;
+  /** The keys under which the message stays in order with others (`sendersOf`). */
   readonly senders: readonly string[];
   readonly traits: MessageTraits;
   readonly shared?: SharedMessageOf<unknown> | undefined;
-  /** The clients that have received it already. */
+  /** The resourceparts that have already received the message. */
   readonly receivers?: readonly string[] | undefined;
 }
 
@@ -83,31 +85,35 @@ export type InboxStep = Step<typeof stepInbox.machine>;
 
 const NONE: readonly never[] = [];
 
-/** Who says something: for what is said to all in a room that is the room, too, since all hear it in one order
- *  (XEP-0045 §7.4). Errors have an order of their own, or an answer would wait for another client's full socket. */
+/** The keys under which a message stays in order. Usually that is its sender. A groupchat message also has its room,
+ *  since all occupants must read one order (XEP-0045 §7.4). Errors have a separate key, so that they don't wait behind
+ *  a message for another client's full socket. */
 export function sendersOf({ from = '', type }: { readonly from?: string; readonly type?: string }): readonly string[] {
   if (type === 'error') return [`error ${from}`];
   return type === 'groupchat' && from.includes('/') ? [from, from.slice(0, from.indexOf('/'))] : [from];
 }
 
-/** A resource that has opted out takes nothing away from one that becomes available later (decision 0022). */
+/** Whether a session's receipt deletes a stored message. A negative priority doesn't count as available here, so that
+ *  the message remains for a client that wants it (decision 0022). */
 export const isAvailableForStored = (session: Recipient): boolean => session.isAvailable && !session.hasOptedOut;
 
 /** The mark of a session that is available. */
 export const AVAILABLE = -1;
 
-/** A number by which {@link wasAvailable} tells later whether a session has been available at any time since. It may
- *  be unavailable again before the store or its client has answered, and has had its messages all the same. */
+/** Records a session's availability, so that `wasAvailable` can later tell whether it has been available since. A
+ *  session may become available and unavailable again before its receipt arrives, and that must still count. */
 export const markAvailability = (session: Recipient): number =>
   isAvailableForStored(session) ? AVAILABLE : session.cursor.takeovers;
 
 export const wasAvailable = (session: Recipient, mark: number): boolean =>
   isAvailableForStored(session) || session.cursor.takeovers !== mark;
 
-/** Whether the receipt of a copy would leave its message to an available client (DESIGN D10). */
-export const isWithoutPresence = ({ route, mark }: CopyOf): boolean => mark !== undefined && !wasAvailable(route, mark);
+/** Whether the receipt of a copy would set its message aside for an available client, instead of ending it
+ *  (DESIGN D10). */
+export const isWithoutPresence = ({ session, mark }: CopyOf): boolean =>
+  mark !== undefined && !wasAvailable(session, mark);
 
-/** Unlike `filter`, this reserves no room for more. */
+/** Removes a copy. `filter` would allocate spare capacity, which adds up over thousands of entries. */
 function without<C>(copies: readonly C[], copy: C): readonly C[] {
   if (!copies.includes(copy)) return copies;
   return copies.length === 1 ? NONE : copies.toSpliced(copies.indexOf(copy), 1);
@@ -116,31 +122,32 @@ function without<C>(copies: readonly C[], copy: C): readonly C[] {
 /** One message of an inbox. */
 export abstract class EntryOf<C extends CopyOf = CopyOf> {
   readonly position: number;
-  readonly resource: string | undefined;
+  readonly resourcepart: string | undefined;
   readonly senders: readonly string[];
   readonly traits: MessageTraits;
-  /** What observers call its machine. */
+  /** The name of the entry's machine in traces. */
   name: string | undefined;
-  /** It is for the moment, and has gone to chosen sessions because its full JID had no route. */
+  /** The message is `isForTheMoment` and names a session that didn't exist, so presence chose its recipients. */
   isRedirected = false;
-  /** Of a message that is never stored: the resourceparts of the sessions that only presence has kept it from. */
+  /** For a message that is never stored: the resourceparts of the eligible sessions that presence didn't choose. They
+   *  get the message if no chosen client reads it. */
   fallbacks: readonly string[] = NONE;
   protected readonly shared: SharedMessageOf<this> | undefined;
-  /** Its neighbours, which only the inbox sets. A `Set` would keep entries alive in its outgrown tables. */
+  /** The inbox links its entries through these. A `Set` would retain removed entries in its old hash tables. */
   previous: this | undefined;
   next: this | undefined;
   #state = stepInbox.initial;
   #copies: readonly C[] = NONE;
   #receivers: readonly string[];
 
-  /** What it counts against the limits of what is held back. */
+  /** The size that counts against the limits of the backlog. */
   abstract readonly size: number;
-  /** The user's archive has it, so it may go to any session. */
+  /** The message is in the user's archive, so any of her sessions may get it. */
   abstract readonly isArchived: boolean;
 
-  constructor(position: number, { resource, senders, traits, shared, receivers = NONE }: Arrival) {
+  constructor(position: number, { resourcepart, senders, traits, shared, receivers = NONE }: Arrival) {
     this.position = position;
-    this.resource = resource;
+    this.resourcepart = resourcepart;
     this.senders = senders;
     this.traits = traits;
     this.#receivers = receivers;
@@ -157,7 +164,7 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
     return this.shared?.entries ?? NONE;
   }
 
-  /** For a host that keeps its entries as data. */
+  /** Restores an entry that its host has saved as JSON. */
   restore(state: InboxStep['state'], copies: readonly C[]): void {
     this.#state = state;
     this.#copies = copies;
@@ -165,19 +172,20 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
 
   /** Whether no other session may get it when its copies are lost. */
   get isForOneSession(): boolean {
-    return this.traits.isForTheMoment && this.resource !== undefined && !this.isRedirected;
+    return this.traits.isForTheMoment && this.resourcepart !== undefined && !this.isRedirected;
   }
 
-  get hasLeft(): boolean {
+  get isSettled(): boolean {
     return this.#state.status === 'done';
   }
 
-  /** Those that are neither received nor lost. */
+  /** The copies that are neither received nor lost. */
   get copies(): readonly C[] {
     return this.#copies;
   }
 
-  /** The resourceparts of the clients that have seen it; of a shared message also those that have received it. */
+  /** The resourceparts that have received the message without available presence. For a shared message, all that have
+   *  received it. */
   get receivers(): readonly string[] {
     return this.#receivers;
   }
@@ -186,7 +194,7 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
   isNewTo(session: Recipient): boolean {
     return [this, ...this.siblings].every(
       ({ copies, receivers }) =>
-        copies.every(({ route }) => route !== session) && !receivers.includes(session.resourcepart),
+        copies.every((copy) => copy.session !== session) && !receivers.includes(session.resourcepart),
     );
   }
 
@@ -194,33 +202,36 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
   get neededBy(): Need {
     let isSeen = false;
     for (const entry of this.shared?.entries ?? [this]) {
-      const presumed = entry.#copies.filter(({ sequence, route }) => sequence !== undefined && route.presumesReceipt);
+      const presumed = entry.#copies.filter(
+        ({ sequence, session }) => sequence !== undefined && session.presumesReceipt,
+      );
       if (entry.#state.hasTag('received') || !presumed.every(isWithoutPresence)) return 'nobody';
       isSeen ||= entry.#receivers.length + presumed.length > 0;
     }
     const copies = this.#copies;
-    // Any other copy of an ended session is received or lost before its route closes.
+    // These copies can lead to the store after their route has closed. All others are settled before it closes.
     const lingers = (copy: C): boolean => isSeen || copy.sequence !== undefined || isWithoutPresence(copy);
-    if (this.traits.isStorable && copies.some(lingers) && copies.every(({ route }) => route.isDraining))
+    if (this.traits.isStorable && copies.some(lingers) && copies.every(({ session }) => session.isDraining))
       return 'next-session';
     return isSeen ? 'available-client' : 'any-client';
   }
 
-  /** Takes over a step of the machine. Only the inbox calls it. */
+  /** Applies a step of the entry's machine. Only the inbox calls this. */
   follow({ type }: AnyInboxEvent, { state, ignored }: InboxStep, copy: C | undefined): void {
     invariant(!ignored, 'a message of an inbox has an answer to each of its events');
     this.#state = state;
     if (copy !== undefined && type === 'copy.sent') {
-      for (const { route } of this.#copies) invariant(route !== copy.route, 'a session has one copy of a message');
+      for (const { session } of this.#copies)
+        invariant(session !== copy.session, 'a session has one copy of a message');
       this.#copies = this.#copies === NONE ? [copy] : this.#copies.concat(copy);
     } else if (copy !== undefined && type !== 'copy.written') {
       const isReceiver = type === 'copy.seen' || (type === 'copy.received' && this.siblings !== NONE);
-      if (isReceiver && !this.#receivers.includes(copy.route.resourcepart))
-        this.#receivers = this.#receivers.concat(copy.route.resourcepart);
-      if (!this.hasLeft) this.#copies = without(this.#copies, copy);
+      if (isReceiver && !this.#receivers.includes(copy.session.resourcepart))
+        this.#receivers = this.#receivers.concat(copy.session.resourcepart);
+      if (!this.isSettled) this.#copies = without(this.#copies, copy);
     }
-    // A copy in a sleeping session must not keep the other sessions in memory.
-    if (this.hasLeft) this.#copies = NONE;
+    // A detached session's copy refers to this entry, which must not retain the other sessions.
+    if (this.isSettled) this.#copies = NONE;
     else invariant(this.#copies.length === state.context.copies, 'a message counts its copies');
   }
 }

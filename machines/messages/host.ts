@@ -1,6 +1,6 @@
-/** What the rules of delivery know of sessions and accounts, and what they ask of their host. The core and
- *  `stepAccount` are hosts. To the rules a message is opaque, and whatever takes time is a request that the host
- *  answers by a later call. Spec: DESIGN D8, D10, D11, D17, D18. @module */
+/** The contract between the rules of delivery and their host, which is the core or `stepAccount`. The rules never see
+ *  a message: they work on its entry, and the host's subclass of the entry owns the content. Slow work, such as a read
+ *  of the store, is a request that the host answers by a later call. Spec: DESIGN D8, D10, D11, D17, D18. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { stepDelivery } from './delivery.ts';
 import type { stepLogin } from './login.ts';
@@ -10,22 +10,22 @@ import type { Step, Stepper, TimerEvent } from '../engine/step.ts';
 import type { Eligibility, Reach } from '../whether.ts';
 import type { PresenceView } from '../which.ts';
 import type { HeldMessageOf, HeldStanzaOf } from './backlog.ts';
-import type { StoreCursor, StoredMessage } from './cursor.ts';
+import type { StoreCursor, StoredMessage } from './offline/cursor.ts';
 import type { CopyOf, EntryOf, Parcel, Recipient } from './entry.ts';
 import type { InboxOf } from './account-inbox.ts';
 import type { Ranges, SequenceRange } from './ranges.ts';
-import type { SocketQueue } from './socket-queue.ts';
+import type { SocketQueue } from './sessions/socket-queue.ts';
 
-/** A resource, from its binding on. */
+/** One login of a user, from resource binding until its route has closed. */
 export interface Session extends Recipient, Eligibility, PresenceView {
-  /** What observers call it. */
+  /** The session's name in traces. */
   readonly jid: string;
   readonly account: Account;
   readonly cursor: StoreCursor;
   delivery: typeof stepDelivery.initial;
   receiver: typeof stepReceiver.initial;
   login: typeof stepLogin.initial;
-  /** Present while its login is under way. */
+  /** The messages written during its login. Absent once the login is complete. */
   early: EarlyMessages | undefined;
   /** The count that its client has acknowledged last. */
   readonly received: number;
@@ -41,11 +41,14 @@ export interface Session extends Recipient, Eligibility, PresenceView {
   /** Its client seems to read nothing: it is detached, or its socket is stalled. */
   readonly isAway: boolean;
   readonly isReachable: boolean;
+  /** The connection is gone for good, although the route is still open. */
+  readonly isDisconnected: boolean;
   /** Its client has enabled carbons (XEP-0280). */
   readonly hasCarbons?: boolean;
-  /** Where its client fetches stored messages (XEP-0013): those that its requests have counted, listed or sent. */
+  /** Present if the client fetches its stored messages (XEP-0013). `shown` has the messages that its requests have
+   *  counted, listed or returned. */
   readonly retrieval?: { readonly shown?: Ranges | undefined } | undefined;
-  /** Present while messages wait for presence that it has sent, and that is not processed yet. */
+  /** Present while messages wait for the session's initial presence, which has arrived but is not processed yet. */
   readonly awaited?: unknown;
 }
 
@@ -53,7 +56,7 @@ export interface Session extends Recipient, Eligibility, PresenceView {
 export interface EarlyMessage<Message = unknown> {
   readonly position: number;
   readonly message: Message;
-  /** Where the user had other sessions: the position of the entry of which it was a copy. */
+  /** The position of the entry that the message was a copy of. Only recorded if the user had other sessions. */
   readonly origin?: number | undefined;
   /** The resourceparts of the other sessions that have received that entry. */
   readonly receivers?: readonly string[];
@@ -63,18 +66,18 @@ export interface EarlyMessages<Message = unknown> {
   /** From the server's last features to the client's request to bind. */
   readonly roundTripMs: number;
   messages: EarlyMessage<Message>[];
-  /** The size that further ones may have together. */
+  /** The total size of further messages that may still be recorded. */
   room: number;
-  /** The least count that covers those that were written again. */
+  /** The count (XEP-0198) that acknowledges the last message that was written again. */
   awaitedCount: number;
 }
 
 export interface Account {
   readonly jid: string;
   readonly inbox: InboxOf<Entry, HeldMessage, HeldStanza>;
-  /** By resourcepart; draining ones included, closed ones not. */
+  /** The sessions by resourcepart. Draining sessions are included, and closed ones are not. */
   readonly resources: Map<string, Session>;
-  /** Whether the store sets aside what only resources without available presence have had. */
+  /** Whether the store can set aside a message that only sessions without available presence have received. */
   readonly canSetAside: boolean;
   /** Whether the store can delete or set aside ranges of messages, and not only all up to a number. */
   readonly hasRanges: boolean;
@@ -90,7 +93,7 @@ export interface Copy extends CopyOf<Session> {
   readonly entry: Entry;
 }
 
-export type HeldMessage = HeldMessageOf<Entry, unknown, object>;
+export type HeldMessage = HeldMessageOf<Entry>;
 export type HeldStanza = HeldStanzaOf<Session, Parcel>;
 
 /** `offlineWait` is the wait of DESIGN D17, `offlineWaitLimit` ends it where requests keep postponing it, and
@@ -102,14 +105,14 @@ export type LoginTimer = 'loginWait' | 'loginTimeout';
 
 /** A request for the stored messages that a session has not read. */
 export interface Read {
-  /** The version of the stored part when it was made. */
+  /** The inbox's `storedVersion` at the request. If it has changed by the answer, another read must follow. */
   readonly version: number;
-  /** The session's availability then (`markAvailability`). */
+  /** The session's availability at the request (`markAvailability`). */
   readonly mark: number;
-  /** The last message that the session had read then; a saved state may lack it. */
+  /** The sequence number of the last message that the session had read. An older saved state may lack it. */
   readonly after?: number;
-  /** The store may leave out the kept messages up to the last that the session's name has had, or all kept ones
-   *  if it has had none. */
+  /** The store may skip set-aside messages: those up to the last one that this resourcepart has received, or all if it
+   *  has received none (DESIGN D19). */
   readonly maySkip?: true;
 }
 
@@ -119,149 +122,157 @@ export interface StoredCopy {
   readonly mark: number;
 }
 
-/** Stored messages that were written to a session, and that the store is to give up once they are received. */
+/** Stored messages that were written to a session. After their receipt the store deletes them, or sets them aside. */
 export interface Removal {
   readonly upTo: number;
-  /** Present where not all up to that number are meant. */
+  /** The exact sequence numbers, if some below `upTo` are excluded. */
   readonly ranges?: Ranges;
-  /** The version of the stored part when these were all there were, or else 0; absent when another page follows. */
+  /** Absent if another page follows. Otherwise the `storedVersion` that this removal empties, or 0 if it leaves some
+   *  messages in the store. */
   readonly all?: number | undefined;
   readonly mark: number;
-  /** Set at the receipt: they are set aside, and not deleted. */
+  /** The messages are set aside instead of deleted. Decided at the receipt. */
   readonly isAside?: boolean;
-  /** They are only a part of their page, whose own receipt is still to come. */
+  /** The messages are only a part of their page, whose own receipt is still to come. */
   readonly isPartial?: true;
 }
 
 /** Sizes are in the host's unit, such as characters. */
 export interface Limits {
-  /** In milliseconds; undefined where stored messages wait for presence or a live message. */
+  /** The wait of DESIGN D17, in milliseconds. Without it, stored messages wait for presence or a live message. */
   readonly offlineWait: number | undefined;
-  /** How much may be held back for an account of which a resource does not read what is stored for it; twice as much
-   *  while it is the store that is awaited. */
+  /** How much may be held for one account while a client is slow to read. Twice as much if the store is slow. */
   readonly held: number;
-  /** How much of what ended sessions have left behind does not count against that. */
+  /** Messages that ended sessions have lost don't count against `held`, up to this size. */
   readonly repeated: number;
-  /** How much may be held back for all accounts together before those are slowed down who cause it. */
+  /** How much may be held for all accounts together before senders are slowed down. */
   readonly allHeld: number;
-  /** How many repeated messages are decided about before `awaitSlice`. */
+  /** How many redelivered messages take their turns before `awaitSlice` lets other users be served. */
   readonly slice: number;
 }
 
-/** What a copy consists of, and whom it is for. */
-export interface Carbon {
-  readonly route: Session;
+/** Questions to the host. They change nothing. */
+export interface Queries {
+  /** Tests a message against the privacy list of a session, or against the account's default list.
+   *  @returns undefined if the user has no list, so that everything passes */
+  filterOf(entry: Entry): ((recipient: Session | Account) => boolean) | undefined;
+  /** The size of a stanza, in the unit of {@link Limits}. */
+  sizeOf(parcel: Parcel): number;
+  /** Whether a session's queue is so long that it discards messages which are never stored. */
+  isOverflowed(session: Session): boolean;
 }
 
-/** The optional ones serve what only the core has: carbons, privacy lists, push, the archive and slow sockets.
- *  @typeParam Work what storing a message leaves to do */
-export interface Ports<Work = unknown> {
-  readonly limits: Limits;
-
-  /** Whether a message is delivered or stored as things stand. The host itself returns or drops any other. */
-  reachOf(entry: Entry, message: unknown): Exclude<Reach<Session>, { reach: 'bounce' | 'drop' }> | undefined;
-  /** Whether `store` would ask the store, and not drop the message. */
-  wouldStore(entry: Entry, message: unknown): boolean;
-  /** The message's machine is to hear of it by `store.asked`, and then of the outcome. */
-  store(entry: Entry, message: unknown): Work;
-  /** Goes on with what `store` has left to do, where no sender waits for it. */
-  run?(work: Work): void;
-  /** A message has to wait.
-   *  @returns the form in which it does, and what is to be called after its turn */
-  keep(entry: Entry, message: unknown): { readonly message: unknown; readonly onTurn?: (() => void) | undefined };
-  /** A message whose copies are all lost, stamped with its time; undefined if the host has ended it instead.
-   *  @param isOutdated the host is to drop it */
-  repeat(entry: Entry, isOutdated: boolean): unknown;
-  /** A message is about to go to sessions for the first time.
-   *  @returns what their copies consist of */
-  contentOf(entry: Entry, message: unknown, holders: readonly Session[], isForAnybody: boolean): unknown;
-  /** The same for further sessions, which get it stamped with its time. */
-  lateContentOf(entry: Entry): { readonly message: unknown; readonly content: unknown };
-  /** Makes a copy, whose receipt is to reach `settleCopy`. */
-  copyOf(entry: Entry, route: Session, content: unknown, mark: number | undefined): Copy;
-  write(session: Session, parcel: Parcel): void;
-  sizeOf(parcel: Parcel): number;
+/** Effects that return nothing and never reenter the running step. Any answer comes as a later event. */
+export interface Commands {
+  /** Asks the client for an acknowledgement (XEP-0198). */
   requestAck(session: Session): void;
   /** Ends a session after this step, because too much waits for it. */
   dismiss(session: Session): void;
-
-  /** Answered by `takePage`. */
+  /** Reads the session's next page of stored messages. Answered by `takePage`. */
   readStored(session: Session, read: Read): void;
-  /** Answered by `settleStored`, where the client acknowledges.
-   *  @returns `withheld` if this session's filter denies the message, and `dropped` if no session is to get it */
-  writeStored(session: Session, message: StoredMessage, mark: number): 'written' | 'withheld' | 'dropped';
-  /** Answered by `takeReceipt`, once all that was written to the session so far is received or lost. */
-  awaitReceipt(session: Session, removal: Removal): void;
-  /** Answered by `endRemoval`. */
+  /** Deletes stored messages, or sets them aside. Answered by `endRemoval`. */
   removeStored(session: Session, removal: Removal): void;
-  /** Prepares to store a message for the first client that becomes available; undefined if it won't.
-   *  @returns the resources that are not to get it, and the function that stores it */
-  asideOf(entry: Entry): { readonly denied: readonly string[]; store(had: readonly string[]): void } | undefined;
-
-  /** Writes a message that was given to `recordEarly`.
-   *  @returns the count that acknowledges it; 0 if the client does not count it */
-  writeAgain(session: Session, message: unknown): number;
-  /** Has such a message enter the inbox at its position, with the event `copy.lost`. */
-  requeueEarly(session: Session, early: EarlyMessage): void;
-
   /** Answered by `expire` or `expireLogin`. */
   startTimer(session: Session, timer: SessionTimer | LoginTimer): void;
   cancelTimer(session: Session, timer: SessionTimer | LoginTimer): void;
-
-  decided?(entry: Entry, message: unknown, reach: Reach<Session>): void;
-  /** A message has left its inbox. */
-  left?(entry: Entry): void;
-  /** Whether a session is about to become available. If so, the host schedules the account afterwards. */
-  isAnyComing?(account: Account): boolean;
-  /** The other sessions that get a carbon. Each result is the content of its copy too.
-   *  @param text as it was given to `decide` */
-  carbonsOf?(
-    entry: Entry,
-    message: unknown,
-    routes: readonly Session[],
-    isForAnybody: boolean,
-    text: string | undefined,
-  ): readonly Carbon[];
-  /** Whether the user's filter lets the store keep a message. */
-  mayKeep?(entry: Entry, message: unknown): boolean;
-  /** The sessions that a message may go to, where the user has a filter. */
-  filterOf?(entry: Entry): ((session: Session) => boolean) | undefined;
-  /** Whether a session's queue is too long to take what is for the moment. */
-  isOverflowed?(session: Session): boolean;
-  /** Whether a session's connection is gone for good, though its route is still open. */
-  isDisconnected?(session: Session): boolean;
-  /** A copy is about to be put on its route.
-   *  @returns false if the host has seen to its receipt in another way */
-  sending?(copy: Copy, isLate: boolean): boolean;
-  /** Whether the host takes a held message out of the inbox, to accept it anew. */
-  takeBack?(entry: Entry, message: unknown): boolean;
-  /** Takes what a session's filter denies out of the host's own queues.
-   *  @returns whether the filter admits a stanza */
-  screen?(session: Session): (parcel: Parcel) => boolean;
-  /** Gives an account the sessions and messages that another host has saved.
-   *  @param at in milliseconds, and not before they were saved */
-  restore?(account: Account, saved: object, at: number): void;
-  /** Gives a session its `socket` before the first write, if its transport confirms writes. */
-  openSocket?(session: Session): SocketQueue | undefined;
-  /** A message is in a socket that doesn't confirm by itself, and so is presumed to be received. */
-  presumed?(entry: Entry): void;
-  /** A dead socket has not sent these stanzas.
-   *  @returns those that are to take another turn */
-  reportUnsent?(session: Session, parcels: readonly Parcel[]): readonly Parcel[];
-  /** Whether the host sees to one of these itself, since no inbox in use has its message. */
-  readmit?(session: Session, parcel: Parcel): boolean;
-  /** Asks a transport of `toAsk` for its count. */
-  askSocket?(session: Session): void;
-  /** Lets other users be served, and then sends `slice.due`. */
-  awaitSlice?(account: Account): void;
-  throttle?(isOn: boolean): void;
-  /** Whether all sessions are ending, one after the other. */
-  isStopping?(): boolean;
+  /** Serves other users for a moment. Answered by the event `slice.due`. */
+  awaitSlice(account: Account): void;
+  /** Starts or stops slowing down the senders, because too much is held in memory. */
+  throttle(isOn: boolean): void;
+  /** Reports to observers whether a message goes to sessions or to the store. */
+  decided(entry: Entry, reach: Reach<Session>): void;
+  /** Reports that a message is settled, and has left its inbox. */
+  left(entry: Entry): void;
+  /** Reports that a message is presumed to be received, since it is in a socket that doesn't confirm its writes. */
+  presumed(entry: Entry): void;
 }
 
-/** What is left to do in an account. */
+/** The parts of a decision that need the message's content. They may change, hold or end the message.
+ *  @typeParam Work what remains to be done after `store`, such as a task of the core */
+export interface Routing<Work> {
+  /** Finds whether a message goes to sessions or to the store.
+   *  @returns undefined if the host has ended the message instead, for example by an error to its sender */
+  routeOrRefuse(entry: Entry): Exclude<Reach<Session>, { reach: 'bounce' | 'drop' }> | undefined;
+  /** Stores a message, or drops one that must not be stored. The host sends the entry `store.asked` and later the
+   *  store's answer, or else `message.refused`. */
+  store(entry: Entry): Work;
+  /** Runs the result of `store` in the background. Used when no sender waits for it. */
+  run(work: Work): void;
+  /** Prepares a message for waiting in memory.
+   *  @returns a function to call after the message's next turn, if the host needs one */
+  onHeld(entry: Entry): (() => void) | undefined;
+  /** Prepares a message whose copies are all lost for another decision, by stamping it with its time (XEP-0203).
+   *  @param isOutdated no other session may get the message, so the host should drop it
+   *  @returns false if the host has ended the message instead */
+  prepareRedelivery(entry: Entry, isOutdated: boolean): boolean;
+  /** Creates the carbons (XEP-0280) for the sessions that were not chosen. Always called before `createCopies`.
+   *  @param isForAnySession the message goes to the user, and not to the one session that its address names */
+  createCarbons(entry: Entry, chosen: readonly Session[], isForAnySession: boolean): readonly Copy[];
+  /** Creates one copy for each chosen session. The host passes each copy's receipt to `settleCopy`.
+   *  @param recipients the chosen sessions, and those that get a carbon */
+  createCopies(
+    entry: Entry,
+    chosen: readonly Session[],
+    recipients: readonly Session[],
+    isForAnySession: boolean,
+  ): readonly Copy[];
+  /** Creates copies with a delay stamp, for sessions that are chosen after the first decision. */
+  createDelayedCopies(entry: Entry, chosen: readonly Session[]): readonly Copy[];
+  /** Asks the store to set a message aside for the first client that becomes available (DESIGN D10).
+   *  @param had the resourceparts that must not get the message from the store
+   *  @returns false if the host has not asked, for example because of a limit */
+  setAside(entry: Entry, had: readonly string[]): boolean;
+  /** If a session's initial presence is still queued, arranges for `backlog.unblocked` once that is processed.
+   *  @returns whether there is such a session */
+  awaitInitialPresence(account: Account): boolean;
+  /** Puts an early message back into the inbox at its recorded position, with the event `copy.lost`. */
+  requeueEarly(session: Session, early: EarlyMessage): void;
+}
+
+/** Writes to a session. Each call may settle a receipt before it returns, and so advance an entry. */
+export interface Writer {
+  /** Sends a stanza, or queues it for a detached session. */
+  write(session: Session, parcel: Parcel): void;
+  /** Sends a stored message. Answered by `settleStored`, if the client acknowledges.
+   *  @returns `withheld` if this session's filter denies the message, and `dropped` if no session may get it */
+  writeStored(session: Session, stored: StoredMessage, mark: number): 'written' | 'withheld' | 'dropped';
+  /** Sends an early message a second time.
+   *  @returns the count that acknowledges it; 0 if the client does not count it */
+  writeAgain(session: Session, early: EarlyMessage): number;
+  /** Answered by `takeReceipt`, once everything written to the session so far is received or lost. */
+  awaitReceipt(session: Session, removal: Removal): void;
+  /** Called before a copy is written or held.
+   *  @param isLate other sessions have had copies before
+   *  @returns false if the client already has the message; the host then gives the copy its receipt */
+  prepareSend(copy: Copy, isLate: boolean): boolean;
+  /** Removes from the host's own queues what the session's filter now denies.
+   *  @returns the filter, which the caller applies to the held stanzas */
+  screen(session: Session): (parcel: Parcel) => boolean;
+}
+
+/** The sockets of clients without XEP-0198. As with {@link Writer}, a call may settle a receipt before it returns. */
+export interface Sockets {
+  /** Gives a session its `socket` before the first write, if its transport confirms writes. */
+  openSocket(session: Session): SocketQueue | undefined;
+  /** Asks a transport that doesn't confirm by itself how many messages it has sent. */
+  askSocket(session: Session): void;
+  /** Reports the stanzas that a dead socket has not sent.
+   *  @returns those that must be delivered again */
+  reportUnsent(session: Session, parcels: readonly Parcel[]): readonly Parcel[];
+  /** Gives an unsent message a new entry, if the account's present inbox has none for it.
+   *  @returns false if it has one, whose copy the caller then reports as lost */
+  readmit(session: Session, parcel: Parcel): boolean;
+}
+
+/** All that the rules ask of a host. Each call takes effect at once, because the rules read its results in the same
+ *  step: a write, for example, numbers the stanza and may settle its receipt. */
+export interface Ports<Work = unknown> extends Queries, Commands, Routing<Work>, Writer, Sockets {
+  readonly limits: Limits;
+}
+
+/** The work that `runDueWork` has yet to do for an account. */
 export interface Due {
-  /** Something in its backlog may be able to go on. */
+  /** The backlog needs a pass, because an item may have become unblocked. */
   hasTurn: boolean;
   /** The sessions whose transports are to be asked for their counts. */
   toAsk?: Set<Session>;
@@ -274,20 +285,22 @@ export interface Due {
 /** What the inboxes of a host share: the work that is due, and the totals for their limits. */
 export class Schedule {
   readonly due = new Map<Account, Due>();
-  /** A backlog is being gone through. */
+  /** A pass over a backlog is running. */
   isReleasing = false;
+  /** The host is ending all sessions, one after the other. */
+  isStopping = false;
   /** How many messages and stanzas are held back for all accounts together, and their size. */
   heldCount = 0;
   heldLength = 0;
 
-  of(account: Account): Due {
+  dueIn(account: Account): Due {
     const due = this.due.get(account) ?? { hasTurn: false };
     this.due.set(account, due);
     return due;
   }
 
   add(work: 'toAsk' | 'toCatchUp', session: Session): void {
-    (this.of(session.account)[work] ??= new Set()).add(session);
+    (this.dueIn(session.account)[work] ??= new Set()).add(session);
   }
 }
 
@@ -297,7 +310,7 @@ export interface Host<Work = unknown> {
   readonly steps: StepQueue;
   readonly inboxes: Schedule;
   readonly ports: Ports<Work>;
-  /** Steps a machine, in sight of the host's observers. */
+  /** Steps a machine, and reports the transition to the host's observers. */
   transit<M extends AnyStateMachine>(
     machine: string,
     of: string,

@@ -8,7 +8,7 @@ import type { Cite } from '../engine/step.ts';
 
 /** What happens to one message for an account. */
 export type InboxEvent =
-  /** It can't be decided about yet: an earlier message of its sender waits, or all its sessions are held back. */
+  /** The decision must wait: an earlier message of its sender waits, or all its sessions are held back. */
   | { readonly type: 'message.held' }
   /** No earlier message of its sender waits any more. */
   | { readonly type: 'turn.begun' }
@@ -21,9 +21,9 @@ export type InboxEvent =
   | { readonly type: 'copy.sent' }
   /** The client has acknowledged its copy; if it doesn't acknowledge, its transport has confirmed the copy. */
   | { readonly type: 'copy.received' }
-  /** The same by a client without available presence, which takes nothing away from the others. */
+  /** A client without available presence has received its copy. An available client will still get the message. */
   | { readonly type: 'copy.seen' }
-  /** The session has ended without it, or its connection without confirming it. */
+  /** A session has ended without acknowledging its copy, or its connection has died without confirming it. */
   | { readonly type: 'copy.lost' }
   /** A session that lacks the message would be chosen for it now. */
   | { readonly type: 'sessions.changed' }
@@ -38,7 +38,7 @@ export type AnyInboxEvent =
   /** A copy is in the transport of a client that doesn't acknowledge. */
   | { readonly type: 'copy.written' };
 
-/** What is kept of the copies. */
+/** The count of the message's copies. */
 export interface InboxContext {
   /** How many are neither received nor lost. */
   readonly copies: number;
@@ -68,7 +68,7 @@ const whileSent = {
   'turn.begun': { meta: choice, actions: 'offer' },
 } as const;
 
-/** Those that `sent` and `written` share. */
+/** The transitions that `sent` and `written` share. */
 const whileUnreceived = {
   ...whileSent,
   'copy.seen': [
@@ -100,7 +100,7 @@ export const inboxMachine = setup({
     decideAgain: () => {},
     /** Give a stamped copy to each session that is chosen now, and lacks one. */
     offer: () => {},
-    /** Have the store keep the message for the first client that becomes available. */
+    /** Set the message aside for the first client that becomes available. */
     setAside: () => {},
     noteSent: assign({ copies: ({ context }) => context.copies + 1 }),
     noteSettled: assign({ copies: ({ context }) => context.copies - 1 }),

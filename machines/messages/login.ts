@@ -10,17 +10,17 @@ import type { Cite } from '../engine/step.ts';
 export type LoginEvent =
   /** The client has bound its resource by an iq. Bind 2 and a resumption end a login themselves. */
   | { readonly type: 'resource.bound' }
-  /** It has sent `<session/>`. */
+  /** The client has sent `<session/>`. */
   | { readonly type: 'session.requested' }
-  /** It has sent presence, to all or to a room. */
+  /** The client has sent presence, to all or to a room. */
   | { readonly type: 'presence.received' }
-  /** It was sent `<enabled/>`. `hasEarly`: a message was written before that. */
+  /** The client was sent `<enabled/>`. `hasEarly`: a message was written before that. */
   | { readonly type: 'acks.enabled'; readonly hasEarly: boolean }
-  /** It has sent any other first-level element. */
+  /** The client has sent any other first-level element. */
   | { readonly type: 'element.received' }
-  /** It has sent a count, and no early message was written again behind that count. */
+  /** The client has sent a count that covers every early message which was written again. */
   | { readonly type: 'ack.received' }
-  /** It has sent its closing tag. */
+  /** The client has sent its closing tag. */
   | { readonly type: 'close.received' }
   | { readonly type: 'session.ended' };
 

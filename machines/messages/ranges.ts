@@ -1,4 +1,4 @@
-/** Sets of sequence numbers, as ranges. A session mostly has had one unbroken run of stored messages. @module */
+/** Sets of sequence numbers, as ranges. Usually a session has received one unbroken run of stored messages. @module */
 
 /** The stored messages whose `sequence` is above `after`, and at most `upTo`. */
 export interface SequenceRange {
@@ -11,10 +11,10 @@ export type Ranges = readonly SequenceRange[];
 
 export const NO_RANGES: Ranges = [];
 
-/** All numbers up to one. */
+/** The set of all numbers from 1 to `upTo`. */
 export const prefix = (upTo: number): Ranges => (upTo > 0 ? [{ after: 0, upTo }] : NO_RANGES);
 
-/** The number up to which a set lacks none. */
+/** The highest n for which a set has all numbers from 1 to n. */
 export const prefixEndOf = ([first]: Ranges): number => (first?.after === 0 ? first.upTo : 0);
 
 /** The highest number of a set; 0 for an empty one. */

@@ -1,15 +1,15 @@
 /** One session as a receiver of its user's messages: which of the earlier ones it is to get. Spec: RFC 6121 §8.5,
  *  XEP-0160 §2, XEP-0013 §2.2, DESIGN D10, D19. Not here: when they are written (delivery.ts), who gets a new message
- *  (whether.ts, which.ts), the session's positions (messages/cursor.ts). @module */
+ *  (whether.ts, which.ts), the session's positions (offline/cursor.ts). @module */
 import { setup } from 'xstate';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
 
 /** What makes a session a receiver. Later releases may add events, so a `switch` needs a `default`. */
 export type ReceiverEvent =
-  /** It is about to get a message for its full JID, or a carbon of one. */
+  /** The session is about to get a message for its full JID, or a carbon of one. */
   | { readonly type: 'session.addressed' }
-  /** It is about to get a message for the user, or its wait for stored messages is over. */
+  /** The session is about to get a message for the user, or its wait for stored messages is over. */
   | { readonly type: 'session.chosen' }
   /** Its client has become available, with a priority that is not negative. */
   | { readonly type: 'client.available' }
@@ -22,12 +22,12 @@ const all = { spec: ['XEP-0160 §2', 'DESIGN D10', 'DESIGN D19'] } as const;
 const fetched = { spec: 'XEP-0013 §2.2' } as const;
 
 const join = ['recordPosition', 'offerUnreceived'] as const;
-const takeOver = ['claimKept', ...join] as const;
+const onAvailable = ['claimKept', ...join] as const;
 
 /** The transitions that `bound` and `addressed` share. */
 const beforeJoining = {
   'session.chosen': { target: 'joined', meta: once, actions: join },
-  'client.available': { target: 'available', meta: all, actions: takeOver },
+  'client.available': { target: 'available', meta: all, actions: onAvailable },
   'fetch.requested': { target: 'fetching', meta: fetched, actions: join },
 } as const;
 
@@ -70,7 +70,7 @@ export const receiverMachine = setup({
       description: 'Without presence, it gets what no client has received, and what follows the last that it has had.',
       meta: once,
       on: {
-        'client.available': { target: 'available', meta: all, actions: takeOver },
+        'client.available': { target: 'available', meta: all, actions: onAvailable },
         'fetch.requested': { target: 'fetching', meta: fetched },
       },
     },
@@ -79,15 +79,15 @@ export const receiverMachine = setup({
       description: 'It is or has been available, and gets all that it has not had.',
       meta: all,
       on: {
-        'client.available': { meta: all, actions: takeOver },
+        'client.available': { meta: all, actions: onAvailable },
         'fetch.requested': { target: 'fetching', meta: fetched },
       },
     },
     fetching: {
       tags: ['fetching', 'joined'],
-      description: 'Its client asks for stored messages. Its presence brings only kept ones that it was not shown.',
+      description: 'Its client asks for stored messages. Its presence brings only set-aside ones not yet shown.',
       meta: fetched,
-      on: { 'client.available': { meta: fetched, actions: takeOver } },
+      on: { 'client.available': { meta: fetched, actions: onAvailable } },
     },
   },
 });

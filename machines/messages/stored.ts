@@ -1,5 +1,5 @@
-/** Runs the delivery machine of a resource: when it reads its stored messages, and when what was held back behind them
- *  is released. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10, D17, D19. Not here: the states
+/** Runs a session's delivery machine, which decides when the session reads its stored messages, and when the stanzas
+ *  held behind them are released. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10, D17, D19. Not here: the states
  *  (machines/messages/delivery.ts), the pages (pages.ts), their receipts (removals.ts), what is held (held.ts).
  *  @module */
 import { delaysIn, runsIn } from '../engine/delays.ts';
@@ -8,46 +8,48 @@ import type { AnyDeliveryEvent } from './delivery.ts';
 import { MAX_DELAY_MS, STORE_RETRY_MS } from '../resource/clock.ts';
 import type { TimerEvent } from '../engine/step.ts';
 import { isAvailableForStored, markAvailability } from './entry.ts';
-import { schedule } from './held.ts';
+import { schedule } from './order/held.ts';
 import type { Entry, Host, Limits, Read, Session, SessionTimer } from './host.ts';
-import { awaitsFetch, hasJoined, passesOverKept } from './joining.ts';
+import { awaitsFetch, hasJoined, skipsSetAside } from './sessions/joining.ts';
 
-/** Advances the delivery to a resource by one event and carries out what follows. */
-export function advanceDelivery(host: Host, resource: Session, event: AnyDeliveryEvent | TimerEvent): void {
+/** Advances the delivery to a session by one event and carries out what follows. */
+export function advanceDelivery(host: Host, session: Session, event: AnyDeliveryEvent | TimerEvent): void {
   // The full JID may belong to another session by now, to which observers would attribute the step.
-  if (resource.delivery.hasTag('closed')) return;
-  host.steps.assertRunning(resource.account);
-  const { state, effects } = host.transit('delivery', resource.jid, stepDelivery, resource.delivery, event);
-  resource.delivery = state;
+  if (session.delivery.hasTag('closed')) return;
+  host.steps.assertRunning(session.account);
+  const { state, effects } = host.transit('delivery', session.jid, stepDelivery, session.delivery, event);
+  session.delivery = state;
   const { ports } = host;
-  if (state.hasTag('closed')) ports.cancelTimer(resource, 'storeRetry');
+  if (state.hasTag('closed')) ports.cancelTimer(session, 'storeRetry');
   for (const { type } of effects) {
-    if (type === 'readPage') readPage(host, resource);
-    else if (type === 'releaseHeld') schedule(host, resource.account);
-    else if (type === 'requestAck') ports.requestAck(resource);
-    else if (type === 'deliverUnreceived') host.inboxes.add('toCatchUp', resource);
-    else if (type === 'cancelTimer' || type === 'startTimer') ports[type](resource, 'offlineWait');
-    else if (type === 'startLimit') ports.startTimer(resource, 'offlineWaitLimit');
-    else if (type === 'cancelLimit') ports.cancelTimer(resource, 'offlineWaitLimit');
+    if (type === 'readPage') readPage(host, session);
+    else if (type === 'releaseHeld') schedule(host, session.account);
+    else if (type === 'requestAck') ports.requestAck(session);
+    else if (type === 'deliverUnreceived') host.inboxes.add('toCatchUp', session);
+    else if (type === 'cancelTimer' || type === 'startTimer') ports[type](session, 'offlineWait');
+    else if (type === 'startLimit') ports.startTimer(session, 'offlineWaitLimit');
+    else if (type === 'cancelLimit') ports.cancelTimer(session, 'offlineWaitLimit');
   }
 }
 
-/** Reading the store takes the place of the wait, so the session is then offered what is in memory too (DESIGN D17). */
-function readPage({ ports, inboxes }: Host, resource: Session): void {
-  ports.readStored(resource, readOf(resource));
-  const isAlone = resource.account.resources.size === 1;
-  if (ports.limits.offlineWait !== undefined && !isAlone && !hasJoined(resource)) inboxes.add('toCatchUp', resource);
+/** Asks the store for a page. The read ends the wait of DESIGN D17, so the session is also offered the unreceived
+ *  messages in memory, as it would have been after that wait. */
+function readPage({ ports, inboxes }: Host, session: Session): void {
+  ports.readStored(session, readOf(session));
+  const isAlone = session.account.resources.size === 1;
+  if (ports.limits.offlineWait !== undefined && !isAlone && !hasJoined(session)) inboxes.add('toCatchUp', session);
 }
 
-function readOf(resource: Session): Read {
-  const { seen: after, lastHad } = resource.cursor;
-  // Once the session knows its place, the store might not: that message may have been deleted since.
-  const maySkip = passesOverKept(resource) && lastHad === 0;
-  const version = resource.account.inbox.storedVersion;
-  return { version, mark: markAvailability(resource), after, ...(maySkip && { maySkip }) };
+function readOf(session: Session): Read {
+  const { seen: after, lastHad } = session.cursor;
+  // The store skips only until the session knows its last message, which the store may have deleted since.
+  const maySkip = skipsSetAside(session) && lastHad === 0;
+  const version = session.account.inbox.storedVersion;
+  return { version, mark: markAvailability(session), after, ...(maySkip && { maySkip }) };
 }
 
-/** In milliseconds. The limit begins within the wait's first length, so the wait takes ten lengths at most. */
+/** The delay of a timer, in milliseconds. `offlineWaitLimit` starts within the first `offlineWait` and lasts nine more,
+ *  so a client waits ten at most (DESIGN D19). */
 export function delayOf(timer: SessionTimer, { offlineWait = 0 }: Limits): number {
   if (timer === 'storeRetry') return STORE_RETRY_MS;
   return timer === 'offlineWait' ? offlineWait : Math.min(9 * offlineWait, MAX_DELAY_MS);
@@ -56,83 +58,83 @@ export function delayOf(timer: SessionTimer, { offlineWait = 0 }: Limits): numbe
 const waits = delaysIn(stepDelivery.machine);
 
 /** A timer of a session has run out. */
-export function expire(host: Host, resource: Session, timer: SessionTimer): void {
+export function expire(host: Host, session: Session, timer: SessionTimer): void {
   if (timer === 'offlineWait') {
-    const wait = waits.find((each) => runsIn(stepDelivery.machine, each, resource.delivery));
-    if (wait !== undefined) advanceDelivery(host, resource, wait.event);
-  } else if (timer === 'offlineWaitLimit') advanceDelivery(host, resource, { type: 'limit.reached' });
-  else if (canFlush(resource)) flush(host, resource);
+    const wait = waits.find((each) => runsIn(stepDelivery.machine, each, session.delivery));
+    if (wait !== undefined) advanceDelivery(host, session, wait.event);
+  } else if (timer === 'offlineWaitLimit') advanceDelivery(host, session, { type: 'limit.reached' });
+  else if (takesStored(session)) startOfflineDelivery(host, session);
 }
 
-/** Begins the wait after which a resource gets its earlier messages, with or without presence (DESIGN D17). To
- *  be called whenever the resource may have come to take messages, or to lack one. One that is held back needs no wait:
- *  it reads the store to its end in any case. */
-export function beginWait(host: Host, resource: Session): void {
-  const { account, cursor, delivery } = resource;
-  if (host.ports.limits.offlineWait === undefined || !delivery.hasTag('live') || !canFlush(resource)) return;
+/** Begins the wait after which a session gets its earlier messages, with or without presence (DESIGN D17). Call it
+ *  whenever the session may have become eligible, or may lack a message. A session that is held back needs no wait,
+ *  since it reads the store to its end anyway. */
+export function beginWait(host: Host, session: Session): void {
+  const { account, cursor, delivery } = session;
+  if (host.ports.limits.offlineWait === undefined || !delivery.hasTag('live') || !takesStored(session)) return;
   const { inbox, hasRanges } = account;
-  // Without ranges, kept messages start no wait, or a script with a new name would get them at every login.
-  const lacksStored = cursor.lacksStored && (hasRanges || inbox.mayHaveUnreceivedStored) && !awaitsFetch(resource);
-  if (lacksStored || (!hasJoined(resource) && (hasRanges ? !inbox.isEmpty : inbox.hasUnreceivedEntry)))
-    advanceDelivery(host, resource, { type: 'messages.unreceived' });
+  // Without ranges, set-aside messages start no wait. A script with a new resourcepart would get them at every login.
+  const lacksStored = cursor.lacksStored && (hasRanges || inbox.mayHaveUnreceivedStored) && !awaitsFetch(session);
+  if (lacksStored || (!hasJoined(session) && (hasRanges ? !inbox.isEmpty : inbox.hasUnreceivedEntry)))
+    advanceDelivery(host, session, { type: 'messages.unreceived' });
 }
 
 /** A client has sent a request other than a ping, so it may still be logging in (DESIGN D19).
  *  @returns whether that postpones anything */
-export function postponeWait(host: Host, resource: Session): boolean {
-  if (resource.isWaiting) advanceDelivery(host, resource, { type: 'request.received' });
-  return resource.isWaiting;
+export function postponeWait(host: Host, session: Session): boolean {
+  if (session.isWaiting) advanceDelivery(host, session, { type: 'request.received' });
+  return session.isWaiting;
 }
 
 /** Ends the wait, if there is one. */
-export function endWait(host: Host, resource: Session): void {
-  if (resource.isWaiting) advanceDelivery(host, resource, { type: 'wait.ended' });
+export function endWait(host: Host, session: Session): void {
+  if (session.isWaiting) advanceDelivery(host, session, { type: 'wait.ended' });
 }
 
 /** Whether a session is to read the store before it gets anything newer. */
-export const isBehindStore = (host: Host, resource: Session): boolean =>
-  resource.cursor.isDue(host.at) && !awaitsFetch(resource);
+export const isBehindStore = (host: Host, session: Session): boolean =>
+  session.cursor.isDue(host.at) && !awaitsFetch(session);
 
-/** Sends a resource the stored messages that it has not had, before anything newer (THEOREMS T4). Each resource reads
- *  the store by itself, so one that does not read is in nobody's way. */
-export function flush(host: Host, resource: Session): void {
-  if (resource.isHeldBack || !isBehindStore(host, resource)) return;
-  advanceDelivery(host, resource, { type: 'messages.stored' });
+/** Starts to send a session the stored messages that it lacks, before anything newer (THEOREMS T4). Each session reads
+ *  the store separately, so a slow client delays no other. */
+export function startOfflineDelivery(host: Host, session: Session): void {
+  if (session.isHeldBack || !isBehindStore(host, session)) return;
+  advanceDelivery(host, session, { type: 'messages.stored' });
 }
 
-/** The store may have more for a session that has read it already: an available one reads now, another after a wait. */
-export function offerStored(host: Host, resource: Session): void {
-  if (isAvailableForStored(resource) && !resource.isDraining) flush(host, resource);
-  else beginWait(host, resource);
+/** Tells a session that more may have been stored. An available session reads at once, and any other after a wait. */
+export function offerStored(host: Host, session: Session): void {
+  if (isAvailableForStored(session) && !session.isDraining) startOfflineDelivery(host, session);
+  else beginWait(host, session);
 }
 
-export const endReading = (host: Host, resource: Session): void =>
-  advanceDelivery(host, resource, { type: 'reading.ended' });
+export const endReading = (host: Host, session: Session): void =>
+  advanceDelivery(host, session, { type: 'reading.ended' });
 
-/** Whether stored messages may go out on a route: it takes messages, and its client has not opted out. */
-export const canFlush = (resource: Session): boolean =>
-  !resource.isDraining && !resource.hasOptedOut && resource.isReachable;
+/** Whether a session may be sent stored messages: its route is open, and its client has not opted out. */
+export const takesStored = (session: Session): boolean =>
+  !session.isDraining && !session.hasOptedOut && session.isReachable;
 
-/** The store has failed, and no later message may come that would have it read again. */
-export function readLater({ ports }: Host, resource: Session): void {
-  ports.cancelTimer(resource, 'storeRetry');
-  ports.startTimer(resource, 'storeRetry');
+/** Retries a failed read after a pause, since there may be no later message to trigger another read. */
+export function readLater({ ports }: Host, session: Session): void {
+  ports.cancelTimer(session, 'storeRetry');
+  ports.startTimer(session, 'storeRetry');
 }
 
-/** Has the store keep a message for the first client that becomes available. Nobody waits for the store: the message is
- *  delivered, whatever becomes of this. */
+/** Sets a message aside for the first client that becomes available (DESIGN D10). Nothing waits for the store's answer,
+ *  because a client has already received the message. */
 export function setAside(host: Host, entry: Entry): void {
   const { account, receivers } = entry;
-  const aside = host.ports.asideOf(entry);
-  if (aside === undefined) return;
-  // With ranges, a session whose filter denies the message leaves it alone when it reads the store.
-  const had = account.hasRanges ? receivers : [...aside.denied, ...receivers];
   const sessions = [...account.resources.values()];
-  // Those that have had all before it have had all with it, and need not read the store.
+  // A store without ranges can't skip a message for one session, so a session whose filter denies it is listed too.
+  const admits = account.hasRanges ? undefined : host.ports.filterOf(entry);
+  const denied = sessions.filter((session) => admits?.(session) === false).map(({ resourcepart }) => resourcepart);
+  const had = [...denied, ...receivers];
+  if (!host.ports.setAside(entry, had)) return;
+  // A session that received this message and every stored one need not read the store again.
   const isUpToDate = ({ isHeldBack, cursor }: Session): boolean => !isHeldBack && !cursor.lacksStored;
   const upToDate = sessions.filter((session) => receivers.includes(session.resourcepart) && isUpToDate(session));
   account.inbox.noteStored('aside');
   for (const { cursor } of upToDate) cursor.noteRead(account.inbox.storedVersion);
-  aside.store(had);
   for (const other of sessions) if (!had.includes(other.resourcepart)) offerStored(host, other);
 }

@@ -86,9 +86,10 @@ export class User extends AccountDraft {
 
   /** Ends her sessions in order, within a step of `events`. None takes the messages that another leaves. */
   endSessions(): void {
-    for (const session of this.account.resources.values()) this.ending.add(session);
-    for (const { id } of this.ending) this.advance({ type: 'stream.ended', session: id });
-    this.ending.clear();
+    const sessions = [...this.account.resources.values()];
+    this.setEnding(sessions, true);
+    for (const { id } of sessions) this.advance({ type: 'stream.ended', session: id });
+    this.setEnding(sessions, false);
   }
 
   /** Deletes all that the store has of her. It tells `onEnd` once, of a failure too. */
@@ -109,7 +110,7 @@ export class User extends AccountDraft {
   }
 
   /** The port that is told when a message has left the inbox. */
-  left({ message }: MessageEntry): void {
+  override left({ message }: MessageEntry): void {
     this.#left.push(message as Tracked);
   }
 
@@ -127,8 +128,8 @@ export class User extends AccountDraft {
     super.requeueEarly(session, { ...early, message: { ...written, message: tracked } });
   }
 
-  override performerOf(session: SessionRecord, event: LifecycleEvent | undefined): Performer {
-    return { ...super.performerOf(session, event), moved: ({ room }) => this.#moved.push([session, room]) };
+  override createPerformer(session: SessionRecord, event: LifecycleEvent | undefined): Performer {
+    return { ...super.createPerformer(session, event), moved: ({ room }) => this.#moved.push([session, room]) };
   }
 
   /** Brings back a session of the last process, without a word to anybody, so that the restart ends it. */

@@ -5,8 +5,6 @@ import { settleAccount } from '../../machines/account/advance.ts';
 import type { Edition } from '../../machines/editions.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { reconfigure, withCommands, withStandard } from './features/configured.ts';
-import { unpackAccount } from './homes/moved-account.ts';
-import type { MovedAccount } from './homes/moved-account.ts';
 import { missedOf } from './missed/missed.ts';
 import { Notifier } from './features/push/notifier.ts';
 import { uploadService } from './features/upload/upload.ts';
@@ -169,7 +167,6 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     stream: (stream, event, schedule) => advanceStream(of, stream, event, schedule),
     whenIdle: (stream) => whenIdle(of, stream),
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),
-    restore: (account, saved, at) => unpackAccount(of, account, saved as MovedAccount, at),
     expel: (account) => expel(of, account),
     arrive: (stanza, to) => arrive(of, stanza, to),
     forgetParted: (resource) => forgetParted(of, resource),

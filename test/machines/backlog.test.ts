@@ -20,7 +20,7 @@ class Entry extends EntryOf {
 
   constructor(position: number, senders: readonly string[]) {
     const traits = { isStorable: true, isForTheMoment: false, routingType: 'chat' } as const;
-    super(position, { resource: undefined, senders, traits });
+    super(position, { resourcepart: undefined, senders, traits });
   }
 }
 
@@ -74,7 +74,7 @@ function leftInSocket(entries: readonly Entry[]) {
   const advance = (entry: Entry, type: AnyInboxEvent['type'], copy: CopyOf | undefined = entry.copies[0]): void =>
     inbox.apply(entry, { type }, stepInbox(entry.state, { type }), copy);
   for (const [sequence, entry] of entries.entries())
-    advance(inbox.add(entry), 'copy.sent', { route: phone, mark: undefined, receipt: undefined, sequence });
+    advance(inbox.add(entry), 'copy.sent', { session: phone, mark: undefined, receipt: undefined, sequence });
   inbox.noteEnded(phone);
   return { inbox, advance };
 }
@@ -84,7 +84,7 @@ test('inbox: a message is awaited by later ones of its sender, while only an end
   const { inbox, advance } = leftInSocket([entry]);
   const mayStore = [inbox.mayStore(['romeo'], 1), inbox.mayStore(['romeo'], 3), inbox.mayStore(['nurse'], 3)];
   expect(mayStore).toEqual([true, false, true]);
-  const copy = { route: { ...desk, isDraining: false }, mark: undefined, receipt: undefined };
+  const copy = { session: { ...desk, isDraining: false }, mark: undefined, receipt: undefined };
   advance(entry, 'copy.sent', copy);
   expect(inbox.awaitsEnded(['romeo'])).toBe(false);
   advance(entry, 'copy.lost', copy);
@@ -109,7 +109,7 @@ test.each([1, 20, Infinity])('inbox: storing what a session has left of %d sende
         if (held.type === 'repeated') advance(held.entry as Entry, type);
     };
     for (let left = length - 10; left >= 0; left -= 10) inbox.waiting.pass(store, () => inbox.size === left);
-    expect([inbox.size, inbox.hasLeftBehind]).toEqual([0, false]);
+    expect([inbox.size, inbox.hasOrphans]).toEqual([0, false]);
     return reads;
   };
   // Binary searches add a logarithm; a square would make it 100.

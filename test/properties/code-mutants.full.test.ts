@@ -240,7 +240,8 @@ test('a second run tries the survivors of a report, or other checks', { timeout:
   const all = population().map(({ name }) => name);
   const fatal = all.find(
     (name) =>
-      name.startsWith('machines/messages/decide.ts deliverTo: account.inbox.isBehind(') && name.endsWith('→ true'),
+      name.startsWith('machines/messages/routing/decide.ts deliverTo: account.inbox.isBehind(')
+      && name.endsWith('→ true'),
   );
   const row = (name: string, result: Outcome['result']): Row => ({
     name,

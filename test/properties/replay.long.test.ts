@@ -54,8 +54,8 @@ test('a server with a row of its own is found', { timeout: 60_000 }, async () =>
 
 test('a server with a rule of delivery of its own is found', { timeout: 60_000 }, async () => {
   const { differences } = await replayed(2, ({ ports }) => {
-    const { reachOf } = ports;
-    ports.reachOf = (entry, message) => reachOf(entry, message) && { reach: 'store' };
+    const { routeOrRefuse } = ports;
+    ports.routeOrRefuse = (entry) => routeOrRefuse(entry) && { reach: 'store' };
   });
   expect(differences.join()).toContain('message.accepted');
 });

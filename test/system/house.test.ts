@@ -117,12 +117,14 @@ describe('imports', () => {
     ['await import(PATH);', true],
     ['import type { Host } from PATH;', false],
   ])('that check says of %j: %s', (line, isFound) => {
-    expect(loadsRules(line.replace('PATH', "'../machines/messages/held.ts'"))).toBe(isFound);
+    expect(loadsRules(line.replace('PATH', "'../machines/messages/order/held.ts'"))).toBe(isFound);
   });
 
   test('no host makes a step of its own code: it sends an event (decision 0043)', () => {
     const runners = files.filter((file) => isIn(file, 'machines', 'src') && /\bsteps\.run\b/.test(sourceOf(file)));
-    expect(runners.sort()).toEqual(['machines/account/advance.ts', 'machines/account/lifecycle.ts']);
+    // Only the core can read the state of a handoff, so it runs the step that restores one.
+    const restoring = 'src/core/homes/handoff-state.ts';
+    expect(runners.sort()).toEqual(['machines/account/advance.ts', 'machines/account/lifecycle.ts', restoring]);
   });
 
   test('the specification runs no code of the server', () => {

@@ -4,7 +4,7 @@ import type { EffectCollector } from '../../../machines/account/host.ts';
 import type { MessageCopy, MessageEntry, SessionRecord } from '../../../machines/account/records.ts';
 import type { Parcel } from '../../../machines/messages/entry.ts';
 import type { Account, Host, Session } from '../../../machines/messages/host.ts';
-import { SocketQueue } from '../../../machines/messages/socket-queue.ts';
+import { SocketQueue } from '../../../machines/messages/sessions/socket-queue.ts';
 import { stepStall } from '../../../machines/messages/stall.ts';
 import { resolve } from '../../../machines/resource/saved.ts';
 
@@ -40,7 +40,7 @@ export function saveServerPart(host: Host, account: Account, sessions: ReadonlyM
     hasTurn: host.inboxes.due.get(account)?.hasTurn === true,
     archived: inbox.entries().flatMap(({ isArchived, position }) => (isArchived ? position : [])),
     archiving: inbox.waiting.all().flatMap(({ type, position }) => (type === 'archiving' ? position : [])),
-    leftBehind: inbox.leftBehind.map(([{ position }, isAwaited]) => [position, isAwaited]),
+    leftBehind: inbox.orphans.map(([{ position }, isAwaited]) => [position, isAwaited]),
     sockets: [...sessions].flatMap(([id, { socket }]) => (socket === undefined ? [] : saveSocket(id, socket))),
   };
 }
@@ -51,7 +51,7 @@ const saveSocket = (session: string, { confirms, stall, counts, parcels }: Socke
   stall: stall.value,
   counts,
   parcels: (parcels as readonly Partial<MessageCopy>[]).map(({ sequence, entry, mark }) =>
-    entry?.hasLeft === false ? { sequence, position: entry.position, mark } : { sequence },
+    entry?.isSettled === false ? { sequence, position: entry.position, mark } : { sequence },
   ),
 });
 
@@ -63,21 +63,21 @@ export function loadServerPart(host: EffectCollector, part: ServerPart): void {
   const { account } = host;
   const { inbox } = Object.assign(account, { canSetAside: part.canSetAside });
   if (!part.hasWait) Object.assign(host.limits, { offlineWait: undefined });
-  if (part.hasTurn) host.inboxes.of(account).hasTurn = true;
+  if (part.hasTurn) host.inboxes.dueIn(account).hasTurn = true;
   inbox.isOfferDue = part.isOfferDue;
   for (const entry of inbox.entries()) {
     const { position, senders } = Object.assign(entry, { isArchived: part.archived.includes(entry.position) });
     if (part.archiving.includes(position)) inbox.hold({ type: 'archiving', position, length: 0, senders, entry });
   }
   for (const saved of part.sockets) loadSocket(host, saved);
-  inbox.leftBehind = part.leftBehind.map(([position, isAwaited]) => [entryAt(host, position), isAwaited]);
+  inbox.orphans = part.leftBehind.map(([position, isAwaited]) => [entryAt(host, position), isAwaited]);
 }
 
 function loadSocket(host: EffectCollector, saved: SavedSocket): void {
   const session = host.account.sessions.get(saved.session) as SessionRecord;
   const socket = (session.socket = new SocketQueue(saved.session, saved.confirms, host));
   for (const { sequence = 0, position, mark } of saved.parcels) {
-    const copy = position === undefined ? undefined : host.copyOf(entryAt(host, position), session, false, mark);
+    const copy = position === undefined ? undefined : host.createCopy(entryAt(host, position), session, false, mark);
     copy?.entry.restore(copy.entry.state, [...copy.entry.copies, copy]);
     socket.counts = [sequence, 0];
     socket.attach(copy ?? { receipt: undefined });

@@ -12,7 +12,7 @@ import { AccountDraft } from '../../../machines/account/draft.ts';
 import type { MessageCopy, SessionRecord } from '../../../machines/account/records.ts';
 import { save } from '../../../machines/account/saved.ts';
 import { initialAccount } from '../../../machines/account/step.ts';
-import { SocketQueue } from '../../../machines/messages/socket-queue.ts';
+import { SocketQueue } from '../../../machines/messages/sessions/socket-queue.ts';
 import { entryAt, loadServerPart, saveServerPart } from './server-part.ts';
 import type { ServerPart } from './server-part.ts';
 
@@ -48,13 +48,13 @@ export class ServerDraft extends AccountDraft {
       if (session !== undefined) noteSession(this, session, event);
     } else {
       const entry = entryAt(this, event.position);
-      if (event.type === 'message.accepted') acceptMessage(this, entry, entry.message);
+      if (event.type === 'message.accepted') acceptMessage(this, entry);
       else noteMessage(this, entry, event.type);
     }
     return this.finish() as AccountEffect<number>[];
   }
 
-  openSocket(session: SessionRecord): SocketQueue | undefined {
+  override openSocket(session: SessionRecord): SocketQueue | undefined {
     return session.acknowledges ? undefined : (session.socket ??= new SocketQueue(session.id, true, this));
   }
 

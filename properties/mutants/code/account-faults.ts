@@ -14,9 +14,9 @@ export const articleBug: AccountFault = {
   scope: 'a bot under one name',
   harm: "The article's bug: a connected client gets no message before it has sent presence.",
   file: 'decide.ts',
-  old: "const isForAnybody = reach.reach === 'eligible';",
-  new: `const isForAnybody = reach.reach === 'eligible';
-    if (isForAnybody && !reach.routes.some((route) => route.isAvailable)) return ports.store(entry, message);`,
+  old: "const isForAnySession = reach.reach === 'eligible';",
+  new: `const isForAnySession = reach.reach === 'eligible';
+    if (isForAnySession && !reach.routes.some((session) => session.isAvailable)) return ports.store(entry);`,
 };
 
 export const accountFaults: readonly AccountFault[] = [
@@ -54,7 +54,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'two clients that change their presence',
     harm: 'A client with a negative priority gets messages to the bare JID.',
     file: 'decide.ts',
-    old: 'chosenIn(entry.traits.routingType, reach)',
+    old: 'chosenIn(traits.routingType, reach)',
     new: '[...account.resources.values()]',
   },
   {
@@ -63,7 +63,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'a bot under one name',
     harm: 'Stored messages wait for presence.',
     file: 'stored.ts',
-    old: "host.inboxes.add('toCatchUp', resource)",
+    old: "host.inboxes.add('toCatchUp', session)",
     new: 'void 0',
   },
   {
@@ -81,7 +81,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'a script beside a phone',
     harm: "A script uses up its user's live messages.",
     file: 'decide.ts',
-    old: 'isForAside(host, entry, message)',
+    old: 'isForAside(host, entry)',
     new: 'false',
   },
   {
@@ -108,7 +108,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'pages and partial acknowledgements',
     harm: 'Acknowledged messages come again, unless their whole page was acknowledged.',
     file: 'removals.ts',
-    old: 'toRemove.set(resource, received)',
+    old: 'toRemove.set(session, received)',
     new: 'void 0',
   },
   {
@@ -117,7 +117,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'any presence of one client',
     harm: 'A client gets its messages once more with its presence.',
     file: 'pages.ts',
-    old: 'message.sequence) || isNamedIn(message, resource)',
+    old: 'message.sequence) || isNamedIn(message, session)',
     new: 'message.sequence)',
   },
   {
@@ -135,7 +135,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'a bot under one name',
     harm: 'A live message would overtake stored ones, which breaks an invariant.',
     file: 'decide.ts',
-    old: 'catchUp(host, each, isForAnybody)',
+    old: 'catchUp(host, each, isForAnySession)',
     new: 'void 0',
   },
   {
@@ -153,7 +153,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'a bot under new names',
     harm: 'A bot gets all its old orders again at each login.',
     file: 'pages.ts',
-    old: '!isOwedWithoutPresence(message, cursor.lastHad) && passesOverKept(resource)',
+    old: '!isOwedWithoutPresence(message, cursor.lastHad) && skipsSetAside(session)',
     new: 'false',
   },
   {
@@ -218,7 +218,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'a bot under one name',
     harm: 'A client that keeps asking never gets its stored messages.',
     file: 'stored.ts',
-    old: "ports.startTimer(resource, 'offlineWaitLimit')",
+    old: "ports.startTimer(session, 'offlineWaitLimit')",
     new: 'void 0',
   },
   {

@@ -101,7 +101,7 @@ export class AccountReplay {
   #prepare(kernel: Kernel, account: Account, event: Recorded, resource?: Resource, entry?: Entry): () => AccountRecord {
     const hasMessages = this.#extension === undefined;
     const entries = hasMessages ? account.inbox.entries() : [];
-    const closed = entries.flatMap(({ copies }) => copies.flatMap(({ route }) => (route.isClosed ? route : [])));
+    const closed = entries.flatMap(({ copies }) => copies.flatMap(({ session }) => (session.isClosed ? session : [])));
     const known = event.type === 'resource.bound' ? (event.former as Resource | undefined) : resource;
     const all = [...closed.filter((each) => each !== known), ...account.resources.values(), ...(known ? [known] : [])];
     const sessions = new Map(all.map((each) => [idOf(each), each]));
@@ -118,6 +118,9 @@ export class AccountReplay {
       const given = coming ? acceptanceOf(coming) : resource ? eventOf(record, resource, event, parcels) : own;
       const draft = new ServerDraft(stateOf(record, server));
       const pure = draft.account;
+      draft.inboxes.isStopping = kernel.inboxes.isStopping;
+      for (const [id, { socket }] of pure.sessions)
+        if (socket) socket.isLost = sessions.get(id)?.isDisconnected === true;
       const effects = (draft.step(given as ServerEvent) ?? []).flatMap((each) => wordsOf(each, pure));
       const isCompared = (words: string): boolean => !(this.#extension && ofMessages.test(words));
       const [when, recorded] = [JSON.stringify(given), this.#effects.filter(isCompared)];
@@ -144,7 +147,7 @@ export class AccountReplay {
       if (last !== undefined) this.#awaited.set(last, [...(this.#awaited.get(last) ?? []), what]);
     };
     spy(ports, {
-      performerOf: (performer: object, resource: Resource) =>
+      createPerformer: (performer: object, resource: Resource) =>
         spy(performer, {
           perform: (_: unknown, { type, room }: { type: string; room?: string }) =>
             type === 'redistributeQueue' || note(type, idOf(resource), room),
@@ -178,17 +181,15 @@ export class AccountReplay {
         this.#positions.delete(position);
         if (traits.isStorable) note('store', position);
       },
-      asideOf: (aside: unknown, { position }: Entry) => exclude('limit')(!aside) || note('aside', position),
+      setAside: (isAsked: boolean, { position }: Entry) => exclude('limit')(!isAsked) || note('aside', position),
       // A normal message that the archive has goes to the user when the session that it names is gone.
-      reachOf: (reach: Reach<Resource> | undefined, { isArchived, traits, resource }: Entry) =>
+      routeOrRefuse: (reach: Reach<Resource> | undefined, { isArchived, traits, resourcepart: resource }: Entry) =>
         exclude('archive')(isArchived && traits.routingType === 'normal' && resource && reach?.reach !== 'route'),
-      carbonsOf: (carbons: readonly unknown[]) => exclude('carbons')(carbons.length),
-      sending: (isSent: boolean) => exclude('archive')(!isSent),
-      isAnyComing: exclude('other waiting work'),
+      createCarbons: (carbons: readonly unknown[]) => exclude('carbons')(carbons.length),
+      prepareSend: (isSent: boolean) => exclude('archive')(!isSent),
+      awaitInitialPresence: exclude('other waiting work'),
       isOverflowed: exclude('limit'),
-      isDisconnected: exclude('dead socket'),
       readmit: exclude('dead socket'),
-      isStopping: exclude('stop'),
       awaitSlice: () => exclude('limit')(true),
     });
   }
@@ -233,7 +234,7 @@ function stateOf(record: AccountRecord, server: ServerState['server']): ServerSt
 const isAsEmbedded = ({ account, position, isArchived, traits }: Entry): boolean =>
   position === account.inbox.lastPosition && (!isArchived || (traits.isStorable && traits.routingType === 'chat'));
 
-function acceptanceOf({ position, senders: [from = ''], traits, resource }: Entry): AccountEvent<number> {
+function acceptanceOf({ position, senders: [from = ''], traits, resourcepart: resource }: Entry): AccountEvent<number> {
   const { routingType: messageType, isStorable } = traits;
   return { type: 'message.accepted', message: position, from, messageType, resource, isStorable };
 }

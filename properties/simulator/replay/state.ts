@@ -47,22 +47,22 @@ export function addMessages(
   inbox.counts = [coming === undefined ? last : coming.position - 1, ...counts];
   const entries = new Map<Entry, MessageEntry>();
   const entryOf = (entry: Entry): MessageEntry => {
-    const { position, resource, senders, traits, receivers, isRedirected, fallbacks } = entry;
+    const { position, resourcepart, senders, traits, receivers, isRedirected, fallbacks } = entry;
     const own =
-      entries.get(entry) ?? new MessageEntry(record, position, position, { resource, senders, traits, receivers });
+      entries.get(entry) ?? new MessageEntry(record, position, position, { resourcepart, senders, traits, receivers });
     own.restore(entry.state, []);
     entries.set(entry, Object.assign(own, { isRedirected, fallbacks }));
     return own;
   };
   const sessionOf = (resource: Resource) => record.sessions.get(idOf(resource)) as SessionRecord;
-  const copyOf = ({ entry, route, mark }: Copy): MessageCopy => {
-    return { entry: entryOf(entry), route: sessionOf(route), mark, isDelayed: false, receipt: undefined };
+  const copyOf = ({ entry, session, mark }: Copy): MessageCopy => {
+    return { entry: entryOf(entry), session: sessionOf(session), mark, isDelayed: false, receipt: undefined };
   };
   for (const entry of account.inbox.entries()) if (entry !== coming) inbox.add(entryOf(entry));
   for (const held of account.inbox.waiting.all()) {
     if (held.type === 'queued' || held.type === 'repeated') inbox.hold({ ...held, entry: entryOf(held.entry) });
     else if (held.type === 'stanza' && isCopy(held.parcel))
-      inbox.hold({ ...held, resource: sessionOf(held.resource), parcel: copyOf(held.parcel) });
+      inbox.hold({ ...held, session: sessionOf(held.session), parcel: copyOf(held.parcel) });
   }
   for (const resource of sessions) {
     const { delivery, receiver, login, early, cursor } = resource;

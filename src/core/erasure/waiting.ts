@@ -3,7 +3,6 @@
 import { parse, type Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import type { Entry } from '../state/resources.ts';
 import { askOfflineStore, type OfflineKey, type OfflineScope } from '../store/offline-operations.ts';
 import type { OfflineMessage } from '../store/store.ts';
 import { ask, type Task } from '../store/task.ts';
@@ -19,16 +18,11 @@ export type Visitor = (message: Element, at: number) => Element['children'] | un
 export function visitInInbox(kernel: Kernel, account: BareJid, part: string, visit: Visitor): void {
   for (const entry of kernel.accounts.get(account)?.inbox.entries() ?? []) {
     if (entry.isArchived || !entry.xml.includes(part)) continue;
-    const message = queuedMessageOf(entry) ?? parse(entry.xml);
+    // A held message is delivered from its parsed form, so that must change too.
+    const message = entry.pending?.message ?? parse(entry.xml);
     const children = visit(message, entry.at);
     if (children !== undefined) entry.xml = serialize(Object.assign(message, { children }));
   }
-}
-
-/** A message that waits for its first turn is delivered from this element, and not from its entry's text. */
-function queuedMessageOf(entry: Entry): Element | undefined {
-  const held = entry.account.inbox.waiting.lastBefore(entry.senders[0] ?? '', entry.position + 1);
-  return held?.type === 'queued' && held.entry === entry ? held.message : undefined;
 }
 
 /** Visits the stored messages whose XML contains `part`, if the store can find them.

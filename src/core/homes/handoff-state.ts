@@ -21,7 +21,7 @@ import { roomsOf } from '../rooms/service.ts';
 import { HANDOFF_KEY } from '../shards.ts';
 import type { HomeConfig, Note } from '../shards.ts';
 import type { Task } from '../store/task.ts';
-import { abandonAccount, packAccount } from './moved-account.ts';
+import { abandonAccount, packAccount, unpackAccount } from './moved-account.ts';
 import type { MovedAccount } from './moved-account.ts';
 import { packShard, unpackShard } from './moved-shard.ts';
 import type { MovedShard } from './moved-shard.ts';
@@ -141,7 +141,8 @@ function restore(kernel: Kernel, states: readonly OwnedState[], removals: readon
     const account = kernel.accounts.get(owner);
     if (moved === undefined || account?.exists !== true) return undefined;
     return attempt(kernel, owner, () => {
-      noteAccount(kernel, account, { type: 'account.restored', saved: moved, at: Math.max(at, kernel.at) });
+      const unpack = (): void => unpackAccount(kernel, account, moved, Math.max(at, kernel.at));
+      kernel.steps.run(account, { type: 'account.restored' }, unpack, account);
       return account;
     });
   });

@@ -14,6 +14,7 @@ const clientsLeft = { type: 'clients.left' } as const;
 export function advanceShutdown(kernel: Kernel, event: ShutdownEvent): void {
   const { state, effects } = kernel.transit('shutdown', kernel.config.domain, stepShutdown, kernel.shutdown, event);
   kernel.shutdown = state;
+  kernel.inboxes.isStopping = state.hasTag('stopping');
   suspendRemovals(kernel);
   for (const { type } of effects) {
     if (type === 'shutDownStreams') shutDownStreams(kernel);

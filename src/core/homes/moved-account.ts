@@ -21,6 +21,7 @@ import { packSession, unpackSession } from './moved-session.ts';
 import type { MovedSession } from './moved-session.ts';
 import { StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
 import type { MovedMessage, MovedStanza } from './moved-stanzas.ts';
+import { pendingOf } from '../state/entry.ts';
 
 type MovedHeld =
   | { readonly xml: string; readonly to: string; readonly at?: number }
@@ -91,11 +92,11 @@ export function packAccount(kernel: Kernel, account: Account): MovedAccount {
 
 /** @returns undefined for a message that only waits to be offered to one more session: it moves with its copies */
 function packHeld(kernel: Kernel, held: HeldMessage | HeldStanza, stanzas: StanzaPacker): MovedHeld | undefined {
-  if (held.type === 'stanza') return { ...stanzas.pack(held.parcel), resourcepart: held.resource.resourcepart };
+  if (held.type === 'stanza') return { ...stanzas.pack(held.parcel), resourcepart: held.session.resourcepart };
   if (held.type === 'probe') return { xml: serialize(held.probe), to: packJid(held.to) };
   const { entry } = held;
   if (held.type !== 'queued' && !entry.state.hasTag('lost')) return undefined;
-  const xml = held.type === 'queued' ? serialize(identified(kernel, entry, held.message)) : entry.xml;
+  const xml = held.type === 'queued' ? serialize(identified(kernel, entry, pendingOf(entry).message)) : entry.xml;
   return { xml, to: packJid(entry.to), at: entry.at };
 }
 

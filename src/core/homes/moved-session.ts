@@ -76,6 +76,7 @@ type WorkedOut =
   | 'acknowledges'
   | 'canCongest'
   | 'isClosed'
+  | 'isDisconnected'
   | `is${'Away' | 'Stalled' | 'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
 type NothingWithoutStream = 'uncounted' | 'claim' | 'awaited' | 'socket' | 'presumesReceipt';
 /** As `flush`, and field by field. */

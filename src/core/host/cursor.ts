@@ -1,10 +1,10 @@
 /** Extends the cursor of the rules by carbons and the archive, and saves it for another home. Not here: what the rest
  *  of the core may ask of it (state/session-cursor.ts). @module */
-import { StoreCursor } from '../../../machines/messages/cursor.ts';
-import type { Stored } from '../../../machines/messages/cursor.ts';
+import { StoreCursor } from '../../../machines/messages/offline/cursor.ts';
+import type { Stored } from '../../../machines/messages/offline/cursor.ts';
 import type { Session } from '../../../machines/messages/host.ts';
 import { prefixEndOf } from '../../../machines/messages/ranges.ts';
-import { hasJoined } from '../../../machines/messages/joining.ts';
+import { hasJoined } from '../../../machines/messages/sessions/joining.ts';
 import { Fetched } from '../archive/fetched.ts';
 import { Recent } from '../recent.ts';
 import type { SavedCursor, SessionCursor } from '../state/session-cursor.ts';

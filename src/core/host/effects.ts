@@ -37,12 +37,12 @@ export class Effects implements Performer {
   /** Those who were told directly, and hear the broadcast too. */
   #knowing: ReadonlySet<string> | undefined;
 
-  constructor(kernel: Kernel, resource: Resource, occasion: Occasion = {}) {
+  constructor(kernel: Kernel, session: Resource, occasion: Occasion = {}) {
     this.#kernel = kernel;
-    this.#resource = resource;
+    this.#resource = session;
     this.#occasion = occasion;
     this.#stanza = occasion.stanza;
-    this.#wasShown = resource.isShown;
+    this.#wasShown = session.isShown;
   }
 
   /** The presence for an effect. After a delay or `always`, the client may have sent none, or the opposite. */
@@ -56,22 +56,22 @@ export class Effects implements Performer {
   }
 
   perform(effect: SessionEffect, { to, event }: Cause<string>): void {
-    const [kernel, resource] = [this.#kernel, this.#resource];
+    const [kernel, session] = [this.#kernel, this.#resource];
     switch (effect.type) {
       case 'echoAvailable':
-        return presence.echo(kernel, resource, this.#available());
+        return presence.echo(kernel, session, this.#available());
       case 'broadcastAvailable':
-        return presence.broadcast(kernel, resource, this.#available());
+        return presence.broadcast(kernel, session, this.#available());
       case 'echoUnavailable':
-        return presence.echo(kernel, resource, this.#unavailable());
+        return presence.echo(kernel, session, this.#unavailable());
       case 'broadcastUnavailable':
-        return presence.broadcast(kernel, resource, this.#unavailable());
+        return presence.broadcast(kernel, session, this.#unavailable());
       case 'endDirected':
         return this.#findKnowing();
       case 'sendProbes':
-        return presence.answerOwnProbes(kernel, resource);
+        return presence.answerOwnProbes(kernel, session);
       case 'deliverRequests':
-        return presence.deliverRequests(kernel, resource);
+        return presence.deliverRequests(kernel, session);
       case 'routePresence':
       case 'sendUnavailable':
         return this.#sendDirected(effect.room, effect.type === 'routePresence', event.type);
@@ -80,11 +80,11 @@ export class Effects implements Performer {
       case 'speakForRoom':
         return this.#speakFor(effect.room as BareJid, event.type);
       case 'deliverQueue':
-        return end.deliverQueue(kernel, resource);
+        return end.deliverQueue(kernel, session);
       case 'redistributeQueue':
-        return to === 'route' ? conclude(kernel, resource) : undefined;
+        return to === 'route' ? conclude(kernel, session) : undefined;
       case 'closeRoute':
-        return end.closeRoute(kernel, resource, this.#hasSpoken);
+        return end.closeRoute(kernel, session, this.#hasSpoken);
       default:
         return effect satisfies never;
     }
@@ -95,40 +95,40 @@ export class Effects implements Performer {
   }
 
   performInner(effect: string, { room, event }: Cause<string>): void {
-    const [kernel, resource] = [this.#kernel, this.#resource];
+    const [kernel, session] = [this.#kernel, this.#resource];
     switch (effect) {
       case 'flushPresence':
-        return resource.isHeldBack ? releasePresence(kernel, resource) : undefined;
+        return session.isHeldBack ? releasePresence(kernel, session) : undefined;
       case 'endPresence':
-        return end.endRequests(kernel, resource);
+        return end.endRequests(kernel, session);
       case 'drainRoute':
-        return end.stopIntake(kernel, resource);
+        return end.stopIntake(kernel, session);
       case 'takeStream':
-        return end.dropUnhandled(resource);
+        return end.dropUnhandled(session);
       case 'awaitAck':
-        return end.awaitAck(kernel, resource);
+        return end.awaitAck(kernel, session);
       case 'sendPing':
       case 'sendLookup':
-        return kernel.reconciler?.checkRoom(resource, room as BareJid, effect === 'sendPing' ? 'ping' : 'lookup');
+        return kernel.reconciler?.checkRoom(session, room as BareJid, effect === 'sendPing' ? 'ping' : 'lookup');
       case 'settleAnswer':
         if (event.type === 'session.replacing') return;
-        return partFromRoom(kernel, resource, room as BareJid, !('isInDoubt' in event));
+        return partFromRoom(kernel, session, room as BareJid, !('isInDoubt' in event));
     }
   }
 
   moved({ to, event, room = '' }: Sent, before: Snapshot): void {
-    const [kernel, resource] = [this.#kernel, this.#resource];
+    const [kernel, session] = [this.#kernel, this.#resource];
     switch (to) {
       case 'session':
         return this.#tellPush(before, event.type);
       case 'presence':
-        return before.hasTag('getsPresence') && !resource.hearsPresence ? presence.stopHearing(resource) : undefined;
+        return before.hasTag('getsPresence') && !session.hearsPresence ? presence.stopHearing(session) : undefined;
       case 'route':
-        return end.followRoute(kernel, resource, before as Resource['route']);
+        return end.followRoute(kernel, session, before as Resource['route']);
       case 'directed':
-        return followDirected(kernel, resource, room);
+        return followDirected(kernel, session, room);
       case 'visit': {
-        const visit = resource.visits?.get(room);
+        const visit = session.visits?.get(room);
         this.#wasUnrequested = before.hasTag('unrequested');
         if (visit?.state.context.visits === 0 || event.type === 'room.entered') delete visit?.unreachableSince;
       }
@@ -140,15 +140,15 @@ export class Effects implements Performer {
   }
 
   tellStream(event: StreamEvent): () => void {
-    const [kernel, resource] = [this.#kernel, this.#resource];
-    const { stream } = resource;
+    const [kernel, session] = [this.#kernel, this.#resource];
+    const { stream } = session;
     // This one ends the session, behind the event that `awaitAck` has queued.
     if (event.type === 'stream.suspended') return () => kernel.wiring.stream(stream, event);
     let perform = (): void => {};
     // A stream that loses its session is owed nothing, and one that is lost has said so itself.
     if (event.type === 'session.taken') kernel.wiring.stream(stream, event);
     else if (event.type !== 'stream.lost') kernel.wiring.stream(stream, event, (effects) => (perform = effects));
-    return () => (perform(), event.type === 'route.closed' && refuseClaim(kernel, resource));
+    return () => (perform(), event.type === 'route.closed' && refuseClaim(kernel, session));
   }
 
   knows(address: string): boolean {
@@ -157,19 +157,19 @@ export class Effects implements Performer {
 
   /** Who hears the broadcast is settled before anybody is told, since a bare JID that was withdrawn from does not. */
   #findKnowing(): void {
-    const [kernel, resource] = [this.#kernel, this.#resource];
-    if (resource.directed === undefined || !this.#wasShown) return;
-    const addresses = [...resource.directed.keys()];
-    this.#knowing = new Set(addresses.filter((each) => presence.hearsBroadcast(kernel, resource, each)));
+    const [kernel, session] = [this.#kernel, this.#resource];
+    if (session.directed === undefined || !this.#wasShown) return;
+    const addresses = [...session.directed.keys()];
+    this.#knowing = new Set(addresses.filter((each) => presence.hearsBroadcast(kernel, session, each)));
   }
 
   #sendDirected(address: string, isOwn: boolean, cause: string): void {
-    const [kernel, resource, occasion] = [this.#kernel, this.#resource, this.#occasion];
+    const [kernel, session, occasion] = [this.#kernel, this.#resource, this.#occasion];
     const to = parseJid(address);
     if (to === undefined) return;
-    noteVisited(kernel, resource, to);
+    noteVisited(kernel, session, to);
     const stanza = (isOwn ? occasion.stanza : undefined) ?? this.#unavailable();
-    const route = () => routeDirected(kernel, resource, to, stanza, cause as never);
+    const route = () => routeDirected(kernel, session, to, stanza, cause as never);
     if (isOwn) return kernel.steps.defer(() => void (occasion.task = route()));
     const task = route();
     if (task !== undefined) kernel.run(task);
@@ -190,19 +190,19 @@ export class Effects implements Performer {
 
   /** Sends the client a goodbye in a room's name; straight to the stream where the route closes. */
   #speakFor(room: BareJid, cause: string): void {
-    const [kernel, resource, isUnrequested] = [this.#kernel, this.#resource, this.#wasUnrequested];
-    const { stream, visits, jid } = resource;
+    const [kernel, session, isUnrequested] = [this.#kernel, this.#resource, this.#wasUnrequested];
+    const { stream, visits, jid } = session;
     const stanza = goodbye(room, visits?.get(room)?.nick ?? '', jid);
     if (cause === 'session.replacing') {
-      releasePresence(kernel, resource);
-      return write(kernel, resource, parcelOf(stanza));
+      releasePresence(kernel, session);
+      return write(kernel, session, parcelOf(stanza));
     }
-    if (cause !== 'wait.ended' && !isUnrequested) return kernel.inboxes.put(resource, parcelOf(stanza));
+    if (cause !== 'wait.ended' && !isUnrequested) return kernel.inboxes.put(session, parcelOf(stanza));
     if (stream.state.hasTag('closed')) return;
     this.#hasSpoken = true;
     kernel.steps.defer(() => {
       // A room of this server has said its own goodbye by now (events.ts).
-      const isDue = isUnrequested ? admits(kernel, resource, stanza) : visits?.has(room) === true;
+      const isDue = isUnrequested ? admits(kernel, session, stanza) : visits?.has(room) === true;
       if (isDue) kernel.send(stream, serialize(stanza));
     });
   }

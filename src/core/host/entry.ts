@@ -9,6 +9,7 @@ export class CoreEntry extends EntryOf<Copy> implements Entry {
   readonly account: Account;
   readonly to: Jid;
   readonly at: number;
+  pending: Entry['pending'];
   xml = '';
   mayBeDelayed = true;
   about: About | undefined;

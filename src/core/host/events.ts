@@ -20,9 +20,9 @@ import { answerOf } from './answers.ts';
 import type { Answer } from './answers.ts';
 
 /** Takes an effect of a resource's stream. Of a replacement it is the account that has told the stream. */
-export function hearStream(kernel: Kernel, resource: Resource, cause: EventObject, effect: Ordered): void {
+export function hearStream(kernel: Kernel, session: Resource, cause: EventObject, effect: Ordered): void {
   const wire = wireOf(kernel.table.wiring ?? wires, 'stream', effect) as Wire | undefined;
-  if (wire !== undefined && cause.type !== 'resource.replaced') kernel.advance(resource, wire.event as LifecycleEvent);
+  if (wire !== undefined && cause.type !== 'resource.replaced') kernel.advance(session, wire.event as LifecycleEvent);
 }
 
 /** Takes presence that is not a broadcast of this server's users: a room's, or that of somebody who may have parted.
@@ -30,38 +30,38 @@ export function hearStream(kernel: Kernel, resource: Resource, cause: EventObjec
 export function hearPresence(kernel: Kernel, to: Jid, presence: Element, deliver: () => void): void {
   const from = parseJid(presence.attrs.from ?? '');
   if (from === undefined) return deliver();
-  const resource = from.resource === undefined ? undefined : kernel.latestAt(to);
-  const visit = resource?.visits?.get(from.bare);
+  const session = from.resource === undefined ? undefined : kernel.latestAt(to);
+  const visit = session?.visits?.get(from.bare);
   const wasOwing = visit !== undefined && isOwing(visit.state);
-  const answer = resource && answerOf(presence, from, visit?.nick);
-  if (resource === undefined || answer === undefined || (visit === undefined && answer.type !== 'room.entered')) {
+  const answer = session && answerOf(presence, from, visit?.nick);
+  if (session === undefined || answer === undefined || (visit === undefined && answer.type !== 'room.entered')) {
     if (visit === undefined || !isWithheld(visit.state.context)) deliver();
-  } else if (!kernel.former.has(resource.jid)) hearAnswer(kernel, resource, from, answer, deliver);
+  } else if (!kernel.former.has(session.jid)) hearAnswer(kernel, session, from, answer, deliver);
   else if (visit !== undefined) {
     // A replaced session waits for nobody, but a room of this server answers before the stream has ended.
-    if (resource.stream.state.hasTag('closing') && answer.type === 'room.left' && admits(kernel, resource, presence))
-      kernel.send(resource.stream, serialize(readdressed(presence, { to: resource.jid })));
-    kernel.advance(resource, { ...answer, room: from.bare, nick: from.resource ?? '' });
+    if (session.stream.state.hasTag('closing') && answer.type === 'room.left' && admits(kernel, session, presence))
+      kernel.send(session.stream, serialize(readdressed(presence, { to: session.jid })));
+    kernel.advance(session, { ...answer, room: from.bare, nick: from.resource ?? '' });
   }
   if (!wasOwing) hearParting(kernel, to, from, presence);
 }
 
-function hearAnswer(kernel: Kernel, resource: Resource, from: Jid, answer: Answer, deliver: () => void): void {
+function hearAnswer(kernel: Kernel, session: Resource, from: Jid, answer: Answer, deliver: () => void): void {
   const { bare: room, resource: nick = '' } = from;
-  const { state, nick: formerNick = '' } = resource.visits?.get(room) ?? {};
-  kernel.advance(resource, { ...answer, room, nick }, { deliver });
-  if (answer.type === 'room.entered') noteVisited(kernel, resource, from, formerNick);
+  const { state, nick: formerNick = '' } = session.visits?.get(room) ?? {};
+  kernel.advance(session, { ...answer, room, nick }, { deliver });
+  if (answer.type === 'room.entered') noteVisited(kernel, session, from, formerNick);
   else if (answer.type === 'room.refused' && state?.hasTag('present') === true && nick !== formerNick)
-    forget(kernel, resource, from.full ?? room);
+    forget(kernel, session, from.full ?? room);
 }
 
 /** Whoever says that it is unavailable, or can't be reached, has parted from those who have told it of themselves. */
 function hearParting(kernel: Kernel, to: Jid, from: Jid, presence: Element): void {
   const { type } = presence.attrs;
   if (type !== 'unavailable' && type !== 'error') return;
-  for (const resource of kernel.accounts.get(to.bare)?.resources.values() ?? []) {
-    if (resource.directed === undefined || (to.full !== undefined && resource.jid !== to.full)) continue;
-    part(kernel, resource, from.full ?? from.bare, answerOf(presence, from)?.type === 'room.left');
-    if (from.full !== undefined) part(kernel, resource, from.bare, false);
+  for (const session of kernel.accounts.get(to.bare)?.resources.values() ?? []) {
+    if (session.directed === undefined || (to.full !== undefined && session.jid !== to.full)) continue;
+    part(kernel, session, from.full ?? from.bare, answerOf(presence, from)?.type === 'room.left');
+    if (from.full !== undefined) part(kernel, session, from.bare, false);
   }
 }

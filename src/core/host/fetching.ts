@@ -1,7 +1,7 @@
 /** What the rules of delivery say of the stored messages that a client fetches itself. Spec: XEP-0013, DESIGN D10, D19.
  *  Not here: the protocol, and the reading of the store (features/retrieval/). @module */
 import { isAvailableForStored } from '../../../machines/messages/entry.ts';
-import { isNamedIn, isOwedWithoutPresence } from '../../../machines/messages/pages.ts';
+import { isNamedIn, isOwedWithoutPresence } from '../../../machines/messages/offline/pages.ts';
 import { union } from '../../../machines/messages/ranges.ts';
 import type { Ranges } from '../../../machines/messages/ranges.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -14,18 +14,18 @@ export type Filter = (message: OfflineMessage) => boolean;
 
 /** The kept messages that a session's name has had. */
 export const hadByName =
-  (resource: Resource): Filter =>
+  (session: Resource): Filter =>
   (message) =>
-    isNamedIn(message, resource);
+    isNamedIn(message, session);
 
 /** What was pushed to a session before its first request is removed by its receipt, and needn't come again. */
-export const hasHad = (resource: Resource, message: OfflineMessage): boolean =>
-  isNamedIn(message, resource) || resource.cursor.covers(message);
+export const hasHad = (session: Resource, message: OfflineMessage): boolean =>
+  isNamedIn(message, session) || session.cursor.covers(message);
 
 /** The messages that a session is owed with the presence that it has now. */
-export function owedTo(resource: Resource): Filter {
-  const lastHad = resource.retrieval?.lastHad ?? 0;
-  const isAvailable = isAvailableForStored(resource);
+export function owedTo(session: Resource): Filter {
+  const lastHad = session.retrieval?.lastHad ?? 0;
+  const isAvailable = isAvailableForStored(session);
   return (message) => isAvailable || isOwedWithoutPresence(message, lastHad);
 }
 
@@ -35,5 +35,5 @@ export function noteShown(state: Retrieval, ranges: Ranges): void {
 }
 
 /** How the messages that a session removes are kept; undefined if they are deleted. */
-export const asideOfFetched = (kernel: Kernel, resource: Resource): Aside | undefined =>
-  isAvailableForStored(resource) ? undefined : asideOfStored(kernel, resource);
+export const asideOfFetched = (kernel: Kernel, session: Resource): Aside | undefined =>
+  isAvailableForStored(session) ? undefined : asideOfStored(kernel, session);

@@ -3,11 +3,11 @@
 import type { Element } from 'ltx';
 import { settleAccount } from '../../../machines/account/advance.ts';
 import { InboxOf } from '../../../machines/messages/account-inbox.ts';
-import { recordEarly } from '../../../machines/messages/early.ts';
+import { recordEarly } from '../../../machines/messages/sessions/early.ts';
 import { sendersOf } from '../../../machines/messages/entry.ts';
-import { hold, put, scheduleNext, takeHeld } from '../../../machines/messages/held.ts';
+import { hold, put, scheduleNext, takeHeld } from '../../../machines/messages/order/held.ts';
 import { Schedule } from '../../../machines/messages/host.ts';
-import { SocketQueue } from '../../../machines/messages/socket-queue.ts';
+import { SocketQueue } from '../../../machines/messages/sessions/socket-queue.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { numberIn } from '../archive/marked.ts';
 import type { StreamId } from '../input.ts';
@@ -27,8 +27,8 @@ import { publishedIn } from '../stanzas/room-event.ts';
 /** So many characters gather in a socket that doesn't confirm by itself before the core asks for its count. */
 const MOST_UNASKED = 262_144;
 
-export const socketOf = ({ ports }: Kernel, resource: Resource): SocketQueue<Parcel> =>
-  (resource.socket ??= new SocketQueue(resource.stream.id, resource.stream.confirms, ports));
+export const ensureSocket = ({ ports }: Kernel, session: Resource): SocketQueue<Parcel> =>
+  (session.socket ??= new SocketQueue(session.stream.id, session.stream.confirms, ports));
 
 export class CoreInboxes extends Schedule implements Inboxes {
   readonly sockets = new Map<StreamId, Resource>();
@@ -55,7 +55,7 @@ export class CoreInboxes extends Schedule implements Inboxes {
     if (account?.exists === undefined) return undefined;
     const { at = host.at, position = account.inbox.nextPosition(), shared, receivers } = origin;
     const arrival = {
-      resource: to.resource,
+      resourcepart: to.resource,
       senders: sendersOf(message.attrs),
       traits: traitsOf(message),
       shared,
@@ -75,29 +75,29 @@ export class CoreInboxes extends Schedule implements Inboxes {
     settleAccount(this.#host, entry.account);
   }
 
-  put(resource: Resource, parcel: Parcel): void {
-    put(this.#host, resource, parcel);
+  put(session: Resource, parcel: Parcel): void {
+    put(this.#host, session, parcel);
   }
 
   holdProbe(account: Account, probe: HeldProbe): void {
     hold(this.#host, account, probe);
   }
 
-  takePresence(resource: Resource): readonly Parcel[] {
-    return takeHeld<Parcel>(this.#host, resource, ({ kind }) => kind.name === 'presence');
+  takePresence(session: Resource): readonly Parcel[] {
+    return takeHeld<Parcel>(this.#host, session, ({ kind }) => kind.name === 'presence');
   }
 
-  awaitSocket(resource: Resource, parcel: Parcel): number | undefined {
+  awaitSocket(session: Resource, parcel: Parcel): number | undefined {
     const host = this.#host;
-    const socket = socketOf(host, resource);
+    const socket = ensureSocket(host, session);
     socket.push(parcel);
     const { xml, kind, sequence } = parcel;
-    if (resource.early !== undefined && kind.source !== 'archive') {
+    if (session.early !== undefined && kind.source !== 'archive') {
       const written = { xml: detached(xml), kind, sequence, at: host.at };
-      recordEarly(resource, written, xml.length, isCopy(parcel) ? parcel.entry : undefined);
+      recordEarly(session, written, xml.length, isCopy(parcel) ? parcel.entry : undefined);
     }
     if (socket.confirms) return sequence;
-    if (socket.parcels.length >= host.sizes.socketCopies || socket.length >= MOST_UNASKED) this.add('toAsk', resource);
+    if (socket.parcels.length >= host.sizes.socketCopies || socket.length >= MOST_UNASKED) this.add('toAsk', session);
     return undefined;
   }
 

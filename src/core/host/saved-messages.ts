@@ -1,12 +1,13 @@
 /** Puts saved messages back into an inbox, within the step of `account.restored`. Spec: XEP-0198 §5, DESIGN D10, D11.
  *  Not here: their format (homes/moved-stanzas.ts). @module */
 import type { Element } from 'ltx';
-import { addCopy } from '../../../machines/messages/copies.ts';
-import { wait } from '../../../machines/messages/decide.ts';
-import { advanceEntry } from '../../../machines/messages/entries.ts';
+import { addCopy } from '../../../machines/messages/routing/copies.ts';
+import { wait } from '../../../machines/messages/routing/decide.ts';
+import { advanceEntry } from '../../../machines/messages/routing/entries.ts';
 import { isWithoutPresence, markAvailability } from '../../../machines/messages/entry.ts';
-import { hold } from '../../../machines/messages/held.ts';
+import { hold } from '../../../machines/messages/order/held.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { createCopy } from '../messages/receipts.ts';
 import { awaitAcknowledgement } from '../messages/stored.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Parcel } from '../state/parcel.ts';
@@ -23,8 +24,9 @@ export function restoreCopies(
   parcels: ReadonlyMap<Resource, Parcel>,
   isForAside: boolean,
 ): readonly (readonly [Parcel, Copy])[] {
-  const copies = [...parcels].map(([resource, parcel]) => {
-    const copy = addCopy(kernel, entry, resource, parcel, isForAside) as Copy;
+  const copies = [...parcels].map(([session, parcel]) => {
+    const copy = createCopy(kernel, entry, session, parcel);
+    addCopy(kernel, copy, isForAside);
     if (parcel.isRead) copy.isRead = true;
     return [parcel, copy] as const;
   });
@@ -33,20 +35,22 @@ export function restoreCopies(
 }
 
 /** An unacknowledged parcel carries the stored message with this number. */
-export function restoreStored(kernel: Kernel, resource: Resource, parcel: Parcel, sequence: number): void {
-  awaitAcknowledgement(kernel, resource, parcel, { sequence, mark: markAvailability(resource) });
+export function restoreStored(kernel: Kernel, session: Resource, parcel: Parcel, sequence: number): void {
+  awaitAcknowledgement(kernel, session, parcel, { sequence, mark: markAvailability(session) });
 }
 
 /** A message waits for its first turn again.
  *  @param at when it was accepted, in milliseconds since the epoch */
 export function restoreQueued(kernel: Kernel, message: Element, to: Jid, at: number): void {
   const entry = kernel.inboxes.admit(message, to, { at });
-  if (entry !== undefined) wait(kernel, entry, message);
+  if (entry === undefined) return;
+  entry.pending = { message };
+  wait(kernel, entry);
 }
 
 /** A stanza is held for its session again. */
-export function restoreHeld(kernel: Kernel, resource: Resource, parcel: Parcel): void {
-  const { account } = resource;
+export function restoreHeld(kernel: Kernel, session: Resource, parcel: Parcel): void {
+  const { account } = session;
   const position = account.inbox.nextPosition();
-  hold(kernel, account, { type: 'stanza', position, length: parcel.xml.length, resource, parcel });
+  hold(kernel, account, { type: 'stanza', position, length: parcel.xml.length, session, parcel });
 }

@@ -1,7 +1,7 @@
 /** The states of a resource's machines as plain data, for the next core. Not here: the rest of a saved session
  *  (homes/moved-session.ts). @module */
 import { stepDelivery } from '../../../machines/messages/delivery.ts';
-import { formerStateOf } from '../../../machines/messages/joining.ts';
+import { formerStateOf } from '../../../machines/messages/sessions/joining.ts';
 import { stepLogin } from '../../../machines/messages/login.ts';
 import { stepReceiver } from '../../../machines/messages/receiver.ts';
 import { stepPresence } from '../../../machines/presence.ts';
@@ -53,31 +53,31 @@ export function saveMachines({ session, presence, route, visits = new Map() }: R
 }
 
 /** The states of the machines that deliver to a resource. */
-export const saveDelivery = (resource: Resource) => ({
-  flush: resource.flush,
-  receiver: resource.receiver.value,
-  ...(resource.early && { login: packState(resource.login), early: resource.early }),
+export const saveDelivery = (session: Resource) => ({
+  flush: session.flush,
+  receiver: session.receiver.value,
+  ...(session.early && { login: packState(session.login), early: session.early }),
 });
 
 /** Gives a resource its saved states.
  *  @throws Error for a state that a machine does not have */
-export function restoreMachines(resource: Resource, saved: SavedMachines & Pick<SavedCursor, 'since'>): void {
-  resource.session = unpackState(stepSession, saved.session);
-  resource.presence = unpackState(stepPresence, saved.presence);
-  resource.route = unpackState(stepRoute, saved.route);
+export function restoreMachines(session: Resource, saved: SavedMachines & Pick<SavedCursor, 'since'>): void {
+  session.session = unpackState(stepSession, saved.session);
+  session.presence = unpackState(stepPresence, saved.presence);
+  session.route = unpackState(stepRoute, saved.route);
   // Whatever held stanzas back there, here it is the page that the session has not confirmed (`awaitStored`).
-  resource.delivery = unpackState(stepDelivery, {
+  session.delivery = unpackState(stepDelivery, {
     value: saved.flush === undefined ? 'live' : 'confirming',
     context: {},
   });
-  const receiver = saved.receiver ?? formerStateOf(saved.since, resource.isAvailable);
-  resource.receiver = unpackState(stepReceiver, { value: receiver, context: {} });
-  if (saved.login !== undefined) resource.login = unpackState(stepLogin, saved.login);
+  const receiver = saved.receiver ?? formerStateOf(saved.since, session.isAvailable);
+  session.receiver = unpackState(stepReceiver, { value: receiver, context: {} });
+  if (saved.login !== undefined) session.login = unpackState(stepLogin, saved.login);
   const visits = mapEntries(saved.visits ?? convert(saved), (visit) => ({
     ...visit,
     state: unpackState(stepVisit, visit.state),
   }));
-  if (visits.length > 0) resource.visits = new Map(visits);
+  if (visits.length > 0) session.visits = new Map(visits);
 }
 
 const convert = ({ farewells, unrequestedVisits = [] }: SavedMachines): Entries<SavedVisit> => [

@@ -23,8 +23,6 @@ export interface Concerned {
 
 /** What modules call in those that build on them. It is put together in server.ts, so that no two import each other. */
 export interface Wiring {
-  /** Gives an account what its former home has saved of it (homes/moved-account.ts). */
-  restore(account: Account, saved: object, at: number): void;
   /** Adds an observer, and returns the function that removes it. */
   observe(observer: Observer): () => void;
   /** False when the event means nothing in the stream's state.

@@ -22,7 +22,7 @@ import { copySent } from './carbons.ts';
 import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
 import { hasBeenStored } from './deliver.ts';
-import { sharedOf } from './entries.ts';
+import { recordShared } from './entries.ts';
 import { attachEvent, reportOutcome, reportUnarchived, reportUnlessRefused } from './events.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
@@ -52,7 +52,7 @@ export function accept(
     const task = isHere ? deliverMessage(kernel, message, to) : forwardMessage(kernel, message, to);
     return reportUnarchived(kernel, message, to, task);
   }
-  const shared = author === undefined && isHere ? sharedOf(kernel, message, to) : undefined;
+  const shared = author === undefined && isHere ? recordShared(kernel, message, to) : undefined;
   if (shared !== undefined) return acceptShared(kernel, message, to, shared);
   const xml = flat(serialize(message));
   const isToItself = author?.account === to.bare;

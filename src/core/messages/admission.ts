@@ -1,6 +1,6 @@
 /** The ways of an accepted message to its recipient: through the inbox; past it, where it is for the moment; or to the
  *  store, while the account is not in memory. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0016 §2.2. Not here: the
- *  archive (accept.ts), the decision (machines/messages/decide.ts). @module */
+ *  archive (accept.ts), the decision (machines/messages/routing/decide.ts). @module */
 import type { Element } from 'ltx';
 import { acceptMessage, noteAccount, noteCopy, noteMessage, settleAccount } from '../../../machines/account/advance.ts';
 import type { EarlyMessage } from '../../../machines/messages/host.ts';
@@ -22,11 +22,11 @@ import { serialize } from '../xml/writer.ts';
 import { isPrivate } from './carbons.ts';
 import { traitsOf } from './content.ts';
 import { decisionOf } from './decision.ts';
-import { prepareRepeat, store } from './deliver.ts';
-import { sharedOf } from './entries.ts';
+import { prepareRedelivery, store } from './deliver.ts';
+import { recordShared } from './entries.ts';
 import { aboutOf, bounceUnstored, refuse, settle } from './fate.ts';
 import { isRefusal, reachOf } from './reach.ts';
-import { copyOf, tracked } from './receipts.ts';
+import { createCopy, tracked } from './receipts.ts';
 import { deliveredTo, lostOn } from './report.ts';
 import { ensureSender, isSigned } from './returned.ts';
 import { publishedIn } from '../stanzas/room-event.ts';
@@ -40,16 +40,17 @@ export function deliverMessage(
   kernel: Kernel,
   message: Element,
   to: Jid,
-  entry = kernel.inboxes.admit(message, to, { shared: sharedOf(kernel, message, to) }),
+  entry = kernel.inboxes.admit(message, to, { shared: recordShared(kernel, message, to) }),
   xml?: string,
 ): Task | undefined {
   if (entry === undefined) return deliverToAbsent(kernel, message, to);
   const { account } = entry;
-  if (account.inbox.hasLeftBehind && needsStore(kernel, entry, message) && account.inbox.stopAwaiting()) {
+  if (account.inbox.hasOrphans && needsStore(kernel, entry, message) && account.inbox.stopAwaiting()) {
     noteAccount(kernel, account, { type: 'backlog.unblocked' });
     settleAccount(kernel, account);
   }
-  return acceptMessage(kernel, entry, message, xml);
+  entry.pending = { message, xml };
+  return acceptMessage(kernel, entry);
 }
 
 /** Whether a new message can't wait in memory for the socket of an ended session: a crash would lose it, or too many
@@ -81,7 +82,7 @@ export function admitLost(kernel: Kernel, message: Element, to: Jid, at: number,
     return settleAccount(kernel, entry.account);
   }
   const task =
-    prepareRepeat(kernel, message, { to, at, notice: undefined }, traitsOf(message).isForTheMoment)
+    prepareRedelivery(kernel, message, { to, at, notice: undefined }, traitsOf(message).isForTheMoment)
     && deliverToAbsent(kernel, message, to);
   if (task) kernel.run(task);
 }
@@ -142,7 +143,7 @@ export function parcelOfError(kernel: Kernel, sender: Resource, error: Element):
   if (entry === undefined) return parcel;
   entry.xml = serialize(error);
   entry.about = aboutOf(kernel, error, to);
-  const copy = copyOf(kernel, entry, sender, parcel, undefined);
+  const copy = createCopy(kernel, entry, sender, parcel);
   noteCopy(kernel, copy, { type: 'error.written' });
   return copy;
 }

@@ -1,6 +1,6 @@
 /** Copies of what an account sends and gets, for those of its clients that have asked for them and neither have sent it
  *  nor get it. Spec: XEP-0280 §6. Not here: who asks (features/carbons.ts), who gets the message itself
- *  (machines/messages/decide.ts). @module */
+ *  (machines/messages/routing/decide.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
@@ -30,59 +30,60 @@ type Kind = 'sent' | 'received';
 
 /** A copy for one client. */
 interface Carbon extends Parcel {
-  readonly route: Resource;
+  readonly session: Resource;
 }
 
 /** Tells the other clients of an account what was sent.
  *  @param xml the message as they are to see it */
 export function copySent(
   kernel: InboxHost,
-  { account: jid, resource }: Author,
+  { account: jid, resource: sender }: Author,
   message: Element,
   to: Jid,
   xml: () => string,
 ): void {
   const account = kernel.accounts.get(jid);
-  if (account === undefined || !hasOtherWithCarbons(account, resource)) return;
+  if (account === undefined || !hasOtherWithCarbons(account, sender)) return;
   // What somebody writes to himself comes as what he gets (§6.1).
   if (to.bare === jid || !(isCopied(message) || answersCopied(account, 'received', to, message))) return;
   const others = [...account.resources.values()].filter(
-    (route) => route.hasCarbons && route !== resource && !route.isDraining && isAllowed(kernel, route, 'message', to),
+    (session) =>
+      session.hasCarbons && session !== sender && !session.isDraining && isAllowed(kernel, session, 'message', to),
   );
   if (others.length === 0) return;
   remember(account, 'sent', to, message);
   const write = wrapped('sent', jid, messageTypeOf(message), xml());
-  for (const route of others) kernel.inboxes.put(route, parcelAs(kinds.carbon, write(route.jid)));
+  for (const session of others) kernel.inboxes.put(session, parcelAs(kinds.carbon, write(session.jid)));
   noteCopies(kernel, message, others);
 }
 
 export function hasOtherWithCarbons({ resources }: Account, sender: Resource | undefined): boolean {
-  for (const route of resources.values()) if (route.hasCarbons && route !== sender) return true;
+  for (const session of resources.values()) if (session.hasCarbons && session !== sender) return true;
   return false;
 }
 
 /** For whoever watches. */
-function noteCopies({ onFate, copied }: InboxHost, message: Element, routes: readonly Resource[]): void {
-  if (onFate !== undefined) copied.set(message, [...(copied.get(message) ?? []), ...routes.map(({ jid }) => jid)]);
+function noteCopies({ onFate, copied }: InboxHost, message: Element, sessions: readonly Resource[]): void {
+  if (onFate !== undefined) copied.set(message, [...(copied.get(message) ?? []), ...sessions.map(({ jid }) => jid)]);
 }
 
 /** The copies that clients are to have of a message which others get. Who has written it himself needs none.
- *  @param routes those that get it
+ *  @param sessions those that get it
  *  @param xml the message as they get it */
-export function copiesOf(
+export function createReceivedCarbons(
   kernel: InboxHost,
   account: Account,
   message: Element,
-  routes: readonly Resource[],
+  sessions: readonly Resource[],
   xml: string,
 ): readonly Carbon[] {
   const others = [...account.resources.values()].filter(
-    (route) =>
-      route.hasCarbons
-      && !routes.includes(route)
-      && route.jid !== message.attrs.from
-      && !route.isDraining
-      && admits(kernel, route, message),
+    (session) =>
+      session.hasCarbons
+      && !sessions.includes(session)
+      && session.jid !== message.attrs.from
+      && !session.isDraining
+      && admits(kernel, session, message),
   );
   if (others.length === 0) return [];
   const from = parseJid(message.attrs.from ?? '');
@@ -90,7 +91,7 @@ export function copiesOf(
   remember(account, 'received', from, message);
   const write = wrapped('received', account.jid, messageTypeOf(message), xml);
   noteCopies(kernel, message, others);
-  return others.map((route) => ({ route, xml: write(route.jid), kind: kinds.carbon, receipt: undefined }));
+  return others.map((session) => ({ session, xml: write(session.jid), kind: kinds.carbon, receipt: undefined }));
 }
 
 /** Whether a message is for all clients (§6.1): what people write, and what belongs to it, such as receipts and the

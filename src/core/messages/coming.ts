@@ -1,7 +1,7 @@
 /** A resource that is about to become available: its first available presence has come, and is not processed yet, since
  *  it waits for the store or behind what does. What depends on it waits until then, so that it neither gets lost nor
  *  goes elsewhere. Spec: RFC 6121 §8.5.2.1.1, §8.5.2.1.2. Not here: the order of a stream (streams/queue.ts), what
- *  waits for stored messages (machines/messages/held.ts). @module */
+ *  waits for stored messages (machines/messages/order/held.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { noteAccount } from '../../../machines/account/advance.ts';
@@ -23,10 +23,10 @@ export function isShowing({ name, attrs: { to, type, xmlns } }: Element): boolea
 }
 
 /** Whether a resource is about to become available. */
-export function isComing(resource: Resource): boolean {
-  const { stream } = resource;
+export function isComing(session: Resource): boolean {
+  const { stream } = session;
   // Nearly every stream has nothing that waits.
-  if ((!stream.isShowing && stream.queue.length === 0) || resource.isAvailable || resource.isDraining) return false;
+  if ((!stream.isShowing && stream.queue.length === 0) || session.isAvailable || session.isDraining) return false;
   return stream.isShowing || stream.queue.some((input) => input.type === 'stream.element' && isShowing(input.element));
 }
 
@@ -34,18 +34,18 @@ export function isComing(resource: Resource): boolean {
  *  decided. */
 export function isAnyComing({ resources }: Account): boolean {
   let isAny = false;
-  for (const resource of resources.values()) {
+  for (const session of resources.values()) {
     // The presence that has waited for a resource is older than the messages.
-    if (resource.awaited === undefined && !isComing(resource)) continue;
-    resource.awaited ??= { presence: [], length: 0 };
+    if (session.awaited === undefined && !isComing(session)) continue;
+    session.awaited ??= { presence: [], length: 0 };
     isAny = true;
   }
   return isAny;
 }
 
 /** Keeps presence for a resource until it hears such. */
-export function awaitPresence(resource: Resource, from: string, xml: string): void {
-  const awaited = (resource.awaited ??= { presence: [], length: 0 });
+export function awaitPresence(session: Resource, from: string, xml: string): void {
+  const awaited = (session.awaited ??= { presence: [], length: 0 });
   if (awaited.length + xml.length > MOST_CHARACTERS) return;
   awaited.presence.push({ from: detached(from), xml: detached(xml) });
   awaited.length += xml.length;
@@ -59,16 +59,16 @@ export function outdate({ awaited }: Resource, from: string): void {
 }
 
 /** A resource has become available, or will not: what has waited for that goes on. */
-export function arriveOrNot(kernel: Kernel, resource: Resource): void {
-  const { account, awaited } = resource;
-  if (awaited === undefined || isComing(resource)) return;
-  resource.awaited = undefined;
-  for (const { xml } of resource.hearsPresence ? awaited.presence : []) {
+export function arriveOrNot(kernel: Kernel, session: Resource): void {
+  const { account, awaited } = session;
+  if (awaited === undefined || isComing(session)) return;
+  session.awaited = undefined;
+  for (const { xml } of session.hearsPresence ? awaited.presence : []) {
     const stanza = parse(xml);
     const [from, to] = [parseJid(stanza.attrs.from ?? ''), parseJid(stanza.attrs.to ?? '')];
     // Nobody was listening when it arrived, so the checks of other servers don't know of it yet.
     if (from !== undefined && to !== undefined) kernel.reconciler?.hear(stanza, from, to);
-    if (admits(kernel, resource, stanza)) kernel.inboxes.put(resource, parcelAs(kinds.presence, xml));
+    if (admits(kernel, session, stanza)) kernel.inboxes.put(session, parcelAs(kinds.presence, xml));
   }
   noteAccount(kernel, account, { type: 'backlog.unblocked' });
 }

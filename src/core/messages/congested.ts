@@ -23,76 +23,76 @@ import { reportReturn } from './report.ts';
 import { ensureSender, isSigned } from './returned.ts';
 
 /** The socket of a client takes no more: it is full, or dead. */
-export function congest(kernel: InboxHost, resource: Resource | undefined): void {
-  if (resource?.canCongest === true) noteSession(kernel, resource, { type: 'socket.congested' });
+export function congest(kernel: InboxHost, session: Resource | undefined): void {
+  if (session?.canCongest === true) noteSession(kernel, session, { type: 'socket.congested' });
 }
 
 /** The socket has drained; release the stanzas held for this client, in order with what was stored meanwhile. */
-export function relieve(kernel: InboxHost, resource: Resource | undefined): void {
-  if (resource?.isCongested === true) noteSession(kernel, resource, { type: 'socket.drained' });
+export function relieve(kernel: InboxHost, session: Resource | undefined): void {
+  if (session?.isCongested === true) noteSession(kernel, session, { type: 'socket.drained' });
 }
 
 /** A client doesn't take a message that was written to it. */
-export function noteBlocked(kernel: InboxHost, resource: Resource | undefined): void {
-  if (resource?.socket !== undefined) noteSession(kernel, resource, { type: 'socket.blocked' });
+export function noteBlocked(kernel: InboxHost, session: Resource | undefined): void {
+  if (session?.socket !== undefined) noteSession(kernel, session, { type: 'socket.blocked' });
 }
 
 /** The next message is not overdue after all: the client has sent a stanza, or the connection is gone. */
-export function exemptNext(kernel: InboxHost, resource: Resource | undefined): void {
-  if (resource?.socket?.hasOverdue === true) noteSession(kernel, resource, { type: 'socket.exempted' });
+export function exemptNext(kernel: InboxHost, session: Resource | undefined): void {
+  if (session?.socket?.hasOverdue === true) noteSession(kernel, session, { type: 'socket.exempted' });
 }
 
 /** A connection is gone, and these stanzas have not left the process. They are the last that were written, so they
  *  give the count of a transport that doesn't confirm. The route may have closed long before. */
 export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly string[]): void {
-  const resource = kernel.inboxes.sockets.get(stream);
-  if (resource === undefined) return;
-  const { socket, outbox } = resource;
+  const session = kernel.inboxes.sockets.get(stream);
+  if (session === undefined) return;
+  const { socket, outbox } = session;
   if (socket?.confirms === false) {
     const names = stanzas.map(elementNameOf);
     // What follows `<enabled/>` is in the outbox.
     const numbered = outbox === undefined ? names : names.slice(0, names.indexOf('enabled') + 1);
-    confirmWritten(kernel, resource, socket.written - numbered.filter((name) => name === 'message').length);
+    confirmWritten(kernel, session, socket.written - numbered.filter((name) => name === 'message').length);
   }
-  loseUnconfirmed(kernel, resource);
+  loseUnconfirmed(kernel, session);
 }
 
 /** A connection is gone. What it has neither confirmed nor given back is lost if it would have confirmed it. */
 export function loseSocket(kernel: Kernel, stream: StreamId): void {
-  const resource = kernel.inboxes.sockets.get(stream);
-  if (resource?.socket?.confirms === true && resource.socket.parcels.length > 0) loseUnconfirmed(kernel, resource);
+  const session = kernel.inboxes.sockets.get(stream);
+  if (session?.socket?.confirms === true && session.socket.parcels.length > 0) loseUnconfirmed(kernel, session);
 }
 
 /** Nothing more comes back from a connection. Its route stays open while earlier stanzas of the client wait for the
  *  store, and nothing may be written to it meanwhile. */
 export function forgetSocket(kernel: InboxHost, stream: StreamId): void {
   const { sockets } = kernel.inboxes;
-  const resource = sockets.get(stream);
+  const session = sockets.get(stream);
   sockets.delete(stream);
-  exemptNext(kernel, resource);
-  congest(kernel, resource);
-  confirmWritten(kernel, resource, Infinity);
+  exemptNext(kernel, session);
+  congest(kernel, session);
+  confirmWritten(kernel, session, Infinity);
 }
 
-function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
-  const { account, socket, early } = resource;
+function loseUnconfirmed(kernel: Kernel, session: Resource): void {
+  const { account, socket, early } = session;
   if (socket !== undefined) socket.isLost = true;
-  if (early !== undefined) early.messages = early.messages.filter(({ message }) => hasLeftSocket(resource, message));
-  exemptNext(kernel, resource);
-  if (!resource.route.hasTag('closed') && resource.outbox === undefined) kernel.missed.losing(resource);
+  if (early !== undefined) early.messages = early.messages.filter(({ message }) => hasLeftSocket(session, message));
+  exemptNext(kernel, session);
+  if (!session.route.hasTag('closed') && session.outbox === undefined) kernel.missed.losing(session);
   const present = kernel.accounts.get(account.jid) ?? account;
-  noteSession(kernel, resource, { type: 'socket.lost' });
+  noteSession(kernel, session, { type: 'socket.lost' });
   if (present !== account) noteAccount(kernel, present, { type: 'sessions.changed' });
 }
 
 /** Tells observers and push notifications what a dead socket has not sent.
  *  @returns what takes another turn: a stored message is still in the store, and a carbon or a result of the archive
  *   has had its own fate */
-export function reportUnsent(kernel: Kernel, resource: Resource, parcels: readonly Parcel[]): readonly Parcel[] {
+export function reportUnsent(kernel: Kernel, session: Resource, parcels: readonly Parcel[]): readonly Parcel[] {
   const lost = parcels.filter((parcel) => isCopy(parcel) || parcel.kind.source === 'live');
-  for (const parcel of lost) reportReturn(kernel, resource, parcel);
+  for (const parcel of lost) reportReturn(kernel, session, parcel);
   kernel.push?.returned(
-    resource,
+    session,
     lost.filter((parcel) => !isCopy(parcel) || parcel.entry.copies.length === 1),
   );
   return lost;
@@ -104,7 +104,7 @@ export function readmit(kernel: Kernel, { account }: Resource, parcel: Parcel): 
   if (!isCopy(parcel)) admitUnsent(kernel, account.jid, parse(parcel.xml));
   else if (kernel.accounts.get(account.jid) === account) return false;
   // The inbox was let go on the presumption that its messages had left.
-  else if (!parcel.entry.hasLeft) admitUnsent(kernel, account.jid, parse(parcel.entry.xml));
+  else if (!parcel.entry.isSettled) admitUnsent(kernel, account.jid, parse(parcel.entry.xml));
   return true;
 }
 
@@ -112,11 +112,11 @@ const hasLeftSocket = ({ socket }: Resource, { sequence = 0 }: WrittenMessage): 
   sequence < (socket?.parcels[0]?.sequence ?? Infinity);
 
 /** A message that was written during a login has not been received after all (DESIGN D22). */
-export function requeueEarly(kernel: Kernel, resource: Resource, early: EarlyMessage<WrittenMessage>): void {
+export function requeueEarly(kernel: Kernel, session: Resource, early: EarlyMessage<WrittenMessage>): void {
   const { xml, kind, at } = early.message;
   if (kind.source === 'carbon') return;
-  reportReturn(kernel, resource, parcelAs(kind, xml));
-  admitUnsent(kernel, resource.account.jid, parse(xml), at, early);
+  reportReturn(kernel, session, parcelAs(kind, xml));
+  admitUnsent(kernel, session.account.jid, parse(xml), at, early);
 }
 
 /** Takes what the socket of a former home's client gives back. The parcels are gone with that home, so a message comes

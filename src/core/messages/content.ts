@@ -72,16 +72,16 @@ export const isInvitation = (x: Element): boolean =>
 export const messagesIn = (element: Element): readonly Element[] =>
   childElements(element).flatMap((child) => (child.name === 'message' ? [child] : messagesIn(child)));
 
-/** The rule by which a message is not kept for who is not there; undefined for one that is. Its sender is told nothing:
- *  an error would tell strangers who is there (RFC 6121 §11). `<no-permanent-store/>` is about archives, not about this
- *  (XEP-0334 §3.3). */
-export function passesBy(message: Element): string | undefined {
+/** The rule that forbids storing a message for an absent user; undefined if it may be stored. Its sender is told
+ *  nothing: an error would tell strangers who is there (RFC 6121 §11). `<no-permanent-store/>` is about archives, not
+ *  about this (XEP-0334 §3.3). */
+export function noStoreRuleOf(message: Element): string | undefined {
   if (childIn(message, 'no-store', NS.hints) !== undefined) return 'XEP-0334 §4.2: <no-store/>';
   if (childIn(message, 'store', NS.hints) !== undefined) return undefined;
   return isPassing(message) ? 'XEP-0160 §3: nothing in it outlasts the moment' : undefined;
 }
 
-/** Which of the rules of {@link passesBy} it is, for observers. */
+/** Which of the rules of {@link noStoreRuleOf} it is, for observers. */
 export const unstorableKindOf = (message: Element): 'no-store' | 'transient' =>
   childIn(message, 'no-store', NS.hints) === undefined ? 'transient' : 'no-store';
 
@@ -95,11 +95,11 @@ const isBoundToSession = (message: Element): boolean =>
 
 /** Classifies a message as it enters an inbox. A chat state lasts where its sender asks for that (XEP-0334 §4.4). */
 export function traitsOf(message: Element): MessageTraits {
-  const isKept = isStorable(message);
+  const mayBeStored = isStorable(message);
   // Most messages share one object, which lives until they are received.
-  if (isKept && message.attrs.type === 'chat') return CHAT;
-  const isForTheMoment = !isKept && (!isOfUser(message) || isBoundToSession(message));
-  return { isStorable: isKept, isForTheMoment, routingType: routingTypeOf(message) };
+  if (mayBeStored && message.attrs.type === 'chat') return CHAT;
+  const isForTheMoment = !mayBeStored && (!isOfUser(message) || isBoundToSession(message));
+  return { isStorable: mayBeStored, isForTheMoment, routingType: routingTypeOf(message) };
 }
 
 /** Receipts (XEP-0184 §5) and markers (XEP-0333), by namespace and name. */
@@ -127,14 +127,14 @@ export function routingTypeOf(message: Element): MessageType {
 export const isArchived = (message: Element): boolean => isOfUser(message) && isLasting(message);
 
 /** Whether a message would wait for who is not there. */
-export const isStorable = (message: Element): boolean => isOfUser(message) && passesBy(message) === undefined;
+export const isStorable = (message: Element): boolean => isOfUser(message) && noStoreRuleOf(message) === undefined;
 
 const isOfUser = ({ attrs: { type } }: Element): boolean =>
   type !== 'groupchat' && type !== 'headline' && type !== 'error';
 
 /** Whether what a message says is for later, too. */
 export const isLasting = (message: Element): boolean =>
-  childIn(message, 'no-permanent-store', NS.hints) === undefined && passesBy(message) === undefined;
+  childIn(message, 'no-permanent-store', NS.hints) === undefined && noStoreRuleOf(message) === undefined;
 
 /** Whether a child of a message is something to read, encrypted or not. */
 export const isText = (child: Element): boolean => worthOf(child) === 'words';

@@ -1,6 +1,6 @@
 /** What the core adds to the decision about a message: privacy lists, shared messages, carbons, push, and the store's
- *  refusals. Spec: RFC 6121 §8, DESIGN D7. Not here: the decision and its order (machines/messages/decide.ts), the
- *  offline store (offline.ts), bounces (fate.ts). @module */
+ *  refusals. Spec: RFC 6121 §8, DESIGN D7. Not here: the decision and its order (machines/messages/routing/decide.ts),
+ *  the offline store (offline.ts), bounces (fate.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { noteMessage } from '../../../machines/account/advance.ts';
@@ -9,32 +9,43 @@ import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { kindOf } from '../stanzas/kind.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
+import { pendingOf } from '../state/entry.ts';
+import { parcelOf } from '../state/parcel.ts';
 import type { Parcel } from '../state/parcel.ts';
-import type { Entry, Resource } from '../state/resources.ts';
+import type { Copy, Entry, Resource } from '../state/resources.ts';
 import type { Task } from '../store/task.ts';
 import { detached } from '../xml/detached.ts';
 import { serialize } from '../xml/writer.ts';
-import { copiesOf } from './carbons.ts';
-import { passesBy, unstorableKindOf } from './content.ts';
+import { createReceivedCarbons } from './carbons.ts';
+import { noStoreRuleOf, unstorableKindOf } from './content.ts';
 import { isConnected } from './events.ts';
 import { aboutOf, bounceOverLimit, bounceUnstored, refuse, refuseUnknown, settle } from './fate.ts';
 import { keep, noteCopied, stamp } from './offline.ts';
-import { isKeptError, isRefusal, reachOf } from './reach.ts';
+import { isArchivedError, isRefusal, reachOf } from './reach.ts';
 import type { Refusing, Verdict } from './reach.ts';
-import { tracked } from './receipts.ts';
+import { createCopy, tracked } from './receipts.ts';
 import { followUp, lostOn, superfluous } from './report.ts';
 import { mayBeReturn } from './returned.ts';
-import { occupantCopiesOf, sendToOccupants } from './room-events.ts';
+import { occupantCopiesOf, occupantCopyOf, sendToOccupants } from './room-events.ts';
 import { publishedIn } from '../stanzas/room-event.ts';
 
 /** Where a message can go as things stand; undefined if it has been bounced or dropped instead. */
-export function reachOrRefuse(host: InboxHost, entry: Entry, message: Element): Exclude<Verdict, Refusing> | undefined {
+export function routeOrRefuse(host: InboxHost, entry: Entry): Exclude<Verdict, Refusing> | undefined {
   const { account, to } = entry;
+  const { message } = pendingOf(entry);
+  // The session that a held error was for has ended. Accept the error anew, so that it is archived (returned.ts).
+  if (entry.state.hasTag('awaitsTurn') && isErrorForEnded(host, message, to)) return void host.deliver(message, to);
   // The account may be out of memory by now, and its name somebody else's.
   if (account.isLeaving && host.accounts.get(to.bare) !== account) return refuseUnknown(host, message, to);
   const reach = reachOf(host, identified(host, entry, message), to);
   if (isSuperfluous(entry, reach)) return settle(host, message, to, superfluous);
   return isRefusal(reach) ? refuse(host, message, to, reach) : reach;
+}
+
+function isErrorForEnded(host: InboxHost, message: Element, to: Jid): boolean {
+  if (!mayBeReturn(host, message, to)) return false;
+  const reach = reachOf(host, message, to);
+  return isRefusal(reach) && reach.reason.code === 'no-such-session';
 }
 
 /** Only the first stanza of a shared message is archived, and the others get its identifier. */
@@ -51,49 +62,72 @@ const isSuperfluous = (entry: Entry, reach: Verdict): boolean =>
     ? !entry.isNewTo(reach.route)
     : entry.siblings.some((other) => other !== entry && !other.state.hasTag('returned')));
 
-const isForAll = (message: Element, isForAnybody: boolean): boolean =>
-  isForAnybody || messageTypeOf(message) === 'chat';
+const isForAll = (message: Element, isForAnySession: boolean): boolean =>
+  isForAnySession || messageTypeOf(message) === 'chat';
 
-/** A message goes to some sessions; extensions hear of it.
- *  @param xml the message, where it is written already
+/** Serializes a message for the chosen sessions, and tells the extensions.
  *  @returns its carbons for the other sessions */
-export function carbonsOf(
+export function createCarbons(
   host: InboxHost,
   entry: Entry,
-  message: Element,
-  routes: readonly Resource[],
-  isForAnybody: boolean,
-  xml = serialize(message),
-): ReturnType<typeof copiesOf> {
+  chosen: readonly Resource[],
+  isForAnySession: boolean,
+): readonly Copy[] {
   const { account } = entry;
+  const { message, xml = serialize(message) } = pendingOf(entry);
   entry.xml = xml;
-  host.extensions.hasReached(account.jid, message, isForAll(message, isForAnybody) ? undefined : routes[0]);
-  if (entry.event?.occupants !== undefined) return occupantCopiesOf(host, entry, message, routes);
-  return account.resources.size > routes.length ? copiesOf(host, account, message, routes, xml) : [];
+  host.extensions.hasReached(account.jid, message, isForAll(message, isForAnySession) ? undefined : chosen[0]);
+  if (account.resources.size === chosen.length) return [];
+  const carbons =
+    entry.event?.occupants === undefined
+      ? createReceivedCarbons(host, account, message, chosen, xml)
+      : occupantCopiesOf(host, entry, message, chosen);
+  return carbons.map((carbon) => createCopy(host, entry, carbon.session, carbon));
 }
 
-/** What the copies of a message consist of; push notifications hear of it.
- *  @param routes all that get it, or a carbon of it */
-export function contentOf(
+/** Creates the copies for the chosen sessions, and tells push notifications.
+ *  @param recipients the chosen sessions, and those that get a carbon */
+export function createCopies(
   host: InboxHost,
   entry: Entry,
-  message: Element,
-  routes: readonly Resource[],
-  isForAnybody: boolean,
-): Pick<Parcel, 'xml' | 'kind'> {
+  chosen: readonly Resource[],
+  recipients: readonly Resource[],
+  isForAnySession: boolean,
+): readonly Copy[] {
+  const message = takePending(entry);
   if (!isConnected(host, entry.to)) host.missed.chats.miss(entry.account.jid, message, entry);
-  entry.notice = host.push?.reached(entry.account.jid, message, { routes, isForAll: isForAll(message, isForAnybody) });
-  // The entry keeps the `id` until its receipt, and with it the whole read in which the message came.
+  entry.notice = host.push?.reached(entry.account.jid, message, {
+    routes: recipients,
+    isForAll: isForAll(message, isForAnySession),
+  });
+  // The `id` is a slice of the socket's whole read, which would otherwise stay in memory until the receipt.
   if (message.attrs.id !== undefined) message.attrs.id = detached(message.attrs.id);
   entry.about = aboutOf(host, message, entry.to);
   const kind = kindOf(message);
   entry.mayBeDelayed = kind.isDelayed;
-  return { xml: entry.xml, kind };
+  return copyFor(host, entry, chosen, { xml: entry.xml, kind });
 }
 
-/** Has a message that nobody has received say since when it has been on its way (XEP-0203).
+/** Creates copies that say when the message was accepted (XEP-0203). */
+export function createDelayedCopies(host: InboxHost, entry: Entry, chosen: readonly Resource[]): readonly Copy[] {
+  const message = parse(entry.xml);
+  stamp(host, message, entry.at);
+  return copyFor(host, entry, chosen, parcelOf(message));
+}
+
+const copyFor = (host: InboxHost, entry: Entry, chosen: readonly Resource[], content: Pick<Parcel, 'xml' | 'kind'>) =>
+  chosen.map((session) => createCopy(host, entry, session, occupantCopyOf(host, entry, session) ?? content));
+
+/** Takes the parsed message from an entry that is sent or stored, since it needs far more memory than its text. */
+export function takePending(entry: Entry): Element {
+  const { message } = pendingOf(entry);
+  entry.pending = undefined;
+  return message;
+}
+
+/** Stamps an unreceived message with the time of its acceptance (XEP-0203).
  *  @returns false if it ends here instead: it is outdated, or is an error that goes to the archive */
-export function prepareRepeat(
+export function prepareRedelivery(
   host: InboxHost,
   message: Element,
   { to, at, notice }: Pick<Entry, 'to' | 'at' | 'notice'>,
@@ -103,7 +137,7 @@ export function prepareRepeat(
     host.deliver(message, to);
     return false;
   }
-  if (isOutdated && !isKeptError(message, to)) {
+  if (isOutdated && !isArchivedError(message, to)) {
     const session = host.accounts.get(to.bare)?.resources.get(to.resource ?? '');
     settle(host, message, to, lostOn(host, session, message));
     return false;
@@ -116,14 +150,16 @@ export function prepareRepeat(
 /** Whether a message that waits will not go to the store soon, since a session may be resumed. */
 const isForSleeper = ({ account }: Entry): boolean => [...account.resources.values()].some((each) => each.isDetached);
 
-/** The form in which a message waits: one that does not keep the read alive in which it came. */
-export function heldOf(host: InboxHost, entry: Entry, message: Element) {
+/** Copies a message that must wait, since its strings are slices that would retain the socket's whole read. */
+export function onHeld(host: InboxHost, entry: Entry): (() => void) | undefined {
+  const { message } = pendingOf(entry);
   entry.xml = detached(serialize(message));
   const held = parse(entry.xml);
   const copies = host.copied.get(message);
   if (copies !== undefined) host.copied.set(held, copies);
   if (!isConnected(host, entry.to) && isForSleeper(entry)) host.missed.chats.miss(entry.account.jid, held, entry);
-  return { message: held, onTurn: host.push?.held(message, held, entry.to) };
+  entry.pending = { message: held };
+  return host.push?.held(message, held, entry.to);
 }
 
 /** Has the store keep a message that no session takes.
@@ -136,7 +172,7 @@ export function* store(
   whenGuarded?: () => Task,
 ): Task {
   if (entry?.event !== undefined) sendToOccupants(host, entry, message);
-  const rule = passesBy(message);
+  const rule = noStoreRuleOf(message);
   if (rule !== undefined) {
     const reason = { code: 'not-storable', kind: unstorableKindOf(message) } as const;
     settle(host, message, to, { fate: 'dropped', rule, reason });
@@ -166,17 +202,18 @@ export function hasBeenStored(host: InboxHost, message: Element, to: Jid, entry:
   const account = host.accounts.get(to.bare);
   const sessions = [...(account?.resources.values() ?? [])];
   const others = sessions.filter(({ hasOptedOut }) => !hasOptedOut);
-  const copies = account && sessions.length > 0 ? copiesOf(host, account, message, others, serialize(message)) : [];
+  const copies =
+    account && sessions.length > 0 ? createReceivedCarbons(host, account, message, others, serialize(message)) : [];
   const optedOut = sessions.filter(({ hasOptedOut }) => hasOptedOut).map(({ jid }) => jid);
   // Observers learn the fate before its follow-ups.
   settle(host, message, to, { fate: 'stored', reason: { code: 'offline', optedOut } });
   if (host.push === undefined) followUp(host, message, to.bare, { code: 'push-skipped', why: 'off' });
   host.missed.chats.miss(to.bare, message, entry);
-  const copied = copies.map((copy) => copy.route);
+  const copied = copies.map((copy) => copy.session);
   const notice = host.push?.reached(to.bare, message, { routes: [], isForAll: true, copies: copied });
   for (const copy of copies) {
-    host.inboxes.put(copy.route, tracked(copy.route, notice, copy));
-    noteCopied(host, copy.route, message);
+    host.inboxes.put(copy.session, tracked(copy.session, notice, copy));
+    noteCopied(host, copy.session, message);
   }
   host.extensions.hasReached(to.bare, message);
   noteMessage(host, entry, 'store.confirmed');

@@ -9,7 +9,7 @@ import { isPrivate } from './carbons.ts';
 import { isStorable } from './content.ts';
 
 /** The private message of a room of which a stanza is one session's copy; undefined for any other stanza. */
-export function sharedOf(host: InboxHost, message: Element, to: Jid): SharedMessage | undefined {
+export function recordShared(host: InboxHost, message: Element, to: Jid): SharedMessage | undefined {
   const account = host.accounts.get(to.bare);
   if (account?.exists === undefined || to.resource === undefined) return undefined;
   if (!isPrivate(message) || !isStorable(message)) return undefined;

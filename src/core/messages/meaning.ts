@@ -6,7 +6,7 @@ import { Element } from 'ltx';
 import type { Attachment, ChatContent } from '../chat-event.ts';
 import { childElements, childIn, ownChildren, ownText } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
-import { isReceipt, isText, passesBy } from './content.ts';
+import { isReceipt, isText, noStoreRuleOf } from './content.ts';
 
 /** `target` is the id by which a message names an earlier one. A `tombstone` is what an archive keeps of an erased
  *  message, and names one if that was a correction. A `custom` message has only elements of an application's own, and
@@ -45,7 +45,8 @@ const isCustom = (child: Element): boolean => !isText(child) && !standardNamespa
 export const hasContent = (message: Element): boolean => message.children.some(isContent);
 
 /** The same, and it may be kept for who is not there. Data that may not is a signal between programs. */
-export const hasLastingContent = (message: Element): boolean => hasContent(message) && passesBy(message) === undefined;
+export const hasLastingContent = (message: Element): boolean =>
+  hasContent(message) && noStoreRuleOf(message) === undefined;
 
 /** An OMEMO element without a payload only carries keys (XEP-0384). */
 function isContent(child: Element | string): boolean {

@@ -11,7 +11,6 @@ import { numberIn } from '../archive/marked.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import { asideOf } from './stored.ts';
 import { NS } from '../xml/namespaces.ts';
-import { admits } from '../privacy/filter.ts';
 import { OFFLINE_STORAGE } from '../stanzas/kind.ts';
 import type { Outbox } from '../state/outbox.ts';
 import { isCopy } from '../state/resources.ts';
@@ -155,29 +154,24 @@ export function markDisplaced(host: InboxHost, { written, waiting }: Outbox): vo
   }
 }
 
-/** Prepares to have the store keep a message for the first client that becomes available; undefined if it can't. */
-export function prepareAside(host: InboxHost, entry: Entry) {
-  if (entry.isDisplaced) return undefined;
+/** Asks the store to set a message aside for the first client that becomes available; false if it can't. */
+export function setAside(host: InboxHost, entry: Entry, had: readonly string[]): boolean {
+  if (entry.isDisplaced) return false;
   const { account, archived, xml: sent, at: accepted, mayBeDelayed } = entry;
   const { jid, inbox } = account;
   // The end of a session may set a thousand aside in one step, and mostly nothing below depends on their content.
-  const needsContent = archived === undefined || mayBeDelayed || account.privacy !== undefined;
+  const needsContent = archived === undefined || mayBeDelayed;
   const message = needsContent ? parse(sent) : new Element('message');
   const xml = archived === undefined ? stamped(host, message, accepted) : '';
   const isGone = host.accounts.get(jid) !== account || account.isLeaving;
-  if (isGone || inbox.asideLength + xml.length > COPYING_LENGTH) return undefined;
-  const sessions = [...account.resources.values()];
-  // Whom a privacy list has kept it from is not to have it later.
-  const denied = sessions.filter((session) => account.privacy !== undefined && !admits(host, session, message));
+  if (isGone || inbox.asideLength + xml.length > COPYING_LENGTH) return false;
   const more = { ...(archived !== undefined && { archived }), ...roomOfEntry(host, entry) };
-  const store = (had: readonly string[]): void => {
-    const aside = asideOf(host, had);
-    inbox.asideLength += xml.length;
-    const done = (): void => void (inbox.asideLength -= xml.length);
-    const stored = { account: jid, at: sinceOf(host, message, accepted), xml, limit: aside.limit, screened: true };
-    host.ask({ op: 'offline.append', ...stored, aside, ...more }, done, done);
-  };
-  return { denied: denied.map(({ resourcepart }) => resourcepart), store };
+  const aside = asideOf(host, had);
+  inbox.asideLength += xml.length;
+  const done = (): void => void (inbox.asideLength -= xml.length);
+  const stored = { account: jid, at: sinceOf(host, message, accepted), xml, limit: aside.limit, screened: true };
+  host.ask({ op: 'offline.append', ...stored, aside, ...more }, done, done);
+  return true;
 }
 
 /** A resource that has opted out was sent a copy of a stored message, and is spared the message when it opts in. Only

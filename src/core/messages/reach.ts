@@ -1,6 +1,6 @@
 /** Whether a message reaches a local address as things stand, and whether it goes to the store or the archive first.
  *  It only asks, and changes nothing. Spec: RFC 6121 §8.5, XEP-0016 §2. Not here: the table (machines/whether.ts), what
- *  follows from the answer (machines/messages/decide.ts). @module */
+ *  follows from the answer (machines/messages/routing/decide.ts). @module */
 import type { Element } from 'ltx';
 import { toNobody, whetherToBare, whetherToFull } from '../../../machines/whether.ts';
 import type { Reach } from '../../../machines/whether.ts';
@@ -8,7 +8,7 @@ import type { MessageType } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { archivesAccounts } from '../config.ts';
 import type { ChoiceHost } from '../kernel/delivery-hosts.ts';
-import { isArchived, passesBy, routingTypeOf } from './content.ts';
+import { isArchived, noStoreRuleOf, routingTypeOf } from './content.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { FateReason } from '../kernel/reason.ts';
@@ -34,25 +34,28 @@ const because = (reach: Reach<Resource>, reason: FateReason): Verdict =>
   isRefusal(reach) ? { ...reach, reason } : reach;
 
 /** Whether a message is an error that the archive of its recipient has: that goes the way of a normal message. */
-export const isKeptError = (message: Element, to: Jid): boolean =>
+export const isArchivedError = (message: Element, to: Jid): boolean =>
   message.attrs.type === 'error' && idIn(message, to.bare) !== undefined;
 
 /** Whether a message reaches a local address as things stand.
  *  @param willBeArchived it is judged as if the recipient's archive had it already */
 export function reachOf(kernel: ChoiceHost, message: Element, to: Jid, willBeArchived = false): Verdict {
-  const type = willBeArchived || isKeptError(message, to) ? 'normal' : routingTypeOf(message);
+  const type = willBeArchived || isArchivedError(message, to) ? 'normal' : routingTypeOf(message);
   const account = kernel.accounts.get(to.bare);
   if (account?.isLeaving === true) return because(toNobody[type], { code: 'no-such-account' });
-  const routes = account?.resources.values() ?? [];
+  const sessions = account?.resources.values() ?? [];
   const match = to.resource === undefined ? undefined : account?.resources.get(to.resource);
   // A client may go while the archive takes a message for it, or before it has acknowledged that. The user has the
   // message then: an error would say otherwise.
-  const isKept =
+  const isArchivedForEnded =
     type === 'normal'
     && to.resource !== undefined
     && match?.isDraining !== false
     && (willBeArchived || idIn(message, to.bare) !== undefined);
-  const found = to.resource === undefined || isKept ? whetherToBare(type, routes) : whetherToFull(type, match, routes);
+  const found =
+    to.resource === undefined || isArchivedForEnded
+      ? whetherToBare(type, sessions)
+      : whetherToFull(type, match, sessions);
   const reach = isRefusal(found) ? { ...found, reason: tableReasonOf(type, to) } : found;
   return account?.privacy === undefined ? reach : screened(kernel, account, message, to, reach);
 }
@@ -67,7 +70,7 @@ function tableReasonOf(type: MessageType, to: Jid): FateReason {
  *  default list (XEP-0016 §2.2). To who is denied there is no such account, whether anybody is there or not (§2.14). */
 function screened(kernel: ChoiceHost, account: Account, message: Element, to: Jid, reach: Verdict): Verdict {
   if (reach.reach === 'eligible') {
-    const [first, ...rest] = reach.routes.filter((route) => admits(kernel, route, message));
+    const [first, ...rest] = reach.routes.filter((session) => admits(kernel, session, message));
     if (first !== undefined) return { reach: 'eligible', routes: [first, ...rest] };
   }
   const asked = reach.reach === 'route' ? reach.route : reach.reach === 'eligible' ? reach.routes[0] : account;
@@ -87,15 +90,15 @@ function screened(kernel: ChoiceHost, account: Account, message: Element, to: Ji
 function asToNobody(message: Element, to: Jid): Reach<never> {
   const type = routingTypeOf(message);
   const { reach } = to.resource === undefined ? whetherToBare(type, []) : whetherToFull(type, undefined, []);
-  const rule = reach === 'store' ? passesBy(message) : undefined;
+  const rule = reach === 'store' ? noStoreRuleOf(message) : undefined;
   return rule === undefined ? toNobody[type] : { reach: 'drop', rule };
 }
 
 /** Whether a message comes from a room that the resource has entered. An error would tell the room that its occupant
  *  is gone (XEP-0045 §17.3, §18.1.2), and it knows already that it is there. */
-function isFromOwnRoom(kernel: ChoiceHost, resource: Resource, message: Element): boolean {
+function isFromOwnRoom(kernel: ChoiceHost, session: Resource, message: Element): boolean {
   const from = parseJid(message.attrs.from ?? '');
-  return messageTypeOf(message) === 'groupchat' && from !== undefined && kernel.isInRoom(resource, from);
+  return messageTypeOf(message) === 'groupchat' && from !== undefined && kernel.isInRoom(session, from);
 }
 
 /** Whether a message is to be archived for somebody. */

@@ -13,31 +13,30 @@ import { updateLater, updateNote } from './unreceived.ts';
 const MOST_UNCONFIRMED = 4_194_304;
 
 /** Makes the copy of a message for a session. */
-export function copyOf(
+export function createCopy(
   host: InboxHost,
   entry: Entry,
-  route: Resource,
+  session: Resource,
   { xml, kind }: Pick<Parcel, 'xml' | 'kind'>,
-  mark: number | undefined,
 ): Copy {
   const receipt: Receipt = (isReceived) => {
     if (isReceived) reportDelivery(host, copy);
     noteCopy(host, copy, { type: 'copy.settled', isReceived });
   };
-  const copy: Copy = { xml, kind, receipt, entry, sequence: undefined, route, mark };
+  const copy: Copy = { xml, kind, receipt, entry, sequence: undefined, session, mark: undefined };
   return copy;
 }
 
 /** Whether a copy is to be written. A client that has read a message in the archive is not sent it again (XEP-0313
  *  §6.3), and that result stands in for the copy.
  *  @param isLate other sessions have had copies before */
-export function isToBeSent(copy: Copy, isLate: boolean): boolean {
-  const { entry, route } = copy;
-  if (!isLate || !route.cursor.hasFetched(entry.archived) || route.outbox?.hasArchiveResult === true) {
-    tracked(route, entry.notice, copy);
+export function prepareSend(copy: Copy, isLate: boolean): boolean {
+  const { entry, session } = copy;
+  if (!isLate || !session.cursor.hasFetched(entry.archived) || session.outbox?.hasArchiveResult === true) {
+    tracked(session, entry.notice, copy);
     return true;
   }
-  if (route.socket?.parcels.some(({ kind }) => kind.source === 'archive') === true) route.socket.attach(copy);
+  if (session.socket?.parcels.some(({ kind }) => kind.source === 'archive') === true) session.socket.attach(copy);
   copy.receipt?.(true);
   return false;
 }
@@ -49,25 +48,25 @@ export function tracked({ push }: Resource, notice: Notice | undefined, parcel: 
 }
 
 /** The messages in the socket of a route have left the process, up to a number. */
-export function confirmWritten(host: InboxHost, route: Resource | undefined, sequence: number): void {
-  if (route?.socket !== undefined)
-    noteSession(host, route, { type: 'socket.confirmed', upTo: Math.min(sequence, route.socket.written) });
+export function confirmWritten(host: InboxHost, session: Resource | undefined, sequence: number): void {
+  if (session?.socket !== undefined)
+    noteSession(host, session, { type: 'socket.confirmed', upTo: Math.min(sequence, session.socket.written) });
 }
 
 /** Gets the count of a transport that doesn't confirm by itself. The only effect that waits for a socket is a request
  *  to the store, so the core makes a cheap one. */
-export function askSocket(host: InboxHost, route: Resource): void {
-  const { socket, account } = route;
+export function askSocket(host: InboxHost, session: Resource): void {
+  const { socket, account } = session;
   if (socket?.confirms !== false) return;
   while (socket.length > MOST_UNCONFIRMED && socket.parcels.length > 1)
-    confirmWritten(host, route, socket.parcels[0]?.sequence ?? Infinity);
+    confirmWritten(host, session, socket.parcels[0]?.sequence ?? Infinity);
   if (socket.isAsked || socket.parcels.length === 0) return;
   const { written, stream } = socket;
   const confirmed = (): void => {
     socket.isAsked = false;
-    confirmWritten(host, route, written);
+    confirmWritten(host, session, written);
     updateNote(host, account.jid);
-    askIfAwaited(host, route);
+    askIfAwaited(host, session);
   };
   // After a failure only a note asks again; the end of the socket settles the rest.
   const failed = (): void => {
@@ -79,10 +78,10 @@ export function askSocket(host: InboxHost, route: Resource): void {
 }
 
 /** Has such a transport asked if its count is awaited: to set a message aside, or to let the account go. */
-export function askIfAwaited({ inboxes, notes }: InboxHost, route: Resource): void {
+export function askIfAwaited({ inboxes, notes }: InboxHost, session: Resource): void {
   const keepsAccount = ({ copies }: Entry): boolean =>
-    route.route.hasTag('closed') && (notes !== undefined || copies.length > 1);
+    session.route.hasTag('closed') && (notes !== undefined || copies.length > 1);
   const isAwaited = (parcel: Parcel): boolean =>
-    isCopy(parcel) && !parcel.entry.hasLeft && (keepsAccount(parcel.entry) || parcel.mark !== undefined);
-  if (route.socket?.confirms === false && route.socket.parcels.some(isAwaited)) inboxes.add('toAsk', route);
+    isCopy(parcel) && !parcel.entry.isSettled && (keepsAccount(parcel.entry) || parcel.mark !== undefined);
+  if (session.socket?.confirms === false && session.socket.parcels.some(isAwaited)) inboxes.add('toAsk', session);
 }

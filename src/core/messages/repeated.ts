@@ -109,8 +109,8 @@ export function* routeAgain(kernel: Kernel, stanza: Element, to: Jid, since: num
 export const isRepeating = (kernel: Kernel, { stream }: Resource): boolean => kernel.at < stream.repeatsUntil;
 
 /** Takes a message of such a client. It repeats in order, so behind the first new message all are new. */
-export function* acceptAgain(kernel: Kernel, message: Element, to: Jid, resource: Resource): Task {
-  const account = resource.account.jid;
+export function* acceptAgain(kernel: Kernel, message: Element, to: Jid, session: Resource): Task {
+  const account = session.account.jid;
   dropClaims(message, account);
   const repeat = (since: number): Task => {
     // A read marker may be new, or its effect may have died with the core. Taking it twice changes nothing.
@@ -123,10 +123,10 @@ export function* acceptAgain(kernel: Kernel, message: Element, to: Jid, resource
     const at = yield* archivedAt(kernel, message, { owner: account, with: to.bare });
     if (at !== undefined) {
       yield* repeat(at);
-      resource.stream.repeatsUntil += kernel.at - began;
+      session.stream.repeatsUntil += kernel.at - began;
       return;
     }
-    resource.stream.repeatsUntil = 0;
+    session.stream.repeatsUntil = 0;
   }
-  yield* accept(kernel, message, to, { account, resource }) ?? [];
+  yield* accept(kernel, message, to, { account, resource: session }) ?? [];
 }

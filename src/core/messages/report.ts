@@ -38,30 +38,30 @@ export const hasFate = ({ state, copies }: Entry, besides?: Copy): boolean =>
 /** Reports the fate of a message at the first acknowledgement or write of a copy. Where no session acknowledges, it
  *  names all that are written to in this step. */
 export function reportDelivery({ onFate }: ReportHost, first: Copy): void {
-  const { entry, route, xml, kind } = first;
+  const { entry, session, xml, kind } = first;
   const { about, copies, to } = entry;
   if (onFate === undefined || about === undefined || hasFate(entry, first)) return;
-  const ending = deliveredTo(route, kind);
-  const isWritten = ending.reason === written && xml === entry.xml && copies.every((copy) => !copy.route.outbox);
-  const all = isWritten && copies.length > 1 && copies.filter((copy) => copy.xml === xml && !copy.route.isHeldBack);
-  onFate(fateOf(about, to, all ? { ...ending, routes: all.map((copy) => copy.route.jid) } : ending));
+  const ending = deliveredTo(session, kind);
+  const isWritten = ending.reason === written && xml === entry.xml && copies.every((copy) => !copy.session.outbox);
+  const all = isWritten && copies.length > 1 && copies.filter((copy) => copy.xml === xml && !copy.session.isHeldBack);
+  onFate(fateOf(about, to, all ? { ...ending, routes: all.map((copy) => copy.session.jid) } : ending));
 }
 
 /** The end of a message whose receipt on a route was positive. So is that of a chat state which another replaces. */
-export function deliveredTo(route: Resource, { isChatState }: StanzaKind): Ending {
+export function deliveredTo(session: Resource, { isChatState }: StanzaKind): Ending {
   // A session that has ended counts no more: a chat state that it was deferring is only written.
-  const isCounted = route.outbox !== undefined && !(route.outbox.state.hasTag('released') && isChatState);
-  const reason = route.deferred !== undefined && isChatState ? deferred : isCounted ? acknowledged : written;
-  return { fate: 'delivered', routes: [route.jid], reason };
+  const isCounted = session.outbox !== undefined && !(session.outbox.state.hasTag('released') && isChatState);
+  const reason = session.deferred !== undefined && isChatState ? deferred : isCounted ? acknowledged : written;
+  return { fate: 'delivered', routes: [session.jid], reason };
 }
 
 /** The end of a message that its session has not received, and that goes to no other.
- *  @param route undefined where it has closed, or the message was for the bare JID */
-export function lostOn(host: ReportHost, route: Resource | undefined, message: Element): Ending {
+ *  @param session undefined where it has closed, or the message was for the bare JID */
+export function lostOn(host: ReportHost, session: Resource | undefined, message: Element): Ending {
   const rule = 'XEP-0198 §5: it was for the moment, and for who has gone';
-  const item = route && itemAgainst(host, route, message);
+  const item = session && itemAgainst(host, session, message);
   if (item !== undefined) return { fate: 'dropped', rule, reason: { code: 'blocked-by-recipient', item } };
-  const isOverflowed = route?.push?.state.context.isOverflowed === true;
+  const isOverflowed = session?.push?.state.context.isOverflowed === true;
   return { fate: 'dropped', rule, reason: { code: isOverflowed ? 'session-queue-full' : 'session-ended' } };
 }
 
@@ -81,11 +81,11 @@ export function followUp(host: ReportHost, message: Element | string, account: s
 }
 
 /** Tells observers that the dead socket of a route has given a message back. */
-export function reportReturn(host: ReportHost, route: Resource, parcel: Parcel): void {
+export function reportReturn(host: ReportHost, session: Resource, parcel: Parcel): void {
   const isFateWithdrawn = !isCopy(parcel) || !hasFate(parcel.entry, parcel);
-  followUp(host, (parcel.entry ?? parcel).xml, route.account.jid, {
+  followUp(host, (parcel.entry ?? parcel).xml, session.account.jid, {
     code: 'returned',
-    session: route.jid,
+    session: session.jid,
     isFateWithdrawn,
   });
 }

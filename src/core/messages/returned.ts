@@ -59,10 +59,10 @@ export function mayBeReturn(kernel: RefusalHost, message: Element, to: Jid): boo
  *  of its message, and needs no archive, unless it comes from a link: then that acknowledgement is long past. A client
  *  that resumes reads the count in `<resumed/>` before the errors that are sent again (XEP-0198 §5). */
 export function needsArchive(kernel: RefusalHost, error: Element, to: Jid): boolean {
-  const route = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
-  if (route === undefined || route.isDraining) return true;
-  const mayResume = route.outbox?.resumption !== undefined;
-  return isSigned(kernel, error) && (mayResume || route.isHeldBack || isFromRemote(kernel, error));
+  const session = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
+  if (session === undefined || session.isDraining) return true;
+  const mayResume = session.outbox?.resumption !== undefined;
+  return isSigned(kernel, error) && (mayResume || session.isHeldBack || isFromRemote(kernel, error));
 }
 
 /** A refused message is handled only when the archive has its error, where it needs to (XEP-0198 §4). */

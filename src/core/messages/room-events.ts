@@ -18,10 +18,11 @@ export function occupantCopyOf(host: ChoiceHost, { event }: Entry, session: Reso
 
 /** The copies for the sessions in the room that presence has not chosen. */
 export function occupantCopiesOf(host: ChoiceHost, entry: Entry, event: Element, chosen: readonly Resource[]) {
-  return (entry.event?.occupants?.sessions ?? []).flatMap((route) => {
-    const isOpen = entry.account.resources.get(route.resourcepart) === route && !route.isDraining;
-    const copy = isOpen && !chosen.includes(route) && admits(host, route, event) && occupantCopyOf(host, entry, route);
-    return copy ? { ...copy, route } : [];
+  return (entry.event?.occupants?.sessions ?? []).flatMap((session) => {
+    const isOpen = entry.account.resources.get(session.resourcepart) === session && !session.isDraining;
+    const copy =
+      isOpen && !chosen.includes(session) && admits(host, session, event) && occupantCopyOf(host, entry, session);
+    return copy ? { ...copy, session } : [];
   });
 }
 
@@ -29,7 +30,7 @@ export function occupantCopiesOf(host: ChoiceHost, entry: Entry, event: Element,
  *  are spared the event when they opt in. */
 export function sendToOccupants(host: InboxHost, entry: Entry, event: Element): void {
   for (const copy of occupantCopiesOf(host, entry, event, [])) {
-    host.inboxes.put(copy.route, { ...copy, kind: kinds.carbon });
-    copy.route.cursor.noteEvent(event.attrs.from ?? '', event.attrs.id, host.config.offlineLimit);
+    host.inboxes.put(copy.session, { ...copy, kind: kinds.carbon });
+    copy.session.cursor.noteEvent(event.attrs.from ?? '', event.attrs.id, host.config.offlineLimit);
   }
 }

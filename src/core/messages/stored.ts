@@ -35,24 +35,24 @@ export function retaining<Args extends unknown[]>(
 }
 
 /** @param isBehindCursor the store can be read from a number on */
-export function readStored(host: InboxHost, resource: Resource, read: Read, isBehindCursor: boolean): void {
-  const { account, cursor } = resource;
+export function readStored(host: InboxHost, session: Resource, read: Read, isBehindCursor: boolean): void {
+  const { account, cursor } = session;
   const replied = retaining(host, account, (page?: OfflinePage) => {
-    host.advance(resource, { type: 'store.loaded', read, page });
-    if (resource.delivery.hasTag('confirming')) reportAckDelay(host, resource);
+    host.advance(session, { type: 'store.loaded', read, page });
+    if (session.delivery.hasTag('confirming')) reportAckDelay(host, session);
   });
   const range = {
     maxBytes: pageLengthOf(host.config),
     ...(isBehindCursor && { after: cursor.seen }),
-    ...(read.maySkip && { resource: resource.resourcepart }),
+    ...(read.maySkip && { resource: session.resourcepart }),
   };
   host.ask({ op: 'offline.read', account: account.jid, ...range }, replied, () => replied());
 }
 
 /** Tells the delivery machine if the outbox waits before it requests an acknowledgement. */
-export function reportAckDelay(host: InboxHost, resource: Resource): void {
-  if (resource.isHeldBack && resource.outbox?.state.hasTag('due') === true)
-    noteSession(host, resource, { type: 'ack.delayed' });
+export function reportAckDelay(host: InboxHost, session: Resource): void {
+  if (session.isHeldBack && session.outbox?.state.hasTag('due') === true)
+    noteSession(host, session, { type: 'ack.delayed' });
 }
 
 /** Sends a stored message, unless it is out of date or its sender has been blocked since (XEP-0191 §3.3). An active
@@ -80,35 +80,35 @@ export function writeStored(
 }
 
 /** Has the acknowledgement of a parcel settle the stored message that it carries. */
-export function awaitAcknowledgement(host: InboxHost, resource: Resource, parcel: Parcel, copy: StoredCopy): void {
+export function awaitAcknowledgement(host: InboxHost, session: Resource, parcel: Parcel, copy: StoredCopy): void {
   parcel.stored = copy.sequence;
-  parcel.waiters = [(isReceived) => noteSession(host, resource, { type: 'stored.settled', copy, isReceived })];
+  parcel.waiters = [(isReceived) => noteSession(host, session, { type: 'stored.settled', copy, isReceived })];
 }
 
 /** The stanza whose acknowledgement is a page's receipt: the last that may carry a stored message. A later one, such as
  *  the echo of presence, may cross the logout, and would bring back all that the client has acknowledged. What came
  *  before `<enabled/>` has no number, so there any stanza has to do. */
-export const endOfPage = (resource: Resource): Parcel | undefined =>
-  lastUnacknowledged(resource, ({ kind, waiters }) => kind.source !== 'live' || waiters !== undefined)
-  ?? (resource.uncounted > 0 ? lastUnacknowledged(resource) : undefined);
+export const endOfPage = (session: Resource): Parcel | undefined =>
+  lastUnacknowledged(session, ({ kind, waiters }) => kind.source !== 'live' || waiters !== undefined)
+  ?? (session.uncounted > 0 ? lastUnacknowledged(session) : undefined);
 
 /** A client that acknowledges has a page when it says so; of others no more is known than that it was written. */
-export function awaitReceipt(host: InboxHost, resource: Resource, removal: Removal): void {
+export function awaitReceipt(host: InboxHost, session: Resource, removal: Removal): void {
   const receipt = (isReceived: boolean): void =>
-    noteSession(host, resource, { type: 'page.settled', removal, isReceived });
-  whenReceivedUpTo(endOfPage(resource), retaining(host, resource.account, receipt));
-  requestReceipt(host, resource);
+    noteSession(host, session, { type: 'page.settled', removal, isReceived });
+  whenReceivedUpTo(endOfPage(session), retaining(host, session.account, receipt));
+  requestReceipt(host, session);
 }
 
-export function removeStored(host: InboxHost, resource: Resource, removal: Removal): void {
-  const { account, outbox, socket, stream } = resource;
+export function removeStored(host: InboxHost, session: Resource, removal: Removal): void {
+  const { account, outbox, socket, stream } = session;
   const replied = retaining(host, account, (isDone: boolean) =>
-    host.advance(resource, { type: 'store.removed', removal, isDone }),
+    host.advance(session, { type: 'store.removed', removal, isDone }),
   );
   const { upTo, ranges, isAside = false, isPartial = false } = removal;
   if (!isPartial) host.missed.chats.receivedStored(account.jid);
   host.roomEvents?.overflow.forget(account.jid);
-  const aside = isAside && asideOfStored(host, resource);
+  const aside = isAside && asideOfStored(host, session);
   const request = {
     op: 'offline.remove',
     account: account.jid,
@@ -117,7 +117,7 @@ export function removeStored(host: InboxHost, resource: Resource, removal: Remov
     ...(aside && { aside }),
   } as const;
   const [done, failed] = [(): void => replied(true), (): void => replied(false)];
-  if (outbox !== undefined || hasConfirmedPages(resource)) return void host.ask(request, done, failed);
+  if (outbox !== undefined || hasConfirmedPages(session)) return void host.ask(request, done, failed);
   // Without acknowledgements, the request waits until all output has left the process. If the stream ends before that,
   // its transport may have confirmed the page all the same.
   let isConfirmed = false;
@@ -162,10 +162,10 @@ const oldest = ({ at, config: { asideTime = 0 } }: InboxHost): number => at - as
  *  @param range what it has read without a gap then, and is spared from the inbox */
 export function sendResults(
   host: InboxHost,
-  resource: Resource,
+  session: Resource,
   results: readonly string[],
   range: Fetched['range'],
 ): void {
-  for (const xml of results) write(host, resource, parcelAs(kinds.result, xml));
-  if (range !== undefined) resource.cursor.noteFetched(...range);
+  for (const xml of results) write(host, session, parcelAs(kinds.result, xml));
+  if (range !== undefined) session.cursor.noteFetched(...range);
 }

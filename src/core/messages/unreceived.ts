@@ -56,12 +56,12 @@ function updateNotes(host: InboxHost): void {
 /** Asks the sockets of an account that have copies and don't confirm by themselves.
  *  @returns whether there are any */
 export function askSockets(host: InboxHost, owner: BareJid): boolean {
-  const isUnasked = ({ sequence, route: { socket } }: Copy): boolean =>
+  const isUnasked = ({ sequence, session: { socket } }: Copy): boolean =>
     sequence !== undefined && socket?.confirms === false && !socket.isAsked;
   const entries = host.accounts.get(owner)?.inbox.entries();
   const written = entries?.filter(({ copies }) => copies.some(isUnasked)) ?? [];
   const unasked = written.flatMap(({ copies }) => copies.filter(isUnasked));
-  for (const { route } of unasked) host.inboxes.add('toAsk', route);
+  for (const { session } of unasked) host.inboxes.add('toAsk', session);
   return unasked.length > 0;
 }
 

@@ -23,7 +23,7 @@ const isOpen = ({ traits, state, isMissed, copies }: Entry): boolean =>
   traits.isStorable
   && !isMissed
   && !state.hasTag('seen')
-  && !copies.some(({ route, sequence }) => sequence !== undefined && route.presumesReceipt);
+  && !copies.some(({ session, sequence }) => sequence !== undefined && session.presumesReceipt);
 
 type OnSettled = NonNullable<Entry['onSettled']>;
 

@@ -7,7 +7,7 @@ import { idIn } from '../archive/marked.ts';
 import type { CoreConfig } from '../config.ts';
 import { isNews } from '../features/push/push-summary.ts';
 import { isPrivate } from '../messages/carbons.ts';
-import { passesBy } from '../messages/content.ts';
+import { noStoreRuleOf } from '../messages/content.ts';
 import { namesOf } from '../messages/meaning.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Unread } from '../state/parcel.ts';
@@ -35,7 +35,7 @@ export function unreadOf({ config, roomEvents }: Kernel, message: Element, accou
 
 function unreadIn({ rooms }: CoreConfig, message: Element, account: BareJid): Unread | undefined {
   const sender = parseJid(message.attrs.from ?? '');
-  if (sender === undefined || sender.bare === account || !isNews(message) || passesBy(message)) return undefined;
+  if (sender === undefined || sender.bare === account || !isNews(message) || noStoreRuleOf(message)) return undefined;
   const isRoom = message.attrs.type === 'groupchat';
   // Only this server's archives number their messages.
   const archiveId =

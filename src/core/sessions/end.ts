@@ -3,7 +3,7 @@
  *  machines/route.ts), who calls them (host/effects.ts). @module */
 import { resumeRequests, settleRequest, suspendRequests } from '../accounts/contacts.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../kernel/write.ts';
+import { advanceOutbox, dropDeferred, detachOutbox, sendAgain, whenReceived } from '../kernel/write.ts';
 import { arriveOrNot } from '../messages/coming.ts';
 import { relieve } from '../messages/congested.ts';
 import { releasePresence } from '../messages/held.ts';
@@ -65,7 +65,7 @@ export function followRoute(kernel: Kernel, resource: Resource, before: Resource
 
 /** The stream is lost, or another one is to have the session. */
 function detach(kernel: Kernel, resource: Resource): void {
-  keepForReturn(kernel, resource);
+  detachOutbox(kernel, resource);
   kernel.detached.add(resource);
   reportConnection(kernel, resource, true);
   // The socket may have been full since before the client enabled acknowledgements, and will never drain.

@@ -55,9 +55,9 @@ export class DeferredStanzas {
   }
 
   /** Drops the deferred stanzas that must no longer be sent. */
-  screen(isToBeSaid: (parcel: Parcel) => boolean): void {
+  screen(passesPrivacyLists: (parcel: Parcel) => boolean): void {
     for (const [key, stanza] of this.#stanzas) {
-      if (isToBeSaid(stanza.parcel)) continue;
+      if (passesPrivacyLists(stanza.parcel)) continue;
       this.#forget(key, stanza);
       stanza.parcel.receipt?.(false);
     }

@@ -1,6 +1,8 @@
 /** A message of an inbox as the core has it: with its text, its address, and its place in the archive. `R` is the
  *  resource. Not here: its machine and its copies (machines/messages/entry.ts). @module */
+import type { Element } from 'ltx';
 import type { CopyOf, EntryOf, Recipient } from '../../../machines/messages/entry.ts';
+import { invariant } from '../invariant.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { About, Notice, Parcel } from './parcel.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -10,7 +12,7 @@ interface Owned extends Recipient {
 }
 
 /** A message, or a carbon of it, on its way to one session. */
-export interface StanzaCopy<R extends Owned> extends Parcel, Pick<CopyOf<R>, 'route' | 'mark'> {
+export interface StanzaCopy<R extends Owned> extends Parcel, Pick<CopyOf<R>, 'session' | 'mark'> {
   readonly entry: StanzaEntry<R>;
 }
 
@@ -23,12 +25,26 @@ interface EventOrigin<R> {
   occupants?: { readonly sessions: readonly R[]; readonly write: (to: string) => string };
 }
 
+export interface PendingMessage {
+  readonly message: Element;
+  /** The same message as text, if the archive has needed that already. */
+  readonly xml?: string | undefined;
+}
+
+/** The message of an entry that awaits a decision. */
+export function pendingOf({ pending }: { readonly pending: PendingMessage | undefined }): PendingMessage {
+  invariant(pending !== undefined, 'an entry has its message until it is sent, stored or refused');
+  return pending;
+}
+
 /** The host makes it (host/entry.ts). */
 export interface StanzaEntry<R extends Owned> extends EntryOf<StanzaCopy<R>> {
   readonly account: R['account'];
   readonly to: Jid;
   /** When it was accepted, in milliseconds since the epoch. */
   readonly at: number;
+  /** The parsed message while it awaits a decision: until it is sent, stored or refused. */
+  pending: PendingMessage | undefined;
   /** The message, once it is held or sent. */
   xml: string;
   /** False where that text is known to have no `<delay/>`. */

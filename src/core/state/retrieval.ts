@@ -1,5 +1,5 @@
 /** What is kept of a session that fetches its stored messages itself: data. Spec: XEP-0013 §2. Not here: what
- *  is pushed to it (machines/messages/joining.ts), its requests (features/retrieval). @module */
+ *  is pushed to it (machines/messages/sessions/joining.ts), its requests (features/retrieval). @module */
 import type { Ranges } from '../../../machines/messages/ranges.ts';
 
 export interface Retrieval {

@@ -1,7 +1,7 @@
 /** A session's cursor in its account's inbox, with the stored messages that it has had in another way: as carbons, or
- *  from the archive. Spec: XEP-0280 §6, XEP-0313 §6.3. Not here: the cursor itself (machines/messages/cursor.ts).
- *  @module */
-import type { CursorState, StoreCursor, Stored } from '../../../machines/messages/cursor.ts';
+ *  from the archive. Spec: XEP-0280 §6, XEP-0313 §6.3. Not here: the cursor itself
+ *  (machines/messages/offline/cursor.ts). @module */
+import type { CursorState, StoreCursor, Stored } from '../../../machines/messages/offline/cursor.ts';
 import type { Session } from '../../../machines/messages/host.ts';
 import type { Fetched } from '../archive/fetched.ts';
 

@@ -83,7 +83,7 @@ function* placesOfInbox({ jid: account, inbox }: Account): Generator<InboxPlace>
   const entries = inbox.entries();
   const whole = { account, size: entries.length, undelivered: entries.filter((each) => !hasFate(each)).length };
   for (const { position, state, at, about, senders, copies: open } of firstOf(entries)) {
-    const copies = open.map(({ route: { jid, isDetached }, sequence }) =>
+    const copies = open.map(({ session: { jid, isDetached }, sequence }) =>
       ({ session: jid, isDetached, isWritten: sequence !== undefined }));
     const message = { position, at, from: about?.from ?? senders[0] ?? '', id: about?.id, copies };
     yield { machine: 'inbox', of: `${account} ${position}`, state: state.value, waiting: 0, message, ...whole };

@@ -7,7 +7,7 @@ import type { MessageName } from '../kernel/observer.ts';
 import type { ShardRequest } from '../kernel/shard-request.ts';
 import type { Wait, WaitingMessage } from '../kernel/wait.ts';
 import { traitsOf } from '../messages/content.ts';
-import { isKeptError } from '../messages/reach.ts';
+import { isArchivedError } from '../messages/reach.ts';
 import { mayBeReturn } from '../messages/returned.ts';
 import { hasFate, messageNameOf } from '../messages/report.ts';
 import type { Parcel } from '../state/parcel.ts';
@@ -48,7 +48,7 @@ function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessag
     if (outbox === undefined || !isDetached) return { code, session };
     const read = (): Element => parse(parcel.entry?.xml ?? parcel.xml);
     const to = type === 'error' ? entryOf(parcel)?.to : undefined;
-    const isKept = to !== undefined && (isKeptError(read(), to) || mayBeReturn(kernel, read(), to));
+    const isKept = to !== undefined && (isArchivedError(read(), to) || mayBeReturn(kernel, read(), to));
     const entry = entryOf(parcel);
     const hasOthers = entry?.isForOneSession === false && entry.account.resources.size > 1;
     const isDropped = !isKept && !hasOthers && (entry?.traits ?? traitsOf(read())).isForTheMoment;
@@ -89,8 +89,8 @@ function* heldFor(account: Account): Generator<WaitingMessage> {
   const sessions = [...account.resources.values()];
   for (const held of account.inbox.waiting.all()) {
     if (held.type === 'stanza') {
-      const name = owedIn(held.parcel, held.resource);
-      if (name) yield { ...name, since: entryOf(held.parcel)?.at, wait: waitFor(held.resource) };
+      const name = owedIn(held.parcel, held.session);
+      if (name) yield { ...name, since: entryOf(held.parcel)?.at, wait: waitFor(held.session) };
       continue;
     }
     if (held.type === 'probe') continue;

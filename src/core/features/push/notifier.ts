@@ -14,7 +14,7 @@ import type { Resource } from '../../state/resources.ts';
 
 import type { Addressees, Push } from '../../kernel/wiring.ts';
 import { isPrivate } from '../../messages/carbons.ts';
-import { passesBy } from '../../messages/content.ts';
+import { noStoreRuleOf } from '../../messages/content.ts';
 import { reachOf } from '../../messages/reach.ts';
 import { followUp } from '../../messages/report.ts';
 import { admits } from '../../privacy/filter.ts';
@@ -116,7 +116,7 @@ export class Notifier implements Push {
       this.#skip(account, message, 'not-worthwhile');
     // A room sends a private message to each session in it, and an absent device can't fetch what nobody keeps.
     const isForOthers = isForAll && !(routes.length > 0 && isPrivate(message));
-    if (notice === undefined || !isForOthers || (!notice.isCall && passesBy(message) !== undefined)) return notice;
+    if (notice === undefined || !isForOthers || (!notice.isCall && noStoreRuleOf(message) !== undefined)) return notice;
     const kernel = this.#kernel;
     const owner = kernel.accounts.get(account);
     const sessions = [...(owner?.resources.values() ?? [])].filter(({ isDraining }) => !isDraining);

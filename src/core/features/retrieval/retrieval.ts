@@ -1,6 +1,6 @@
 /** A client counts, reads and removes its stored messages itself, without presence and without a wait. Spec: XEP-0013
  *  §2.1, §2.2, §2.3, §2.4, §2.5, §2.6, §2.7, §4. Not here: which messages it sees (listing.ts), slow readers
- *  (pacing.ts), what is pushed to it (machines/messages/joining.ts). @module */
+ *  (pacing.ts), what is pushed to it (machines/messages/sessions/joining.ts). @module */
 import { Element, parse } from 'ltx';
 import { noteSession } from '../../../../machines/account/advance.ts';
 import { textOf } from '../../archive/marked.ts';

@@ -62,8 +62,8 @@ export function asGranted(room: Room, user: BareJid, to: Affiliated, by: BareJid
  *  @param exit undefined when she comes back */
 export function noteExit(room: Room, user: BareJid, exit: Affiliated['exit']): void {
   // A member of another server stays registered for the room's messages when she leaves, so only her kick matters.
-  const isForAnybody = exit === undefined || (exit === 'kicked' && isGroup(room));
-  const member = isForAnybody ? room.affiliations.get(user) : localMemberOf(room, user);
+  const isForAnySession = exit === undefined || (exit === 'kicked' && isGroup(room));
+  const member = isForAnySession ? room.affiliations.get(user) : localMemberOf(room, user);
   if (member === undefined) return;
   const { exit: before, ...rest } = member;
   delete rest.grantedBy;

@@ -2,7 +2,7 @@
  *  XEP-0160 §3, XEP-0334. @module */
 import { parse } from 'ltx';
 import { expect, test } from 'vitest';
-import { hasWords, passesBy } from '../../../../src/core/messages/content.ts';
+import { hasWords, noStoreRuleOf } from '../../../../src/core/messages/content.ts';
 
 const states = "xmlns='http://jabber.org/protocol/chatstates'";
 const hint = (name: string): string => `<${name} xmlns='urn:xmpp:hints'/>`;
@@ -83,11 +83,11 @@ const lasting: readonly (readonly [what: string, content: string])[] = [
 const message = (content: string) => parse(`<message type='chat'>${content}</message>`);
 
 test.each(passing)('%s is not kept for who is not there', (_what, content) => {
-  expect(passesBy(message(content))).toMatch(/^XEP-/);
+  expect(noStoreRuleOf(message(content))).toMatch(/^XEP-/);
 });
 
 test.each(lasting)('%s is kept for who is not there', (_what, content) => {
-  expect(passesBy(message(content))).toBeUndefined();
+  expect(noStoreRuleOf(message(content))).toBeUndefined();
 });
 
 test('the history of a room has what can be read, encrypted or not (XEP-0045 §7.2.13)', () => {

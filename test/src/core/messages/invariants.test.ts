@@ -1,11 +1,12 @@
 /** Each of the five invariants of an inbox is asserted (machines/messages/account-inbox.ts). @module */
 import { parse } from 'ltx';
 import { beforeEach, expect, test } from 'vitest';
-import { addCopy, sendCopies } from '../../../../machines/messages/copies.ts';
-import { wait } from '../../../../machines/messages/decide.ts';
-import { advanceEntry } from '../../../../machines/messages/entries.ts';
+import { addCopy, sendCopies } from '../../../../machines/messages/routing/copies.ts';
+import { wait } from '../../../../machines/messages/routing/decide.ts';
+import { advanceEntry } from '../../../../machines/messages/routing/entries.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../../../src/core/kernel/kernel.ts';
+import { createCopy } from '../../../../src/core/messages/receipts.ts';
 import { parseJid } from '../../../../src/core/stanzas/jid.ts';
 import { parcelOf } from '../../../../src/core/state/parcel.ts';
 import type { Entry, Resource } from '../../../../src/core/state/resources.ts';
@@ -28,7 +29,11 @@ beforeEach(async () => {
 });
 
 const enter = (position?: number) => host.inboxes.admit(message, parseJid(juliet)!, { position })!;
-const copy = (entry: Entry) => addCopy(host, entry, phone, parcelOf(message), false);
+function copy(entry: Entry) {
+  const created = createCopy(host, entry, phone, parcelOf(message));
+  addCopy(host, created, false);
+  return created;
+}
 
 const inStep = (name: string, check: () => void) =>
   test(name, () => host.steps.run(phone.account, { type: 'test' }, check));
@@ -55,7 +60,7 @@ inStep('3: a session has one copy', () => {
 });
 
 inStep('4: no message is sent or stored while an earlier one of its sender waits', () => {
-  wait(host, enter(), message);
+  wait(host, Object.assign(enter(), { pending: { message } }));
   expect(() => copy(enter())).toThrow('sent in order');
   expect(() => advanceEntry(host, enter(), { type: 'store.asked' })).toThrow('stored in order');
 });

@@ -1,14 +1,14 @@
-/** How far one session has come in its account's inbox. Spec: XEP-0160 §2, DESIGN D8, D10, D19. Not here: the
- *  reading (pages.ts), the session's states (receiver.ts). @module */
-import { STORE_RETRY_MS } from '../resource/clock.ts';
-import { hasGap, includes, lastOf, NO_RANGES, prefix, prefixEndOf, union, without } from './ranges.ts';
-import type { Ranges, SequenceRange } from './ranges.ts';
+/** Which of an account's stored messages one session has read and received. Spec: XEP-0160 §2, DESIGN D8, D10, D19. Not
+ *  here: the reading (pages.ts), the session's states (receiver.ts). @module */
+import { STORE_RETRY_MS } from '../../resource/clock.ts';
+import { hasGap, includes, lastOf, NO_RANGES, prefix, prefixEndOf, union, without } from '../ranges.ts';
+import type { Ranges, SequenceRange } from '../ranges.ts';
 
 /** What the rules read of a stored message. */
 export interface StoredMessage {
-  /** It grows with each message of the account, and no number comes twice. */
+  /** Increases with each message of the account, and is never reused. */
   readonly sequence: number;
-  /** Only of one that is set aside: the resources that have had it. */
+  /** Present if the message is set aside. `had` lists the resourceparts that have received it. */
   readonly aside?: { readonly had: readonly string[] } | undefined;
 }
 
@@ -38,14 +38,14 @@ export class StoreCursor {
   #had = NO_RANGES;
   #lastHad = 0;
   #seenAvailable = 0;
-  /** The version of the stored part when all of it had been sent. */
+  /** The inbox's `storedVersion` when the session last read the store to its end. */
   #upTo = 0;
   #takeovers = 0;
   /** Until when the store is not asked again; in milliseconds since the epoch. */
   #retryAt = 0;
   /** The last position of the inbox when the session became available, or got its first message for the bare JID. */
   #since = 0;
-  /** The position of the last message of a person that it was sent beside other sessions. */
+  /** The position of the last storable message that the session was sent while the account had other sessions. */
   #lastSent = 0;
 
   constructor(stored: Stored) {
@@ -57,17 +57,18 @@ export class StoreCursor {
     return this.#seen;
   }
 
-  /** The stored messages that were written to the session, or that it needs no more. A receipt covers no other. */
+  /** The stored messages that were written to the session, or that it already has. A receipt covers only these. */
   get had(): Ranges {
     return this.#had;
   }
 
-  /** The last kept message that its name is known to have had; 0 if there is none. */
+  /** The last set-aside message that this resourcepart is known to have received; 0 if there is none. */
   get lastHad(): number {
     return this.#lastHad;
   }
 
-  /** The last one that it has had while it was available, or before it became so. These are not set aside. */
+  /** The last stored message that the session got before or while it was available. Messages up to this one are deleted
+   *  at their receipt, and not set aside. */
   get seenAvailable(): number {
     return this.#seenAvailable;
   }
@@ -82,13 +83,13 @@ export class StoreCursor {
     return this.#stored.mayHaveStored && this.#stored.storedVersion !== this.#upTo;
   }
 
-  /** The same, and the store may be asked for it at this time. */
+  /** Whether the session should read the store now: it may lack a message, and no pause after a failure is running. */
   isDue(at: number): boolean {
     // The pause is over, too, when the clock was set back to before its start.
     return this.lacksStored && !(at < this.#retryAt && this.#retryAt - at <= STORE_RETRY_MS);
   }
 
-  /** Whether the session has had a stored message, in whichever way its host knows of. */
+  /** Whether the session already has a stored message. The core's subclass also knows of carbons and the archive. */
   hasHad(message: StoredMessage): boolean {
     return this.covers(message);
   }
@@ -98,17 +99,17 @@ export class StoreCursor {
     return includes(this.#had, sequence);
   }
 
-  /** Whether the session takes the user's messages, and began to after the one at a position was accepted. */
+  /** Whether the session began to take the user's messages after the message at this position was accepted. */
   hasJoinedAfter(position: number): boolean {
     return position <= this.#since;
   }
 
-  /** Whether it was sent the message at a position, or a later one. */
+  /** Whether the session was sent the message at a position, or a later one. */
   hasPassed(position: number): boolean {
     return position <= this.#lastSent;
   }
 
-  /** Stored messages up to a number were read, and the session has had some. */
+  /** Records a page: the store was read up to a sequence number, and the session now has the messages in `had`. */
   notePage(upTo: number, had: readonly SequenceRange[], wasAvailable: boolean): void {
     this.#seen = Math.max(this.#seen, upTo);
     if (had.length > 0) this.#had = union([...this.#had, ...had]);
@@ -134,28 +135,28 @@ export class StoreCursor {
     return true;
   }
 
-  /** The session has had all that was stored at a version. */
+  /** Records that the session has read the store to its end, as of a `storedVersion`. */
   noteRead(version: number): void {
     this.#upTo = version;
   }
 
-  /** The store is to be read once more. */
+  /** Makes the session read the store again. */
   invalidate(): void {
     this.#upTo = 0;
   }
 
-  /** The store has failed, and is left alone until a time. */
+  /** Suspends reading until a time, because the store has failed. */
   backOff(until: number): void {
     this.#retryAt = until;
   }
 
-  /** The session has become available: what it has had is its own now. */
+  /** Records that the session has become available, so that its earlier messages are deleted and not set aside. */
   noteAvailable(): void {
     this.#takeovers += 1;
     this.#seenAvailable = lastOf(this.#had);
   }
 
-  /** @param position the last of the inbox */
+  /** Records the inbox's last position when the session begins to take the user's messages. */
   noteJoined(position: number): void {
     this.#since = position;
   }

@@ -1,27 +1,28 @@
-/** Runs the login machine of a session, and remembers its early messages. These have their receipts as usual, since a
- *  client that says nothing is a receiver like any other. So one that turns out to be unreceived enters the inbox anew,
- *  and a client may get it beside the copy that was set aside. Spec: DESIGN D16, D22. Not here: the states (login.ts).
- *  @module */
-import { delaysIn, runsIn } from '../engine/delays.ts';
-import type { TimerEvent } from '../engine/step.ts';
-import { releaseBeforeStored, schedule } from './held.ts';
-import type { Copy, EarlyMessage, EarlyMessages, Entry, Host, LoginTimer, Session } from './host.ts';
-import { stepLogin } from './login.ts';
-import type { LoginEvent } from './login.ts';
-import { beginWait, canFlush, flush, isBehindStore } from './stored.ts';
+/** Runs a session's login machine, and records its *early* messages: those written while the client's library may still
+ *  be deaf. They are settled like any others, since a client may stay silent for ever. If the login later shows that
+ *  they were missed, they enter the inbox again, so another client may get one twice. Spec: DESIGN D16, D22. Not here:
+ *  the states (login.ts). @module */
+import { delaysIn, runsIn } from '../../engine/delays.ts';
+import type { TimerEvent } from '../../engine/step.ts';
+import { releaseBeforeStored, schedule } from '../order/held.ts';
+import type { Copy, EarlyMessage, EarlyMessages, Entry, Host, LoginTimer, Session } from '../host.ts';
+import { stepLogin } from '../login.ts';
+import type { LoginEvent } from '../login.ts';
+import { beginWait, takesStored, startOfflineDelivery, isBehindStore } from '../stored.ts';
 
 const delays = delaysIn(stepLogin.machine);
 const timerNames = new Map(delays.map(({ event, name }) => [event.type, name as LoginTimer]));
 
 export const isLoginTimer = (timer: string): timer is LoginTimer => timer === 'loginWait' || timer === 'loginTimeout';
 
-/** In milliseconds. */
+/** The delay of a login's timer, in milliseconds. */
 export function loginDelayOf({ early }: Session, timer: LoginTimer): number {
   const longest = delays.find(({ name }) => name === timer)?.delayMs ?? 0;
   return timer === 'loginWait' ? Math.min(Math.ceil(2 * (early?.roundTripMs ?? 0)), longest) : longest;
 }
 
-/** A client has bound its resource by an iq, so many milliseconds after it was sent the stream's features. */
+/** Begins the login of a client that has bound its resource by an iq.
+ *  @param roundTripMs the time from the stream's features to the request to bind */
 export function beginLogin(host: Host, session: Session, roundTripMs: number): void {
   session.early = { roundTripMs, messages: [], room: host.ports.limits.held, awaitedCount: 0 };
   advanceLogin(host, session, { type: 'resource.bound' });
@@ -53,33 +54,39 @@ export function expireLogin(host: Host, session: Session, timer: LoginTimer): vo
   if (delay !== undefined) advanceLogin(host, session, delay.event);
 }
 
-/** A client has said how many stanzas it has, in an acknowledgement or at a resumption. */
+/** Completes a login if the client's count, from an acknowledgement or a resumption, covers the early messages. */
 export function confirmEarly(host: Host, session: Session): void {
   const { early, login, received } = session;
   if (early !== undefined && login.hasTag('awaitsAck') && received >= early.awaitedCount)
     advanceLogin(host, session, { type: 'ack.received' });
 }
 
-/** Remembers a message that is being written, if it is early and there is room. Its position keeps it before later
- *  ones, should it enter the inbox anew.
- *  @param entry the one of which it is a copy, if any */
-export function recordEarly({ early, login, account }: Session, message: unknown, size: number, entry?: Entry): void {
+/** Records a message that is written during a login, up to a size limit. It reserves a position, so that the message
+ *  stays ahead of later ones if it enters the inbox again.
+ *  @param entry the entry that it is a copy of, if any */
+export function recordEarly<Message>(
+  { early, login, account }: Omit<Session, 'early'> & { readonly early: EarlyMessages<Message> | undefined },
+  message: NoInfer<Message>,
+  size: number,
+  entry?: Entry,
+): void {
   if (early === undefined || !login.hasTag('records') || size > early.room) return;
   early.room -= size;
   const shared = entry && account.resources.size > 1 && { origin: entry.position, receivers: entry.receivers };
   early.messages.push({ position: account.inbox.nextPosition(), message, ...shared });
 }
 
-/** A session has received a copy, and is spared the message if another session's login has it enter the inbox anew. */
-export function recordReceiver({ entry, route }: Copy): void {
-  for (const { messages } of loginsBeside(route)) {
-    // A record is younger than its entry, so the search ends at the first older one.
+/** Notes a copy's receipt in the early messages of the other sessions. If one of them requeues the message, this client
+ *  does not get it again. */
+export function recordReceiver({ entry, session }: Copy): void {
+  for (const { messages } of loginsBeside(session)) {
+    // A record's position is after its entry's, so the search can end at the first record before the entry.
     const index = messages.findLastIndex(
       ({ origin, position }) => origin === entry.position || position < entry.position,
     );
     const found = messages[index];
     if (found?.origin === entry.position)
-      messages[index] = { ...found, receivers: [...(found.receivers ?? []), route.resourcepart] };
+      messages[index] = { ...found, receivers: [...(found.receivers ?? []), session.resourcepart] };
   }
 }
 
@@ -88,7 +95,7 @@ function* loginsBeside({ account, resourcepart }: Session): Generator<EarlyMessa
 }
 
 function requeue({ ports }: Host, session: Session, { messages }: EarlyMessages): void {
-  // Its own receipts have turned out to be worth nothing.
+  // This client may have missed its early messages, so remove it from their receivers.
   const withoutOwn = (each: EarlyMessage): EarlyMessage =>
     each.receivers ? { ...each, receivers: each.receivers.filter((name) => name !== session.resourcepart) } : each;
   for (const other of loginsBeside(session)) other.messages = other.messages.map(withoutOwn);
@@ -97,22 +104,23 @@ function requeue({ ports }: Host, session: Session, { messages }: EarlyMessages)
 
 function writeAgain({ ports }: Host, session: Session, early: EarlyMessages): void {
   const { messages } = early;
-  // The host records them again as it writes them.
+  // Clear the list, because the host records each message again as it writes it.
   if (session.login.hasTag('records')) [early.messages, early.room] = [[], ports.limits.held];
   for (const each of messages) {
     const index = early.messages.length;
-    early.awaitedCount = ports.writeAgain(session, each.message);
+    early.awaitedCount = ports.writeAgain(session, each);
     if (index < early.messages.length) early.messages[index] = { ...each, ...early.messages[index] };
   }
 }
 
-/** The end of a login brings the stored messages only where a message or a wait has called for them meanwhile. */
+/** Releases what was held during a login. Stored messages go out now only if a live message or the end of the wait has
+ *  made them due; otherwise the wait of DESIGN D17 begins. */
 function releaseHeld(host: Host, session: Session): void {
   const { account, receiver } = session;
   schedule(host, account);
-  if (session.isHeldBack || !canFlush(session) || !isBehindStore(host, session)) return;
+  if (session.isHeldBack || !takesStored(session) || !isBehindStore(host, session)) return;
   const hasCopy = account.inbox.waiting.stanzasFor(session).some(({ parcel }) => parcel.entry !== undefined);
   if (receiver.hasTag('bound') && !hasCopy) return beginWait(host, session);
   releaseBeforeStored(host, session);
-  flush(host, session);
+  startOfflineDelivery(host, session);
 }

@@ -1,13 +1,14 @@
 /** Runs the receiver machine of a session, and says what its state means for earlier messages. Spec: XEP-0013 §2.2,
  *  DESIGN D19. Not here: the states (receiver.ts). @module */
-import { stepReceiver } from './receiver.ts';
-import type { ReceiverEvent } from './receiver.ts';
-import type { StoredMessage } from './cursor.ts';
-import { isAvailableForStored } from './entry.ts';
-import type { Entry, Host, Session } from './host.ts';
-import { includes, NO_RANGES } from './ranges.ts';
+import { stepReceiver } from '../receiver.ts';
+import type { ReceiverEvent } from '../receiver.ts';
+import type { StoredMessage } from '../offline/cursor.ts';
+import { isAvailableForStored } from '../entry.ts';
+import type { Entry, Host, Session } from '../host.ts';
+import { includes, NO_RANGES } from '../ranges.ts';
 
-/** Advances a session by one event. The caller makes the offer that becomes due, behind the stored messages. */
+/** Advances a session's receiver machine. An offer is only marked as due, so that the caller can send the stored
+ *  messages first. */
 export function advanceReceiver(host: Host, session: Session, event: ReceiverEvent): void {
   const { account, cursor } = session;
   host.steps.assertRunning(account);
@@ -31,28 +32,29 @@ export function formerStateOf(since: number | undefined, wasAvailable: boolean):
   return wasAvailable ? 'available' : 'joined';
 }
 
-/** Whether a session has been offered what the inbox has for the user. */
+/** Whether a session has been offered the user's earlier unreceived messages. */
 export const hasJoined = ({ receiver }: Session): boolean => receiver.hasTag('joined');
 
-/** Whether a session is spared what other clients without presence have had. A store without ranges would mark such a
- *  message as had together with the next one, and so lose it for the session's later presence. */
-export const passesOverKept = (session: Session): boolean =>
+/** Whether a session skips the messages that other clients have set aside (DESIGN D19). This needs a store with ranges.
+ *  Any other would mark a skipped message as received along with the next one, and the session would miss it when it
+ *  becomes available. */
+export const skipsSetAside = (session: Session): boolean =>
   session.account.hasRanges
   && session.account.canSetAside
   && !session.receiver.hasTag('available')
   && !isAvailableForStored(session);
 
-/** Whether a session passes over a message in memory. It goes on behind the last that its name has had, and the store
- *  has the older ones. */
-export function passesOver(session: Session, { account, receivers, position }: Entry): boolean {
-  if (receivers.length === 0 || !passesOverKept(session)) return false;
+/** Whether a session skips a message in memory that another client without presence has received. It gets only those
+ *  after the last message that its own resourcepart has received, in memory or in the store (DESIGN D19). */
+export function skipsEntry(session: Session, { account, receivers, position }: Entry): boolean {
+  if (receivers.length === 0 || !skipsSetAside(session)) return false;
   const last = account.inbox.lastSeenBy(session.resourcepart);
   return last === undefined ? session.cursor.lastHad === 0 : position < last;
 }
 
-/** Whether stored messages stay where they are, because a client fetches them. One that is away decides only for
- *  itself, or a sleeping phone would keep them from all others. One that is available reads the store for what
- *  {@link isLeftToFetch} lets through. */
+/** Whether a session must not read the store, because it or another client fetches the messages (XEP-0013). A fetching
+ *  client that is away blocks no other, since it may sleep for days. A fetching client that is available does read, and
+ *  `isLeftToFetch` limits what it is sent. */
 export function awaitsFetch(session: Session): boolean {
   if (session.receiver.hasTag('fetching')) return !isAvailableForStored(session);
   for (const each of session.account.resources.values())
@@ -60,7 +62,7 @@ export function awaitsFetch(session: Session): boolean {
   return false;
 }
 
-/** Whether a session gets a stored message only by asking. Requests before its presence don't show all kept messages,
- *  and its client has no reason to ask again, so it gets the others unasked (DESIGN D10). */
+/** Whether a fetching client gets a stored message only by asking for it. Its requests before presence hide some
+ *  set-aside messages, and it has no reason to ask again, so those are sent unasked (DESIGN D10). */
 export const isLeftToFetch = ({ receiver, retrieval }: Session, { aside, sequence }: StoredMessage): boolean =>
   receiver.hasTag('fetching') && (aside === undefined || includes(retrieval?.shown ?? NO_RANGES, sequence));

@@ -1,14 +1,14 @@
 /** Advances the machine of a message. Nothing is decided here: an event that calls for a decision only gives the
  *  message a turn. Spec: RFC 6120 §10.1, DESIGN D10, D11. Not here: the turns (turns.ts), the invariants
  *  (account-inbox.ts). @module */
-import type { AnyInboxEvent } from './inbox.ts';
-import { stepInbox } from './inbox.ts';
-import type { InboxStep } from './entry.ts';
-import { hold, schedule, scheduleNext } from './held.ts';
-import type { Copy, Entry, Host } from './host.ts';
-import { mayComeBack } from './left-behind.ts';
-import { memoized } from '../engine/memoized-step.ts';
-import { setAside } from './stored.ts';
+import type { AnyInboxEvent } from '../inbox.ts';
+import { stepInbox } from '../inbox.ts';
+import type { InboxStep } from '../entry.ts';
+import { hold, schedule, scheduleNext } from '../order/held.ts';
+import type { Copy, Entry, Host } from '../host.ts';
+import { mayComeBack } from '../order/orphaned-entries.ts';
+import { memoized } from '../../engine/memoized-step.ts';
+import { setAside } from '../stored.ts';
 
 const stepEntry = memoized(stepInbox);
 
@@ -21,14 +21,14 @@ export function advanceEntry(host: Host, entry: Entry, event: AnyInboxEvent, cop
   host.steps.assertRunning(account);
   entry.name ??= `${account.jid} ${entry.position}`;
   const step = host.transit('inbox', entry.name, stepEntry, entry.state, event);
-  const wasAwaited = inbox.hasLeftBehind && mayComeBack(entry) && entry.neededBy === 'next-session';
+  const wasAwaited = inbox.hasOrphans && mayComeBack(entry) && entry.neededBy === 'next-session';
   inbox.apply(entry, event, step, copy);
   for (const { type } of step.effects) {
     if (type === 'requeue') requeue(host, entry);
     else if (type === 'setAside') setAside(host, entry);
   }
   if (wasAwaited) scheduleNext(host, entry);
-  if (entry.hasLeft) host.ports.left?.(entry);
+  if (entry.isSettled) host.ports.left(entry);
   return step.effects;
 }
 

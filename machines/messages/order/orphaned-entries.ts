@@ -1,28 +1,29 @@
-/** The messages of an inbox of which an ended session has had a copy. Later ones of their senders are not stored while
- *  these may still come back. Spec: RFC 6120 §10.1, DESIGN D11. Only the inbox has them (account-inbox.ts). @module */
-import { isWithoutPresence } from './entry.ts';
-import type { EntryOf } from './entry.ts';
+/** Tracks the entries that had a copy in a session when it ended. Such a message may still have to be stored, so later
+ *  messages from its sender must not be stored before it. Spec: RFC 6120 §10.1, DESIGN D11. Only the inbox uses this
+ *  (account-inbox.ts). @module */
+import { isWithoutPresence } from '../entry.ts';
+import type { EntryOf } from '../entry.ts';
 import { PositionQueue } from './position-queue.ts';
 
-/** Holds for each entry that the next session needs. Unlike that need, it begins only with a step of the entry or the
- *  end of a session, so an index can follow it. */
+/** Whether an entry may still return from ended sessions. This is true whenever `neededBy` is `next-session`. Unlike
+ *  `neededBy`, it becomes true only at a step of the entry or the end of a session, so it can be indexed. */
 export const mayComeBack = ({ traits, copies, receivers, siblings }: EntryOf): boolean =>
   copies.length > 0
   && traits.isStorable
-  && copies.every(({ route }) => route.isDraining)
+  && copies.every(({ session }) => session.isDraining)
   && copies.some(({ sequence, mark }) => (sequence ?? mark) !== undefined || receivers.length + siblings.length > 0);
 
 const isBoundForStore = ({ receivers, copies }: EntryOf): boolean =>
   receivers.length > 0 || copies.some(isWithoutPresence);
 
-/** A session may leave thousands behind, and each message that is stored asks about them. So no question goes through
- *  all of them. */
-export class LeftBehind<E extends EntryOf> {
-  /** Each entry, and whether later ones wait for it to be stored. */
+/** A session may end with thousands of copies, and each message that is stored must check for an earlier one. The
+ *  entries are therefore indexed by sender. */
+export class OrphanedEntries<E extends EntryOf> {
+  /** For each entry, whether later messages wait for it before they are stored. */
   readonly #isAwaited = new Map<E, boolean>();
-  /** By sender, the awaited entries that may come back. Made at the first question, when most copies are lost. */
+  /** The awaited entries that may come back, by sender. Built at the first query, when most have already left. */
   #returning: Map<string, PositionQueue<E>> | undefined;
-  /** The awaited entries that have changed since {@link stopAwaiting} has spared them; all before its first call. */
+  /** The awaited entries that have changed since the last `stopAwaiting`. Undefined before its first call. */
   #unexamined: Set<E> | undefined;
 
   get isEmpty(): boolean {
@@ -33,20 +34,20 @@ export class LeftBehind<E extends EntryOf> {
     return this.#isAwaited;
   }
 
-  /** A session with a copy of an entry has ended. */
+  /** Adds an entry, because a session with one of its copies has ended. */
   add(entry: E, isAwaited = true): void {
     this.#isAwaited.set(entry, isAwaited);
     this.update(entry);
   }
 
-  /** To be called after each step of any entry of the inbox. */
+  /** Updates the indexes. Call it after each step of any entry of the inbox. */
   update(entry: E): void {
     if ((this.#returning ?? this.#unexamined) !== undefined && this.#isAwaited.get(entry) === true) {
       this.#index(entry, mayComeBack(entry));
-      if (entry.hasLeft) this.#unexamined?.delete(entry);
+      if (entry.isSettled) this.#unexamined?.delete(entry);
       else this.#unexamined?.add(entry);
     }
-    if (entry.hasLeft) this.#isAwaited.delete(entry);
+    if (entry.isSettled) this.#isAwaited.delete(entry);
   }
 
   /** Whether a message of a sender, before a position, is awaited. */
@@ -62,8 +63,8 @@ export class LeftBehind<E extends EntryOf> {
     return false;
   }
 
-  /** Awaits only those from now on that are bound for the store in any case.
-   *  @returns whether any other has been awaited */
+  /** Stops waiting for the entries, except those that will be stored or set aside whatever their sockets report.
+   *  @returns whether that has released any entry */
   stopAwaiting(): boolean {
     const given = [...(this.#unexamined ?? this.#isAwaited.keys())].filter((entry) => !isBoundForStore(entry));
     this.#unexamined = new Set();

@@ -1,22 +1,22 @@
-/** The messages that were written to a client without acknowledgements, until its transport confirms them: data.
- *  Spec: RFC 6120 §10.1; decision 0045. Not here: what follows from a confirmation (socket.ts). @module */
-import type { Parcel } from './entry.ts';
-import { stepStall } from './stall.ts';
+/** The messages that were written to a client without XEP-0198, and that its transport has not yet confirmed. Spec:
+ *  RFC 6120 §10.1; decision 0045. Not here: what follows from a confirmation (socket.ts). @module */
+import type { Parcel } from '../entry.ts';
+import { stepStall } from '../stall.ts';
 
 interface Sizes {
   sizeOf(parcel: Parcel): number;
 }
 
 export class SocketQueue<P extends Parcel = Parcel> {
-  /** What the host calls the connection. */
+  /** The host's id of the connection. */
   readonly stream: string;
   /** The transport reports its count by itself (`stream.confirmed`). Any other has to be asked. */
   readonly confirms: boolean;
   /** The host has asked for the count, and has no answer yet. */
   isAsked = false;
-  /** The connection is gone, and has given back what it had. */
+  /** The connection is gone, and its unconfirmed messages have been rerouted. */
   isLost = false;
-  /** Only socket.ts advances it, and calls the methods that change what is overdue. */
+  /** The state of the stall machine. Only socket.ts advances it, and changes what is overdue. */
   stall = stepStall.initial;
   readonly #parcels: P[] = [];
   readonly #sizes: Sizes;
@@ -31,12 +31,12 @@ export class SocketQueue<P extends Parcel = Parcel> {
     this.confirms = confirms;
   }
 
-  /** Those that are unconfirmed, oldest first. */
+  /** The unconfirmed stanzas, oldest first. */
   get parcels(): readonly P[] {
     return this.#parcels;
   }
 
-  /** Their size, in the host's unit. */
+  /** The size of the unconfirmed stanzas, in the host's unit. */
   get length(): number {
     return this.#length;
   }
@@ -51,7 +51,7 @@ export class SocketQueue<P extends Parcel = Parcel> {
     return (this.#parcels[0]?.sequence ?? this.#written + 1) <= this.#overdue;
   }
 
-  /** For a host that keeps a queue as data: the numbers of the last written message, and of the last overdue one. */
+  /** For saving the queue: the numbers of the last written message, and of the last overdue one. */
   get counts(): readonly [written: number, overdue: number] {
     return [this.#written, this.#overdue];
   }
@@ -66,15 +66,16 @@ export class SocketQueue<P extends Parcel = Parcel> {
     this.attach(parcel);
   }
 
-  /** Has a parcel share the outcome of the last write, without being written. */
+  /** Adds a parcel without writing it, so that it is confirmed or lost together with the last write. */
   attach(parcel: P): void {
     parcel.sequence = this.#written;
     this.#parcels.push(parcel);
     this.#length += this.#sizes.sizeOf(parcel);
   }
 
-  /** Another client of the account has come, and all unconfirmed messages are overdue. So is the next one, since a tab
-   *  may be closed with nothing to read; but not where the count has to be asked for, and so lags behind. */
+  /** Marks all unconfirmed messages as overdue, because another client has arrived. The next message is marked too,
+   *  since a closed browser tab is noticed only at the next write. A transport that must be asked for its count is
+   *  exempt from that, because its confirmations are always late. */
   markOverdue(): void {
     this.#overdue = this.#written + (this.confirms ? 1 : 0);
   }

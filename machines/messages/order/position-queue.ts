@@ -1,5 +1,5 @@
-/** A queue in the order of an inbox's positions. It may have all messages of a flood, so work at either end takes
- *  constant time, and a search logarithmic time. @module */
+/** A queue sorted by inbox position. It may hold a flood of messages, so adding and removing at either end take
+ *  constant time, and a search takes logarithmic time. @module */
 
 export class PositionQueue<T extends { readonly position: number }> {
   /** Slots before `#start` are empty: `shift` would copy a long array each time. */
@@ -10,7 +10,7 @@ export class PositionQueue<T extends { readonly position: number }> {
     return this.#items[this.#start];
   }
 
-  /** Puts an item behind all that have no later position. */
+  /** Inserts an item in order, after any others with the same position. */
   add(item: T): void {
     const items = this.#items;
     if (items.length === 0) this.#items = [item];
@@ -38,7 +38,7 @@ export class PositionQueue<T extends { readonly position: number }> {
     return index === 0 ? undefined : this.#items[index - 1];
   }
 
-  /** The items at a position and behind it. The queue must not change meanwhile. */
+  /** Iterates from a position to the end. The queue must not change meanwhile. */
   *from(position: number): Generator<T, void> {
     for (let index = this.#indexFrom(position); index < this.#items.length; index += 1) yield this.#items[index] as T;
   }
