@@ -4,7 +4,7 @@ import { needNode } from './support/node-version.ts';
 
 export { createServer } from './embedded/create-server.ts';
 export type { EmbeddedServerOptions } from './embedded/options.ts';
-export type { EmbeddedServer } from './embedded/server.ts';
+export type { EmbeddedServer, PluginServer } from './embedded/server.ts';
 export type { ServerAccounts } from './embedded/accounts.ts';
 export type { ServerAdmin } from './embedded/admin-type.ts';
 export type { HistoryMessage, HistoryOptions, HistoryPage, ServerArchive } from './embedded/archive.ts';

@@ -109,6 +109,8 @@ async function serveWithPlugins(...parameters: Parameters<typeof serveConfig>): 
   return outcome;
 }
 
+const loadPluginApi = async () => (await import('../embedded/api.ts')).pluginApiOf;
+
 /** Serves until a signal ends it.
  *  @param warnings about the configuration, for the log */
 export function serveConfig(config: Config, args: ConfigArguments, warnings: readonly string[]): Promise<Outcome> {
@@ -124,6 +126,7 @@ export function serveConfig(config: Config, args: ConfigArguments, warnings: rea
         signal,
         logFile,
         loadTraces: loadCounterexamples,
+        loadPluginApi,
         showLinks: (links) => linkLines(links).forEach((line) => print(process.stdout, line)),
       }),
     log,
@@ -148,7 +151,7 @@ async function runDemo(args: ConfigArguments): Promise<Outcome> {
 
 /** Runs the command that the arguments of this process name. */
 export async function run(): Promise<void> {
-  if (isWorker) return (await import('../server/processes/worker.ts')).runWorker(loadCounterexamples);
+  if (isWorker) return (await import('../server/processes/worker.ts')).runWorker(loadCounterexamples, loadPluginApi);
   try {
     await program.parseAsync();
   } catch (error) {

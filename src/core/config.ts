@@ -255,6 +255,9 @@ export interface CoreConfig extends AccountLimits {
   /** Whether the store finds and replaces stored messages (`indexesOffline` of the package's own stores). Then erasing
    *  reaches those that no archive has, and the server's invitation ends with its membership. False unless given. */
   readonly indexesOffline?: boolean;
+  /** Whether the store keeps one text for all subscribers of a room (`sharesEvents` of the package's own stores). No
+   *  edition sets this; `createServer` takes it from its store. */
+  readonly sharesEvents?: boolean;
   /** Whether the store counts accounts and lists a part of them (`pagesAccounts` of the package's own stores). Then
    *  administrators' commands don't read all accounts. False unless given. */
   readonly pagesAccounts?: boolean;

@@ -14,7 +14,8 @@ import type { CoreConfig } from './config.ts';
 import { withoutDisabled } from './disabled.ts';
 import { storeFlagsOf, withEdition } from './edition.ts';
 import type { Effect } from './effect.ts';
-import type { AsyncFeature, Feature } from './kernel/feature.ts';
+import type { Extension } from './kernel/async-extension.ts';
+import type { Feature } from './kernel/feature.ts';
 import type { AnyOrder, Input, StreamId } from './input.ts';
 import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
@@ -155,11 +156,11 @@ export interface Census {
  *  const effects = core.step({ type: 'stream.opened', stream: 's1', channel }, Date.now());
  *  effects.map(({ type }) => type); // ['startTimer']
  *  core.census().streams; // 1 */
-export function createCore(config: CoreConfig, features: readonly AsyncFeature[], store?: Store): Core {
+export function createCore(config: CoreConfig, features: readonly Extension[], store?: Store): Core {
   config = withEdition(withoutDisabled(config), store);
   if (config.archive !== undefined && (config.secret === undefined || config.secret === '')) throw new Error('`archive` needs `secret`: the identifiers of messages are made from it (XEP-0359)');
   if (config.files !== undefined && (config.secret === undefined || config.secret === '')) throw new Error('`files` needs `secret`: who may upload a file proves it by what is made from it (XEP-0363)');
-  // Only routing/intercept.ts calls `stanza`, and it takes promises.
+  // Only routing/ calls `stanza` and `answer`, and it takes promises.
   const fixed = withStandard(config, features as readonly Feature[]);
   const all = withCommands(config, fixed);
   const kernel = new Kernel(config, all, secretsOf(config), (of) => ({

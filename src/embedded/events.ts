@@ -5,6 +5,7 @@ import type { Fate, Observer } from '../core/kernel/observer.ts';
 import { keepsArchives } from '../core/store/archive-operations.ts';
 import { pack, unpack } from '../core/xml/packed.ts';
 import type { Log } from '../runtime/log.ts';
+import { onNewAccount } from '../runtime/new-accounts.ts';
 import { checkedEvent, hasClaim } from '../server/conversations/events.ts';
 import type { ServerParts } from '../server/server-parts.ts';
 import { viewOf, type Message } from '../server/plugins/extensions.ts';
@@ -22,19 +23,25 @@ export interface ServerEvents {
 }
 
 /** For each event, the observer that reports it. */
-const observers: { readonly [E in keyof ServerEvents]: (emit: (value: ServerEvents[E]) => void) => Observer } = {
+const observers: { readonly [E in keyof ServerEvents]: ObserverOf<ServerEvents[E]> } = {
   message: (emit) => ({ onMessage: (message) => emit(viewOf({ ...message, stanza: copyOf(message.stanza) })) }),
   fate: (emit) => ({ onFate: emit }),
-  accountRemoved: (emit) => ({ onRemoval: ({ account, outcome }) => void (outcome === 'removed' && emit(account)) }),
+  accountRemoved: (emit, { hearsRemoval = () => true }) => ({
+    onRemoval: ({ account, outcome }) => void (outcome === 'removed' && hearsRemoval(account) && emit(account)),
+  }),
 };
 
-interface Listened extends Pick<ServerParts, 'store' | 'secret'> {
+/** @internal */
+export interface Listened extends Pick<ServerParts, 'store' | 'secret'> {
+  readonly domain: string;
+  /** Every process of a cluster is told of a removal, and without this each reports it. */
+  readonly hearsRemoval?: (account: string) => boolean;
   readonly observe: (observer: Observer) => () => void;
   readonly log: Log;
 }
 
 /** `emit` also takes the promise of a value. */
-type ObserverOf = (emit: (value: unknown) => void, server: Listened) => Observer;
+type ObserverOf<Value = unknown> = (emit: (value: Value) => void, server: Listened) => Observer;
 
 /** Each listener gets a copy, which it may change. Edits wait for the archive, one after the other. */
 const chatObserver =
@@ -54,6 +61,7 @@ const chatObserver =
 
 const observersByEvent: ReadonlyMap<string, ObserverOf> = new Map<string, ObserverOf>([
   ...Object.entries(observers),
+  ['accountCreated', (emit) => ({ onCreation: ({ account }) => emit(account) })],
   ...chatEventTypes.map((type) => [type, chatObserver(type)] as const),
 ]);
 
@@ -63,19 +71,22 @@ const copyOf = (stanza: Message['stanza']): Message['stanza'] => unpack(structur
  *  @returns the function that removes it
  *  @internal */
 export function listen(server: Listened, event: string, listener: (value: never) => unknown): () => void {
-  const { observe, log } = server;
+  const { observe, log, store, domain } = server;
   const observerOf = observersByEvent.get(event);
   if (observerOf === undefined)
     throw new TypeError(`there is no event '${event}'; these are: ${[...observersByEvent.keys()].join(', ')}`);
   if (typeof listener !== 'function') throw new TypeError('a listener is a function');
   const failed = (error: unknown): void => log.error({ err: error, event }, 'a listener has failed');
-  return observe(
-    observerOf(
-      (value) =>
-        void Promise.resolve(value as never)
-          .then(listener)
-          .catch(failed),
-      server,
-    ),
-  );
+  const emit = (value: unknown): void =>
+    void Promise.resolve(value as never)
+      .then(listener)
+      .catch(failed);
+  const unobserve = observe(observerOf(emit, server));
+  if (event !== 'accountCreated') return unobserve;
+  // Most accounts are created beside the core. A store may also have accounts of other domains.
+  const unlisten = onNewAccount(store, (account) => void (account.endsWith(`@${domain}`) && emit(account)));
+  return () => {
+    unobserve();
+    unlisten();
+  };
 }

@@ -9,7 +9,7 @@ import { storeIn } from '../config/config-store.ts';
 import { combine, sourcesIn, type Config } from '../config/config.ts';
 import { programSource } from '../config/program-source.ts';
 import type { ServerSettings } from '../config/settings.ts';
-import type { AsyncFeature } from '../core/kernel/feature.ts';
+import type { Extension } from '../core/kernel/async-extension.ts';
 import { requireGuarantees } from '../core/store/capabilities.ts';
 import { keepsEvents } from '../core/store/event-operations.ts';
 import type { Store } from '../core/store/store.ts';
@@ -35,7 +35,7 @@ export interface EmbeddedServerOptions extends Omit<ServerSettings, 'store'> {
    *  XMPP server at a time: a second is refused with a `ConfigError`. */
   readonly http?: Server | undefined;
   /** Extensions, which come after the standard ones. */
-  readonly extensions?: readonly AsyncFeature[] | undefined;
+  readonly extensions?: readonly Extension[] | undefined;
   /** Decides about each message of a client, another server or a component, after the extensions. */
   readonly filter?: MessageFilter | undefined;
   /** How long `filter` may take for one message, in milliseconds; 5,000 unless given. */
@@ -62,10 +62,6 @@ const checks: Readonly<Record<OwnKey, readonly [isAllowed: (value: unknown) => b
     `one of the editions: '${Object.keys(editions).join("', '")}'`,
   ],
   configFile: [(value) => typeof value === 'string', 'a path'],
-  authenticator: [
-    (value) => typeof value === 'function' || hasFunctions(value, 'mechanisms', 'begin'),
-    'an Authenticator, or a function that makes one of the store',
-  ],
   http: [(value) => value instanceof NetServer, 'a server of node:http or node:https, such as app.listen() returns'],
   ...extensionChecks,
   log: [(value) => hasFunctions(value, 'debug', 'info', 'warn', 'error'), 'an object with debug, info, warn and error'],

@@ -5,6 +5,7 @@ import type { Reloaded } from '../server/reload.ts';
 import type { ChatEvent, ChatEventType } from '../core/chat-event.ts';
 import type { Observer } from '../core/kernel/observer.ts';
 import type { ListenerKind } from '../runtime/listeners/listener.ts';
+import type { Log } from '../runtime/log.ts';
 import type { ServerAccounts } from './accounts.ts';
 import type { ServerAdmin } from './admin-type.ts';
 import type { ServerArchive } from './archive.ts';
@@ -41,6 +42,10 @@ export interface EmbeddedServer {
    *  text. It is called once, in the process where the event occurs: a crash or a failure of yours repeats nothing.
    *  @returns the function that removes the listener */
   on<T extends ChatEventType>(type: T, listener: (event: ChatEvent<T>) => unknown): () => void;
+  /** Calls a function with the bare JID of each new account, in the process that has created it: by registration, an
+   *  invitation, an administrator, a directory or a first login. An import reports nothing.
+   *  @returns the function that removes the listener */
+  on(event: 'accountCreated', listener: (account: string) => unknown): () => void;
   /** Calls a function at each event. The server doesn't wait for it; what it throws or rejects with is logged.
    *  @returns the function that removes the listener */
   on<E extends keyof ServerEvents>(event: E, listener: (value: ServerEvents[E]) => unknown): () => void;
@@ -61,4 +66,15 @@ export interface EmbeddedServer {
   /** Ends every session in order, and releases the ports, the data directory and all timers. It doesn't close a store
    *  or an HTTP server of yours. Calling it again does nothing. */
   stop(): Promise<void>;
+}
+
+/** What the `start` of a plugin gets: the calls and events of {@link EmbeddedServer}. With workers or nodes, each call
+ *  works in any process, and each event comes in one.
+ *  @public */
+export interface PluginServer extends Omit<EmbeddedServer, 'inspector' | 'console' | 'reload' | 'failure' | 'stop'> {
+  /** The server's log, with the plugin's name in each line. */
+  readonly log: Log;
+  /** Whether this is the one worker or node that is to do periodic work. Ask each time: it changes when nodes come and
+   *  go, and while a failed process is being replaced there is none. */
+  isLeader(): boolean;
 }

@@ -5,7 +5,6 @@ import type { ServerSettings } from '../config/settings.ts';
 import { loadCounterexamples } from '../counterexamples/load.ts';
 import { explainError } from '../server/data/server-error.ts';
 import { cleanUp } from '../server/cleanup.ts';
-import { hasHealthPort } from '../server/engine/engine.ts';
 import { LogFile } from '../server/logging/log-file.ts';
 import { createLog, type LeveledLog } from '../server/logging/log.ts';
 import { withWarnings } from '../server/logging/warnings.ts';
@@ -14,20 +13,11 @@ import type { OperatedServer } from '../server/operations/operation.ts';
 import type { Program } from '../server/program-parts.ts';
 import { Reloader, type Reloaded } from '../server/reload.ts';
 import type { RunningServer } from '../server/running-server.ts';
-import { parseJid } from '../core/stanzas/jid.ts';
-import { textOfMetrics } from '../runtime/driver/metrics.ts';
 import type { Log } from '../runtime/log.ts';
-import { stanzaOf } from '../runtime/stanza-of.ts';
-import { serverAccounts } from './accounts.ts';
-import { serverAdmin } from './admin.ts';
-import { serverArchive } from './archive.ts';
+import { apiOf, pluginApiOf } from './api.ts';
 import type { Calls } from '../server/calls/calls.ts';
-import { serverContacts } from '../server/changes/contacts.ts';
-import { listen } from './events.ts';
 import { extensionsOf } from '../server/plugins/extensions.ts';
-import { sendMessage } from './messages.ts';
 import { configOf, splitOptions, type EmbeddedServerOptions, type OwnOptions } from './options.ts';
-import { serverRooms } from './rooms.ts';
 import type { EmbeddedServer } from './server.ts';
 import { attach, describeHttp, isTaken } from './shared-http.ts';
 
@@ -54,7 +44,8 @@ export async function start(options: EmbeddedServerOptions): Promise<EmbeddedSer
   for (const sentence of warnings) log.warn({}, sentence);
   const { promise: parts, resolve: onStarted } = Promise.withResolvers<OperatedServer>();
   const program = { ...programOf(own), onStarted };
-  const running = await startHere(config, { log, program, loadTraces: loadCounterexamples }).catch((cause: unknown) => {
+  const loaders = { loadTraces: loadCounterexamples, loadPluginApi: () => Promise.resolve(pluginApiOf) };
+  const running = await startHere(config, { log, program, ...loaders }).catch((cause: unknown) => {
     throw new Error(explainError(cause, config), { cause });
   });
   log.info({ domain: config.domain, ...running.addresses }, 'serving');
@@ -84,27 +75,13 @@ function serverOf(started: Started): EmbeddedServer {
   if (own.http && isTaken(own.http))
     log.warn({ domain }, 'http serves another XMPP server already; new clients now come to this one');
   const detach = own.http && attach(own.http, parts.runtime);
-  const observe: EmbeddedServer['observe'] = (observer) => parts.engine.driven.core.observe?.(observer) ?? (() => {});
   let stopping: Promise<void> | undefined;
-  const stop = (): Promise<void> => (stopping ??= calls.during(() => running.stop()).finally(detach));
+  const stopServer = (): Promise<void> => calls.during(() => running.stop()).finally(detach);
+  const stop = (): Promise<void> => (stopping ??= running.stopPlugins?.().then(stopServer) ?? stopServer());
   return {
-    domain,
-    addresses: running.addresses,
+    ...apiOf(parts, running.addresses),
     inspector: running.inspector,
     console: running.console,
-    accounts: serverAccounts(parts),
-    admin: serverAdmin(parts),
-    contacts: serverContacts(domain, calls),
-    rooms: serverRooms(parts),
-    archive: serverArchive(config, calls),
-    sendMessage: (message) => sendMessage(domain, calls, message),
-    send: (stanza) => parts.runtime.send(unlessJoin(stanzaOf(stanza), config)),
-    on: (event: string, listener: (value: never) => unknown) => listen({ ...parts, observe, log }, event, listener),
-    observe,
-    async metrics() {
-      if (own.metrics !== true && !hasHealthPort(config)) throw new Error('Pass metrics: true to createServer.');
-      return textOfMetrics(await parts.engine.metrics());
-    },
     reload: reloading(started, calls),
     failure: (running.failure ?? new Promise<never>(() => {})).then(async (error) => {
       log.error({ err: error }, 'the store has failed; closing all sessions');
@@ -113,14 +90,6 @@ function serverOf(started: Started): EmbeddedServer {
     }),
     stop,
   };
-}
-
-/** The program has no session that could stay in a room: the room would end with the first error that it gets back. */
-function unlessJoin(stanza: ReturnType<typeof stanzaOf>, { rooms }: Config): ReturnType<typeof stanzaOf> {
-  const { type, to = '' } = stanza.attrs;
-  if (stanza.name === 'presence' && type === undefined && parseJid(to)?.domain === rooms.domain)
-    throw new TypeError("a program can't join a room; use rooms.create and rooms.post");
-  return stanza;
 }
 
 function reloading({ own, settings, config, log, setLevel, running }: Started, calls: Calls): EmbeddedServer['reload'] {

@@ -1,15 +1,19 @@
 /** What a program adds to a server. `waystate serve` starts the same server without it. Not here: the program's side
  *  (src/embedded), what it gets in return (server-parts.ts). @module */
-import type { AsyncFeature } from '../core/kernel/feature.ts';
+import type { Extension } from '../core/kernel/async-extension.ts';
 import type { Store } from '../core/store/store.ts';
 import type { Chat } from '../inspector/data/chat.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
 import type { SharedHttp } from './data/files.ts';
 import type { OperatedServer } from './operations/operation.ts';
+import type { Addresses } from './running-server.ts';
+
+/** Loads what makes the server that a plugin's `start` gets. That is the program's API, which builds on this layer. */
+export type LoadPluginApi = () => Promise<(server: OperatedServer, addresses: Addresses) => unknown>;
 
 /** What a program adds. */
 export interface Program {
-  readonly extensions: readonly AsyncFeature[];
+  readonly extensions: readonly Extension[];
   /** Takes the place of the configuration's store. The program closes it. */
   readonly store: Store | undefined;
   /** Makes the authenticator that takes the place of the configuration's. */

@@ -28,6 +28,8 @@ export interface RunningServer {
   readonly console?: string;
   /** Settles, with the reason, when the store has ended by itself, without which nothing can be served. */
   readonly failure?: Promise<Error>;
+  /** The first step of `stop`, during which the server still takes calls; absent unless a plugin has `start`. */
+  stopPlugins?(): Promise<void>;
   /** Drains, says goodbye to every session, and lets go of everything. */
   stop(): Promise<void>;
   /** Takes the keys that need no restart (reload.ts). Files that they name are read by the next two. */

@@ -29,8 +29,8 @@ import type { Health } from './monitoring/health.ts';
 import type { MachineState } from './monitoring/queries.ts';
 import { withWarnings } from './logging/warnings.ts';
 import { isExposed } from '../config/secret.ts';
-import { loadPlugins } from './plugins/load.ts';
-import type { Program } from './program-parts.ts';
+import type { Plugins } from './plugins/plugins.ts';
+import type { LoadPluginApi, Program } from './program-parts.ts';
 import { reloadableOf } from './reload.ts';
 import type { RunningServer } from './running-server.ts';
 import { startAlone } from './engine/start-alone.ts';
@@ -59,6 +59,8 @@ export interface Surroundings {
   readonly observer?: Observer;
   /** Further traces for the inspector, such as counterexamples. */
   readonly loadTraces?: LoadTraces | undefined;
+  /** Needed for plugins that export `start`. */
+  readonly loadPluginApi?: LoadPluginApi | undefined;
   /** The store of the configuration, where it is being opened already. */
   readonly store?: Promise<OpenedStore>;
   /** Where this process is one of several that are the server together. */
@@ -93,11 +95,14 @@ export async function startServer(config: Config, surroundings: Surroundings): P
   };
   try {
     const origin = await readOrigin(store);
-    const server = await startParts(withStoreDefaults(config, origin), surroundings, store, {
+    const log = withWarnings(surroundings.log);
+    const plugins = await pluginsOf(config, log, surroundings.program);
+    const complete = (given: Config): Config => withStoreDefaults(plugins?.configure(given) ?? given, origin);
+    const server = await startParts(complete(config), { ...surroundings, log }, store, plugins, {
       phase: () => phase,
       atStop: (end) => endings.unshift(end),
     });
-    const reconfigure = (changed: Config): Promise<void> => server.reconfigure(withStoreDefaults(changed, origin));
+    const reconfigure = (changed: Config): Promise<void> => server.reconfigure(complete(changed));
     phase = 'serving';
     return { ...server, reconfigure, stop, ...(store.failure && { failure: store.failure }) };
   } catch (error) {
@@ -106,10 +111,19 @@ export async function startServer(config: Config, surroundings: Surroundings): P
   }
 }
 
-async function startParts(config: Config, surroundings: Surroundings, store: OpenedStore, { phase, atStop }: Pick<EngineParts, 'phase' | 'atStop'>): Promise<Omit<RunningServer, 'stop'>> {
+async function pluginsOf(config: Config, log: Log, program: Program | undefined): Promise<Plugins | undefined> {
+  if (!config.plugins?.length) return undefined;
+  return (await import('./plugins/plugins.ts')).Plugins.load(config, log, program?.authenticator !== undefined);
+}
+
+async function startParts(
+  config: Config, surroundings: Surroundings, store: OpenedStore, plugins: Plugins | undefined,
+  { phase, atStop }: Pick<EngineParts, 'phase' | 'atStop'>,
+): Promise<Omit<RunningServer, 'stop'>> {
   const log = withWarnings(surroundings.log);
   const { observer, cluster, servesOperators = true, fileStorage, ownCertificate, program, loadTraces } = surroundings;
-  const plugins = await loadPlugins(config.plugins ?? [], log);
+  const pluginApiOf = plugins?.needServer === true ? await surroundings.loadPluginApi?.() : undefined;
+  const ownLogins = program?.authenticator ?? plugins?.authenticator;
   const files = Files.of(config, log, program?.http);
   const recovers = cluster === undefined && !config.memory && keepsNotes(store);
   if (recovers) await reshardNotes(store, 1);
@@ -122,8 +136,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
   // The core takes asynchronous extensions; to the recorder, which needs only names, they are like others.
-  const extensions = [...plugins, ...(program?.extensions ?? [])] as readonly Feature[];
-  const features = [...featuresOf(config, program?.authenticator !== undefined), ...extensions];
+  const extensions = [...(plugins?.extensions ?? []), ...(program?.extensions ?? [])] as readonly Feature[];
+  const features = [...featuresOf(config, ownLogins !== undefined), ...extensions];
   const isCounted = hasHealthPort(config) || program?.isCounted === true;
   const isDisabled = async (account: string) => isDisabledMark(await store.perform(readDisabled(account as BareJid)));
   const chat = program?.chat;
@@ -148,7 +162,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     feed(latest);
   };
   const { countLogin, machine } = surroundings;
-  const administered = { store, engine, log, order, countLogin, machine, atStop, isEmbedded: program !== undefined };
+  const isEmbedded = program !== undefined || plugins !== undefined;
+  const administered = { store, engine, log, order, countLogin, machine, atStop, isEmbedded };
   const administration = new Administration(config, administered);
   const { groups: registry, operated: ready } = administration;
   const ldapHost = { domain: config.domain, store, log, engine, groups: registry, server: ready };
@@ -167,7 +182,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     engine.driven.onDriver?.(driver);
     for (const each of orders.values()) feed(each);
   };
-  const authenticator = program?.authenticator?.(store) ?? ldap?.authenticator;
+  const authenticator = ownLogins?.(store) ?? ldap?.authenticator;
   const options = {
     ...(await runtimeOptionsOf(config, store, secret, administration.countLogin, jwt?.verifier)),
     ...(authenticator && { authenticator }),
@@ -199,9 +214,13 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   if (program === undefined) collectAfterStart(() => server.streams === 0);
   administration.begin(operated);
   begun.server = operated;
+  const addresses = addressesOf(server.addresses);
+  const allAddresses = { ...addresses, ...(health && { health: health.address }) };
+  // Before anything else is awaited, so that the plugins' listeners hear of the first client.
+  if (plugins !== undefined) atStop(() => plugins.stop());
+  await plugins?.start(server, (own) => pluginApiOf?.({ ...operated, log: own }, allAddresses));
   if (servesOperators) await administration.revokeFormerAdmins('start');
 
-  const addresses = addressesOf(server.addresses);
   // The commands know only the stores that a configuration can name.
   if (servesOperators && !config.memory && program?.store === undefined) {
     const address = addresses.c2s ?? Object.values(addresses)[0];
@@ -215,7 +234,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   atStop(certificates.keep(renew));
   program?.onStarted(operated);
   return {
-    addresses: { ...addresses, ...(health && { health: health.address }) },
+    addresses: allAddresses,
+    ...(plugins?.needServer === true && { stopPlugins: () => plugins.stop() }),
     ...(engine.inspector !== undefined && { inspector: engine.inspector }),
     ...(consoleAddress !== undefined && { console: consoleAddress }),
     async reconfigure(changed) {

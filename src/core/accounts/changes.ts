@@ -34,6 +34,8 @@ export interface ChangeHost {
   /** @returns false when there is no such account */
   erase(account: BareJid): Task<boolean>;
   audit(change: AuditedChange): void;
+  /** Tells the listeners of a program or a plugin. */
+  reportCreation(account: BareJid): void;
 }
 
 /** A change is made. Whoever has asked for it must be told the warning. */
@@ -82,6 +84,7 @@ export function* addAccount(
   if (!(yield* ask({ op: 'account.create', account, credentials })))
     return new StanzaError('conflict', `The account ${account} already exists.`);
   host.audit({ action: 'add-user', targets: [account] });
+  host.reportCreation(account);
   yield* host.regroup(account) ?? [];
   const refusal = passwordRefusal(host.policy);
   if (refusal === undefined) return {};

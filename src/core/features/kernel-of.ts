@@ -9,7 +9,8 @@ import { Resource } from '../state/resources.ts';
 /** The kernel that a host is. */
 export function kernelOf(host: Host): Kernel {
   invariant(host instanceof Kernel, 'the extensions of the core run in the core');
-  return host;
+  // A plugin's host is a proxy whose methods are bound to the kernel (src/server/plugins/guard.ts).
+  return host.valueOf() as Kernel;
 }
 
 /** The mutable resource behind a view. */

@@ -157,6 +157,8 @@ export class Kernel extends TaskRunner implements Host {
   onLogin: ((login: { readonly account: string; readonly at: number }) => void) | undefined;
   /** Told of administrators' actions and of abuse reports (audit.ts). */
   onAudit: ((entry: AuditEntry) => void) | undefined;
+  onCreation: ((created: { readonly account: string }) => void) | undefined;
+  onExpiry: ((expired: { readonly account: string; readonly count: number }) => void) | undefined;
   onLinkFailure: ((failure: LinkFailureReport) => void) | undefined;
   onConversationLimit: ((reached: { readonly account: string; readonly limit: number }) => void) | undefined;
   /** How far the end of this core has come (homes/leaving.ts). */

@@ -30,6 +30,10 @@ export interface Observer {
   onCallResult?(answer: CallAnswer): void;
   /** Told of each resource that a stored account binds. `at` is in milliseconds since the epoch. */
   onLogin?(login: { readonly account: string; readonly at: number }): void;
+  /** Told of each account that a client has created, by registration or as an administrator. */
+  onCreation?(created: { readonly account: string }): void;
+  /** Told how many stored messages of an account were deleted, because they were older than `offlineTime`. */
+  onExpiry?(expired: { readonly account: string; readonly count: number }): void;
   /** Told what came of each removal of an account, whoever has asked for it. */
   onRemoval?(removal: Removal): void;
   /** Told of each action of an administrator, and of each abuse report of a user. */

@@ -10,6 +10,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { sourceOf } from '../kernel/authority.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { answerOf } from '../kernel/promised.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import { reportRefusal } from '../messages/fate.ts';
 import { noteRead, write } from '../kernel/write.ts';
@@ -166,7 +167,8 @@ function serve(kernel: Kernel, asker: Asker, iq: Element, to: Jid | undefined): 
     reply(kernel, asker, iq, answer);
     handler.afterwards?.(kernel, request, answer);
   };
-  const answer = whose === 'contact' && account !== undefined ? answerFor(kernel, asker, account, iq, () => handler.answer(kernel, request)) : handler.answer(kernel, request);
+  const ask = (): IqAnswer | Task<IqAnswer> => answerOf(kernel, handler, request);
+  const answer = whose === 'contact' && account !== undefined ? answerFor(kernel, asker, account, iq, ask) : ask();
   if (!isTask(answer)) return finish(answer);
   return (function* (): Task {
     finish(yield* answer);
@@ -178,7 +180,7 @@ export function* answerOwnRequest(kernel: Kernel, from: Jid, payload: Element): 
   const handler = handlerOf(kernel, payload, 'set', 'own');
   if (handler === undefined) return new StanzaError('service-unavailable');
   const request: IqRequest = { type: 'set', payload, from, resource: undefined, account: from.bare, source: 'program' };
-  const given = handler.answer(kernel, request);
+  const given = answerOf(kernel, handler, request);
   const answer = isTask(given) ? yield* given : given;
   handler.afterwards?.(kernel, request, answer);
   return answer;

@@ -62,6 +62,10 @@ export class CoreChangeHost implements ChangeHost {
     if (this.#admin !== undefined) audit(this.#kernel, this.#admin, change);
   }
 
+  reportCreation(account: BareJid): void {
+    this.#kernel.onCreation?.({ account });
+  }
+
   #sessionOf(account: BareJid): Resource | undefined {
     return this.actor?.account === account ? this.#session : undefined;
   }

@@ -13,6 +13,8 @@ export interface Watched {
   onEvent: Observer['onEvent'];
   onCallResult: Observer['onCallResult'];
   onLogin: Observer['onLogin'];
+  onCreation?: Observer['onCreation'];
+  onExpiry?: Observer['onExpiry'];
   onRemoval: ((removal: Removal) => void) | undefined;
   onAudit: ((entry: AuditEntry) => void) | undefined;
   onLinkFailure: Observer['onLinkFailure'];
@@ -36,6 +38,8 @@ export function observing(watched: Watched): (observer: Observer) => () => void 
     watched.onEvent = toEach(all.flatMap((each) => each.onEvent?.bind(each) ?? []));
     watched.onCallResult = toEach(all.flatMap((each) => each.onCallResult?.bind(each) ?? []));
     watched.onLogin = toEach(all.flatMap((each) => each.onLogin?.bind(each) ?? []));
+    watched.onCreation = toEach(all.flatMap((each) => each.onCreation?.bind(each) ?? []));
+    watched.onExpiry = toEach(all.flatMap((each) => each.onExpiry?.bind(each) ?? []));
     watched.onRemoval = toEach(all.flatMap((each) => each.onRemoval?.bind(each) ?? []));
     watched.onAudit = toEach(all.flatMap((each) => each.onAudit?.bind(each) ?? []));
     watched.onLinkFailure = toEach(all.flatMap((each) => each.onLinkFailure?.bind(each) ?? []));

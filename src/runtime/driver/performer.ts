@@ -4,6 +4,7 @@
 import { availableParallelism } from 'node:os';
 import type { Effect } from '../../core/effect.ts';
 import type { AnyOrder, ConnectCause, ConnectFailure, Input, StreamId } from '../../core/input.ts';
+import { PluginFailure } from '../../core/kernel/plugin-failure.ts';
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
 import type { VerdictReply, VerdictRequest } from '../../core/kernel/promised.ts';
 import { isOperationRequest } from '../../core/operation.ts';
@@ -186,7 +187,7 @@ export class Performer {
       case 'cancelTimer': return this.#timers.cancel(effect.timer);
       case 'store': return this.#ask(effect, cause);
       case 'deriveCredentials': return this.#derive(effect, cause);
-      case 'report': return this.#options.log.error({ err: effect.error, stream: effect.stream }, 'an invariant is broken');
+      case 'report': return this.#report('error', effect.error, effect.stream, 'an invariant is broken');
       case 'abort': return this.#abort(effect.stream);
       case 'connect': return this.#connect(effect);
       default: {
@@ -275,7 +276,7 @@ export class Performer {
     attempt(() => exchange.respond(data)).then(conclude, (error: unknown) => {
       // A stop doesn't wait for an exchange whose stream is gone, and closes the store under it.
       const level = attached.exchange === exchange ? 'error' : 'warn';
-      this.#options.log[level]({ err: error, stream }, 'a SASL exchange failed');
+      this.#report(level, error, stream, 'a SASL exchange failed');
       conclude({ type: 'failure', condition: 'temporary-auth-failure' });
     });
   }
@@ -290,6 +291,12 @@ export class Performer {
     attached.expiryTimer = `login expiry ${stream}`;
     this.#timers.start(attached.expiryTimer, Math.max(0, expiry - clock()), () =>
       feed({ type: 'stream.broken', stream, condition: 'reset', text: 'The login has expired.' }, stream));
+  }
+
+  /** @param usual the sentence, unless a plugin is to blame */
+  #report(level: 'warn' | 'error', err: unknown, stream: StreamId | undefined, usual: string): void {
+    const [facts, sentence] = err instanceof PluginFailure ? err.logLine() : [{ err }, usual];
+    this.#options.log[level]({ ...facts, stream }, sentence);
   }
 
   #abort(stream: StreamId): void {
@@ -322,7 +329,9 @@ export class Performer {
   }
 
   /** Answers once: with the verdict of an asynchronous extension, or with null when that fails or is late. */
-  #awaitVerdict(request: number, { extension, verdict, timeoutMs }: VerdictRequest, cause: StreamId | undefined): void {
+  #awaitVerdict(request: number, asked: VerdictRequest, cause: StreamId | undefined): void {
+    const { hook, extension, plugin, verdict, timeoutMs } = asked;
+    const subject = hook === 'answer' ? 'a handler of requests' : 'a filter';
     const timer = `verdict ${request}`;
     let isAnswered = false;
     const answer = (reply: VerdictReply): void => {
@@ -333,13 +342,14 @@ export class Performer {
     };
     const refuse = (facts: object, problem: string): void => {
       if (isAnswered) return;
-      this.#options.log.error({ ...facts, extension, stream: cause }, `${problem}; a stanza was refused`);
+      const names = { extension, ...(plugin !== undefined && { plugin }) };
+      this.#options.log.error({ ...facts, ...names, stream: cause }, `${subject} ${problem}; a stanza was refused`);
       answer(null);
     };
-    this.#timers.start(timer, timeoutMs, () => refuse({ timeoutMs }, 'a filter has not answered in time'));
+    this.#timers.start(timer, timeoutMs, () => refuse({ timeoutMs }, 'has not answered in time'));
     verdict.then(
       (given) => answer({ verdict: given }),
-      (error: unknown) => refuse({ err: error }, 'a filter has failed'),
+      (error: unknown) => refuse({ err: error }, 'has failed'),
     );
   }
 

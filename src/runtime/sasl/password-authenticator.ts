@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Authenticator } from '../authenticator.ts';
+import { reportNewAccount } from '../new-accounts.ts';
 import { deriveCredentials } from './credentials.ts';
 import { runExchange } from './exchange.ts';
 import { longestToken, prepareAnyLength } from './password.ts';
@@ -65,5 +66,5 @@ export function passwordAuthenticator(check: PasswordCheck, { store }: PasswordO
 async function settle(store: Store, account: BareJid): Promise<void> {
   if ((await store.perform({ op: 'account.read', account })).exists) return;
   const credentials = await deriveCredentials(randomBytes(32).toString('base64url'));
-  await store.perform({ op: 'account.create', account, credentials });
+  if (await store.perform({ op: 'account.create', account, credentials })) reportNewAccount(store, account);
 }

@@ -11,6 +11,7 @@ import { credentialsFrom } from '../../core/store/keys.ts';
 import { awaiting, runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Driver } from '../../runtime/driver/driver.ts';
+import { reportNewAccount } from '../../runtime/new-accounts.ts';
 import type { RunningServer } from '../../runtime/server.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { succeeds } from '../calls/calls.ts';
@@ -60,6 +61,7 @@ export function changeHostOf(server: ChangedServer, caller: Caller | undefined):
     },
     erase: (account) => awaiting(erase(server, account)),
     audit: (change) => caller && audit.record(caller, change),
+    reportCreation: (account) => reportNewAccount(server.store, account),
   };
 }
 

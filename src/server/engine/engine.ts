@@ -81,6 +81,8 @@ export interface Engine {
   };
   /** Whether this process has the first shard, and with it the work that only one process is to do. */
   isFirst?(): boolean;
+  /** Whether this process has the shard of a bare JID. */
+  isHomeOf?(account: string): boolean;
   /** Listens to a signal of this name from any process.
    *  @returns a function that sends it to all processes, this one included; one that is unreachable misses it */
   openSignal?(name: string, listener: () => void): () => Promise<void>;

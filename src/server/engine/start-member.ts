@@ -5,7 +5,7 @@ import { nodeOf } from '../../cluster/node/admin-queries.ts';
 import { RunningMember } from '../../cluster/node/member.ts';
 import type { NodeState } from '../../cluster/node/status.ts';
 import { createCore, type Core } from '../../core/server.ts';
-import { FIRST_SHARD, PRE_AUTH, type HomeConfig } from '../../core/shards.ts';
+import { FIRST_SHARD, PRE_AUTH, shardOf, type HomeConfig } from '../../core/shards.ts';
 import { clusterFinderOf } from '../../inspector/cluster/find.ts';
 import { HomeInspector } from '../../inspector/cluster/home-inspector.ts';
 import { answerersOf } from '../../inspector/cluster/questions.ts';
@@ -89,6 +89,7 @@ export async function startMember(
     metrics: () => overview.metrics(),
     homes: overview,
     isFirst: () => cluster.hasLease() && ['opening', 'serving'].includes(node.stateOf(FIRST_SHARD)),
+    isHomeOf: (account) => node.stateOf(shardOf(account, shards)) !== 'closed',
     openSignal(name, listener) {
       const answer = (): null => {
         listener();

@@ -11,6 +11,7 @@ import { ServerList } from '../../core/store/server-list.ts';
 import type { Directory } from '../../runtime/ldap/directory.ts';
 import { nextSnapshot, readSnapshot, writeSnapshot, type StoredSnapshot } from '../../runtime/ldap/snapshot.ts';
 import type { Log } from '../../runtime/log.ts';
+import { reportNewAccount } from '../../runtime/new-accounts.ts';
 import { makeChange, type ChangedServer } from '../changes/change-host.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
@@ -150,7 +151,9 @@ export class DirectorySync {
     const joined = [...listing.users.keys()].filter((name) => !hasAccount(name));
     // As at a first login, the account has no keys.
     const credentials = credentialsFrom({});
-    await this.#inBatches(joined, (account) => store.perform({ op: 'account.create', account, credentials }));
+    await this.#inBatches(joined, async (account) => {
+      if (await store.perform({ op: 'account.create', account, credentials })) reportNewAccount(store, account);
+    });
     const wereAbsent = new Set(former?.absent);
     const left = snapshot.absent.filter((name) => !wereAbsent.has(name));
     // The account is not marked as disabled: the directory decides its logins, also when its user comes back.

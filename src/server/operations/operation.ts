@@ -29,7 +29,7 @@ export interface OperatedServer extends ServerParts {
   readonly groups: GroupRegistry;
   readonly ldap?: RunningLdap | undefined;
   readonly jwt?: RunningJwt | undefined;
-  /** Whether the server runs inside a program, whose code may cause warnings. */
+  /** Whether the server runs inside a program or has plugins, whose code may cause warnings. */
   readonly isEmbedded?: boolean | undefined;
   readonly log: Log;
 }

@@ -1,10 +1,13 @@
-/** What a plugin or an embedding program adds to the core: extensions, and a filter of messages. Not here: how a filter
- *  waits (src/core/kernel/promised.ts). @module */
+/** What a plugin or an embedding program adds to a server: extensions, a filter of messages, and an authenticator. Not
+ *  here: how a filter waits (src/core/kernel/promised.ts). @module */
 import type { Element } from 'ltx';
 import type { MessageType } from '../../../machines/vocabulary.ts';
-import type { AsyncFeature, StanzaVerdict } from '../../core/kernel/feature.ts';
+import type { Extension } from '../../core/kernel/async-extension.ts';
+import type { StanzaVerdict } from '../../core/kernel/feature.ts';
 import type { EnteringMessage } from '../../core/kernel/observer.ts';
 import { messageTypeOf, ownChildren } from '../../core/stanzas/stanza.ts';
+import type { Store } from '../../core/store/store.ts';
+import type { Authenticator } from '../../runtime/authenticator.ts';
 import { isDuration } from '../calls/duration.ts';
 
 /** A message from a client, another server or a component.
@@ -31,9 +34,19 @@ export type MessageFilter = (message: Message) => StanzaVerdict | void | Promise
 /** The exports of a plugin, which are also options of `createServer`.
  *  @internal */
 export interface ExtensionOptions {
-  readonly extensions?: readonly AsyncFeature[] | undefined;
+  readonly extensions?: readonly Extension[] | undefined;
   readonly filter?: MessageFilter | undefined;
   readonly filterTimeoutMs?: number | undefined;
+  readonly authenticator?: AuthenticatorOption | undefined;
+}
+
+/** @internal */
+export type AuthenticatorOption = Authenticator | ((store: Store) => Authenticator);
+
+/** @internal */
+export function isAuthenticator(value: unknown): boolean {
+  const { mechanisms, begin } = Object(value) as Record<string, unknown>;
+  return typeof mechanisms === 'function' && typeof begin === 'function';
 }
 
 type Check = readonly [isAllowed: (value: unknown) => boolean, allowed: string];
@@ -47,12 +60,16 @@ export const extensionChecks: Readonly<Record<keyof ExtensionOptions, Check>> = 
   ],
   filter: [(value) => typeof value === 'function', 'a function'],
   filterTimeoutMs: [isDuration, 'an integer from 1 to 600000'],
+  authenticator: [
+    (value) => typeof value === 'function' || isAuthenticator(value),
+    'an Authenticator, or a function that makes one of the store',
+  ],
 };
 
 /** The extensions, and then the filter as one more.
  *  @param filterName what the log and the fates of messages call the filter
  *  @internal */
-export function extensionsOf(options: ExtensionOptions, filterName: string): readonly AsyncFeature[] {
+export function extensionsOf(options: ExtensionOptions, filterName: string): readonly Extension[] {
   const { extensions = [], filter, filterTimeoutMs } = options;
   return filter === undefined ? extensions : [...extensions, filterExtension(filterName, filter, filterTimeoutMs)];
 }
@@ -64,7 +81,7 @@ export function viewOf({ stanza, from, to }: EnteringMessage): Message {
 }
 
 /** The extension that asks a filter about each message. */
-function filterExtension(name: string, filter: MessageFilter, timeoutMs: number | undefined): AsyncFeature {
+function filterExtension(name: string, filter: MessageFilter, timeoutMs: number | undefined): Extension {
   // As a promise, what a synchronous filter throws refuses one message, and doesn't end the sender's stream.
   const ask = async (message: EnteringMessage): Promise<StanzaVerdict | void> => filter(viewOf(message));
   return {

@@ -3,39 +3,46 @@
 import { accessSync, constants } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { AsyncFeature } from '../../core/kernel/feature.ts';
 import type { Log } from '../../runtime/log.ts';
 import { within } from '../calls/deadline.ts';
-import { extensionChecks, extensionsOf, type ExtensionOptions } from './extensions.ts';
+import { extensionChecks, type ExtensionOptions } from './extensions.ts';
+
+/** A module that has been loaded and checked. */
+export interface Plugin {
+  /** The name of its file. */
+  readonly name: string;
+  readonly exports: ExtensionOptions & { readonly start?: ((server: unknown) => unknown) | undefined };
+}
+
+const checks = { ...extensionChecks, start: [(value: unknown) => typeof value === 'function', 'a function'] } as const;
 
 /** How long a module may take with its top-level `await`, in seconds. */
 const loadingSeconds = 20;
 
-/** The extensions of the plugins, in their order.
+/** Loads the plugins in their order.
  *  @param files absolute paths
  *  @throws (rejects) Error with the file and the cause, for the first that doesn't load */
-export async function loadPlugins(files: readonly string[], log: Log): Promise<readonly AsyncFeature[]> {
-  if (files.length === 0) return [];
-  const extensions: AsyncFeature[] = [];
+export async function loadPlugins(files: readonly string[], log: Log): Promise<readonly Plugin[]> {
+  const plugins: Plugin[] = [];
   const hooks = resolveOwnPackage();
   try {
     for (const file of files) {
-      extensions.push(...(await loadPlugin(file, log)));
+      plugins.push(await loadPlugin(file, log));
       log.info({ plugin: file }, 'plugin loaded');
     }
   } finally {
     hooks?.deregister();
   }
-  return extensions;
+  return plugins;
 }
 
-async function loadPlugin(file: string, log: Log): Promise<readonly AsyncFeature[]> {
+async function loadPlugin(file: string, log: Log): Promise<Plugin> {
   let cause: string;
   try {
     accessSync(file, constants.R_OK);
     const loading = import(/* @vite-ignore */ pathToFileURL(file).href) as Promise<Record<string, unknown>>;
     const exported = await within(1_000 * loadingSeconds, loading, `it has not finished in ${loadingSeconds} seconds`);
-    return extensionsOf(optionsIn(exported), basename(file));
+    return { name: basename(file), exports: optionsIn(exported) };
   } catch (error) {
     log.debug({ err: error, plugin: file }, 'plugin not loaded');
     cause = String(error).replace(/^(Backend)?Error: /, '');
@@ -45,12 +52,12 @@ async function loadPlugin(file: string, log: Log): Promise<readonly AsyncFeature
 }
 
 /** Takes the named exports, and the members of a default export, as which a CommonJS module appears. */
-function optionsIn(exported: Record<string, unknown>): ExtensionOptions {
+function optionsIn(exported: Record<string, unknown>): Plugin['exports'] {
   const options: Record<string, unknown> = { ...(exported['default'] as object | undefined), ...exported };
-  for (const [name, [isAllowed, allowed]] of Object.entries(extensionChecks))
+  for (const [name, [isAllowed, allowed]] of Object.entries(checks))
     if (options[name] !== undefined && !isAllowed(options[name])) throw new Error(`"${name}" must be ${allowed}`);
-  if (options['extensions'] === undefined && options['filter'] === undefined)
-    throw new Error('it exports neither "extensions" nor "filter"');
+  if (['extensions', 'filter', 'start', 'authenticator'].every((name) => options[name] === undefined))
+    throw new Error('it exports neither "extensions" nor "filter", "start" or "authenticator"');
   return options;
 }
 

@@ -23,9 +23,9 @@ import { startServer, type Surroundings } from '../start.ts';
  *  open */
 export async function startNode(
   config: Config,
-  options: Pick<Surroundings, 'log' | 'program' | 'loadTraces'> & { readonly signal?: AbortSignal },
+  options: Pick<Surroundings, 'log' | 'program' | 'loadTraces' | 'loadPluginApi'> & { readonly signal?: AbortSignal },
 ): Promise<RunningServer> {
-  const { log, program, loadTraces, signal } = options;
+  const { log, program, loadTraces, loadPluginApi, signal } = options;
   const letGo = own({ directory: config.data, exclusive: true, database: databaseName(config.store.url ?? '') });
   const cluster = await optionsOf(config, log)
     .then((options) => awaitDatabase(options.database, signal, (database) => Membership.open({ ...options, database })))
@@ -39,7 +39,7 @@ export async function startNode(
     ...capabilitiesOf(cluster.store),
     close: () => (closed ??= cluster.store.close().finally(letGo)),
   };
-  return startServer(config, { log, program, loadTraces, cluster, store: Promise.resolve(store) });
+  return startServer(config, { log, program, loadTraces, loadPluginApi, cluster, store: Promise.resolve(store) });
 }
 
 async function optionsOf(config: Config, log: Log): Promise<NodeOptions> {

@@ -20,7 +20,7 @@ const mostWorkers = configKeys.get('workers')?.anyOf?.[0]?.maximum ?? Infinity;
  *  @throws (rejects) as `startServer` does */
 export async function startProcesses(
   config: Config,
-  options: Omit<PrimaryOptions, 'workers' | 'env'> & Pick<Surroundings, 'loadTraces'>,
+  options: Omit<PrimaryOptions, 'workers' | 'env'> & Pick<Surroundings, 'loadTraces' | 'loadPluginApi'>,
 ): Promise<RunningServer> {
   const workers = config.workers === 'auto' ? Math.min(availableParallelism(), mostWorkers) : (config.workers ?? 1);
   if (workers > 1)
@@ -32,12 +32,12 @@ export async function startProcesses(
  *  @throws (rejects) as `startServer` does */
 export async function startHere(
   config: Config,
-  options: Pick<PrimaryOptions, 'log' | 'signal'> & Pick<Surroundings, 'program' | 'loadTraces'>,
+  options: Pick<PrimaryOptions, 'log' | 'signal'> & Pick<Surroundings, 'program' | 'loadTraces' | 'loadPluginApi'>,
 ): Promise<RunningServer> {
-  const { log, signal, program, loadTraces } = options;
+  const { log, signal, program, loadTraces, loadPluginApi } = options;
   if (config.nodes !== undefined) return (await import('./nodes.ts')).startNode(config, options);
   const store = program?.store === undefined ? openStore(config, log, true, signal) : Promise.resolve(program.store);
   // `startServer` reports a failure to open the store.
   store.catch(() => {});
-  return (await import('../start.ts')).startServer(config, { log, store, program, loadTraces });
+  return (await import('../start.ts')).startServer(config, { log, store, program, loadTraces, loadPluginApi });
 }

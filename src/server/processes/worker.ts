@@ -15,6 +15,7 @@ import type { LoadTraces } from '../engine/engine.ts';
 import { createLog, type LeveledLog } from '../logging/log.ts';
 import type { MachineState } from '../monitoring/queries.ts';
 import { tapWarnings, type Warning } from '../logging/warnings.ts';
+import type { LoadPluginApi } from '../program-parts.ts';
 import type { RunningServer } from '../running-server.ts';
 import { explainError } from '../data/server-error.ts';
 
@@ -53,7 +54,7 @@ export interface PrimaryCalls extends MemberCalls, StoreCalls, FileCalls, Machin
 }
 
 /** Makes this process a worker. Node ends it when the primary is gone. */
-export function runWorker(loadTraces: LoadTraces): void {
+export function runWorker(loadTraces: LoadTraces, loadPluginApi: LoadPluginApi): void {
   // A terminal or a service manager signals every process of the server; the primary sees to the order.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK']) process.on(signal, () => {});
   let cluster: Membership | undefined;
@@ -70,6 +71,7 @@ export function runWorker(loadTraces: LoadTraces): void {
       const surroundings = {
         log,
         loadTraces,
+        loadPluginApi,
         cluster,
         fileStorage,
         worker: { directory: slot.directory, number: slot.shard },

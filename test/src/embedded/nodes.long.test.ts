@@ -5,11 +5,13 @@ import { StanzaError, type Message } from '../../../src/index.ts';
 import { eventually, secret, withNodes } from '../cluster/network/suite.ts';
 import { nameAt } from '../cluster/workers/serving.ts';
 import { command } from '../server/operations/administered.ts';
+import { causeEvents, pluginFile, reporter } from '../server/plugins/reporter.ts';
+import { KeptLog } from '../runtime/running.ts';
 import { chat, drain, embedded, joining, until } from './embedded.ts';
 
 withNodes('createServer', ({ database, nats }) => {
   const filter = async ({ body }: Message) => (body === 'spam' ? new StanzaError('policy-violation') : undefined);
-  const node = (name: string) =>
+  const node = (name: string, more = {}) =>
     embedded({
       data: join(database.directory, name),
       store: database.url(),
@@ -17,7 +19,21 @@ withNodes('createServer', ({ database, nats }) => {
       metrics: true,
       admins: [`${nameAt(0, 'juliet')}@localhost`],
       filter,
+      ...more,
     });
+
+  test("each event comes to one node's plugin", { timeout: 120_000 }, async () => {
+    const more = { plugins: [pluginFile(reporter)], log: new KeptLog(), registration: true };
+    const [a, b] = [await node('a', more), await node('b', more)];
+    await eventually(async () => (await a.server.metrics()).match(/^waystate_node_shards.* 1$/gm)).toHaveLength(2);
+    const names = [nameAt(0, 'a'), nameAt(1, 'b')] as const;
+    const expected = await causeEvents(names, [await a.online(names[0]), await b.online(names[1])]);
+    await Promise.all([a.server.stop(), b.server.stop()]);
+    const reported = more.log.lines
+      .filter(({ facts }) => facts['plugin'] === 'own.mjs')
+      .map(({ sentence }) => sentence);
+    expect(reported.sort()).toEqual([...expected, 'stopped, leader: true', 'stopped, leader: false'].sort());
+  });
 
   test('messages, contacts, rooms and the filter work across nodes', { timeout: 120_000 }, async () => {
     const [a, b] = [await node('a'), await node('b')];

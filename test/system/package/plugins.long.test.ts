@@ -11,12 +11,13 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { main, spawnServer } from '../../src/cli/server-process.ts';
 import { nameAt, patience } from '../../src/cluster/workers/serving.ts';
 import { chat, drain, embedded, ports, temporaryFolder, until } from '../../src/embedded/embedded.ts';
+import { causeEvents, reporter } from '../../src/server/plugins/reporter.ts';
 import { Connection } from '../../support/world/connection.ts';
 import { codeBlocks } from '../docs/pages.ts';
 import { Project } from './installed.ts';
 
-const [printed = '', settings = ''] = codeBlocks.flatMap(({ page, code }) =>
-  page.endsWith('/plugins.md') ? code : [],
+const [welcome = '', settings = '', bot = '', botSettings = '', passwords = '', printed = ''] = codeBlocks.flatMap(
+  ({ page, code }) => (page.endsWith('/plugins.md') ? code : []),
 );
 
 let project: Project;
@@ -58,7 +59,7 @@ test("the guide's plugin asks its backend in both workers, and refuses messages 
   await once(backend.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => backend.close().closeAllConnections());
   const env = { MODERATION_URL: `http://127.0.0.1:${(backend.address() as AddressInfo).port}/` };
-  const { online, log } = serve({ 'moderation.mjs': printed }, JSON.parse(settings) as object, { env });
+  const { online, log } = serve({ 'moderation.mjs': printed }, { workers: 2 }, { env });
   const [a, b] = [nameAt(0, 'a'), nameAt(1, 'b')];
   const [one, other] = [await online(a), await online(b)];
   for (const [sender, to, recipient] of [[one, b, other] as const, [other, a, one] as const]) {
@@ -76,6 +77,83 @@ test("the guide's plugin asks its backend in both workers, and refuses messages 
     log.filter(({ msg }) => msg?.startsWith('a filter has failed')).map(({ extension }) => extension);
   await expect.poll(failures, patience).toEqual(Array(3).fill('moderation.mjs'));
 }, 180_000);
+
+test("the guide's welcome, bot and passwords run in two workers, also after a crash and without their backend", async () => {
+  const questions: string[] = [];
+  const backend = createServer((request, response) => {
+    void json(request).then((given) => {
+      const { password, from, body } = given as Record<string, string>;
+      if (password !== undefined) return response.writeHead({ secret: 204, page: 200 }[password] ?? 401).end();
+      questions.push(body!);
+      response.end(`<${body}> & ${from}`);
+    });
+  });
+  await once(backend.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => backend.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(backend.address() as AddressInfo).port}/`;
+  const files = { 'welcome.mjs': welcome, 'bot.mjs': bot, 'passwords.mjs': passwords };
+  const own = { plugins: Object.keys(files), openRegistration: false, memory: false };
+  const keys = { ...JSON.parse(settings), ...JSON.parse(botSettings), ...own };
+  const { addresses, log, stop } = serve(files, keys, { env: { BOT_URL: url, PASSWORDS_URL: url } });
+  async function logIn(name: string, password = 'secret') {
+    const client = await Connection.open((await addresses)['c2s'], 'plain');
+    await client.logIn(name, password);
+    client.send('<presence/>');
+    return client;
+  }
+  const read = async (client: Connection) => (await until(client, '<body')).getChildText('body');
+  const names = [nameAt(0, 'a'), nameAt(1, 'b')] as const;
+  for (const name of names) {
+    await expect(logIn(name, 'wrong')).rejects.toThrow('not-authorized');
+    const client = await logIn(name);
+    expect(await read(client)).toBe('Welcome to localhost!');
+    client.send(chat('bot', name));
+    expect(await read(client)).toBe(`<${name}> & ${name}@localhost`);
+    expect(await drain(client)).not.toContain('<body');
+    expect(await drain(await logIn(name))).not.toContain('Welcome');
+  }
+  expect(log.filter(({ level }) => level === 'error')).toEqual([]);
+
+  process.kill(
+    Number(log.find(({ msg, worker }) => msg === 'a worker has started' && Number(worker) === 1)!['pid']),
+    9,
+  );
+  await expect.poll(() => log.map(({ msg }) => msg), patience).toContain('a worker has been replaced');
+  const client = await logIn(nameAt(1, 'c'));
+  expect(await read(client)).toBe('Welcome to localhost!');
+  client.send(chat('bot', 'again'));
+  expect(await read(client)).toContain('<again>');
+  expect(questions).toEqual([...names, 'again']);
+
+  await expect(logIn(names[0], 'page')).rejects.toThrow('temporary-auth-failure');
+  backend.close().closeAllConnections();
+  for (const name of names) await expect(logIn(name)).rejects.toThrow('temporary-auth-failure');
+  client.send(chat('bot', 'anybody'));
+  expect(await read(client)).toContain("I can't answer now.");
+  expect(await stop()).toBe(0);
+  const blamed = log.filter(({ level, plugin }) => plugin && level !== 'info').map(({ plugin }) => plugin);
+  expect(blamed.sort()).toEqual(['bot.mjs', 'passwords.mjs', 'passwords.mjs', 'passwords.mjs']);
+}, 180_000);
+
+test('with two workers each event comes once, a late answer arrives, and each instance is stopped', async () => {
+  const { online, log, stop, config } = serve({ 'all.mjs': reporter }, { workers: 2, memory: false });
+  const names = [nameAt(0, 'a'), nameAt(1, 'b')] as const;
+  const expected = await causeEvents(names, [await online(names[0]), await online(names[1])]);
+  spawnSync(process.execPath, [installed(), 'account', 'add', 'c@localhost', '--generate', '--config', config]);
+  expect(await stop()).toBe(0);
+  const reported = log.filter(({ plugin }) => plugin === 'all.mjs').map(({ msg }) => msg);
+  const more = ['accountCreated c@localhost', 'stopped, leader: true', 'stopped, leader: false'];
+  expect(reported.sort()).toEqual([...expected, ...more].sort());
+}, 180_000);
+
+test('a start that fails in the workers stops the server', async () => {
+  const { ended, log } = serve(
+    { 'bad.mjs': "export const start = () => Promise.reject(new Error('No key.'));" },
+    { workers: 2 },
+  );
+  expect(await ended).toBe(1);
+  expect(log.at(-1)?.['line']).toContain('The plugin bad.mjs has failed in start: No key.');
+});
 
 const appending = (word: string): string => `({ stanza }) => void stanza.getChild('body').t(' ${word}')`;
 
@@ -117,6 +195,8 @@ test.each([
   ['export const filter = (', 'SyntaxError'],
   ["import './helper.mjs';", 'Cannot find module'],
   ['export default () => {};', 'it exports neither "extensions" nor "filter"'],
+  ['export const start = true;', '"start" must be a function'],
+  ['export const authenticator = {};', '"authenticator" must be an Authenticator'],
   ['export const extensions = [null];', '"extensions" must be a list of extensions'],
   ['export default { filter() {}, filterTimeoutMs: 0 };', '"filterTimeoutMs" must be an integer'],
 ])('createServer refuses the plugin %s', async (code, cause) => {

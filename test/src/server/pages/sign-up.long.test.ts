@@ -34,6 +34,7 @@ function attempt(username: string, at = 0) {
     now: () => at,
     regroup: () => undefined,
     audit() {},
+    reportCreation() {},
     revokeSessions: unused,
     erase: unused,
   };
