@@ -15,6 +15,25 @@ export interface RoomsConfig {
   readonly creators?: 'anyone' | 'local' | 'admins';
   /** Whether the rooms that backend code creates count towards `limits.rooms`; by default, only if that is given. */
   readonly countServerRooms?: boolean;
+  /** The options with which a room begins. */
+  readonly defaults?: RoomDefaults;
+}
+
+/** The options of new rooms, named as in `RoomSettings`. Their owners can change them. */
+export interface RoomDefaults {
+  /** Unless given, true only with `archived: true`, since a temporary room has no archive. */
+  readonly persistent?: boolean;
+  readonly archived?: boolean;
+  readonly public?: boolean;
+  readonly membersOnly?: boolean;
+  readonly moderated?: boolean;
+  readonly whois?: 'moderators' | 'anyone';
+  readonly allowInvites?: boolean;
+  readonly changeSubject?: boolean;
+  readonly privateMessages?: 'anyone' | 'participants' | 'moderators' | 'none';
+  readonly language?: string;
+  /** `limits.occupants` holds if it is lower. */
+  readonly maxUsers?: number;
 }
 
 /** What the rooms may grow to; what is too much is refused, with `resource-constraint` where XEP-0045 names no other

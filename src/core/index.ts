@@ -18,6 +18,7 @@ export type { Attachment, ChatContent, ChatEdit } from './chat-event.ts';
 export type { MessageEventData, RoomEventData, SessionEventData } from './chat-event.ts';
 export type { OfferedOperation } from './operation.ts';
 export type { CallAnswer, EnteringMessage, LinkFailureReport } from './kernel/observer.ts';
+export type { RoomDefaults } from './config-services.ts';
 export type { LinkCause } from './kernel/link-cause.ts';
 export type { DisplayNames, Groups, GroupsEdit } from './groups.ts';
 export type { Channel, ConnectFailure, Input, LoginToken, Order, PeerKind, StreamHeader, StreamId } from './input.ts';

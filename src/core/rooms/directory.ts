@@ -77,7 +77,10 @@ export class RoomDirectory {
    *  @param isWanted selects among the rooms in memory, where the store has an index */
   listings(withLocked: boolean, isWanted: (room: Room) => boolean): readonly RoomListing[] {
     const rooms = [...this.loaded.values()].filter((room) => !this.isIndexed || isWanted(room));
-    for (const room of rooms) openIfDue(room, this.#kernel.at);
+    for (const room of rooms.filter(({ isLocked }) => isLocked)) {
+      openIfDue(room, this.#kernel.at);
+      if (room.unkept === 'write') this.save(room);
+    }
     const loaded = rooms.filter((room) => withLocked || !room.isLocked).map(listingOf);
     return [...loaded, ...[...(this.#list?.values() ?? [])].filter(({ room }) => !this.loaded.has(room))];
   }

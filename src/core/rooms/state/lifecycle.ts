@@ -42,7 +42,7 @@ export function openIfUsed(room: Room, by: Jid): void {
 }
 
 function open(room: Room): void {
-  advanceRoom(room, { type: 'configuration.submitted', persistent: false, occupied: true });
+  advanceRoom(room, { type: 'configuration.submitted', persistent: room.configuration.isPersistent, occupied: true });
 }
 
 /** What is kept of the room has changed: an affiliation, a registered nick, the subject. */
