@@ -36,7 +36,8 @@ import { record } from './state/members.ts';
 import { advanceOccupant } from './state/occupants.ts';
 import { receive } from './use-cases/receive.ts';
 import { retractionOf } from './use-cases/retraction.ts';
-import { Room, occupantJid, addressOf } from './state/room.ts';
+import { newRoom } from './state/new-room.ts';
+import { type Room, occupantJid, addressOf } from './state/room.ts';
 import type { Received, Sent, Surroundings } from './state/room.ts';
 import { pageAskedBy, receiveForService, serviceName } from './service-disco.ts';
 import type { Survey, SurveyQuery } from '../kernel/shard-request.ts';
@@ -356,7 +357,7 @@ class Rooms implements Service, RoomsAtHome {
       const excess = limitRefusal(config, this.#limits, from.bare, counts);
       if (excess !== undefined) return this.#inbox.send(refuse(received, excess));
     }
-    const room = new Room({ ...to, resource: undefined, full: undefined }, from.bare, this.#surroundings);
+    const room = newRoom(received, this.#surroundings, this.#kernel.config);
     room.waiting = { since: received.at, isAsked: false };
     if (isJoin) record(room, from.bare, { affiliation: 'owner' });
     this.#operate(room, received);
@@ -364,14 +365,14 @@ class Rooms implements Service, RoomsAtHome {
 
   /** The server's own room needs no owner, counts towards no user's limit, and may take a reserved address. */
   #createForServer(received: Received): void {
-    const { from, to } = received;
+    const { from } = received;
     if (isCounted(this.#kernel.config, from.bare)) {
       const counts = this.#countsFor(received);
       if (counts === undefined) return;
       const { rooms } = this.#limits;
       if (counts.rooms >= rooms) return this.#inbox.send(refuse(received, beyond(rooms, 'rooms')));
     }
-    this.#operate(new Room({ ...to, resource: undefined, full: undefined }, from.bare, this.#surroundings), received);
+    this.#operate(newRoom(received, this.#surroundings, this.#kernel.config), received);
   }
 
   #operate(room: Room, received: Received): void {
