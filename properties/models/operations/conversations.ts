@@ -22,6 +22,25 @@ export async function createConversation(state: State, name: string, random: Ran
   state.conversation = new Set([...(state.conversation ?? []), ...members]);
 }
 
+/** Romeo is subscribed, and is in both lists until the first of two requests has ended that. */
+export async function unsubscribe(state: State, name: string): Promise<void> {
+  const [room, account] = [CONVERSATION, ROMEO];
+  await state.operate('conversations.create', { id: 'order', members: [account], subscribe: true });
+  (state.conversation ??= new Set()).add(account);
+  for (const is of [true, false]) {
+    const subscribers = await state.finish(state.list('rooms.subscribers', { room }));
+    const page: unknown = await state.operate('rooms.subscriptions', { account });
+    const { items: rooms } = page as { items: readonly { room: string }[] };
+    const answer = await state.operate(name, { room, account });
+    const said = [
+      subscribers.some((each) => each['account'] === account),
+      rooms.some((each) => each.room === room),
+      answer?.['wasSubscribed'],
+    ];
+    state.run.expect('whether he is subscribed', said, [is, is, is]);
+  }
+}
+
 /** Romeo writes three messages. Juliet's position is the furthest that was marked, in whatever order. */
 export async function markRead(state: State, name: string, random: Random): Promise<void> {
   const chat = { account: JULIET, with: ROMEO };

@@ -6,7 +6,7 @@ import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../random/world/random.ts';
 import { DOMAIN, JULIET, ROMEO, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { createConversation, markRead } from './conversations.ts';
+import { createConversation, markRead, unsubscribe } from './conversations.ts';
 import { deleteFile } from './files.ts';
 import { sendAndEdit } from './messages.ts';
 import { GROUP_ROOM, OTHER_DOMAIN, State } from './state.ts';
@@ -199,6 +199,7 @@ export const steps: Readonly<Record<string, Step>> = {
     await state.operate(name, { room: ROOM }, unless(state.room));
     state.room = undefined;
   },
+  'rooms.unsubscribe': unsubscribe,
   'conversations.create': createConversation,
   'conversations.markRead': markRead,
   'messages.send': sendAndEdit,

@@ -104,7 +104,7 @@ export class Rooms {
     settings: RoomSettings,
     members: readonly BareJid[],
     nicks: ReadonlyMap<BareJid, string>,
-    subscription?: { readonly predecessors: readonly number[] },
+    subscription?: { readonly predecessors: readonly number[]; readonly nodes?: readonly string[] | undefined },
   ): Promise<boolean> {
     const items = members.map((jid, index) => {
       const predecessors = subscription?.predecessors[index];
@@ -117,6 +117,7 @@ export class Rooms {
     const children = [formOf({ ...settings, persistent: true }), ...items];
     const request = elementOf('ensure', NS.roomsBackend, children);
     if (subscription !== undefined) request.attrs['subscribe'] = 'true';
+    if (subscription?.nodes !== undefined) request.attrs['nodes'] = subscription.nodes.join(' ');
     return (await this.#ask(room, request)) !== null;
   }
 
@@ -162,6 +163,23 @@ export class Rooms {
       role,
       affiliation,
     }));
+  }
+
+  async subscribers(
+    room: string,
+  ): Promise<readonly (Record<'account' | 'nick' | 'role', string> & { nodes: string[] })[]> {
+    const list = parse((await this.#ask(room, elementOf('subscribers', NS.roomsBackend, []))) ?? '');
+    return list.getChildren('item').map(({ attrs: { jid = '', nick = '', role = '', nodes } }) => ({
+      account: jid,
+      nick,
+      nodes: nodes ? nodes.split(' ') : [],
+      role,
+    }));
+  }
+
+  /** @returns whether the user was subscribed */
+  async unsubscribe(room: string, jid: BareJid): Promise<boolean> {
+    return (await this.#ask(room, elementOf('unsubscribe', NS.roomsBackend, [], { jid }))) !== null;
   }
 
   /** Whether an address is one of this server's users, and has no account. */

@@ -22,6 +22,7 @@ import { roomOperations } from './rooms.ts';
 import { send } from './send.ts';
 import { serverOperations } from './server.ts';
 import { sessionOperations } from './sessions.ts';
+import { subscriptionOperations } from './subscriptions.ts';
 import { tokenOperations } from './tokens.ts';
 
 export const operations = {
@@ -30,7 +31,7 @@ export const operations = {
   sessions: sessionOperations,
   devices: deviceOperations,
   invitations: invitationOperations,
-  rooms: roomOperations,
+  rooms: { ...roomOperations, ...subscriptionOperations },
   links: linkOperations,
   messages: { ...messageOperations, send, ...editOperations, erase, history },
   conversations: { ...conversationOperations, create: createConversation, markRead },

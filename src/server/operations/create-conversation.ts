@@ -3,6 +3,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { conversationName } from '../../core/rooms/creation.ts';
 import { nickOf } from '../../core/rooms/state/nick.ts';
+import { servedNodes } from '../../core/rooms/state/subscriber-notices.ts';
 import { StanzaError } from '../../core/stanzas/error.ts';
 import { escapeLocalpart } from '../../core/stanzas/escape.ts';
 import { prepareLocalpart } from '../../core/stanzas/jid.ts';
@@ -11,7 +12,7 @@ import { ensureAccount } from '../changes/change-host.ts';
 import { accountIn } from './addresses.ts';
 import { operation, type Context } from './operation.ts';
 import { roomIn, roomsOf, roomSettings } from './rooms.ts';
-import { anyObject, boolean, listOf, object, text } from '../calls/schema.ts';
+import { anyObject, boolean, listOf, object, oneOf, text } from '../calls/schema.ts';
 import { removalsIn } from '../conversations/archived.ts';
 
 export const createConversation = operation({
@@ -36,13 +37,17 @@ export const createConversation = operation({
       whois: roomSettings.whois,
       nicks: anyObject('For any of the members, a nick that nobody else can take, as in {"juliet": "Seller"}.'),
       subscribe: boolean('Subscribes the members instead of inviting them: they get its messages without joining.'),
+      nodes: listOf('What new subscribers get; messages and subject unless given.', oneOf('A node.', servedNodes)),
     },
   ),
   output: object({
     room: text('The address of the room.'),
     isNew: boolean('False if an earlier request had created it.'),
   }),
-  async run(context, { id, members: names, name, whois = 'moderators', nicks: wanted = {}, subscribe = false }) {
+  async run(context, input) {
+    const { id, members: names, name, whois = 'moderators', nicks: wanted = {}, subscribe = false, nodes } = input;
+    if (nodes !== undefined && (!subscribe || nodes.length === 0))
+      throw new BackendError('bad-request', '"nodes" needs "subscribe": true, and at least one node.');
     const room = roomOf(context, id);
     const { fieldCharacters, affiliations } = context.config().rooms.limits;
     if (name !== undefined && name.length > fieldCharacters)
@@ -54,7 +59,7 @@ export const createConversation = operation({
     await provideAccounts(context, members);
     const settings = { ...(name !== undefined && { name }), whois, membersOnly: true, public: false };
     const removals = subscribe ? await Promise.all(members.map((each) => removalsIn(context, each))) : undefined;
-    const subscription = removals && { predecessors: removals.map(({ length }) => length) };
+    const subscription = removals && { predecessors: removals.map(({ length }) => length), nodes };
     const isNew = await roomsOf(context).ensure(room, settings, members, nicks, subscription);
     const [removed] = await roomsOf(context).dropMissing(room, members);
     if (removed !== undefined) throw new BackendError('conflict', `The account ${removed} has just been removed.`);

@@ -14,7 +14,7 @@ const timeoutMs = 30_000;
 const searchedAtOnce = 1_000;
 const late = 'A node does not answer. It carries out a change when it does.';
 
-const roomName = text('The room, as lobby or lobby@rooms.example.org.', { minLength: 1 });
+export const roomName = text('The room, as lobby or lobby@rooms.example.org.', { minLength: 1 });
 const address = text('The address of the room.');
 const user = text('The address of the user, or a domain that stands for all its users.');
 

@@ -91,6 +91,7 @@ const inputs: Readonly<Record<string, Input>> = {
   'rooms.configure': ({ room, fresh }) => ({ room, description: fresh }),
   'rooms.members': ofRoom,
   'rooms.setMember': ({ room, stranger }) => ({ room, account: stranger, affiliation: 'member' }),
+  'rooms.unsubscribe': ({ room, account }) => ({ room, account }),
   'rooms.destroy': ({ subject }) => ({ room: `room${subject.spent()}` }),
   'links.list': none,
   'links.test': () => ({ domain: 'peer.localhost' }),

@@ -64,6 +64,7 @@ function summaryOf(described) {
       {},
       nameSource !== 'directory' && nameButton(account, name),
       ...(directory === undefined ? [passwordLinkButton(account), setPasswordButton(account)] : []),
+      subscriptionsButton(account),
       isDisabled ? enableButton(account) : disableButton(account),
       removeButton(account),
     ),
@@ -119,6 +120,27 @@ const setPasswordButton = (account) =>
     },
     done: () => `Set the password of ${account}.`,
   });
+
+/** The list may read each room of the account, so it is loaded only on request.
+ *  @param {string} account */
+const subscriptionsButton = (account) =>
+  actionButton('rooms.subscriptions', {
+    label: 'Show subscriptions',
+    given: { account, limit: 200 },
+    done: ({ items, next }) => ({
+      title: `Subscriptions of ${account}`,
+      content: [
+        items.length > 0 ? table('Subscriptions', subscriptionColumns, items) : h('p.empty', {}, 'There are none.'),
+        next !== undefined && h('p.hint', {}, 'There are more. The command line lists them all.'),
+      ],
+    }),
+  });
+
+/** @type {readonly Column<Output<'rooms.subscriptions'>['items'][number]>[]} */
+const subscriptionColumns = [
+  ['Room', ({ room }) => h('a', { href: addressOf('rooms', room) }, address(room))],
+  ['Nick', ({ nick }) => h('bdi', {}, nick)],
+];
 
 /** @param {string} account */
 const enableButton = (account) =>

@@ -45,6 +45,34 @@ export const roomView = (room) => [
       empty: () => 'Nobody is in the room.',
     }),
   ),
+  section(
+    'Subscribers',
+    paged({
+      name: 'subscribers',
+      load: (page) => call('rooms.subscribers', { room, ...page }),
+      items: ({ items }) => table('Subscribers', subscriberColumnsOf(room), items),
+      empty: () => 'Nobody is subscribed.',
+    }),
+  ),
+];
+
+/** @param {string} room
+ *  @returns {readonly Column<Output<'rooms.subscribers'>['items'][number]>[]} */
+const subscriberColumnsOf = (room) => [
+  ['Nick', ({ nick }) => h('bdi', {}, nick)],
+  ['User', ({ account }) => address(account)],
+  ['Role', ({ role }) => role],
+  [
+    '',
+    ({ account }) =>
+      actionButton('rooms.unsubscribe', {
+        label: 'Unsubscribe',
+        of: account,
+        given: { room, account },
+        ask: { title: `Unsubscribe ${account}?`, submit: 'Unsubscribe', isDestructive: true },
+        done: () => `Unsubscribed ${account}.`,
+      }),
+  ],
 ];
 
 /** @type {readonly Column<Output<'rooms.occupants'>['items'][number]>[]} */

@@ -1,4 +1,4 @@
-/** A user's list of her subscriptions, which she asks of the service. It is read from the store, so it loads no room
+/** A user's list of her subscriptions, for herself or an administrator. It is read from the store, so it loads no room
  *  and asks no other home. Spec: XEP-0059 §2.1, §2.2. @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
@@ -28,32 +28,59 @@ export function listAskedBy(kernel: Kernel, received: Received): Task<readonly S
   return request && list(kernel, received, rangeIn(request, MOST_LISTED));
 }
 
-function* list(kernel: Kernel, received: Received, range: ReturnType<typeof rangeIn>): Task<readonly Sent[]> {
+function* list(kernel: Kernel, received: Received, range: Range): Task<readonly Sent[]> {
   const { from, to } = received;
-  const found: Element[] = [];
-  function* read(room: BareJid): Task<readonly Element[]> {
-    const subscription = subscriptionIn(yield* ask({ op: 'room.read', room }), from.bare);
-    return subscription === undefined ? [] : [withNodes('subscription', { jid: room }, subscription)];
-  }
-  let after = from.local === undefined ? undefined : range.after;
-  while (after !== undefined && found.length <= range.limit) {
-    const rooms: readonly BareJid[] = yield* candidates(kernel, to.domain, from.bare, after);
-    found.push(...(yield* kernel.all(rooms.map(read))).flat());
-    after = rooms.at(-1);
-  }
   const result = new Element('subscriptions', { xmlns: NS.mucSub });
-  const page = found.slice(0, range.limit);
-  for (const each of page) result.cnode(each);
-  const last = found.length > page.length ? page.at(-1)?.attrs.jid : undefined;
-  if (last !== undefined) result.c('set', { xmlns: NS.resultSets }).c('last').t(last);
+  if (from.local === undefined) return answer(received, result);
+  const reader: RoomReader = {
+    domain: to.domain,
+    isIndexed: kernel.config.indexesRooms === true,
+    batch: kernel.sizes.removalBatch,
+    all: (tasks) => kernel.all(tasks),
+  };
+  const { items, next } = yield* subscriptionsOf(reader, from.bare, range);
+  for (const each of items) result.cnode(withNodes('subscription', { jid: each.room }, each));
+  if (next !== undefined) result.c('set', { xmlns: NS.resultSets }).c('last').t(next);
   return answer(received, result);
 }
 
+/** How the stored rooms of a service are read, inside a core or outside. */
+interface RoomReader {
+  readonly domain: string;
+  readonly isIndexed: boolean;
+  /** How many rooms are read at a time. */
+  readonly batch: number;
+  all<T>(tasks: readonly Task<T>[]): Task<readonly T[]>;
+}
+
+type Range = ReturnType<typeof rangeIn>;
+type Listed = Subscription & { readonly room: BareJid };
+
+/** A page of a user's subscriptions, and the address behind which the next one begins. */
+export function* subscriptionsOf(
+  reader: RoomReader,
+  user: BareJid,
+  range: Range,
+): Task<{ items: readonly Listed[]; next: BareJid | undefined }> {
+  const found: Listed[] = [];
+  function* read(room: BareJid): Task<readonly Listed[]> {
+    const subscription = subscriptionIn(yield* ask({ op: 'room.read', room }), user);
+    return subscription === undefined ? [] : [{ room, ...subscription }];
+  }
+  let after: string | undefined = range.after;
+  while (after !== undefined && found.length <= range.limit) {
+    const rooms: readonly BareJid[] = yield* candidates(reader, user, after);
+    found.push(...(yield* reader.all(rooms.map(read))).flat());
+    after = rooms.at(-1);
+  }
+  const items = found.slice(0, range.limit);
+  return { items, next: found.length > items.length ? items.at(-1)?.room : undefined };
+}
+
 /** The next batch of the rooms that may know a user. */
-function* candidates(kernel: Kernel, domain: string, user: BareJid, after: string): Task<readonly BareJid[]> {
-  const limit = kernel.sizes.removalBatch;
-  if (kernel.config.indexesRooms === true)
-    return yield* askRoomStore({ op: 'room.knowing', domain, user, after, limit });
+function* candidates(reader: RoomReader, user: BareJid, after: string): Task<readonly BareJid[]> {
+  const { domain, isIndexed, batch: limit } = reader;
+  if (isIndexed) return yield* askRoomStore({ op: 'room.knowing', domain, user, after, limit });
   const rooms = (yield* ask({ op: 'room.list', domain })).map(({ room }) => room);
   return rooms
     .filter((room) => compareAddresses(room, after) > 0)

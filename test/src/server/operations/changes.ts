@@ -129,6 +129,7 @@ export const rows: readonly Row[] = [
     record: `set-room-member ${room} ${nobody} affiliation=owner`,
     shows: ['rooms.members', { room }, 'has', nobody],
   },
+  { change: ['rooms.unsubscribe', { room, account }], record: `unsubscribe ${room} ${account}` },
   {
     change: ['rooms.destroy', { room }],
     record: `destroy-room ${room}`,
