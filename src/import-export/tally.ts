@@ -17,6 +17,7 @@ export const nouns = [
   'PEP item',
   'room',
   'room affiliation',
+  'room subscription',
   'room message',
   'key set',
   'node option',

@@ -3,6 +3,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { AffiliationRecord, SubjectRecord } from '../../core/store/store.ts';
 import type { Collector } from './collector.ts';
+import { addSubscribers, type Subscriber } from './subscribers.ts';
 
 /** A room, unchecked. */
 export interface Room {
@@ -15,6 +16,8 @@ export interface Room {
     readonly nick?: string | undefined;
     readonly reason?: string | undefined;
   }[];
+  /** Undefined where the old server has not allowed subscriptions. */
+  readonly subscribers?: readonly Subscriber[] | undefined;
   readonly subject: { readonly texts: SubjectRecord['texts']; readonly nick: string; readonly at?: number | undefined };
 }
 
@@ -29,6 +32,9 @@ export function addRoom({ staging, tally, options: { now } }: Collector, room: B
       affiliations.set(jid, { jid, affiliation, ...(nick && { nick }), ...(reason && { reason }) });
     else if (rest.affiliation !== 'none') tally.skip('room affiliation', 'not valid', `${address} in ${room}`);
   }
+  const { subscribers } = written;
+  const isMembersOnly = written.options['membersonly'] === true;
+  addSubscribers(tally, { room, isMembersOnly, affiliations }, subscribers ?? []);
   const options = Object.entries({ ...written.options, persistentroom: true }).flatMap(([name, value]) => {
     if (value === undefined) return [];
     const values = typeof value === 'object' ? value : [String(typeof value === 'boolean' ? Number(value) : value)];
@@ -41,7 +47,7 @@ export function addRoom({ staging, tally, options: { now } }: Collector, room: B
   staging.put('room', room, {
     room,
     creator: [...affiliations.values()].find(({ affiliation }) => affiliation === 'owner')?.jid ?? room,
-    options: Object.fromEntries(options),
+    options: { ...Object.fromEntries(options), ...(subscribers && { allow_subscription: ['1'] }) },
     affiliations: [...affiliations.values()],
     ...(texts.length > 0 && { subject: { texts, nick, by: room, at: at >= 0 && at < now ? Math.floor(at) : now } }),
   });

@@ -1,9 +1,11 @@
-/** Reads the record `muc_room` of ejabberd's dump. Only persistent rooms have one. @module */
+/** Reads the record `muc_room` of ejabberd's dump. Only persistent rooms and those with subscribers have one.
+ *  @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Collector } from '../collect/collector.ts';
 import { addVcard } from '../collect/documents.ts';
 import { addRoom } from '../collect/rooms.ts';
+import type { Subscriber } from '../collect/subscribers.ts';
 import { elementOf } from '../syntax/elements.ts';
 import { atomOf, isTuple, listOf, propertiesOf, textOf, tupleOf } from '../syntax/erlang.ts';
 import type { Term } from '../syntax/erlang.ts';
@@ -20,8 +22,11 @@ export function readRoom(collector: Collector, fields: Fields): void {
   const text = (key: string): string => textOf(settings.get(key) ?? '');
   const isOn = (key: string): boolean => atomOf(settings.get(key)) === 'true';
   const isOff = (key: string): boolean => atomOf(settings.get(key)) === 'false';
-  // ejabberd also stores a temporary room that has subscribers.
-  if (isOff('persistent')) return collector.tally.skip('room', 'not persistent', room);
+  const subscribers: Subscriber[] = [];
+  for (const each of listOf(settings.get('subscribers') ?? []))
+    collector.tolerating('room subscription', room, () => subscribers.push(subscriberOf(each)));
+  // ejabberd keeps a temporary room while it has subscribers, so such a room becomes persistent.
+  if (isOff('persistent') && subscribers.length === 0) return collector.tally.skip('room', 'not persistent', room);
   const [most, shown] = [settings.get('max_users'), settings.get('presence_broadcast')];
   const password = isOn('password_protected') ? text('password') : '';
   const options = {
@@ -50,9 +55,16 @@ export function readRoom(collector: Collector, fields: Fields): void {
   });
   const author = settings.get('subject_author') ?? '';
   const nick = textOf(isTuple(author) ? author.tuple[0] : author);
-  addRoom(collector, room, { options, affiliations, subject: { texts: subjectsOf(settings.get('subject')), nick } });
+  const subject = { texts: subjectsOf(settings.get('subject')), nick };
+  const takesSubscribers = isOn('allow_subscription') || subscribers.length > 0;
+  addRoom(collector, room, { options, affiliations, subject, ...(takesSubscribers && { subscribers }) });
   if (text('vcard') !== '')
     collector.tolerating('vCard', room, () => addVcard(collector, room, vcardOf(text('vcard'))));
+}
+
+function subscriberOf(term: Term): Subscriber {
+  const [jid, nick, nodes] = tupleOf(term);
+  return { jid: addressOf(jid), nick: textOf(nick), nodes: listOf(nodes).map(textOf) };
 }
 
 /** The subject is a list of `{text, Language, Text}`, or in older releases one text. */

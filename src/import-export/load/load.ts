@@ -62,6 +62,7 @@ export async function load(collector: Collector, plan: Plan, options: LoadOption
     await writer.write({ op: 'account.create', account, credentials: unfinished });
   }
   for (const [room, skipped] of plan.rooms) {
+    dropUnknownSubscribers(collector, plan, room);
     if (skipped !== undefined) continue;
     if (plan.leftovers.has(room)) await writer.write({ op: 'room.remove', room });
     await writeRoom({ staging, writer }, room, { [unfinishedRoom]: ['1'] });
@@ -81,10 +82,13 @@ export async function load(collector: Collector, plan: Plan, options: LoadOption
   const created = new Map<BareJid, number>();
   for (const [room, skipped] of plan.rooms) {
     const loading = loadingOf(room, skipped);
-    const { affiliations, creator, options: form } = await writeRoom(loading, room, {});
+    const { affiliations: users, creator, options: form } = await writeRoom(loading, room, {});
+    const affiliations = users.filter(({ affiliation }) => affiliation !== 'none');
+    const subscribers = users.filter(({ subscription }) => subscription !== undefined);
     loading.count('room');
     affiliations.forEach(() => loading.count('room affiliation'));
-    peaks.note('rooms.limits.affiliations', affiliations.length);
+    subscribers.forEach(() => loading.count('room subscription'));
+    peaks.note('rooms.limits.affiliations', Math.max(affiliations.length, subscribers.length));
     peaks.note('rooms.limits.occupants', Number(form['muc#roomconfig_maxusers']?.[0] ?? 0));
     created.set(creator, (created.get(creator) ?? 0) + 1);
   }
@@ -99,6 +103,18 @@ export async function load(collector: Collector, plan: Plan, options: LoadOption
     onProgress('Writing passwords', from, accounts.length);
   }
   return { peaks, oldest };
+}
+
+/** Whoever got the name of a subscriber without an account would get the room's messages. */
+function dropUnknownSubscribers({ staging, tally, options }: Collector, { families }: Plan, room: BareJid): void {
+  const staged = staging.get('room', room) as RoomRecord;
+  const affiliations = staged.affiliations.flatMap((user) => {
+    const { subscription, ...rest } = user;
+    if (subscription === undefined || families.has(user.jid) || !user.jid.endsWith(`@${options.domain}`)) return user;
+    tally.skip('room subscription', 'the user has no account', `${user.jid} in ${room}`);
+    return rest.affiliation === 'none' ? [] : rest;
+  });
+  staging.put('room', room, { ...staged, affiliations });
 }
 
 async function writeRoom(

@@ -4,6 +4,7 @@ import type { Element } from 'ltx';
 import { expect, onTestFinished, test } from 'vitest';
 import { publishedMessageIn } from '../../../properties/random/world/copies.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import * as to from '../../src/core/rooms/venue.ts';
 import {
   affiliate,
@@ -14,9 +15,10 @@ import {
   subscriptions,
   unsubscribe,
 } from '../../src/core/rooms/venue.ts';
+import { importPath } from '../../src/import-export/fixtures.ts';
 import { Connection } from '../../support/world/connection.ts';
 import { createAuthority } from './authority.ts';
-import { startEjabberd } from './ejabberd.ts';
+import { exportEjabberd, startEjabberd } from './ejabberd.ts';
 import { installedPeers } from './installed.ts';
 import { loopback } from './loopback.ts';
 import type { Home } from './person.ts';
@@ -76,6 +78,7 @@ const script: Readonly<Record<string, readonly [(typeof users)[number], ...strin
   'a pardon': ['juliet', affiliate('nurse', 'none')],
   'asking again': ['nurse', withNotices],
   'the destruction': ['juliet', to.owner('set', '<destroy/>')],
+  'a room to export': ['juliet', enter('juliet'), configure({ persistentroom: 1 }), allow, subscribe('juliet')],
 };
 
 const event = (text: string): string => `romeo: messages verona>romeo verona/juliet>romeo groupchat ${text}`;
@@ -168,7 +171,7 @@ async function play(home: Home): Promise<Record<string, string>> {
 }
 
 test.runIf(installedPeers().ejabberd === undefined || process.env['WAYSTATE_REQUIRE_ALL'])(
-  'a client of MUC/Sub reads the same as from ejabberd, but for the listed differences',
+  'a client of MUC/Sub reads the same as from ejabberd, but for the listed differences, and is imported',
   async () => {
     const options = { hosts: {}, auth: 'external', authority: await createAuthority() } as const;
     const waystate = await startWaystate('waystate.test', { ...options, address: loopback.waystate });
@@ -179,6 +182,14 @@ test.runIf(installedPeers().ejabberd === undefined || process.env['WAYSTATE_REQU
     expect(ours['a message']).toBe(`juliet: two; ${event('two')}`);
     const differing = Object.keys(script).filter((title) => ours[title] !== theirs[title]);
     expect(Object.fromEntries(differing.map((title) => [title, [ours[title], theirs[title]]]))).toEqual(differences);
+
+    await ejabberd.halt();
+    const store = memoryStore();
+    await importPath((await exportEjabberd(ejabberd)).whole, store, false, { domain: ejabberd.domain });
+    const record = await store.perform({ op: 'room.read', room: 'verona@rooms.ejabberd.test' as never });
+    expect(record?.affiliations).toMatchObject([
+      { affiliation: 'owner', subscription: { nick: 'juliet', nodes: ['messages', 'subject'] } },
+    ]);
   },
   240_000,
 );
