@@ -63,6 +63,8 @@ export class Conditions {
   readonly leavers = new Set<string>();
   /** The requests that begin or end a subscription to the market, and by their ids the messages to it. */
   readonly marketChanges: { readonly user: string; readonly is: boolean; readonly doneAt: number }[] = [];
+  /** The users whom its owner has silenced, until they or he may have undone that. */
+  readonly marketSilenced = new Map<string, { readonly isMuted: boolean; readonly doneAt: number }>();
   readonly marketPosts = new Map<string, { readonly from: string; readonly sentAt: number }>();
   /** The read markers that were sent to the group, each with the message that it names. */
   readonly groupMarkers: { readonly marker: Message; readonly read: Message }[] = [];

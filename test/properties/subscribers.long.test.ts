@@ -1,6 +1,7 @@
 /** A room's subscribers in the simulation, with a failure at each step of a message. Spec: THEOREMS T1, T15. @module */
 import { expect, test } from 'vitest';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
+import type { CheckOptions } from '../../properties/simulator/check.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import { subscribers } from '../../properties/simulator/theorems/subscribers.ts';
 import { replayers } from '../../properties/commands/replay.ts';
@@ -44,6 +45,21 @@ test.for([false, true])('a stop and then a crash lose nothing, with saved sessio
 test('a server that keeps its events from one subscriber is refuted', async () => {
   const wrong = { ...without(/^<message to="juliet.*mucsub/), only: [subscribers] };
   expect(await faultOf(settings, {}, [...subscribed, post], wrong)).toMatch(/juliet.* does not read post/);
+});
+
+test.for(['be muted', 'be kicked'] as const)('a server on which a subscriber can’t %s is refuted', async (how) => {
+  const crash: Act = { do: 'restart', server: 0, signal: 'SIGKILL', then: 'rest' };
+  const acts: Act[] = [...subscribed, { do: 'follow', by: JULIET, how, then: 'rest' }, crash, { ...post, by: JULIET }];
+  const wrapCore: CheckOptions['wrapCore'] = (core) => ({
+    ...core,
+    step(input, at) {
+      const item = input.type === 'stream.element' ? input.element.getChild('query')?.getChild('item') : undefined;
+      if (item?.attrs.role !== undefined) item.attrs.role = 'participant';
+      return core.step(input, at);
+    },
+  });
+  expect(await faultOf(settings, resuming, acts)).toBeUndefined();
+  expect(await faultOf(settings, resuming, acts, { wrapCore, only: [subscribers] })).toMatch(/silenced|without a sub/);
 });
 
 test('a trace with events, their limit and their recovery replays', async () => {

@@ -100,7 +100,17 @@ const parameters = {
   /** A user's subscription to a room (MUC/Sub), and her visit there. Romeo has the nick that she may try to take. */
   follow: {
     by: device,
-    how: oneOf('subscribe', 'unsubscribe', 'take a nick', 'be a member', 'be banned', 'list', 'enter'),
+    how: oneOf(
+      'subscribe',
+      'unsubscribe',
+      'take a nick',
+      'be a member',
+      'be banned',
+      'be kicked',
+      'be muted',
+      'list',
+      'enter',
+    ),
   },
   /** A message to that room. */
   post: { by: sender },

@@ -11,6 +11,8 @@ const changes: readonly (readonly Act[])[] = [
   [follow(DESK, 'subscribe'), follow(DESK, 'take a nick'), follow(DESK, 'list')],
   [follow(NURSE, 'unsubscribe'), follow(NURSE, 'take a nick')],
   [follow(DESK, 'enter'), follow(NURSE, 'be banned')],
+  [follow(PHONE, 'be muted'), follow(DESK, 'subscribe'), follow(PHONE, 'enter')],
+  [follow(PHONE, 'be kicked')],
 ];
 
 /** Three histories of 31 have subscribers. The seed decides, so that nothing more is drawn. */
@@ -25,5 +27,8 @@ export function withSubscribers({ settings, acts }: Draft): Draft {
     return isFailure || index % 3 === 0 ? [post, act] : [act];
   });
   const first = [PHONE, ROMEO, NURSE].map((by) => follow(by, 'subscribe'));
-  return { settings: { ...settings, hasMarket: true }, acts: [...first, ...(changes[seed % 5] ?? []), ...mixed] };
+  return {
+    settings: { ...settings, hasMarket: true },
+    acts: [...first, ...(changes[seed % (changes.length + 1)] ?? []), ...mixed],
+  };
 }

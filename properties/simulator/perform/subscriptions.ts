@@ -8,14 +8,32 @@ import { deviceOf } from './cast.ts';
 import type { Performers } from './cast.ts';
 import { enter } from './clients.ts';
 
-const subscribe = (nick: string): string =>
-  `<subscribe xmlns="${NS.mucSub}" nick="${nick}"><event node="urn:xmpp:mucsub:nodes:messages"/></subscribe>`;
+const nodes = ['messages', 'subscribers', 'affiliations', 'config']
+  .map((node) => `<event node="urn:xmpp:mucsub:nodes:${node}"/>`)
+  .join('');
+const subscribe = (nick: string): string => `<subscribe xmlns="${NS.mucSub}" nick="${nick}">${nodes}</subscribe>`;
+
+/** Sends a request, and notes when it has succeeded. */
+function request({ loop }: World, session: Session, payload: string, noted: { doneAt: number }): void {
+  session.request(['set', payload, MARKET], ({ attrs }) => void (attrs.type === 'result' && (noted.doneAt = loop.now)));
+}
 
 /** Sends a request that may begin or end the subscription of a user. */
-function change({ conditions, loop }: World, session: Session, user: string, is: boolean, payload: string): void {
+function change(world: World, session: Session, user: string, is: boolean, payload: string): void {
   const noted = { user, is, doneAt: Infinity };
-  conditions.marketChanges.push(noted);
-  session.request(['set', payload, MARKET], ({ attrs }) => void (attrs.type === 'result' && (noted.doneAt = loop.now)));
+  world.conditions.marketChanges.push(noted);
+  request(world, session, payload, noted);
+}
+
+/** The owner mutes or kicks a user by nick, without entering. */
+function silence(world: World, session: Session, user: string, nick: string, isMuted: boolean): void {
+  const { administered, marketChanges, marketSilenced } = world.conditions;
+  const noted = { user, is: false, isMuted, doneAt: Infinity };
+  administered.add(MARKET);
+  marketSilenced.set(user, noted);
+  if (!isMuted) marketChanges.push(noted);
+  const item = `<item nick="${nick}" role="${isMuted ? 'visitor' : 'none'}"/>`;
+  request(world, session, `<query xmlns="${NS.mucAdmin}">${item}</query>`, noted);
 }
 
 export const bySubscribers: Performers<'follow' | 'post'> = {
@@ -24,8 +42,16 @@ export const bySubscribers: Performers<'follow' | 'post'> = {
     const nick = account.replace(/@.*/, '');
     const grant = (affiliation: string): string =>
       `<query xmlns="${NS.mucAdmin}"><item affiliation="${affiliation}" jid="${account}"/></query>`;
-    deviceOf(world, how === 'be banned' || how === 'be a member' ? ROMEO : by).online((session) => {
+    deviceOf(world, how.startsWith('be ') ? ROMEO : by).online((session) => {
+      const { marketSilenced } = world.conditions;
+      const undoing = marketSilenced.get(account)?.isMuted
+        ? ['unsubscribe', 'be a member']
+        : ['subscribe', 'take a nick', 'enter'];
+      if (undoing.includes(how)) marketSilenced.delete(account);
       switch (how) {
+        case 'be kicked':
+        case 'be muted':
+          return silence(world, session, account, nick, how === 'be muted');
         case 'subscribe':
         case 'take a nick':
           return change(world, session, account, true, subscribe(how === 'subscribe' ? nick : 'romeo'));

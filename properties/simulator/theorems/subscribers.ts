@@ -26,7 +26,8 @@ export const subscribers: Theorem = {
   name: 'a subscriber gets what is said in a room',
   statement:
     'What a room has sent to anybody reaches each of its subscribers, also across a stop or a crash. No session reads '
-    + 'it twice, and no event reaches a user whose subscription had ended.',
+    + 'it twice, and no event reaches a user whose subscription had ended. Nobody reads a subscriber who was '
+    + 'muted or kicked.',
   unless: 'the subscription ends later; an account is removed; limits are lowered or flooded',
   excuses: [...LOSSES, 'dead-socket', 'expired', 'repeated'],
   spec: ['XEP-0045 §7.4', 'XEP-0160 §2'],
@@ -63,6 +64,8 @@ export const subscribers: Theorem = {
         const last = changesOf(account).at(-1);
         const hasEnded = last === undefined || (!last.is && last.doneAt <= post.sentAt);
         ledger.check(published !== undefined && hasEnded && `${name} reads ${id} without a subscription`);
+        const { doneAt: silencedAt = Infinity } = conditions.marketSilenced.get(post.from) ?? {};
+        ledger.check(silencedAt <= post.sentAt && `${name} reads ${id}, whose author was silenced`);
         // What is written before a client asks for a session is written again (DESIGN D22).
         if (early.delete(`${name} ${id}`)) return ledger.allow('requeued');
         if (session.isEstablishing) early.add(`${name} ${id}`);
