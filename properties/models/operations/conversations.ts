@@ -3,6 +3,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Submitted } from '../../../src/core/call.ts';
 import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROMEO } from '../cast.ts';
+import { ask } from './contract.ts';
 import { CONVERSATION, type State } from './state.ts';
 
 /** Two requests overlap, and only the first of all creates the room. */
@@ -29,7 +30,7 @@ export async function unsubscribe(state: State, name: string): Promise<void> {
   (state.conversation ??= new Set()).add(account);
   for (const is of [true, false]) {
     const subscribers = await state.finish(state.list('rooms.subscribers', { room }));
-    const page: unknown = await state.operate('rooms.subscriptions', { account });
+    const page: unknown = await state.finish(ask(state.site.server.operated, 'rooms.subscriptions', { account }));
     const { items: rooms } = page as { items: readonly { room: string }[] };
     const answer = await state.operate(name, { room, account });
     const said = [

@@ -10,7 +10,7 @@ import { nameAt, Served, until } from '../../src/cluster/workers/serving.ts';
 import * as to from '../../src/core/rooms/venue.ts';
 import { temporaryFolder } from '../../src/embedded/embedded.ts';
 import type { Connection } from '../../support/world/connection.ts';
-import { backendOf, withBackend } from './backend.ts';
+import { backendOf, scopes, withBackend } from './backend.ts';
 
 const members = [nameAt(0, 'buyer'), nameAt(1, 'seller')] as const;
 const nodes = ['messages', 'subscribers', 'affiliations', 'config'] as const;
@@ -95,9 +95,10 @@ withNodes('decisions about subscribers', ({ database, nats }) => {
       );
     };
     let node = await start('a');
+    const { token } = await node.server.admin.tokens.create({ name: 'all', scopes: ['admin', ...scopes] });
     for (const account of members) await node.server.admin.accounts.add({ account, password: 'secret' });
     await moderate({
-      perform: (name, input) => (name.startsWith('rooms.') ? backendOf(node.program) : node).call(name, input),
+      perform: (name, input) => backendOf(node.stranger.with({ authorization: `Bearer ${token}` })).call(name, input),
       online: (name) => node.online(name),
       async restart() {
         await node.server.stop();

@@ -6,6 +6,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { referenceProgram } from '../clients/claims.ts';
 import { startClient } from '../clients/client.ts';
 import { password } from '../clients/server.ts';
+import { subscribe } from '../../src/core/rooms/venue.ts';
 import { until } from '../../src/embedded/embedded.ts';
 import { isInstalled } from '../../src/inspector/browser/browsing.ts';
 import { act, button, follow, installedConsole, logIn, rowsOf, sees, settled, unfold } from './console.ts';
@@ -206,6 +207,15 @@ describe.runIf(isInstalled)('the console in Chromium', () => {
     await shows('The feast');
     await act(page, 'Add a member', { Account: 'guest01' });
     await expect.poll(() => rowsOf(page)).toEqual(['guest01@localhost']);
+    guest.send(subscribe('Masker', '', ['subscribers'], 'feast@rooms.localhost'));
+    await until(guest, 'type="result"');
+    await follow(page, 'Accounts');
+    await follow(page, 'guest01@localhost');
+    await button(page, 'Show subscriptions').click();
+    await follow(page, 'feast@rooms.localhost');
+    await act(page, 'Unsubscribe: guest01@localhost');
+    await shows('Nobody is subscribed.');
+    await until(guest, '<unsubscribe');
     await act(page, 'Destroy');
     await shows('Destroyed feast@rooms.localhost.');
 

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import type { Feature } from '../../../../src/core/kernel/feature.ts';
 import { StanzaError } from '../../../../src/core/stanzas/error.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
+import { Component } from '../../../support/world/component.ts';
 import * as to from './venue.ts';
 import { affiliate, configure, enter, noticesIn, outcomeOf, room, subscribe, unsubscribe, Venue } from './venue.ts';
 
@@ -67,6 +68,18 @@ describe('a filter', () => {
     expect(asked).toEqual(['A', 'B'].map((nick) => [`${room}/${nick}`, true]));
     expect(await venue.heard('juliet')).toEqual([]);
     expect(await ask('nurse', follow(' '))).toBe('jid-malformed');
+  });
+
+  test('decides about the users of other domains, too', async () => {
+    const { venue } = await open({}, () => refusal);
+    venue.restart({ components: [{ domain: 'gate.localhost', secret: 'sesame' }] });
+    const gate = new Component(venue.world, 'gate.localhost', 'sesame');
+    for (const name of ['nurse', 'paris']) gate.say(follow(name).replace('<iq', `<iq from="${name}@gate.localhost/a"`));
+    await venue.world.settle();
+    expect([outcomeOf(gate.heard), noticesIn(gate.heard)]).toEqual([
+      'policy-violation',
+      ['subscribers: subscribe paris'],
+    ]);
   });
 
   test('leaves her password alone, or gives one for a ticket', async () => {
