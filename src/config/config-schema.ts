@@ -135,6 +135,7 @@ export const pathText = (path: KeyPath): string => path.reduce<string>((text, st
 }, '');
 
 const formats: Readonly<Record<string, string>> = {
+  language: 'a language tag such as en or pt-BR',
   domainpart: 'a domain name such as example.org',
   account: 'an account such as juliet@example.org',
   member: 'an account such as juliet@example.org or @all',

@@ -33,6 +33,7 @@ export const formats: Readonly<Record<string, (text: string) => boolean>> = {
   node: (text) => /^[\w-]{1,63}$/.test(text),
   uri: (text) => /^[a-z][a-z0-9+.-]*:[^\s<>"]+$/i.test(text),
   path: (text) => !/\p{Cc}|^$/u.test(text),
+  language: (text) => /^[a-z]{2,3}(-[a-z\d]{1,8}){0,6}$/i.test(text),
   domainpart: (text) => prepareDomainpart(text) !== undefined,
   account: (text) => parseBare(text)?.includes('@') === true,
   member: (text) => text === '@all' || parseBare(text)?.includes('@') === true,

@@ -148,6 +148,9 @@ export interface CoreConfig extends AccountLimits {
   readonly delays: Delays;
   /** Messages kept for one account while it can't be reached (XEP-0160). */
   readonly offlineLimit: number;
+  /** Milliseconds after which a stored message is deleted, received or not; never unless given. With it, the core
+   *  always has a timer running. */
+  readonly offlineTime?: number;
   /** Milliseconds for which a message is kept for the first available resource when only others have had it, and as many messages as `offlineLimit` says
    *  (decision 0022). Without it, or with 0, none is. */
   readonly asideTime?: number;

@@ -22,6 +22,7 @@ import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
 import { congest, forgetSocket, loseSocket, noteBlocked, relieve, takeBack } from './messages/congested.ts';
 import { tidy } from './features/archive-expiry.ts';
+import { OfflineExpiry } from './features/offline-expiry.ts';
 import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
 import { observing } from './watching/observers.ts';
@@ -191,6 +192,7 @@ export function createCore(config: CoreConfig, features: readonly Extension[], s
     if (service !== undefined) addService(kernel, feature.name, service);
   }
   const requestQueue = kernel.home && kernel.notes && new RequestQueue(kernel, kernel.home, kernel.notes);
+  const offlineExpiry = config.offlineTime === undefined ? undefined : new OfflineExpiry(kernel, config.offlineTime);
   const take = (told: Input | AnyOrder, at: number): readonly Effect[] => {
     kernel.at = at;
     kernel.startedAt ??= at;
@@ -208,6 +210,7 @@ export function createCore(config: CoreConfig, features: readonly Extension[], s
       }
       if (kernel.inboxes.due.size > 0) for (const account of kernel.inboxes.due.keys()) settleAccount(kernel, account);
       noteClientsLeft(kernel);
+      offlineExpiry?.notice(told);
     } catch (error) {
       contain(kernel, error);
     }

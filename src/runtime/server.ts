@@ -189,6 +189,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const stopLogging = options.core.observe?.({
     onAudit: (entry) => logAudit(options.log, recordOf(entry)),
     onLinkFailure: (failure) => logLinkFailure(options, failure),
+    onExpiry: (expired) => options.log.info({ ...expired, reason: 'offline-expired' }, 'stored messages were deleted'),
     onConversationLimit: rateLimitedWarning(
       options.log,
       'an account has reached the limit on unread conversations with other servers; the oldest leave its count',

@@ -125,6 +125,8 @@ const often =
 const change = fc.oneof(
   ...[...configKeys].flatMap(([key, node]): fc.WeightedArbitrary<[string, boolean | number]>[] => {
     if (outside.test(key) || needsOtherKeys(key)) return [];
+    // The histories set the options of their rooms themselves, and the judges go by those.
+    if (key.startsWith('rooms.defaults.')) return [];
     const weight = often.test(key) ? 6 : 1;
     // The schema has no default for this key; on a new store it is true.
     if (key === 'strangersMayAsk') return [{ weight, arbitrary: fc.constant([key, false]) }];

@@ -3,7 +3,7 @@
 import { Element } from 'ltx';
 import { NS } from '../../core/xml/namespaces.ts';
 
-/** The settings of a room. What is left out stays as it is.
+/** The settings of a room. What is left out stays as it is. The key `rooms.defaults` changes the first values.
  *  @public */
 export interface RoomSettings {
   /** The name that clients show. */

@@ -71,6 +71,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals, store?:
     software: { name: 'Waystate', version },
     delays,
     offlineLimit: offline.limit,
+    ...(typeof offline.days === 'number' && { offlineTime: retentionMs(offline.days) }),
     asideTime: offline.asideDays * 86_400_000,
     // A program may have changed the days in a configuration that was already read.
     keepsStored: !(offline.expireStored ?? offline.asideDays * 86_400_000 !== defaultConfig.asideTime),

@@ -35,6 +35,53 @@ async function visit(client: Connection, room: string): Promise<string | undefin
   return isNew ? 'created' : 'entered';
 }
 
+test('rooms.defaults gives the options of new rooms, and of no others', async () => {
+  const data = temporaryFolder();
+  const before = (await embedded({ data })).server;
+  await before.rooms.create('old');
+  const usual = (await before.rooms.describe('old'))?.settings;
+  await before.stop();
+  const defaults = {
+    ...{ persistent: true, archived: false, public: false, membersOnly: true, moderated: true, allowInvites: true },
+    ...({ whois: 'anyone', changeSubject: true, privateMessages: 'none', language: 'it', maxUsers: 7 } as const),
+  };
+  const { server, online } = await embedded({ data, rooms: { defaults } });
+  const settingsOf = async (room: string) => (await server.rooms.describe(room))?.settings;
+  expect(await visit(await online('juliet'), 'hers')).toBe('created');
+  expect(await visit(await online('romeo'), 'hers')).toBe('registration-required');
+  await server.rooms.create('ours', { public: true });
+  const { room } = await server.admin.conversations.create({ id: 'order', members: ['juliet'] });
+  expect(await settingsOf('hers')).toEqual({ ...usual, ...defaults });
+  expect(await settingsOf('ours')).toEqual({ ...usual, ...defaults, public: true });
+  expect(await settingsOf('old')).toEqual(usual);
+  expect(await settingsOf(room)).toMatchObject({ archived: true, allowInvites: false, moderated: false });
+});
+
+test('with rooms.defaults.archived, a room that nobody configures keeps its first message over a restart', async () => {
+  const data = temporaryFolder();
+  const rooms = { defaults: { archived: true, maxUsers: 50 }, limits: { occupants: 5 } };
+  const first = await embedded({ data, rooms, limits: { closeTimeoutMs: 20 } });
+  const juliet = await first.online('juliet');
+  juliet.send(joining('hall', 'j'));
+  expect(String(await until(juliet, 'hall@'))).toContain('code="170"');
+  juliet.send('<message type="groupchat" to="hall@rooms.localhost"><body>First!</body></message>');
+  juliet.send('<presence type="unavailable" to="hall@rooms.localhost/j"/>');
+  await until(juliet, 'unavailable');
+  await first.server.stop();
+  const { server } = await embedded({ data });
+  expect((await server.archive.ofRoom('hall')).messages).toMatchObject([{ body: 'First!' }]);
+  expect((await server.rooms.describe('hall'))?.settings).toMatchObject({ persistent: true, maxUsers: 5 });
+});
+
+test('a persistent room that opens while the rooms are listed is stored, and stays in the list', async () => {
+  const { server, online } = await embedded({ rooms: { defaults: { persistent: true }, openAfterMs: 0 } });
+  const juliet = await online('juliet');
+  juliet.send(joining('hall', 'j'));
+  await until(juliet, '<subject');
+  for (let times = 0; times < 2; times += 1)
+    expect(await server.rooms.list()).toMatchObject([{ jid: 'hall@rooms.localhost' }]);
+});
+
 test.each([{ rooms: 3 }, { roomsOfRemoteUsers: 1 }])(
   'with %o, other servers get one room, also after a restart',
   async (limits) => {
