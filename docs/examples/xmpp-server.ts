@@ -1,6 +1,6 @@
 /** An XMPP server over WebSocket (RFC 7395) that takes nothing from Waystate but the machines, and has no rule of
  *  delivery of its own. It has logins, messages, presence, invisibility, stream management, and rooms that answer late,
- *  as those of another server do. It keeps messages in SQLite, and has no TLS, rosters or rate limits.
+ *  as those of another server do. It keeps messages in SQLite, and has no TLS, contacts or rate limits.
  *  Run `node xmpp-server.ts 5280 messages.sqlite`, and log in as juliet, romeo or nurse with "secret". @module */
 import type { DatabaseSync } from 'node:sqlite';
 import { Element, parse } from 'ltx';
@@ -46,6 +46,7 @@ const bare = (jid: string): string => jid.replace(/\/.*/s, '');
 const resourceOf = (jid: string): string => jid.slice(bare(jid).length + 1);
 const isRoom = (jid = ''): boolean => bare(jid).endsWith('@rooms.localhost');
 const stateOf = ({ id, user }: Session) => accounts.sessionsOf(user).find(({ session }) => session === id)?.state;
+const resultOf = ({ attrs: { id } }: Element): Element => new Element('iq', { type: 'result', id });
 const copy = ({ name, attrs, children }: Element, changes: Record<string, string>): Element =>
   Object.assign(new Element(name, { ...attrs, xmlns: 'jabber:client', ...changes }), { children });
 
@@ -83,7 +84,9 @@ function performFor(session: Session, effect: Extract<Effect, { session: string 
       const message = parse(effect.message.xml);
       const stamp = new Date(effect.message.acceptedAt).toISOString();
       if (effect.isDelayed) message.c('delay', { xmlns: 'urn:xmpp:delay', from: 'localhost', stamp });
-      return write(session, message, {}, effect.number);
+      // The stream stamps any other message that turns out to be late, as after a resumption.
+      const acceptedAt = effect.isDelayed ? undefined : effect.message.acceptedAt;
+      return session.stream.write(copy(message, {}).toString(), effect.number, acceptedAt);
     }
     case 'echoAvailable':
     case 'deliverAnswer':
@@ -112,6 +115,7 @@ function performFor(session: Session, effect: Extract<Effect, { session: string 
       return (session.error = ['resource-constraint', 'Too many messages wait for this client']);
     case 'closeRoute':
       users.get(session.user)?.delete(session.id);
+      session.stream.close();
       return close(session.socket, session.error);
     case 'deliverRequests':
       return; // This server has no subscriptions.
@@ -120,9 +124,8 @@ function performFor(session: Session, effect: Extract<Effect, { session: string 
   }
 }
 
-/** @param number that of a `write` effect */
-function write(session: Session, stanza: Element, changes = {}, number?: number): void {
-  session.stream.write(copy(stanza, changes).toString(), number);
+function write(session: Session, stanza: Element, changes = {}): void {
+  session.stream.write(copy(stanza, changes).toString());
 }
 
 const writeTo = (to: string, stanza: Element): void => sessionsAt(to).forEach((each) => write(each, stanza, { to }));
@@ -140,10 +143,12 @@ function receive(session: Session, stanza: Element): unknown {
   if (stanza.is('message') && !isRoom(to)) return routeMessage(stanza, onSafe);
   onSafe();
   if (stanza.is('message')) return setTimeout(hostRoom, ROOM_DELAY_MS, stanza);
-  if (isSession) return write(session, new Element('iq', { type: 'result', id: stanza.attrs.id }));
+  if (isSession) return write(session, resultOf(stanza));
   if (stanza.is('iq')) {
-    const isRequest = (type === 'get' || type === 'set') && !stanza.getChild('ping', 'urn:xmpp:ping');
-    if (isRequest) accounts.send(user, { type: 'request.received', session: id });
+    if (type === 'result' || type === 'error') return stream.receiveAnswer(stanza.attrs.id);
+    if (!stanza.getChild('ping', 'urn:xmpp:ping')) accounts.send(user, { type: 'request.received', session: id });
+    const isRoster = type === 'get' && stanza.getChild('query', 'jabber:iq:roster') !== undefined;
+    if (isRoster) return write(session, resultOf(stanza).c('query', 'jabber:iq:roster').root());
     const command = stanza.getChild('invisible', INVISIBLE) ?? stanza.getChild('visible', INVISIBLE);
     if (command === undefined || type !== 'set') return bounce(stanza);
     const probe = ['true', '1'].includes(command.attrs.probe ?? '');
@@ -152,7 +157,7 @@ function receive(session: Session, stanza: Element): unknown {
       session: id,
       probe,
     });
-    return write(session, new Element('iq', { type: 'result', id: stanza.attrs.id }));
+    return write(session, resultOf(stanza));
   }
   if (type !== undefined && type !== 'unavailable') return;
   const priority = Number(stanza.getChildText('priority'));
@@ -197,7 +202,7 @@ function errorFor({ name, attrs: { id, from, to } }: Element, condition: string)
 
 function bounce(stanza: Element): void {
   const { from = '', type } = stanza.attrs;
-  if (type === 'error' || (type === 'result' && stanza.is('iq'))) return;
+  if (type === 'error') return;
   if (stanza.is('message')) routeMessage(errorFor(stanza, 'service-unavailable'));
   else writeTo(from, errorFor(stanza, 'service-unavailable'));
 }
@@ -246,14 +251,15 @@ function bind(socket: WebSocket, user: string, request: Element, roundTripMs: nu
   const observer = inspect && inspectResource(jid, inspect);
   const stream = createStreamManagement({
     session: id,
+    domain: 'localhost',
     write: (xml) => session.socket.send(xml),
     send: (event) => accounts.send(user, event),
     onOverflow: () => end(session, ['resource-constraint', 'Acknowledge your stanzas']),
+    onSilent: () => session.socket.terminate(),
   });
   const session: Session = { id, jid, user, socket, stream, observer, occupants: new Map(), told: new Set() };
   users.get(user)?.set(id, session);
-  const result = new Element('iq', { type: 'result', id: request.attrs.id });
-  write(session, result.c('bind', `${NS}-bind`).c('jid').t(jid).root());
+  write(session, resultOf(request).c('bind', `${NS}-bind`).c('jid').t(jid).root());
   accounts.send(user, { type: 'resource.bound', session: id, resource, roundTripMs });
   return session;
 }

@@ -109,6 +109,9 @@ export type AccountEvent<Message = unknown> =
   | { readonly type: 'request.received'; readonly session: string }
   /** A client has acknowledged the messages that were written to it, up to the `number` of a `write`. */
   | { readonly type: 'messages.received'; readonly session: string; readonly upTo: number }
+  /** A client has read the messages up to the `number` of a `write` without acknowledging them, as its answer to a ping
+   *  shows. The next page or window follows. This is no receipt, so they still come again after the session. */
+  | { readonly type: 'messages.read'; readonly session: string; readonly upTo: number }
   /** The answer to `load`. `more`: the store has further messages. */
   | {
       readonly type: 'store.loaded';

@@ -7,6 +7,7 @@ import { advanceEntry } from '../messages/routing/entries.ts';
 import type { Parcel } from '../messages/entry.ts';
 import { schedule, takeHeld } from '../messages/order/held.ts';
 import type { Account, Copy, Entry, Host, Removal, Session, StoredCopy } from '../messages/host.ts';
+import { releasePage } from '../messages/offline/pages.ts';
 import { awaitStored, settleStored, takeReceipt } from '../messages/offline/removals.ts';
 import { beginFetching, onFilterWidened, reroutePending } from '../messages/sessions/sessions.ts';
 import * as socket from '../messages/sessions/socket.ts';
@@ -20,6 +21,8 @@ export type DeliveryHost = Omit<AccountHost, 'table'>;
 export type SessionDeliveryEvent =
   /** The socket takes no more, or takes more again. */
   | { readonly type: 'socket.congested' | 'socket.drained' }
+  /** The window of a client with acknowledgements takes no more. `socket.drained` opens it again. */
+  | { readonly type: 'window.filled' }
   /** The client doesn't take the oldest unconfirmed message. */
   | { readonly type: 'socket.blocked' }
   /** The next message is not overdue after all: the client has sent a stanza, or the connection is gone. */
@@ -39,6 +42,8 @@ export type SessionDeliveryEvent =
   /** The answers to `writeStored` and `awaitReceipt`. */
   | { readonly type: 'stored.settled'; readonly copy: StoredCopy; readonly isReceived: boolean }
   | { readonly type: 'page.settled'; readonly removal: Removal; readonly isReceived: boolean }
+  /** The client has read a page of stored messages, although its count doesn't cover it. */
+  | { readonly type: 'page.read' }
   /** The process that had the session is gone, with all that was on its way to the client. */
   | { readonly type: 'session.crashed' };
 
@@ -48,6 +53,8 @@ export function takeSessionEvent(host: DeliveryHost, session: BoundSession, even
       return socket.confirm(host, session, event.upTo);
     case 'socket.congested':
       return socket.congest(host, session);
+    case 'window.filled':
+      return advanceDelivery(host, session, { type: 'socket.congested' });
     case 'socket.drained':
       return socket.noteDrained(host, session);
     case 'socket.blocked':
@@ -72,6 +79,8 @@ export function takeSessionEvent(host: DeliveryHost, session: BoundSession, even
       return settleStored(host, session, event.copy, event.isReceived);
     case 'page.settled':
       return takeReceipt(host, session, event.removal, event.isReceived);
+    case 'page.read':
+      return releasePage(host, session);
     case 'session.crashed':
       host.ports.createPerformer(session, undefined).releaseQueue();
       loseHeld(host, session, () => true);

@@ -63,6 +63,8 @@ export class AccountDraft extends EffectCollector {
         return this.#accept(event);
       case 'messages.received':
         return this.#receive(event);
+      case 'messages.read':
+        return this.#read(event);
       case 'store.loaded':
       case 'store.done':
       case 'store.failed':
@@ -106,9 +108,16 @@ export class AccountDraft extends EffectCollector {
     const session = this.account.sessions.get(id);
     if (session === undefined || session.isDraining) return false;
     if (upTo <= session.received && !session.login.hasTag('awaitsAck')) return false;
-    if (upTo > session.written)
-      throw new TypeError(`Only ${session.written} messages were written to '${id}', not ${upTo}.`);
+    checkWritten(session, upTo);
     return this.#advance(session, { type: 'messages.received', upTo: Math.max(upTo, session.received) });
+  }
+
+  #read({ session: id, upTo }: EventOf<'messages.read'>): boolean {
+    const session = this.account.sessions.get(id);
+    if (session === undefined || session.isDraining || upTo <= Math.max(session.received, session.read)) return false;
+    checkWritten(session, upTo);
+    this.noteRead(session, upTo);
+    return true;
   }
 
   #takeReply(event: EventOf<`store.${string}`>): boolean {
@@ -165,6 +174,10 @@ export class AccountDraft extends EffectCollector {
   #advance(session: SessionRecord | undefined, event: SessionStepEvent): boolean {
     return session !== undefined && advanceSession(this, session, event) === true;
   }
+}
+
+function checkWritten({ id, written }: SessionRecord, upTo: number): void {
+  if (upTo > written) throw new TypeError(`Only ${written} messages were written to '${id}', not ${upTo}.`);
 }
 
 /** How an accepted message is routed, and whether it is ever stored. */

@@ -194,8 +194,8 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
   }
 
   /** To the delivery machine, a full window is a full socket. */
-  #isFull({ written, received }: SessionRecord): boolean {
-    return written - received >= (this.account.settings.window ?? Infinity);
+  #isFull({ written, received, read }: SessionRecord): boolean {
+    return written - Math.max(received, read) >= (this.account.settings.window ?? Infinity);
   }
 
   acknowledge(session: SessionRecord, upTo: number): void {
@@ -205,6 +205,22 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     if (!wasFull || this.#isFull(session)) return;
     resumeWriting(this, session);
     if (this.#isFull(session)) advanceDelivery(this, session, { type: 'socket.congested' });
+  }
+
+  /** Opens the window and releases the page up to a `write` that the client has read. */
+  noteRead(session: SessionRecord, upTo: number): void {
+    const wasFull = this.#isFull(session);
+    session.read = upTo;
+    if (wasFull && !this.#isFull(session)) noteSession(this, session, { type: 'socket.drained' });
+    // Held messages that are older than the stored ones may have filled the window again.
+    if (this.#isFull(session)) noteSession(this, session, { type: 'window.filled' });
+    this.#releaseReadPage(session);
+  }
+
+  #releaseReadPage(session: SessionRecord): void {
+    const page = session.read > session.received ? session.queue.findLast((each) => 'removal' in each) : undefined;
+    if (page !== undefined && page.number <= session.read)
+      this.steps.defer(() => noteSession(this, session, { type: 'page.read' }));
   }
 
   sizeOf(): number {
@@ -232,6 +248,7 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
   awaitReceipt(session: SessionRecord, removal: Removal): void {
     if (session.received === session.written) takeReceipt(this, session, removal, true);
     else session.queue.push({ number: session.written, removal });
+    this.#releaseReadPage(session);
     // Each write brings at most a copy and a page, but a client can have empty pages read without end.
     if (session.queue.length > 2 * this.account.settings.queueLimit) this.dismiss(session);
   }

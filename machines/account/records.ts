@@ -53,6 +53,8 @@ export class SessionRecord extends SessionBase<Parcel, WrittenMessage> implement
   /** The numbers of the last `write`, and of the last that is received. */
   written = 0;
   received = 0;
+  /** The number of the last `write` that the client is known to have read without a receipt. */
+  read = 0;
   queue: Unacknowledged[] = [];
   /** The session is one of several that a restart or a stop is ending, so it must not get the others' messages. */
   isEnding = false;

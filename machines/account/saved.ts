@@ -33,6 +33,7 @@ interface SavedSession extends AccountSession {
   readonly cursor: CursorState;
   readonly written: number;
   readonly received: number;
+  readonly read?: number;
   readonly queue: readonly ({ readonly number: number } & (
     SavedCopy | { readonly stored: StoredCopy } | { readonly removal: Removal }
   ))[];
@@ -110,6 +111,7 @@ function saveSession(session: SessionRecord): SavedSession {
     cursor: cursor.state,
     written,
     received,
+    ...(session.read > received && { read: session.read }),
     queue: queue.flatMap((each): SavedSession['queue'] => {
       if (!('copy' in each)) return [each];
       return each.copy.entry.isSettled ? [] : [{ number: each.number, ...saveCopy(each.copy) }];
@@ -196,7 +198,7 @@ function loadSession(
     session.early = { ...early, messages: [...early.messages] };
   }
   session.cursor.state = saved.cursor;
-  [session.written, session.received] = [saved.written, saved.received];
+  [session.written, session.received, session.read] = [saved.written, saved.received, saved.read ?? 0];
   session.queue = saved.queue.map((each) =>
     'position' in each ? { number: each.number, copy: loadCopy(each) } : each,
   );

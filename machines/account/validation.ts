@@ -48,6 +48,7 @@ const fields: Readonly<Partial<Record<AccountEvent['type'], Readonly<Record<stri
     resource: [isOptionalText, 'a string or nothing'],
   },
   'messages.received': { session: text, upTo: count },
+  'messages.read': { session: text, upTo: count },
   'store.loaded': {
     request: count,
     messages: [isPage, 'an array of { sequence, message, had? }, whose sequences grow from 1 on,'],

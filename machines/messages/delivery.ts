@@ -15,7 +15,7 @@ export type DeliveryEvent =
   | { readonly type: 'page.sent' }
   /** Another read is due at once: more was stored while the page was read, or the page had nothing for the session. */
   | { readonly type: 'page.outdated' }
-  /** The client has acknowledged the page; if it doesn't acknowledge, the page has left the process. */
+  /** The client has acknowledged the page, or answered a ping behind it. Without XEP-0198: it has left the process. */
   | { readonly type: 'page.confirmed' }
   /** No page follows: all were written, the store has failed, or the session takes no more stored messages. */
   | { readonly type: 'reading.ended' }

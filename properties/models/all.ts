@@ -50,6 +50,7 @@ import { fetchedMessages } from './stored/retrieval.ts';
 import { returnedErrors } from './stored/returned.ts';
 import { unreceivedMessages } from './stored/unreceived.ts';
 import { waitingInAll } from './sessions/waiting.ts';
+import { shortCounts } from './stored/short-counts.ts';
 
 export const models: readonly Model[] = [
   // Stored messages
@@ -57,6 +58,7 @@ export const models: readonly Model[] = [
   expiry,
   returnedErrors,
   guests,
+  shortCounts,
   fetchedMessages,
 
   // Slow readers

@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { defaultSizes } from '../../src/core/sizes.ts';
 import type { Sizes } from '../../src/core/sizes.ts';
-import { bounds } from '../simulator/bounds.ts';
+import { NS } from '../../src/core/xml/namespaces.ts';
+import { LATE_MS, bounds } from '../simulator/bounds.ts';
 import type { Session } from '../simulator/client/session.ts';
 import type { Heard } from '../simulator/client/stream.ts';
 import { shortName, sketchOf } from '../simulator/dialogue.ts';
@@ -41,6 +42,8 @@ export class ModelRun {
   readonly #options: RunOptions;
   readonly #worlds: World[] = [];
   readonly #unread = new Map<Session, Heard[]>();
+  /** The ids of the messages that were read long after the time in their stamp, and not from the store. */
+  readonly #late = new Set<string | undefined>();
 
   constructor(seed: number, options: RunOptions = {}) {
     this.random = new Random(seed);
@@ -133,14 +136,32 @@ export class ModelRun {
     this.check(!isSame && `${subject}: ${JSON.stringify(actual)}; the model has ${JSON.stringify(expected)}`);
   }
 
+  /** Compares the labels of what a session has read, for a model that doesn't follow the time. A message that the model
+   *  has as live may be `delayed` if it has really waited long enough for a stamp.
+   *  @throws Mismatch */
+  expectReads(subject: string, labels: readonly string[], expected: readonly string[]): void {
+    const isLate = (label: string, index: number): boolean =>
+      label.replace(' delayed', '') === expected[index] && this.#late.has(label.split(' ')[0]);
+    const asLive = labels.map((label, index) => (isLate(label, index) ? expected[index] : label));
+    this.expect(subject, asLive, [...expected]);
+  }
+
   async end(): Promise<void> {
     for (const world of this.#worlds) await world.end();
+  }
+
+  #hasWaited({ account }: Session, stanza: Exclude<Heard, string>): boolean {
+    const delay = stanza.getChild('delay', NS.delay);
+    if (delay?.getText() !== '') return false;
+    const now = (this.#worlds.at(-1) as World).clockOf(account.replace(/.*@/, ''));
+    return now - Date.parse(delay.attrs['stamp'] ?? '') >= LATE_MS;
   }
 
   #hear(session: Session, heard: Heard): void {
     const unread = this.#unread.get(session) ?? [];
     this.#unread.set(session, unread);
     unread.push(heard);
+    if (typeof heard !== 'string' && this.#hasWaited(session, heard)) this.#late.add(heard.attrs.id);
     if (this.#options.onLine === undefined || (typeof heard !== 'string' && /^[ar]$/.test(heard.name))) return;
     this.say(`    ${session.name} ← ${typeof heard === 'string' ? heard : sketchOf(heard)}`);
   }

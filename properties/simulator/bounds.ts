@@ -48,3 +48,6 @@ export const bounds = {
     about: 'After so long, a group may again wake a device that has not entered it since its last notification.',
   },
 } as const;
+
+/** A message that the server writes so long after its acceptance must say since when it has waited (XEP-0203). */
+export const LATE_MS = 10_000;

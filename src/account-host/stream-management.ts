@@ -1,11 +1,26 @@
-/** Stream management for one session of `createAccounts`: the counts, the queue, and the events that follow from them.
- *  Spec: XEP-0198 §3 to §5. Not here: the rules of counting (machines/resource/acknowledged.ts). @module */
-import { isWithin, stepAcknowledged } from '../../machines/resource/acknowledged.ts';
-import type { AnyAcknowledgedEvent } from '../../machines/resource/acknowledged.ts';
+/** Stream management for one session of `createAccounts`: it carries out the effects of an outbox, and tells the
+ *  accounts what has arrived. Spec: XEP-0198 §3 to §5. Not here: the queue, padding and the ping
+ *  (machines/resource/outbox.ts). @module */
+import { editions } from '../../machines/editions.ts';
+import { defaultDelay } from '../../machines/engine/delays.ts';
+import { acknowledgedMachine, isWithin } from '../../machines/resource/acknowledged.ts';
+import { MAX_DELAY_MS } from '../../machines/resource/clock.ts';
+import { OutboxOf, isLate } from '../../machines/resource/outbox.ts';
+import type { OutboxEffect, OutboxEvent, OutboxStanza } from '../../machines/resource/outbox.ts';
+import { report, scopedClock, systemClock } from '../hub/platform.ts';
+import type { HubClock } from '../hub/platform.ts';
 import type { AccountsEvent } from './api.ts';
-
-const XMLNS = 'xmlns="urn:xmpp:sm:3"';
-const UNEXPECTED = `<failed ${XMLNS}><unexpected-request xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></failed>`;
+import {
+  ackXml,
+  enabledXml,
+  isAnswer,
+  paddingXml,
+  pingXml,
+  requestXml,
+  resumedXml,
+  unexpectedXml,
+  withDelay,
+} from './stream-xml.ts';
 
 /** What joins stream management to your server. */
 export interface StreamManagementOptions {
@@ -19,13 +34,26 @@ export interface StreamManagementOptions {
   onOverflow(): unknown;
   /** 2,000 unless given. It bounds presence and iq, which the accounts don't count. */
   readonly limit?: number | undefined;
+  /** Your server's domain, as the `from` of pings, padding and delay stamps. */
+  readonly domain?: string | undefined;
+  /** The client has not answered a request for an acknowledgement. Destroy its socket, which may be closed already, and
+   *  send `stream.lost`, so that her other clients get the messages. */
+  onSilent?(): unknown;
+  /** How long a client may be silent before `onSilent`, in milliseconds; 90,000 unless given. It is asked a second time
+   *  after a third of that. */
+  readonly silenceMs?: number | undefined;
+  /** Timers and the time; the platform's unless given. With neither this nor `onSilent`, no timer is ever started. */
+  readonly clock?: HubClock | undefined;
 }
 
 /** The server's end of XEP-0198 for one session. Until the client enables it, stanzas only pass through. */
 export interface StreamManagement {
   /** Writes a stanza, and keeps it until it is acknowledged.
-   *  @param number that of the effect `write`, for a message */
-  write(xml: string, number?: number): void;
+   *  @param number that of the effect `write`, for a message
+   *  @param acceptedAt for a message without a delay stamp: when you accepted it, in milliseconds since the epoch. It
+   *  gets a stamp (XEP-0203) if it goes out ten seconds later or more, as after a resumption
+   *  @throws RangeError if `acceptedAt` is no valid time */
+  write(xml: string, number?: number, acceptedAt?: number): void;
   /** Call it for each stanza of the client, in their order.
    *  @returns the `onSafe` for a message; for another stanza, call it yourself. Only then is the stanza acknowledged */
   accept(): () => void;
@@ -40,11 +68,18 @@ export interface StreamManagement {
   resume(h: string | undefined, attach: () => unknown): boolean;
   /** Carries out these two effects. */
   perform(effect: 'requestAck' | 'deliverQueue'): void;
+  /** Takes the `id` of each iq result or error that the client sends to the server. A client whose count falls short
+   *  is pinged, and gets further messages when it has answered. */
+  receiveAnswer(id: string | undefined): void;
+  /** Ends all timers. Call it at `closeRoute`. */
+  close(): void;
 }
 
 /** Counts, acknowledges and repeats the stanzas of one session (XEP-0198), and tells the accounts which messages have
- *  arrived. Make one at each binding. It has no timers, so just forget it at `closeRoute`.
- *  @throws TypeError if an option is missing; RangeError for a `limit` that is not a whole number from 2 on
+ *  arrived. Make one at each binding. Give it `onSilent`, and call `close` at `closeRoute`. Without `onSilent` or a
+ *  `clock` it has no timers: it then misses a dead line, and cures only the commonest short count.
+ *  @throws TypeError if an option is missing; RangeError for a `limit` that is not a whole number from 2 on, or a
+ *  `silenceMs` that is not one from 1 to 2³¹ - 1
  *  @example
  *  const events: object[] = [];
  *  const send = (event: object) => events.push(event) > 0;
@@ -59,90 +94,137 @@ export function createStreamManagement(options: StreamManagementOptions): Stream
   for (const name of ['write', 'send', 'onOverflow'] as const)
     if (typeof options[name] !== 'function')
       throw new TypeError(`createStreamManagement needs the function \`${name}\`.`);
-  const { limit = 2_000 } = options;
+  const { limit = 2_000, silenceMs = 90_000, clock = systemClock } = options;
+  if (options.onSilent !== undefined && typeof options.onSilent !== 'function')
+    throw new TypeError('`onSilent` must be a function.');
+  for (const name of ['now', 'setTimeout', 'clearTimeout'] as const)
+    if (typeof clock?.[name] !== 'function') throw new TypeError(`The \`clock\` needs the function \`${name}\`.`);
+  if (!Number.isInteger(silenceMs) || silenceMs < 1 || silenceMs > MAX_DELAY_MS)
+    throw new RangeError(`silenceMs must be a whole number from 1 to ${MAX_DELAY_MS}.`);
   if (!Number.isInteger(limit) || limit < 2) throw new RangeError('limit must be a whole number from 2 on.');
-  return new ManagedStream(options, limit);
+  return new ManagedStream(options, limit, silenceMs, clock);
+}
+
+interface Stanza extends OutboxStanza {
+  readonly xml: string;
+  readonly number?: number | undefined;
+  readonly acceptedAt?: number | undefined;
+}
+
+const lastNumberOf = (stanzas: readonly Stanza[]): number =>
+  stanzas.findLast(({ number }) => number !== undefined)?.number ?? 0;
+
+class Outbox extends OutboxOf<Stanza> {
+  protected readonly settings = editions['0.7'].core;
+  #pings = 0;
+
+  protected awaitsReceipt({ number }: Stanza): boolean {
+    return number !== undefined;
+  }
+
+  protected nextPingId(): string {
+    return `waystate-ping-${(this.#pings += 1)}`;
+  }
 }
 
 class ManagedStream implements StreamManagement {
   readonly #options: StreamManagementOptions;
   readonly #limit: number;
-  #state = stepAcknowledged.initial;
-  readonly #unacknowledged: { readonly xml: string; readonly number: number | undefined }[] = [];
-  /** The `number` of the last message that is acknowledged. */
+  readonly #silenceMs: number;
+  readonly #clock: ReturnType<typeof scopedClock>;
+  readonly #outbox = new Outbox();
+  /** The `number` of the last message that is received. */
   #upTo = 0;
+  /** How many stanzas from before `<enabled/>` the client's first count may wrongly include. */
+  #uncounted = 0;
   /** The client's stanzas and requests that wait until its earlier messages are safe. */
   readonly #pending: { isDue: boolean; readonly type: 'stanza.handled' | 'ack.requested' }[] = [];
   #attach: (() => unknown) | undefined;
+  #silenceTimer: unknown;
 
-  constructor(options: StreamManagementOptions, limit: number) {
+  constructor(options: StreamManagementOptions, limit: number, silenceMs: number, clock: HubClock) {
     this.#options = options;
     this.#limit = limit;
+    this.#silenceMs = silenceMs;
+    this.#clock = scopedClock(clock);
+    // A program without these options doesn't call `close`, so a timer would outlive its session.
+    if (options.clock === undefined && options.onSilent === undefined) this.#clock.end();
   }
 
   get #isEnabled(): boolean {
-    return !this.#state.hasTag('off');
+    return !this.#outbox.state.hasTag('off');
   }
 
-  /** The session's id as the value of an attribute. */
-  get #id(): string {
-    return this.#options.session.replaceAll(/["&<]/g, (character) => `&#${character.charCodeAt(0)};`);
-  }
-
-  write(xml: string, number?: number): void {
-    if (!this.#isEnabled) return void this.#options.write(xml);
-    const length = this.#unacknowledged.push({ xml, number });
-    try {
-      this.#options.write(xml);
-    } finally {
-      // A socket that throws must not put the count out of step with the queue.
-      this.#advance({ type: 'stanza.written' });
-      if (length === this.#limit) this.#options.onOverflow();
-    }
+  write(xml: string, number?: number, acceptedAt?: number): void {
+    if (acceptedAt !== undefined && Number.isNaN(new Date(acceptedAt).getTime()))
+      throw new RangeError('acceptedAt must be a time in milliseconds since the epoch.');
+    const stanza = { xml, number, acceptedAt };
+    if (this.#isEnabled) return this.#writeCounted(stanza, isAnswer(xml));
+    if (!isAnswer(xml)) this.#uncounted += 1;
+    this.#send(stanza);
   }
 
   accept(): () => void {
+    this.#noteHeard();
     return this.#isEnabled ? this.#enqueue('stanza.handled') : () => {};
   }
 
   receive(name: string, { h, resume }: Readonly<Record<string, string | undefined>>): void {
+    this.#noteHeard();
     if (name === 'enable' && !this.#isEnabled) this.#enable(resume === 'true' || resume === '1');
     else if (name === 'r' && this.#isEnabled) this.#enqueue('ack.requested')();
-    else if (name === 'a' && this.#isEnabled) this.#acknowledge(h);
-    else this.#options.write(UNEXPECTED);
+    else if (name === 'a' && this.#isEnabled) this.#acknowledge(this.#countOf(h));
+    else this.#options.write(unexpectedXml);
+  }
+
+  receiveAnswer(id = ''): void {
+    this.#advance({ type: 'iq.answered', id });
   }
 
   resume(h: string | undefined, attach: () => unknown): boolean {
-    if (!this.#isEnabled) return false;
-    this.#acknowledge(h);
+    // A count that needs correcting doesn't tell where to go on.
+    if (!this.#isEnabled || this.#countOf(h) !== Number(h)) return false;
+    this.#noteHeard();
+    this.#acknowledge(Number(h), true);
     this.#attach = attach;
     return this.#options.send({ type: 'session.resumed', session: this.#options.session }) === true;
   }
 
   perform(effect: 'requestAck' | 'deliverQueue'): void {
-    if (effect === 'requestAck')
-      return this.#advance({ type: this.#state.hasTag('asking') ? 'receipt.due' : 'ack.wanted' });
-    const { handled, acked } = this.#state.context;
+    const { state } = this.#outbox;
+    if (effect === 'requestAck') return this.#advance({ type: state.hasTag('asking') ? 'receipt.due' : 'ack.wanted' });
     // The client sends again what `<resumed/>` doesn't count, so that must not be counted later.
     this.#pending.length = 0;
     this.#attach?.();
-    this.#options.write(`<resumed ${XMLNS} previd="${this.#id}" h="${handled}"/>`);
-    // The machine hears of the loss only now, so that it has counted what was written without a socket.
+    this.#options.write(resumedXml(this.#options.session, state.context.handled));
+    // The outbox hears of the loss only now, so that it has counted what was written without a socket.
     this.#advance({ type: 'stream.lost' });
-    this.#advance({ type: 'stream.resumed', h: acked });
+    this.#advance({ type: 'stream.resumed', h: state.context.acked });
+  }
+
+  close(): void {
+    this.#clock.end();
   }
 
   #enable(isResumable: boolean): void {
+    const { session } = this.#options;
     this.#advance({ type: 'counting.begun', modulus: 2 ** 32, window: Math.floor(this.#limit / 2) });
-    this.#options.write(`<enabled ${XMLNS}${isResumable ? ` id="${this.#id}" resume="true"` : ''}/>`);
-    this.#options.send({ type: isResumable ? 'resumption.enabled' : 'acks.enabled', session: this.#options.session });
+    this.#options.write(enabledXml(isResumable ? session : undefined));
+    this.#options.send({ type: isResumable ? 'resumption.enabled' : 'acks.enabled', session });
   }
 
-  #acknowledge(h = ''): void {
-    const { context } = this.#state;
-    if (!/^\d{1,10}$/.test(h) || !isWithin(context, Number(h)))
-      throw new RangeError(`h must be from ${context.acked} to ${context.sent}`);
-    this.#advance({ type: 'ack.received', h: Number(h) });
+  #countOf(h = ''): number {
+    const { context } = this.#outbox.state;
+    const count = /^\d{1,10}$/.test(h) ? this.#outbox.correctedCount(Number(h), this.#uncounted) : NaN;
+    if (!isWithin(context, count)) throw new RangeError(`h must be from ${context.acked} to ${context.sent}`);
+    return count;
+  }
+
+  /** @param isResuming the rest is sent again, so a short count needs no cure */
+  #acknowledge(h: number, isResuming = false): void {
+    this.#uncounted = 0;
+    for (const effect of this.#outbox.step({ type: 'ack.received', h }))
+      if (!isResuming || effect.type !== 'pad') this.#perform(effect);
     // Even one that covers no message is the receipt of those from before `<enabled/>` (DESIGN D22).
     this.#options.send({ type: 'messages.received', session: this.#options.session, upTo: this.#upTo });
   }
@@ -159,16 +241,82 @@ class ManagedStream implements StreamManagement {
     };
   }
 
-  /** The machine's timer is not needed: the accounts ask for each message's receipt, and the window for the rest. */
-  #advance(event: AnyAcknowledgedEvent): void {
-    const { state, effects } = stepAcknowledged(this.#state, event);
-    this.#state = state;
-    for (const effect of effects) {
-      if (effect.type === 'requestAck') this.#options.write(`<r ${XMLNS}/>`);
-      else if (effect.type === 'sendAck') this.#options.write(`<a ${XMLNS} h="${effect.params.h}"/>`);
-      else if (effect.type === 'resend') for (const { xml } of this.#unacknowledged) this.#options.write(xml);
-      else if (effect.type === 'forget')
-        for (const { number } of this.#unacknowledged.splice(0, effect.params.count)) this.#upTo = number ?? this.#upTo;
+  #writeCounted(stanza: Stanza, isAnswer = false): void {
+    const isFull = this.#outbox.written.length + 1 === this.#limit;
+    try {
+      this.#advance({ type: 'stanza.written', stanza, isAnswer });
+    } finally {
+      if (isFull) this.#options.onOverflow();
     }
+  }
+
+  #send({ xml, acceptedAt }: Stanza): void {
+    const needsStamp = acceptedAt !== undefined && isLate(acceptedAt, this.#clock.now());
+    this.#options.write(needsStamp ? withDelay(xml, this.#options.domain, acceptedAt) : xml);
+  }
+
+  #advance(event: OutboxEvent<Stanza>): void {
+    for (const effect of this.#outbox.step(event)) this.#perform(effect);
+  }
+
+  #perform(effect: OutboxEffect<Stanza>): unknown {
+    const { domain, session } = this.#options;
+    switch (effect.type) {
+      case 'send':
+        return this.#send(effect.stanza);
+      case 'requestAck':
+        this.#watchSilence();
+        return this.#options.write(requestXml);
+      case 'sendAck':
+        return this.#options.write(ackXml(effect.h));
+      case 'settle':
+        return (this.#upTo = Math.max(this.#upTo, lastNumberOf(effect.stanzas)));
+      case 'pad':
+        for (let index = 0; index < effect.count; index += 1) this.#writeCounted({ xml: paddingXml(domain) });
+        return this.perform('requestAck');
+      case 'ping':
+        return this.#writeCounted({ xml: pingXml(domain, effect.id) });
+      case 'read': {
+        const upTo = Math.max(this.#upTo, lastNumberOf(effect.stanzas));
+        if (effect.isReceipt) this.#upTo = upTo;
+        return this.#options.send({ type: effect.isReceipt ? 'messages.received' : 'messages.read', session, upTo });
+      }
+      case 'startTimer':
+        // The machine's own timer is not needed: the accounts ask for each message, and the window for the rest.
+        if (effect.timer === 'ack') return;
+        return this.#startTimer(defaultDelay(acknowledgedMachine, 'ackDelay'), () => this.#advance(effect.event));
+      default:
+        // `#countOf` has refused a wrong count, and `close` cancels the timers.
+        return effect.type satisfies 'refuseCount' | 'cancelTimer';
+    }
+  }
+
+  /** The client is alive. Its line may still die before it has read what is on its way, so the watch begins anew. */
+  #noteHeard(): void {
+    this.#clock.clearTimeout(this.#silenceTimer);
+    this.#silenceTimer = undefined;
+    if (this.#outbox.written.length > 0) this.#watchSilence();
+  }
+
+  /** A client may answer several requests at once, so it is given up only after a further one (RFC 6120 §4.6.1). */
+  #watchSilence(): void {
+    if (this.#options.onSilent === undefined) return;
+    this.#silenceTimer ??= this.#startTimer(this.#silenceMs / 3, () => {
+      this.#silenceTimer = undefined;
+      if (!this.#outbox.hasUnread && !this.#outbox.state.hasTag('asking')) return;
+      this.#silenceTimer = this.#startTimer((2 * this.#silenceMs) / 3, () => this.#options.onSilent?.());
+      this.perform('requestAck');
+    });
+  }
+
+  /** Nobody could catch what a socket throws within a timer, so that is reported. */
+  #startTimer(delayMs: number, run: () => unknown): unknown {
+    return this.#clock.setTimeout(() => {
+      try {
+        run();
+      } catch (error) {
+        report(error, undefined);
+      }
+    }, delayMs);
   }
 }

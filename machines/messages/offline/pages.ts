@@ -61,6 +61,12 @@ function sendPage(host: Host, session: Session, page: Page, { version, mark }: R
   advanceDelivery(host, session, { type: isOutdated ? 'page.outdated' : 'reading.ended' });
 }
 
+/** Goes on to the next page, because the client has read the last one without acknowledging it. Nothing is removed. */
+export function releasePage(host: Host, session: Session): void {
+  if (session.delivery.hasTag('confirming') && readsBehindCursor(session))
+    advanceDelivery(host, session, { type: takesStored(session) ? 'page.confirmed' : 'reading.ended' });
+}
+
 /** Whether the store can read from a given sequence number. If not, a page must be deleted before the next is read. */
 export const readsBehindCursor = ({ account }: Session): boolean => account.canSetAside || account.hasRanges;
 

@@ -64,6 +64,8 @@ export function endRemoval(host: Host, session: Session, { all, isAside, isParti
     if (!goesOn) cursor.backOff(host.at + STORE_RETRY_MS);
     if (!goesOn && !session.isDraining && session.isReachable) readLater(host, session);
   }
+  // After `releasePage` the session is no longer waiting for this receipt.
+  if (all === undefined && !session.delivery.hasTag('confirming')) return;
   if (all === undefined) advanceDelivery(host, session, { type: goesOn ? 'page.confirmed' : 'reading.ended' });
   else if (isDone && isAside === true) account.inbox.noteSetAside(all);
   else if (isDone) account.inbox.noteEmptied(all);

@@ -71,7 +71,7 @@ class Scene extends Stage {
     await this.run.rest();
     this.#receipts.flush();
     for (const client of [...this.#online.values()].filter(({ isStalled }) => !isStalled))
-      this.run.expect(`${client.session.name} reads`, this.messages(client.session), this.#receipts.read(client));
+      this.run.expectReads(`${client.session.name} reads`, this.messages(client.session), this.#receipts.read(client));
     for (const message of this.#receipts.messages)
       this.run.expect(`the reports of ${message.id}`, this.#reportsOf(message), message.reports);
     const waiting = new Set(this.world.reports.waiting.map(({ id }) => id));

@@ -1,5 +1,6 @@
 /** The first presence of a client waits for the store, while others send presence, probes and messages. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { LATE_MS } from '../../simulator/bounds.ts';
 import { DOMAIN, JULIET, NURSE, ROMEO, patient } from '../cast.ts';
 import { chosenOf, hasOptedOut } from '../delivery/verdict.ts';
 import type { Model } from '../model.ts';
@@ -60,7 +61,11 @@ export const firstPresence: Model = {
     await run.rest();
 
     const due = { phone: [] as string[], desk: [] as string[], answers: 0 };
-    const held = { presence: [] as Sent[], messages: [] as (Sent & { readonly to: string })[], probes: 0 };
+    const held = {
+      presence: [] as Sent[],
+      messages: [] as (Sent & { readonly to: string; readonly at: number })[],
+      probes: 0,
+    };
     let [isBlocked, isFlooded] = [false, false];
     const hear = ({ label, from }: Sent): unknown => (isBlocked && from.startsWith(NURSE)) || due.phone.push(label);
     /** @param priority of the phone; undefined where it is not available */
@@ -78,14 +83,15 @@ export const firstPresence: Model = {
     };
     /** @param senders by label, of messages that keep only the order of each sender (RFC 6120 §10.1) */
     const judge = async (senders = new Map<string | undefined, string>()): Promise<void> => {
-      const bySender = (a?: string, b?: string): number => (senders.get(a) ?? '').localeCompare(senders.get(b) ?? '');
+      const senderOf = (label: string): string => senders.get(label.split(' ')[0]) ?? '';
+      const bySender = (a: string, b: string): number => senderOf(a).localeCompare(senderOf(b));
       await run.rest();
       const read = stage.stanzas(phone, 'message', 'presence').filter(({ attrs: { from = JULIET } }) => {
         return !from.startsWith(JULIET);
       });
       const labels = read.map((each) => labelOf(each, phone));
-      if (phone.stream.state === 'open') run.expect('the phone reads', labels, due.phone.splice(0));
-      run.expect(
+      if (phone.stream.state === 'open') run.expectReads('the phone reads', labels, due.phone.splice(0));
+      run.expectReads(
         'the desk reads',
         stage.messages(desk).filter(Boolean).sort(bySender),
         due.desk.splice(0).sort(bySender),
@@ -115,7 +121,7 @@ export const firstPresence: Model = {
         const label = `m${world.nextNumber()}`;
         stage.submit('message', { type: 'chat', id: label, from, to }, text('body'), noStore());
         const mustWait = to === JULIET ? isComing : held.messages.some((each) => each.from === from);
-        if (mustWait) held.messages.push({ label, from, to });
+        if (mustWait) held.messages.push({ label, from, to, at: world.loop.now });
         else deliver(label, to, wasAvailable ? 0 : undefined);
       } else if (act === 'probe') {
         run.say(`${romeo.name} probes`);
@@ -139,7 +145,8 @@ export const firstPresence: Model = {
     faults.heal();
     for (const presence of held.presence.splice(0)) if (stanza.priority !== undefined) hear(presence);
     const senders = new Map(isLost ? held.messages.map(({ label, from }) => [label, from]) : []);
-    for (const { label, to } of held.messages.splice(0)) {
+    for (const { label: id, to, at } of held.messages.splice(0)) {
+      const label = world.loop.now - at > LATE_MS + 1 ? `${id} delayed` : id;
       if (isLost) due.desk.push(label);
       else deliver(label, to, stanza.priority);
     }

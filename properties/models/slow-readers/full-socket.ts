@@ -167,7 +167,7 @@ class History {
       const stanzas = stage.stanzas(session, 'message', 'presence', 'iq');
       const ofOthers = stanzas.filter(({ name, attrs }) => name !== 'iq' || attrs.from?.includes('/') === true);
       const labels = ofOthers.map((each) => labelOf(each, session));
-      run.expect(`${session.name} reads`, labels, written.splice(0));
+      run.expectReads(`${session.name} reads`, labels, written.splice(0));
     }
     run.expect('held back', stage.census.held, entries.length);
     for (const { attrs } of [this.#romeo, this.#nurse].flatMap((sender) => stage.stanzas(sender, 'iq', 'message')))

@@ -44,7 +44,7 @@ export const unreceivedMessages: Model = {
     function judgeReads(): void {
       // What a dead socket gives back is stamped with that time: the server has kept no record of it.
       const read = scene.read(phone).map((each) => (content === 'long' ? each.replace(/stamped .*/, 'delayed') : each));
-      run.expect('the phone reads', read, reads.splice(0));
+      run.expectReads('the phone reads', read, reads.splice(0));
     }
 
     async function judge(): Promise<void> {

@@ -149,6 +149,7 @@ export class Device {
     this.#host.loginEnded(login, session);
     if (bound === undefined && profile.asksForSession === true) session.establish();
     const enable = bound === undefined ? offersManagement && enableOf(profile) : bound.getChild('enabled');
+    session.uncounted = profile.uncounted;
     if (enable) session.manage(enable);
     session.hasCarbons = profile.carbons;
     session.isActive = !profile.inactive;

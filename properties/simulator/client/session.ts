@@ -60,6 +60,8 @@ export class Session {
   readonly streams: ClientStream[];
   /** Only with stream management. */
   counts: Acknowledging | undefined;
+  /** What it leaves out of its count (`Profile.uncounted`). */
+  uncounted: 'answers' | 'all' | undefined;
   /** The priority of the last broadcast presence; undefined while it is not available. */
   priority: number | undefined;
   /** What the last broadcast presence said, as `statusOf` reads it, and when presence or visibility last changed. */
@@ -215,9 +217,15 @@ export class Session {
     this.#unaccepted = this.#unaccepted.filter(({ acceptedAt }) => acceptedAt === undefined);
   }
 
+  #isCounted({ name, attrs: { id = '', type } }: Element): boolean {
+    if (this.uncounted === undefined || !isStanza(name)) return isStanza(name);
+    const isAnswer = name === 'iq' && (type === 'result' || type === 'error') && this.requests.get(id)?.answers === 0;
+    return this.uncounted === 'answers' && !isAnswer;
+  }
+
   #hear(heard: Heard): void {
     const { counts, stream } = this;
-    if (typeof heard !== 'string' && counts?.isEnabled === true && isStanza(heard.name)) counts.heard += 1;
+    if (typeof heard !== 'string' && counts?.isEnabled === true && this.#isCounted(heard)) counts.heard += 1;
     this.#listener.heard(this, heard);
     if (heard === 'closing tag' && counts?.isEnabled === true) stream.send(counts.ackXml);
     if (heard === 'closing tag') {

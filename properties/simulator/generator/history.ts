@@ -153,6 +153,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
     .map(withFewPages)
     .map(withBosh)
     .map(withSlowLogins)
+    .map(withShortCounts)
     .map(withUnloading)
     .map(withWebhooks)
     .map(({ settings: drawn, acts }) => withUnconfirmedWrites(drawn, acts))
@@ -276,6 +277,16 @@ function withSlowLogins({ settings: drawn, acts }: History): History {
   if (turn > 4) return { settings: drawn, acts };
   const profiles = drawn.profiles.map((profile, device): Profile => {
     return { ...profile, bindPauseMs: device % 3 === 2 ? 1 : 150, asksForSession: (turn + device) % 2 === 0 };
+  });
+  return { settings: { ...drawn, profiles }, acts };
+}
+
+/** In three histories of 29, the clients with acknowledgements miscount. A short count has the server repeat stanzas at
+ *  a resumption, and a withheld one at each login, which only a model can tell from a fault (short-counts.ts). */
+function withShortCounts({ settings: drawn, acts }: History): History {
+  if (drawn.seed % 29 > 2) return { settings: drawn, acts };
+  const profiles = drawn.profiles.map((profile): Profile => {
+    return profile.management === 'acks' ? { ...profile, uncounted: 'answers' } : profile;
   });
   return { settings: { ...drawn, profiles }, acts };
 }

@@ -30,6 +30,9 @@ export interface Profile {
   readonly jwtSeconds?: number;
   /** Stream management (XEP-0198). */
   readonly management: 'none' | 'acks' | 'resumption';
+  /** Its count falls short. `answers`: it leaves out the answers to its own requests, as `@xmpp/client` does. `all`: it
+   *  withholds its count, as a worker does that can't save its messages (XEP-0198 §4). Both still answer pings. */
+  readonly uncounted?: 'answers' | 'all';
   /** The priority of the presence that follows each login; null for none. */
   readonly presence: number | null;
   readonly carbons: boolean;

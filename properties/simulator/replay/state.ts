@@ -99,7 +99,9 @@ export function extensionIn(kernel: Kernel, account: Account, awaited: Awaited):
       (due?.toAsk ?? due?.toCatchUp ?? due?.toRemove) !== undefined
       || inbox.awaitsSlice
       || held.some(({ type }) => type === 'probe'),
-    'restart or short count': parcels.some((each) => each.isRead ?? (each.stored !== undefined && !awaited.has(each))),
+    'restart or short count':
+      parcels.some((each) => each.stored !== undefined && !awaited.has(each))
+      || sessions.some(({ outbox }) => outbox?.written[0] !== undefined && outbox.isRead(outbox.written[0])),
   };
   return Object.entries(reasons).find(([, holds]) => holds)?.[0];
 }

@@ -4,6 +4,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import { LATE_MS } from '../bounds.ts';
 import type { Custody } from '../specification/custody.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents, quotedMarkup } from '../client/stanzas.ts';
@@ -60,6 +61,15 @@ function misdatingOf(world: World, message: Message, { message: read, session, h
   return failures.rests.some((rest) => rest > acceptedAt && rest < session.begunAt) && UNDATED;
 }
 
+/** Whether a message comes undated over a resumed stream, although the reader's server had it long before. */
+function undatedResumptionOf({ sites }: World, message: Message, { message: read, session, how, at }: Reading): Fault {
+  const { from, to, acceptedAt = Infinity } = message;
+  const isLocal = [from.account, to].every((jid) => siteOf(jid) === siteOf(session.account));
+  if (how !== 'live' || !isLocal || sites.some(({ clockSkewMs }) => clockSkewMs !== 0)) return false;
+  const resumedAt = session.streams.slice(1).findLast(({ openedAt }) => openedAt < at)?.openedAt ?? -Infinity;
+  return resumedAt - acceptedAt > LATE_MS && !read.getChild('delay', NS.delay) && 'after a resumption without its time';
+}
+
 /** Why a message that is older than its reader's session may not have been decided about before: it was held behind a
  *  client that doesn't read, or on a link. Nothing has held one whose only copy was in the store. */
 function delaysOf({ conditions, failures }: World, message: Message, custody: Custody): SkipReasons {
@@ -90,8 +100,8 @@ export const integrity: Theorem = {
   name: 'a message arrives as it was sent',
   statement:
     'Itself, as a carbon or from the archive, a message has its sender, its recipient, its type and each of its '
-    + 'elements. One from the store says once since when it has waited. A carbon or a result of the archive comes '
-    + 'only to the session for which it was made.',
+    + 'elements. One from the store, or that has waited ten seconds for a resumption, says once since when it has '
+    + 'waited. A carbon or a result of the archive comes only to the session for which it was made.',
   excuses: [],
   spec: ['RFC 6120 §8.1.2.1', 'RFC 6121 §8.5', 'XEP-0203 §3', 'XEP-0280 §7', 'XEP-0313 §4.2'],
   judge: (world, ledger, { custodies }) => ({
@@ -104,7 +114,9 @@ export const integrity: Theorem = {
       for (const message of phase === 'archives' ? world.messages.values() : []) {
         for (const reading of message.type === 'error' ? [] : (world.readings.get(message.id) ?? [])) {
           const fault =
-            alterationOf(message, reading) || (message.target === 'account' && misdatingOf(world, message, reading));
+            alterationOf(message, reading)
+            || undatedResumptionOf(world, message, reading)
+            || (message.target === 'account' && misdatingOf(world, message, reading));
           if (fault === UNDATED && ledger.skipIf(delaysOf(world, message, custodies.get(message.id).itself))) continue;
           ledger.check(fault && `${reading.session.name} reads ${describe(message)} ${fault}`);
         }

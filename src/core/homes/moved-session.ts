@@ -84,13 +84,19 @@ type MovedOtherwise = 'delivery' | 'isHeldBack' | 'isWaiting' | 'isCongested' | 
 export type ResourceFields = NoneUndecided<
   Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>
 >;
-type OfOneStream = 'asked' | 'check' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
-/** Without these a short count is padded after a pause, and not at once. */
-type OfPadding = 'iqs' | 'padded';
+type OfOneStream = 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
+type OutboxMethods = 'step' | 'correctedCount' | 'lastUnreceived' | 'isRead' | 'hasUnread';
 export type OutboxFields = NoneUndecided<
   Exclude<
     keyof Outbox,
-    keyof MovedOutbox | OfOneStream | OfPadding | 'length' | 'counted' | 'handled' | 'isDetached' | 'hasArchiveResult'
+    | keyof MovedOutbox
+    | OfOneStream
+    | OutboxMethods
+    | 'length'
+    | 'counted'
+    | 'handled'
+    | 'isDetached'
+    | 'hasArchiveResult'
   >
 >;
 
@@ -153,7 +159,7 @@ export function unpackSession(
 ): { readonly resource: Resource; readonly admit: () => void } {
   const resource = resourceOf(kernel, account, moved);
   restoreMachines(resource, moved);
-  const outbox = (resource.outbox = outboxOf(resource, moved.outbox, stanzas));
+  const outbox = (resource.outbox = outboxOf(kernel, resource, moved.outbox, stanzas));
   const {
     expiresAt,
     resumption: { id },
@@ -231,11 +237,12 @@ function lostStream(
 }
 
 function outboxOf(
+  kernel: Kernel,
   resource: Resource,
   { state, written, waiting, resumption, expiresAt }: MovedOutbox,
   stanzas: StanzaUnpacker,
 ): Outbox {
-  const outbox = new Outbox();
+  const outbox = new Outbox(kernel, resource);
   outbox.state = unpackState(stepAcknowledged, state);
   outbox.resumption = resumption;
   outbox.written = written.map((each) => stanzas.unpack(resource, each));

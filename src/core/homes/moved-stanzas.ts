@@ -15,7 +15,8 @@ import type { Account, Copy, Resource, SharedMessage } from '../state/resources.
 
 export interface MovedStanza {
   readonly xml: string;
-  readonly isRead?: true;
+  /** When a message without an entry was queued, in milliseconds since the epoch. */
+  readonly at?: number;
   /** The index, in the account's messages, of the message that this stanza is or copies. */
   readonly message?: number;
   /** Of a stored message, its number in the store. */
@@ -68,11 +69,11 @@ export class StanzaPacker {
     return this.#positions.findLastIndex((each) => each <= position) + 1;
   }
 
-  pack({ xml, entry, isRead, stored }: Parcel): MovedStanza {
+  pack({ xml, kind, entry, at, stored }: Parcel): MovedStanza {
     const message = this.#places.get(entry);
     return {
       xml,
-      ...(isRead && { isRead }),
+      ...(kind.name === 'message' && !kind.isDelayed && message === undefined && at !== undefined && { at }),
       ...(message !== undefined && { message }),
       ...(stored !== undefined && { stored }),
     };
@@ -91,13 +92,13 @@ export class StanzaUnpacker {
   }
 
   /** Restores an unacknowledged stanza. One of a message becomes a copy only in {@link finish}. */
-  unpack(resource: Resource, { xml, isRead, message, stored }: MovedStanza): Parcel {
+  unpack(resource: Resource, { xml, at, message, stored }: MovedStanza): Parcel {
     const stanza = parse(xml);
     const unacknowledged = {
       xml,
       kind: restoredKindOf(stanza, resource.account.jid),
       receipt: stanza.name === 'iq' ? this.#refusalOf(resource, stanza) : undefined,
-      ...(isRead && { isRead }),
+      at,
     };
     if (stored !== undefined) restoreStored(this.#kernel, resource, unacknowledged, stored);
     if (message === undefined) return unacknowledged;

@@ -76,6 +76,7 @@ export class CoreInboxes extends Schedule implements Inboxes {
   }
 
   put(session: Resource, parcel: Parcel): void {
+    parcel.at ??= this.#host.at;
     put(this.#host, session, parcel);
   }
 

@@ -27,7 +27,6 @@ export function restoreCopies(
   const copies = [...parcels].map(([session, parcel]) => {
     const copy = createCopy(kernel, entry, session, parcel);
     addCopy(kernel, copy, isForAside);
-    if (parcel.isRead) copy.isRead = true;
     return [parcel, copy] as const;
   });
   if (entry.receivers.length > 0) advanceEntry(kernel, entry, { type: 'receipt.restored' });

@@ -1,15 +1,14 @@
-/** The one door through which everything goes that is for a client, whether or not it has a stream at the moment. Where
- *  the client acknowledges what it gets, a stanza is kept until it has, and whoever has sent it is told what came of
- *  it. Spec: XEP-0198 §4, §5. Not here: what is kept (outbox.ts), how it is counted
- *  (machines/resource/acknowledged.ts), what a client says about it (streams/acknowledgements.ts), who comes back
- *  (sessions/resumption.ts), what waits for stored messages (machines/messages/order/held.ts). @module */
-import { stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
-import type { AnyAcknowledgedEvent } from '../../../machines/resource/acknowledged.ts';
-import type { TimerEvent } from '../../../machines/engine/step.ts';
+/** Writes every stanza that is for a client, or queues it while the session is detached, and carries out the effects of
+ *  the session's outbox. Spec: XEP-0198 §4, §5, XEP-0203. Not here: counts, padding and the ping
+ *  (machines/resource/outbox.ts), the client's elements (streams/acknowledgements.ts), resumption
+ *  (sessions/resumption.ts), held stanzas (machines/messages/order/held.ts). @module */
+import { isLate } from '../../../machines/resource/outbox.ts';
+import type { OutboxEffect, OutboxEvent, OutboxTimer } from '../../../machines/resource/outbox.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import type { Outbox } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
 import { ackXml, paddingXml, requestXml, tooHighXml } from '../stanzas/acknowledgements.ts';
+import { withDelay } from '../stanzas/delay.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { pingXml } from '../stanzas/ping.ts';
 import type { Parcel, Receipt } from '../state/parcel.ts';
@@ -17,12 +16,10 @@ import { parcelAs } from '../state/parcel.ts';
 import { detached, flat } from '../xml/detached.ts';
 import type { WriteHost } from './delivery-hosts.ts';
 
-/** The largest shortfall of a count that padding makes up for, in stanzas. */
-const MOST_PADDING = 32;
-
 /** Sends a stanza to a client. */
 export function write(host: WriteHost, session: Resource, parcel: Parcel): void {
   if (session.push?.discards(parcel) === true) return conclude(parcel, false);
+  parcel.at ??= host.at;
   const { deferred } = session;
   if (deferred !== undefined) {
     if (deferred.defer(parcel, session.jid, host.sizes.deferredLength)) return;
@@ -49,11 +46,16 @@ export function dropDeferred({ deferred }: Resource): void {
   for (const parcel of deferred?.take() ?? []) conclude(parcel, false);
 }
 
+/** The text in which a stanza goes out now. A client would show a late message without a stamp as new. */
+const textOf = (host: WriteHost, { xml, kind, at }: Parcel): string =>
+  at !== undefined && isLate(at, host.at) ? withDelay(xml, kind, host.config.domain, at) : xml;
+
 /** A message for a client that doesn't acknowledge is kept until its transport confirms it. */
 function writeToSocket(host: WriteHost, session: Resource, parcel: Parcel): void {
   const { stream, outbox } = session;
-  if (parcel.kind.name !== 'message' || outbox !== undefined || stream.isEnded) return host.send(stream, parcel.xml);
-  host.send(stream, parcel.xml, host.inboxes.awaitSocket(session, parcel));
+  const xml = textOf(host, parcel);
+  if (parcel.kind.name !== 'message' || outbox !== undefined || stream.isEnded) return host.send(stream, xml);
+  host.send(stream, xml, host.inboxes.awaitSocket(session, parcel));
 }
 
 function writeNow(host: WriteHost, session: Resource, parcel: Parcel): void {
@@ -74,20 +76,18 @@ function writeNow(host: WriteHost, session: Resource, parcel: Parcel): void {
     session.push?.limitQueue();
   } else {
     parcel.xml = flat(xml);
-    outbox.written.push(parcel);
-    host.send(session.stream, xml);
-    if (parcel.kind.name === 'iq') outbox.iqs += 1;
-    countWritten(host, session, parcel);
+    writeCounted(host, session, parcel);
   }
   if (host.waitingLength > host.resumptionLimits.waiting) host.steps.defer(() => makeRoom(host));
   if (isTooLong(host, outbox))
     host.dismiss(session, { condition: 'resource-constraint', text: 'Too much waits to be acknowledged' });
 }
 
-/** Counts a stanza, and asks for its receipt if a logout would repeat it. Stored messages are asked for by the page. */
-function countWritten(host: WriteHost, session: Resource, { kind, entry }: Parcel): void {
+/** Sends a stanza, and asks for its receipt if a logout would repeat it. Stored messages are asked for by the page. */
+function writeCounted(host: WriteHost, session: Resource, stanza: Parcel): void {
+  const { kind, entry } = stanza;
   const hasMore = kind.source === 'store' && host.config.promptAcks === true;
-  advanceOutbox(host, session, hasMore ? { type: 'stanza.written', hasMore } : { type: 'stanza.written' });
+  advanceOutbox(host, session, { type: 'stanza.written', stanza, isAnswer: kind === kinds.answer, hasMore });
   if (entry !== undefined && !kind.isChatState && !kind.isBroadcast) requestReceipt(host, session);
 }
 
@@ -115,7 +115,7 @@ function makeRoom(host: WriteHost): void {
 export const lastUnacknowledged = (
   { outbox }: Resource,
   fits: (parcel: Parcel) => boolean = () => true,
-): Parcel | undefined => outbox?.waiting.findLast(fits) ?? outbox?.written.findLast(fits);
+): Parcel | undefined => outbox?.waiting.findLast(fits) ?? outbox?.lastUnreceived(fits);
 
 /** Tells whether all that was written so far has been received; at once where nothing is on its way. */
 export const whenReceived = (session: Resource, receipt: Receipt): void =>
@@ -125,6 +125,14 @@ export const whenReceived = (session: Resource, receipt: Receipt): void =>
 export function whenReceivedUpTo(last: Parcel | undefined, receipt: Receipt): void {
   if (last === undefined) return receipt(true);
   (last.waiters ??= []).push(receipt);
+}
+
+/** Calls back if the client turns out to have read a stanza that it has not acknowledged. That is no receipt, but the
+ *  next page need not wait for one. */
+export function whenRead(host: WriteHost, { outbox }: Resource, last: Parcel | undefined, goOn: () => void): void {
+  if (last === undefined) return;
+  if (outbox?.isRead(last) === true) host.steps.defer(goOn);
+  else (last.onRead ??= []).push(goOn);
 }
 
 /** Counts what the stream of a client has brought and is done with: nothing before a stanza that is still at work
@@ -137,132 +145,80 @@ export function countHandled(host: WriteHost, session: Resource, tasks: number):
   for (; outbox.finished > 0; outbox.finished -= 1) advanceOutbox(host, session, { type: 'stanza.handled' });
 }
 
-/** Advances the counts by one event and carries out what follows. */
-export function advanceOutbox(host: WriteHost, session: Resource, event: AnyAcknowledgedEvent | TimerEvent): void {
+/** Advances a session's outbox by one event, and carries out its effects. */
+export function advanceOutbox(host: WriteHost, session: Resource, event: OutboxEvent<Parcel>): void {
   const { outbox } = session;
-  if (outbox === undefined) return;
-  const answered = outbox.state.hasTag('asking') && event.type === 'ack.received' ? outbox.asked : undefined;
-  const { state, effects } = host.transit('acknowledged', session.jid, stepAcknowledged, outbox.state, event);
-  outbox.state = state;
-  let lastCounted: Parcel | undefined;
-  for (const effect of effects) {
-    switch (effect.type) {
-      case 'requestAck':
-        outbox.asked = outbox.written.at(-1);
-        if (outbox.asked !== undefined) outbox.asked.isAsked = true;
-        host.send(session.stream, requestXml);
-        break;
-      case 'sendAck':
-        host.send(session.stream, ackXml(effect.params.h));
-        break;
-      case 'forget':
-        lastCounted = outbox.written[effect.params.count - 1];
-        forget(host, outbox, effect.params.count);
-        break;
-      case 'refuseCount': {
-        const { h, sent } = effect.params;
-        host.dismiss(session, { condition: 'undefined-condition', detail: tooHighXml(h, sent) });
-        break;
-      }
-      case 'resend':
-        for (const { xml } of outbox.written) host.send(session.stream, xml);
-        break;
-      case 'dealOut':
-        host.cancelTimer(checkTimerOf(session));
-        dealOut(host, outbox);
-        break;
-      case 'startTimer': {
-        const fired = { type: effect.params.timer };
-        host.startTimer(timerOf(session), effect.params.delay, () => advanceOutbox(host, session, fired));
-        break;
-      }
-      case 'cancelTimer':
-        host.cancelTimer(timerOf(session));
-        break;
-    }
+  if (outbox !== undefined) for (const effect of outbox.step(event)) perform(host, session, outbox, effect);
+}
+
+function perform(host: WriteHost, session: Resource, outbox: Outbox, effect: OutboxEffect<Parcel>): void {
+  switch (effect.type) {
+    case 'send':
+      return host.send(session.stream, textOf(host, effect.stanza));
+    case 'requestAck':
+      return host.send(session.stream, requestXml);
+    case 'sendAck':
+      return host.send(session.stream, ackXml(effect.h));
+    case 'settle':
+      return effect.isReceived
+        ? settleReceived(host, outbox, effect.stanzas)
+        : settleLost(host, outbox, effect.stanzas);
+    case 'pad':
+      return pad(host, session, effect.count);
+    case 'ping':
+      if (!session.isReachable) return;
+      return writeNow(host, session, parcelAs(kinds.iq, pingXml(host.config.domain, session.jid, effect.id)));
+    case 'read':
+      if (effect.isReceipt) return confirmRead(outbox, effect.stanzas);
+      return effect.stanzas.flatMap(({ onRead }) => onRead?.splice(0) ?? []).forEach((goOn) => goOn());
+    case 'refuseCount':
+      return host.dismiss(session, { condition: 'undefined-condition', detail: tooHighXml(effect.h, effect.sent) });
+    case 'startTimer':
+      return startTimer(host, session, effect);
+    case 'cancelTimer':
+      return host.cancelTimer(timerOf(session, effect.timer));
+    default:
+      return effect satisfies never;
   }
-  if (answered === undefined) return;
-  if (host.config.promptAcks !== true) return checkShortCount(host, session, outbox, answered);
-  const shortfall = outbox.written.indexOf(answered) + 1;
-  if (shortfall === 0) return;
-  // The count is no right answer to an earlier request, and lacks just what `@xmpp/client` leaves out.
-  if (lastCounted?.isAsked !== true && shortfall === outbox.iqs) pad(host, session, outbox, shortfall);
-  checkShortCountLater(host, session, outbox);
 }
 
-const awaitsReceipt = ({ receipt, waiters, isRead }: Parcel): boolean => !isRead && (receipt ?? waiters) !== undefined;
+const timerOf = ({ generation }: Resource, timer: OutboxTimer): string =>
+  timer === 'ack' ? `ack ${generation}` : `short-count ${generation}`;
 
-/** Writes so many stanzas that a count with this shortfall covers all that awaits a receipt. They are results of no
- *  request, which a client counts and never answers (RFC 6120 §8.2.3), so they may cross its logout. Nothing is assumed
- *  about the client: only its count is a receipt.
- *  @returns false if that takes too many, or has been tried */
-function pad(host: WriteHost, session: Resource, outbox: Outbox, shortfall: number): boolean {
-  const { written, padded } = outbox;
-  if (host.config.padsShortCounts !== true || !session.isReachable || session.isDraining) return false;
-  const index = written.findLastIndex(awaitsReceipt);
-  if (index < 0 || shortfall > MOST_PADDING || written[index] === padded) return false;
-  outbox.padded = written[index];
-  for (let behind = written.length - 1 - index; behind < shortfall; behind += 1)
-    writeNow(host, session, parcelAs(kinds.iq, paddingXml(host.config.domain, session.jid)));
+function startTimer(host: WriteHost, session: Resource, effect: OutboxEffect<Parcel> & { type: 'startTimer' }): void {
+  // An earlier effect of the same step may have ended the session, and then nothing would cancel the timer.
+  if (session.isClosed && session.outbox?.state.hasTag('released') === true) return;
+  host.startTimer(timerOf(session, effect.timer), effect.delay, () => advanceOutbox(host, session, effect.event));
+}
+
+function pad(host: WriteHost, session: Resource, count: number): void {
+  if (!session.isReachable || session.isDraining) return;
+  const xml = paddingXml(host.config.domain, session.jid);
+  for (let index = 0; index < count; index += 1) writeNow(host, session, parcelAs(kinds.iq, xml));
   requestReceipt(host, session);
-  return true;
 }
 
-/** A prompt request must not bring a prompt ping. That would reach a program which logs out as soon as it has its
- *  message, and `@xmpp/client` throws at a request while it closes. */
-function checkShortCountLater(host: WriteHost, session: Resource, outbox: Outbox): void {
-  if (host.hasTimer(checkTimerOf(session))) return;
-  const { asked } = outbox;
-  host.startTimer(checkTimerOf(session), 'ackDelay', () => {
-    if (outbox.asked === undefined || outbox.isDetached) return;
-    // The count may have answered an earlier request, so the last one gets its time too.
-    if (host.config.pipelinesAcks === true && outbox.asked !== asked) checkShortCountLater(host, session, outbox);
-    else checkShortCount(host, session, outbox, outbox.asked);
-  });
-}
-
-/** A count falls short of the request that it follows. Either the client miscounts, as some do that forget the answers
- *  to their own requests, or it has sent the count unasked and has not read the rest (XEP-0198 §4). Only a question
- *  with an `id` can tell, so it is pinged unless padding helps. */
-function checkShortCount(host: WriteHost, session: Resource, outbox: Outbox, asked: Parcel): void {
-  const { written, check } = outbox;
-  if (check !== undefined || !session.isReachable) return;
-  const short = written.slice(0, written.indexOf(asked) + 1);
-  const last = written.at(-1);
-  if (last === undefined || !short.some(awaitsReceipt) || pad(host, session, outbox, short.length)) return;
-  outbox.check = { id: session.nextRequestId(), last };
-  writeNow(host, session, parcelAs(kinds.iq, pingXml(host.config.domain, session.jid, outbox.check.id)));
-}
-
-/** A client has answered a request of the server. If that was the ping after a short count, it has read all before. */
-export function noteRead({ outbox }: Resource, id: string): void {
-  if (outbox?.check?.id !== id) return;
-  const { written, check } = outbox;
-  outbox.check = undefined;
-  for (const parcel of written.slice(0, written.indexOf(check.last) + 1)) parcel.isRead = true;
-}
-
-const timerOf = ({ generation }: Resource): string => `ack ${generation}`;
-const checkTimerOf = ({ generation }: Resource): string => `short-count ${generation}`;
-
-function forget(host: WriteHost, outbox: Outbox, count: number): void {
-  if (count === 0) return;
+function settleReceived(host: WriteHost, outbox: Outbox, parcels: readonly Parcel[]): void {
   outbox.movedAt = host.at;
-  for (const parcel of outbox.written.splice(0, count)) {
+  for (const parcel of parcels) {
     outbox.length -= parcel.xml.length;
     conclude(parcel, true);
   }
 }
 
-/** Nobody has received what is left: whoever has sent it decides what becomes of it, in its order. A client that takes
- *  its leave has had what it has read. */
-function dealOut(host: WriteHost, outbox: Outbox): void {
-  const left = [...outbox.written, ...outbox.waiting];
-  outbox.written = [];
+/** Gives the oldest stanzas their receipts before the count covers them. Only their text stays, for a resumption. */
+function confirmRead(outbox: Outbox, parcels: readonly Parcel[]): void {
+  for (const [index, { xml, kind, at }] of parcels.entries()) outbox.written[index] = { ...parcelAs(kind, xml), at };
+  for (const parcel of parcels) conclude(parcel, true);
+}
+
+/** Reports an ended session's stanzas as lost, in their order, so that its messages are rerouted. */
+function settleLost(host: WriteHost, outbox: Outbox, written: readonly Parcel[]): void {
+  const left = [...written, ...outbox.waiting];
   outbox.waiting = [];
   outbox.length = 0;
   countWaiting(host, outbox, 0);
-  for (const parcel of left) conclude(parcel, outbox.isClosed && parcel.isRead === true);
+  for (const parcel of left) conclude(parcel, false);
 }
 
 /** The filter has changed while a client is away. What has no number yet is taken out, and its sender told; what has

@@ -23,7 +23,7 @@ export function createCopy(
     if (isReceived) reportDelivery(host, copy);
     noteCopy(host, copy, { type: 'copy.settled', isReceived });
   };
-  const copy: Copy = { xml, kind, receipt, entry, sequence: undefined, session, mark: undefined };
+  const copy: Copy = { xml, kind, receipt, at: entry.at, entry, sequence: undefined, session, mark: undefined };
   return copy;
 }
 

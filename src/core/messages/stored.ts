@@ -8,7 +8,7 @@ import type { Fetched } from '../archive/fetched.ts';
 import { textOf } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import { lastUnacknowledged, requestReceipt, whenReceivedUpTo, write } from '../kernel/write.ts';
+import { lastUnacknowledged, requestReceipt, whenRead, whenReceivedUpTo, write } from '../kernel/write.ts';
 import { admits, itemAgainst } from '../privacy/filter.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
@@ -96,7 +96,9 @@ export const endOfPage = (session: Resource): Parcel | undefined =>
 export function awaitReceipt(host: InboxHost, session: Resource, removal: Removal): void {
   const receipt = (isReceived: boolean): void =>
     noteSession(host, session, { type: 'page.settled', removal, isReceived });
-  whenReceivedUpTo(endOfPage(session), retaining(host, session.account, receipt));
+  const last = endOfPage(session);
+  whenReceivedUpTo(last, retaining(host, session.account, receipt));
+  if (removal.all === undefined) whenRead(host, session, last, () => noteSession(host, session, { type: 'page.read' }));
   requestReceipt(host, session);
 }
 

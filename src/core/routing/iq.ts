@@ -13,7 +13,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { answerOf } from '../kernel/promised.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import { reportRefusal } from '../messages/fate.ts';
-import { noteRead, write } from '../kernel/write.ts';
+import { advanceOutbox, write } from '../kernel/write.ts';
 import { isTold } from '../presence/told.ts';
 import { admits, denyingItemOf, isAllowed, itemAgainst, refusalOf } from '../privacy/filter.ts';
 import type { Account, Resource } from '../state/resources.ts';
@@ -47,7 +47,7 @@ export function receiveIq(kernel: Kernel, resource: Resource, iq: Element, to: J
   }
   if (to?.local !== undefined && to.resource !== undefined) return deliverIq(kernel, asker, iq, to);
   if (!isRequest(iq)) {
-    noteRead(resource, iq.attrs.id ?? '');
+    advanceOutbox(kernel, resource, { type: 'iq.answered', id: iq.attrs.id ?? '' });
     if (!takeAnswer(kernel, iq, from)) settleRequest(kernel, resource, iq.attrs.id ?? '', { type: 'answer.received' });
     return undefined;
   }

@@ -24,7 +24,6 @@ export function endRequests(kernel: Kernel, resource: Resource): void {
 /** A route is about to drain. The goodbye of a room of this server may be held back behind stored messages. */
 export function stopIntake(kernel: Kernel, resource: Resource): void {
   releasePresence(kernel, resource);
-  if (resource.outbox !== undefined) resource.outbox.isClosed = true;
 }
 
 /** Displaces the oldest of too many routes that drain. */

@@ -28,7 +28,7 @@ export function enable(
   { attrs }: Element,
   answer: (enabled: Element) => void,
 ): void {
-  const outbox = new Outbox();
+  const outbox = new Outbox(kernel, resource);
   const time = timeFor(kernel, attrs['max']);
   const isWanted = isTrue(attrs['resume']);
   // Nobody can log in as an anonymous user again.

@@ -22,6 +22,8 @@ const broadcast: StanzaKind = { ...plain, isBroadcast: true };
 export const kinds = {
   presence: { ...plain, name: 'presence' },
   iq: { ...plain, name: 'iq' },
+  /** An iq result or error for a request of the client. */
+  answer: { ...plain, name: 'iq' },
   message: plain,
   stored: { ...plain, source: 'store', isDelayed: true },
   carbon: { ...plain, source: 'carbon' },
@@ -33,7 +35,8 @@ export const OFFLINE_STORAGE = 'Offline Storage';
 
 /** The kind of a stanza that is being routed. */
 export function kindOf({ name, attrs: { type }, children }: Element): StanzaKind {
-  if (name !== 'message') return name === 'iq' ? kinds.iq : kinds.presence;
+  if (name === 'iq') return type === 'result' || type === 'error' ? kinds.answer : kinds.iq;
+  if (name !== 'message') return kinds.presence;
   let hasState = false;
   let hasMore = type === 'error';
   let isDelayed = false;

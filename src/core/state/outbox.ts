@@ -1,31 +1,34 @@
-/** What is on its way to a client that acknowledges what it gets: data. Spec: XEP-0198 §4, §5. Not here: what happens
- *  to it (write.ts), the counts (machines/resource/acknowledged.ts). @module */
+/** The core's outbox of a session: the shared one, with the queue of a detached session, sizes and resumption. Spec:
+ *  XEP-0198 §4, §5. Not here: the rules of counting (machines/resource/outbox.ts), its effects (kernel/write.ts).
+ *  @module */
+import type { TimerEvent } from '../../../machines/engine/step.ts';
+import type { Host } from '../../../machines/messages/host.ts';
 import { stepAcknowledged } from '../../../machines/resource/acknowledged.ts';
+import type { AnyAcknowledgedEvent } from '../../../machines/resource/acknowledged.ts';
+import { OutboxOf } from '../../../machines/resource/outbox.ts';
+import type { OutboxSettings } from '../../../machines/resource/outbox.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
 import type { Parcel } from './parcel.ts';
 
-/** What is on its way to a client that acknowledges. */
-export class Outbox {
-  state = stepAcknowledged.initial;
-  /** What was written and is not acknowledged, in its order. */
-  written: Parcel[] = [];
+interface OutboxHost extends Pick<Host, 'transit'> {
+  readonly config: OutboxSettings;
+}
+
+interface OutboxSession {
+  readonly jid: string;
+  nextRequestId(): string;
+}
+
+export class Outbox extends OutboxOf<Parcel> {
+  readonly #host: OutboxHost;
+  readonly #session: OutboxSession;
   /** What has come since the stream was lost, in its order. It has no number yet, and may still be changed. */
   waiting: Parcel[] = [];
-  /** Characters of both, and how many of them are counted in what waits for all lost sessions together. */
+  /** The characters in `written` and `waiting`, and how many of them count towards the limit for detached sessions. */
   length = 0;
   counted = 0;
   /** When something was acknowledged, or all was; in milliseconds since the epoch. */
   movedAt = 0;
-  /** What was written last when the client was asked. */
-  asked: Parcel | undefined;
-  /** How many iq stanzas were written. */
-  iqs = 0;
-  /** The last stanza behind which padding was written for a short count. */
-  padded: Parcel | undefined;
-  /** The ping that is to show whether the client has read more than it counts, and what was written last before it. */
-  check: { readonly id: string; readonly last: Parcel } | undefined;
-  /** The client has closed its stream in order. */
-  isClosed = false;
   /** Stanzas of the client that are done with, behind one that is not, or since nothing is acknowledged any more. */
   finished = 0;
   /** The session is over, and how much of what the client has sent was handled is still to be told. */
@@ -39,6 +42,12 @@ export class Outbox {
   /** What the client had handled when it came back. */
   returnedWith = 0;
 
+  constructor(host: OutboxHost, session: OutboxSession) {
+    super();
+    this.#host = host;
+    this.#session = session;
+  }
+
   /** How many stanzas of the client were handled; too few while one is at work. */
   get handled(): number {
     return (this.state.context.handled + this.finished) % MODULUS;
@@ -49,8 +58,19 @@ export class Outbox {
     return [this.written, this.waiting].some((parcels) => parcels.some(({ kind }) => kind.source === 'archive'));
   }
 
-  /** The stream is lost, and another one may come. */
-  get isDetached(): boolean {
-    return this.state.hasTag('waiting');
+  protected get settings(): OutboxSettings {
+    return this.#host.config;
+  }
+
+  protected awaitsReceipt({ receipt, waiters }: Parcel): boolean {
+    return (receipt ?? waiters) !== undefined;
+  }
+
+  protected nextPingId(): string {
+    return this.#session.nextRequestId();
+  }
+
+  protected override transit(event: AnyAcknowledgedEvent | TimerEvent) {
+    return this.#host.transit('acknowledged', this.#session.jid, stepAcknowledged, this.state, event);
   }
 }

@@ -2,6 +2,7 @@
  *  stanzas, and in the outbox or the socket's queue. Spec: XEP-0198 §4; decision 0045. @module */
 import type { Element } from 'ltx';
 import type { Need, Receipt } from '../../../machines/messages/entry.ts';
+import type { OutboxStanza } from '../../../machines/resource/outbox.ts';
 import type { MessageType, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { StanzaKind } from '../stanzas/kind.ts';
 import { kindOf } from '../stanzas/kind.ts';
@@ -66,7 +67,7 @@ export interface OwedMessage {
   readonly neededBy: Need;
 }
 
-export interface Parcel {
+export interface Parcel extends OutboxStanza {
   xml: string;
   readonly kind: StanzaKind;
   /** Nothing more is done about a stanza without one. */
@@ -79,10 +80,10 @@ export interface Parcel {
   stored?: number;
   /** Those who wait for the acknowledgement of all that was written up to it. */
   waiters?: Receipt[];
-  /** A request for an acknowledgement came right behind it. */
-  isAsked?: true;
-  /** The client has answered a ping that came behind it. */
-  isRead?: true;
+  /** Called if the client turns out to have read it, although its count falls short. */
+  onRead?: (() => void)[];
+  /** When a message was accepted or first queued, in milliseconds since the epoch. */
+  at?: number | undefined;
 }
 
 /** What is remembered of a message that was written during a login. */
@@ -96,4 +97,9 @@ export const parcelOf = (stanza: Element, receipt?: Receipt): Parcel =>
   parcelAs(kindOf(stanza), serialize(stanza), receipt);
 
 /** The parcel of a stanza that is written already. */
-export const parcelAs = (kind: StanzaKind, xml: string, receipt?: Receipt): Parcel => ({ xml, kind, receipt });
+export const parcelAs = (kind: StanzaKind, xml: string, receipt?: Receipt): Parcel => ({
+  xml,
+  kind,
+  receipt,
+  at: undefined,
+});

@@ -2,7 +2,6 @@
  *  (outbox.ts), sessions that are asked for before a resource is bound (sessions/resumption.ts). @module */
 import type { Element } from 'ltx';
 import { isWithin } from '../../../machines/resource/acknowledged.ts';
-import type { Outbox } from '../state/outbox.ts';
 import { reportAckDelay } from '../messages/stored.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { ackXml, countIn, failedXml } from '../stanzas/acknowledgements.ts';
@@ -33,7 +32,7 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
       const h = countIn(element);
       if (h === undefined)
         return kernel.dismiss(resource, { condition: 'undefined-condition', text: 'An acknowledgement has a count' });
-      const count = correctedCount(kernel, outbox, h, resource.uncounted);
+      const count = outbox.correctedCount(h, resource.uncounted);
       resource.uncounted = 0;
       kernel.advance(resource, { type: 'messages.received', upTo: count });
       return reportAckDelay(kernel, resource);
@@ -43,13 +42,6 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
       kernel.send(stream, failedXml('unexpected-request'));
   }
 }
-
-/** What a client's count says. `@xmpp/client` sets its counter to 0 a moment after it has read `<enabled/>`, and a
- *  prompt request can fall into that moment. Its first count then includes earlier stanzas, and the next ones go back.
- *  Such a count acknowledges nothing new, so the ping after a short count finds out what was read.
- *  @param uncounted how many earlier stanzas the count may include */
-const correctedCount = ({ config }: Kernel, { state: { context } }: Outbox, h: number, uncounted: number): number =>
-  config.promptAcks === true && !isWithin(context, h) && h <= context.sent + uncounted ? context.acked : h;
 
 /** The server stops, and what has arrived matters still; stanzas are not handled any more, and the client will send
  *  them again. */
@@ -63,12 +55,12 @@ const isAck = (input: Queued): input is Extract<Queued, { type: 'stream.element'
 
 /** Whether an input is an acknowledgement that goes before the stanzas that wait. It is no stanza, so RFC 6120 §10.1
  *  allows that. One with a wrong count waits for its turn, since it ends the stream, and so do those behind it. */
-export function mayOvertake(kernel: Kernel, { resource, isBound, queue }: Stream, input: Queued): boolean {
+export function mayOvertake({ resource, isBound, queue }: Stream, input: Queued): boolean {
   if (!isBound || resource?.outbox === undefined || !isAck(input)) return false;
   const { outbox, uncounted } = resource;
   const h = countIn(input.element);
   if (h === undefined || queue.some(isAck)) return false;
-  return isWithin(outbox.state.context, correctedCount(kernel, outbox, h, uncounted));
+  return isWithin(outbox.state.context, outbox.correctedCount(h, uncounted));
 }
 
 /** A request waits behind a stanza that the store holds up: after a while it is answered with what is done. */

@@ -35,7 +35,7 @@ export function enqueue(kernel: Kernel, stream: Stream, input: Queued): void {
     stream.queue = [];
     return receive(kernel, stream, input);
   }
-  if (mayOvertake(kernel, stream, input)) return receive(kernel, stream, input);
+  if (mayOvertake(stream, input)) return receive(kernel, stream, input);
   const isWaiting = inputs.add(kernel, stream, input);
   if (isWaiting && input.type === 'stream.element') answerInTime(kernel, stream, input.element);
 }

@@ -60,7 +60,8 @@ const timers = [
 ] as const;
 const devices = ['phone', 'desk', 'tablet'] as const;
 
-type OfDevice = keyof typeof ofSession | keyof typeof ofRoom | 'binds' | 'binds by iq' | 'acks' | 'acks all but one';
+type OfDevice =
+  keyof typeof ofSession | keyof typeof ofRoom | 'binds' | 'binds by iq' | 'acks' | 'acks all but one' | 'reads';
 
 export type Action =
   | `${(typeof devices)[number]} ${OfDevice}`
@@ -89,6 +90,7 @@ function ofDevice(resource: string): (readonly [string, EventOf])[] {
     ['binds by iq', (world) => ({ ...bound(world), roundTripMs: 300 })],
     ['acks', acks(0)],
     ['acks all but one', acks(1)],
+    ['reads', inSession((session, upTo) => ({ type: 'messages.read', session, upTo }))],
     ...Object.entries(ofSession).map(
       ([name, event]) => [name, inSession((session) => ({ ...event, session }))] as const,
     ),

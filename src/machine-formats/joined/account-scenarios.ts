@@ -139,3 +139,12 @@ export const loginScenarios: Readonly<Record<string, readonly Action[]>> = Objec
     [...silent, 'phone enables acks', next],
   ]),
 ]);
+
+const unacknowledged: Action[] = [...stored(3), ...phoneOnline, 'chat', 'phone reads'];
+
+/** Those in which a client has read a page without acknowledging it. */
+export const readScenarios: Readonly<Record<string, readonly Action[]>> = {
+  'the next page follows, and nothing is deleted': [...unacknowledged, answer, 'phone reads', 'phone closes'],
+  'the receipt comes while the next page is read': [...unacknowledged, 'phone acks', answer, answer],
+  'one receipt covers both pages': [...unacknowledged, answer, 'phone acks'],
+};

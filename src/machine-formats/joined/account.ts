@@ -5,7 +5,7 @@ import type { AccountEffect, AccountEvent } from '../../../machines/account/api.
 import { initialAccount, stepAccount } from '../../../machines/account/step.ts';
 import { actions, worldAfter } from './account-actions.ts';
 import type { Action, World } from './account-actions.ts';
-import { loginScenarios, rangeScenarios, scenarios } from './account-scenarios.ts';
+import { loginScenarios, rangeScenarios, readScenarios, scenarios } from './account-scenarios.ts';
 import { SEED, randomHistories, vectorText } from './histories.ts';
 import type { System } from './histories.ts';
 
@@ -68,8 +68,8 @@ const system: Omit<System<World, Action>, 'initial'> = {
 
 /** A store that answers as seldom as anything else happens would leave most rules unused. */
 const often: readonly Action[] = [
-  // Logins by iq have a file of their own, since a port of 0.6.0 plays the other two.
-  ...[...actions.keys()].filter((action) => !/ sends |by iq$|^login/.test(action)),
+  // Logins by iq and `messages.read` have files of their own, since a port of 0.6.0 plays the other two.
+  ...[...actions.keys()].filter((action) => !/ sends |by iq$|^login| reads$/.test(action)),
   ...Array.from({ length: 12 }, () => 'store answers' as const),
   ...Array.from({ length: 2 }, () => ['chat', 'phone acks', 'desk acks', 'phone enables acks'] as const).flat(),
 ];
@@ -94,9 +94,14 @@ export const accountVectors = (storeRanges = false): string =>
     ...randomAccountTraces({ count: 12, length: 80 }, storeRanges),
   ]);
 
-/** What `account-logins.golden.jsonl` holds. */
-export const loginVectors = (): string =>
+const vectorsOf = (histories: typeof scenarios): string =>
   vectorText(
     { of: 'stepAccount', seed: SEED, settings: initialWorld(true).account.settings },
-    Object.entries(loginScenarios).map(([name, history]) => traceOf(name, history, true)),
+    Object.entries(histories).map(([name, history]) => traceOf(name, history, true)),
   );
+
+/** What `account-logins.golden.jsonl` holds. */
+export const loginVectors = (): string => vectorsOf(loginScenarios);
+
+/** What `account-read.golden.jsonl` holds. */
+export const readVectors = (): string => vectorsOf(readScenarios);

@@ -8,6 +8,7 @@ import { expiry } from '../../../properties/models/stored/expiry.ts';
 import { guests } from '../../../properties/models/stored/guests.ts';
 import { fetchedMessages } from '../../../properties/models/stored/retrieval.ts';
 import { returnedErrors } from '../../../properties/models/stored/returned.ts';
+import { shortCounts } from '../../../properties/models/stored/short-counts.ts';
 import { unreceivedMessages } from '../../../properties/models/stored/unreceived.ts';
 import { wrongStore } from '../wrong-servers.ts';
 
@@ -18,6 +19,7 @@ const cases: readonly (readonly [Model, wrong: string, RunOptions])[] = [
   [unreceivedMessages, 'lists no notes', wrongStore('note.list', () => [])],
   [expiry, 'lets go of everything', changing('archive.expire', { before: Infinity })],
   [fetchedMessages, 'ignores the ranges', changing('offline.remove', { ranges: undefined })],
+  [shortCounts, 'removes nothing', changing('offline.remove', { upTo: 0 })],
   [guests, 'archives nothing', changing('archive.append', { entries: [] })],
   [overflowInRelease, 'removes nothing', changing('offline.remove', { upTo: 0 })],
   [copiesUnderWay, 'stores what it is to set aside', changing('offline.append', { aside: undefined })],

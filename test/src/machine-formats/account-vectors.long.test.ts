@@ -5,7 +5,12 @@ import { AccountDraft } from '../../../machines/account/draft.ts';
 import { initialAccount, stepAccount } from '../../../machines/index.ts';
 import type { AccountEffect, AccountEvent, AccountSettings } from '../../../machines/index.ts';
 import type { Host } from '../../../machines/messages/host.ts';
-import { accountVectors, loginVectors, randomAccountTraces } from '../../../src/machine-formats/joined/account.ts';
+import {
+  accountVectors,
+  loginVectors,
+  randomAccountTraces,
+  readVectors,
+} from '../../../src/machine-formats/joined/account.ts';
 import type { AccountTrace } from '../../../src/machine-formats/joined/account.ts';
 import { Coverage } from './coverage.ts';
 
@@ -66,6 +71,7 @@ const events: Record<AccountEvent['type'], true> = {
   'session.resumed': true,
   'message.accepted': true,
   'messages.received': true,
+  'messages.read': true,
   'request.received': true,
   'session.requested': true,
   'element.received': true,
@@ -104,7 +110,7 @@ const effects: Record<AccountEffect['type'], true> = {
 
 describe('export: the vectors of an account', () => {
   const text = accountVectors(true);
-  const [header, ...lines] = (text + loginVectors().replace(/.*\n/, ''))
+  const [header, ...lines] = (text + [loginVectors(), readVectors()].map((each) => each.replace(/.*\n/, '')).join(''))
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line) as unknown);

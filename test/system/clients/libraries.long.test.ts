@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster, isInstalled } from '../../src/stores/postgres/cluster.ts';
 import { reasonOf, transports } from './claims.ts';
 import type { Client } from './client.ts';
+import { isOverWebSocket, startExample } from './libraries/example.ts';
 import { libraries } from './libraries/libraries.ts';
 import {
   accountsOf,
@@ -17,8 +18,7 @@ import {
   titleOf,
   withoutPresence,
 } from './libraries/table.ts';
-import type { Column, Row } from './libraries/table.ts';
-import type { TestServer } from './server.ts';
+import type { Column, Row, Target } from './libraries/table.ts';
 
 const effort = { logins: 3, patienceMs: 90_000 };
 const firstRows = allRows.filter(
@@ -39,14 +39,14 @@ function expectedOf(row: Row, column: Column): object | undefined {
 }
 
 /** Declares the tests of a server. */
-function table(rows: readonly Row[], columns: readonly Column[], settingsOf: () => object): void {
-  let server: TestServer;
+function table(rows: readonly Row[], columns: readonly Column[], start: (accounts: string[]) => Promise<Target>): void {
+  let server: Target;
   let manager: Client;
   const results = new Map<Row, Promise<unknown>>();
 
   // eslint-disable-next-line no-empty-pattern -- Vitest reads the fixtures from this pattern.
   beforeAll(async ({}, { tasks }) => {
-    server = await startWaystate(accountsOf(rows, columns), settingsOf());
+    server = await start(accountsOf(rows, columns));
     manager = await startManager(server);
     for (const row of rows.filter((_, index) => tasks[index]?.mode === 'run'))
       results.set(row, playRow({ server, manager, columns, ...effort }, row).catch(String));
@@ -54,7 +54,7 @@ function table(rows: readonly Row[], columns: readonly Column[], settingsOf: () 
   afterAll(async () => {
     await Promise.all(results.values());
     await manager.end();
-    expect(await server.stop()).toEqual({ code: 0, complaints: [] });
+    expect(await server.stop()).toEqual(start === startExample ? undefined : { code: 0, complaints: [] });
   });
 
   for (const row of rows) {
@@ -66,18 +66,22 @@ function table(rows: readonly Row[], columns: readonly Column[], settingsOf: () 
 }
 
 describe('the default server, with BOSH switched on', () => {
-  table(allRows, allColumns, () => ({}));
+  table(allRows, allColumns, startWaystate);
+});
+
+describe("the guide's example server", () => {
+  table(allRows.filter(isOverWebSocket), allColumns, startExample);
 });
 
 describe('two workers', () => {
-  table(firstRows, [withoutPresence], () => ({ workers: 2 }));
+  table(firstRows, [withoutPresence], (accounts) => startWaystate(accounts, { workers: 2 }));
 });
 
 describe.runIf(isInstalled)(`PostgreSQL${reasonOf(isInstalled ? undefined : 'postgresql')}`, () => {
   const cluster = new Cluster();
   beforeAll(() => cluster.create());
   afterAll(() => cluster.dispose());
-  table(firstRows, [withoutPresence], () => ({ store: { url: cluster.url() } }));
+  table(firstRows, [withoutPresence], (accounts) => startWaystate(accounts, { store: { url: cluster.url() } }));
 });
 
 test.runIf(process.env['WAYSTATE_REQUIRE_ALL'])('everything is installed (WAYSTATE_REQUIRE_ALL)', () => {

@@ -187,3 +187,70 @@ test('a second <enable/> fails, and a stanza before the binding ends the stream'
   expect(juliet('phone', resumable, resumable).heard.at(-1)).toMatch(/^<failed .*unexpected-request/);
   expect(logIn('juliet', '<presence/>').heard.at(-2)).toMatch(/<not-authorized .*bind a resource first/);
 });
+
+const ROSTER = '<iq type="get" id="roster"><query xmlns="jabber:iq:roster"/></iq>';
+
+test.for([
+  ['leaves out one answer', 1, false],
+  ['leaves out 40 answers', 40, false],
+  ['withholds its count', 0, true],
+  ['withholds its count of 40 answers too', 40, true],
+] as const)('a client that %s reads all pages and windows', ([, requests, withholds]) => {
+  const { advance, juliet, write } = start();
+  const texts = Array.from({ length: 400 }, (_, index) => `${index} `);
+  write(...texts.slice(0, 250));
+  const worker = juliet('worker', `<enable ${SM}/>`, ...Array<string>(requests).fill(ROSTER), '<presence/>');
+  write(...texts.slice(250));
+  let [next, h] = [worker.heard.findIndex((xml) => xml.startsWith('<enabled')) + 1, 0];
+  for (let seconds = 0; seconds < 120; seconds += 1) {
+    for (; next < worker.heard.length; next += 1) {
+      const { name, attrs } = parse(worker.heard[next]!);
+      if (name === 'r') worker.send(`<a ${SM} h="${h}"/>`);
+      else if (!withholds && attrs.id !== 'roster') h += 1;
+      if (attrs.type === 'get') worker.send(`<iq type="result" id="${attrs.id}"/>`);
+    }
+    advance(1_000);
+  }
+  worker.send('<close/>');
+  expect([worker.bodies(), worker.heard.at(-1)]).toEqual([texts.join(''), expect.stringMatching(/^<close/)]);
+  expect(juliet('desk', '<presence/>').bodies()).toBe(withholds ? texts.join('') : '');
+});
+
+test('a first count that includes a message from before <enabled/>, or one that goes back, ends no stream', () => {
+  const { juliet, write } = start();
+  const phone = juliet('phone');
+  write(1);
+  phone.send(resumable, `<a ${SM} h="1"/>`);
+  write(2);
+  phone.send(`<a ${SM} h="1"/>`, `<a ${SM} h="0"/>`);
+  write(3);
+  expect(phone.bodies()).toBe('123');
+});
+
+test.for([
+  ['says nothing', [], '1'],
+  ['answers only the request before it', [`<a ${SM} h="1"/>`], '1'],
+  ['acknowledges it', [`<a ${SM} h="2"/>`], ''],
+] as const)('the desk gets a message after 90 seconds unless the phone has it: it %s', ([, frames, bodies]) => {
+  const { advance, juliet, write } = start();
+  const [desk, phone] = [juliet('desk'), juliet('phone', resumable, '<presence/>')];
+  write(1);
+  phone.send(...frames);
+  for (let seconds = 0; seconds < 89; seconds += 1) advance(1_000);
+  expect(desk.bodies()).toBe('');
+  advance(1_000);
+  expect(desk.bodies()).toBe(bodies);
+});
+
+test('after a resumption each late message has its time, also one that has waited for the window', () => {
+  const { advance, juliet, logIn, write } = start();
+  const phone = juliet('phone', resumable, '<presence/>');
+  phone.cut();
+  write(...Array<string>(101).fill('late'));
+  advance(300_000);
+  write('new');
+  const back = logIn('juliet', phone.resumeXml(1), `<a ${SM} h="101"/>`);
+  const messages = back.heard.filter((xml) => xml.startsWith('<message')).map((xml) => parse(xml));
+  const stamps = messages.map((message) => message.getChildren('delay').map(({ attrs }) => attrs['stamp']));
+  expect(stamps).toEqual([...Array(101).fill(['1970-01-01T00:00:00.000Z']), []]);
+});

@@ -4,7 +4,7 @@
 import { pageLengthOf } from '../../config.ts';
 import type { IqAnswer } from '../../kernel/feature.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { advanceOutbox, whenReceived } from '../../kernel/write.ts';
+import { advanceOutbox, lastUnacknowledged, whenRead, whenReceived } from '../../kernel/write.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { Resource } from '../../state/resources.ts';
 import type { Retrieval } from '../../state/retrieval.ts';
@@ -53,6 +53,7 @@ export function* untilRead(kernel: Kernel, resource: Resource): Task<boolean> {
       return kernel.ask({ op: 'account.read', account: account.jid }, () => end(true), interrupt, stream.id);
     whenReceived(resource, end);
     advanceOutbox(kernel, resource, { type: 'ack.wanted' });
+    whenRead(kernel, resource, lastUnacknowledged(resource), () => end(true));
   });
   return isRead && !resource.isDraining;
 }

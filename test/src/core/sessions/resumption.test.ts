@@ -421,7 +421,7 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     expect(await heardBy(desk)).toEqual(['presence', 'message chat 1 late']);
   });
 
-  test('a client that miscounts, and answers what it is asked, finds nothing a second time when it has taken its leave', async () => {
+  test('a client that withholds its count gets its message again, although it has answered a ping', async () => {
     const phone = await connect('phone', { presence: '<presence/>' });
     say('1');
     await world.settle();
@@ -437,7 +437,7 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     phone.close();
     const desk = await world.connect('juliet', 'desk');
     desk.send('<presence/>');
-    expect(await heardBy(desk)).toEqual(['presence']);
+    expect(await heardBy(desk)).toEqual(['presence', 'message chat 1 late']);
   });
 
   test('a count that is sent unasked before the closing tag is no answer: the rest comes again', async () => {
@@ -641,4 +641,23 @@ describe('no timer stands between a message and its receipt (XEP-0198 §4)', () 
     romeo.send(xml);
     expect([(await heardBy(juliet)).length, timersOf('ack').length]).toEqual([1, 1]);
   });
+});
+
+test.for([9_999, 10_000])('a message has its time if a resumption comes ten seconds later: %i ms', async (lateMs) => {
+  const desk = await world.connect('juliet', 'desk');
+  const phone = await connect('phone', { presence: '<iq type="set" id="c"><enable xmlns="urn:xmpp:carbons:2"/></iq>' });
+  say('written', 'juliet@localhost/phone');
+  await heardBy(phone);
+  phone.drop();
+  say('queued', 'juliet@localhost/phone', 'headline');
+  desk.send('<message to="romeo@localhost" type="chat"><body>copied</body></message>');
+  await world.settle();
+  const stamp = lateMs < 10_000 ? undefined : new Date(world.now).toISOString();
+  world.now += lateMs;
+  const back = await resume(phone.id, 1);
+  const messages: Element[] = [];
+  while (messages.length < 3)
+    messages.push(...[(await back.next()) as Element].filter(({ name }) => name === 'message'));
+  const dated = [...messages, messages[2]?.getChild('sent')?.getChild('forwarded')];
+  expect(dated.map((each) => each?.getChild('delay', 'urn:xmpp:delay')?.attrs['stamp'])).toEqual(Array(4).fill(stamp));
 });

@@ -81,3 +81,25 @@ test('a count that lacks more than 32 stanzas brings a ping', async () => {
   await say('order');
   expect([await answers(bot, ack(2)), await afterPause()]).toEqual([[], ['get']]);
 });
+
+test.for([
+  [33, 2, []],
+  [33, 1, ['order']],
+] as const)('after %i answers and the count %i, an answered ping repeats %j', async ([count, h, repeated]) => {
+  await answers(bot, `${ROSTER.repeat(count)}<presence/>`);
+  await say('order');
+  await answers(bot, ack(h));
+  await afterPause();
+  expect(await repeatedAfter('<iq type="result" id="server-1"/>')).toEqual(repeated);
+});
+
+test('a client that fetches its stored messages gets the next page for an answered ping (XEP-0013)', async () => {
+  await answers(bot, '<presence><priority>-1</priority></presence>');
+  for (const id of ['first', 'second'])
+    await answers(romeo, `<message to="juliet@localhost" id="${id}"><body>${'x'.repeat(200_000)}</body></message>`);
+  const fetch = '<iq type="get" id="f"><offline xmlns="http://jabber.org/protocol/offline"><fetch/></offline></iq>';
+  const heard = await answers(bot, fetch);
+  for (let pauses = 0; pauses < 2; pauses += 1) heard.push(...(await answers(bot, ack(0))), ...(await afterPause()));
+  expect(heard.filter((each) => each !== 'result')).toEqual(['first', 'get']);
+  expect(await answers(bot, '<iq type="result" id="server-1"/>')).toContain('second');
+});

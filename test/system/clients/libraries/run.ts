@@ -1,13 +1,14 @@
-/** `npm run libraries`: plays the table of libraries against Waystate and Prosody, and prints it for
- *  docs/reference/libraries.md. @module */
+/** `npm run libraries`: plays the table of libraries against Waystate, Prosody and the guide's example, and prints it
+ *  for docs/reference/libraries.md. @module */
 import { readCommandLine, refuse } from '../../../../properties/support/command-line.ts';
 import { prosody } from '../../../bench/servers/prosody.ts';
 import { transports } from '../claims.ts';
+import { isOverWebSocket, startExample } from './example.ts';
 import { startProsody } from './prosody.ts';
 import { accountsOf, allColumns, allRows, playRow, startManager, startWaystate, titleOf } from './table.ts';
 import type { Cell, Row } from './table.ts';
 
-const starters = { waystate: startWaystate, prosody: startProsody };
+const starters = { waystate: startWaystate, prosody: startProsody, example: startExample };
 type ServerName = keyof typeof starters;
 const names = Object.keys(starters) as ServerName[];
 
@@ -63,8 +64,9 @@ if (missing !== undefined) refuse(`${missing}. Install it, or give --servers way
 
 for (const name of values.servers) {
   console.log(`\nMessages lost / repeated with ${name}:\n`);
-  const table = await play(name, rows);
-  print(rows, table);
+  const own = name === 'example' ? rows.filter(isOverWebSocket) : rows;
+  const table = await play(name, own);
+  print(own, table);
   const hasLoss = table.flat().some((cell) => cell instanceof Error || (cell?.lost ?? 0) > 0);
-  if (name === 'waystate' && hasLoss) process.exitCode = 1;
+  if (name !== 'prosody' && hasLoss) process.exitCode = 1;
 }

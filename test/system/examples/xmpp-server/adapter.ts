@@ -25,6 +25,7 @@ export function simulated(text: string) {
         const socket = Object.assign(new EventEmitter(), {
           send: (xml: string) => isOpen && hear(xml),
           close: () => (isOpen = false),
+          terminate: (): void => void (isOpen && (socket.close(), socket.emit('close'))),
         });
         accept(socket);
         return {

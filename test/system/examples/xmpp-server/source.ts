@@ -60,6 +60,8 @@ export function compile(
         ...imports,
         createAccounts: (options: machines.AccountsOptions<unknown>) =>
           machines.createAccounts({ ...options, clock: platform }),
+        createStreamManagement: (options: machines.StreamManagementOptions) =>
+          machines.createStreamManagement({ ...options, clock: platform }),
         sqliteAccountsStore: (connection: DatabaseSync, options: machines.SqlAccountsStoreOptions) =>
           machines.sqliteAccountsStore(connection, { ...options, clock: platform }),
         setTimeout: (run: (value: unknown) => void, delayMs: number, value: unknown) =>
