@@ -1,13 +1,12 @@
 /** What stays the same throughout a history: the servers' configuration, the network, the store and the devices. Most
- *  histories have the default configuration. The others change keys that are read from the configuration's schema, so
- *  a new switch or limit is covered without an entry here. @module */
+ *  histories have the default configuration. Not here: which keys the others change (keys.ts). @module */
 import fc from 'fast-check';
-import { configKeys, schemaAt } from '../../../src/config/config-schema.ts';
-import { defaultSizes, type Sizes } from '../../../src/core/sizes.ts';
+import type { Sizes } from '../../../src/core/sizes.ts';
 import type { Trouble } from '../environment/application.ts';
 import type { DiskOptions } from '../environment/disk.ts';
 import type { LineOptions } from '../environment/line.ts';
 import type { BoshManner, Transport } from '../environment/server.ts';
+import { changedKey, smallSizes, withFurtherKeys } from './keys.ts';
 
 /** The people; with two servers the last one lives at the second. Each has two devices. */
 export const PEOPLE = ['juliet', 'romeo', 'nurse'] as const;
@@ -103,58 +102,8 @@ export const plainSettings: Omit<Settings, 'seed' | 'profiles'> = {
   links: 'certified',
 };
 
-/** Keys of what lies outside the simulation: files, processes, listeners and the ports of operators. */
-const outside = /^(memory|insecurePlain|monitors|(tls|webSocket|bosh|calls|record|inspector|console|health)\.)/;
-
-/** A group such as `jwt` has an example in the schema, because one of its keys alone is no valid configuration. */
-const needsOtherKeys = (key: string): boolean =>
-  key.includes('.') && schemaAt(key.split('.', 1))?.examples !== undefined;
-
-/** Below these a well-behaved client can't log in or be answered in time, or the world never rests. */
-const floors: readonly (readonly [key: RegExp, floor: number])[] = [
-  [/^limits\.max(Depth|Attributes|ElementsUnauthenticated)$/, 16],
-  [/^limits\.stanzasPerSecond/, 20],
-  [/^limits\.bytesPerSecond/, 50_000],
-  [/^limits\.maxStanzaBytes/, 20_000],
-  [/^rooms\.limits\.nickCharacters$/, 32],
-  [/(Ping|silence)Ms$/, 20_000],
-  [/Ms$/, 5_000],
-];
-
-/** What decides where a message waits, and who has a session, is changed more often. */
-const often =
-  /^(offline|archive|resumption|streamManagement|push|registration|accounts\.(backlog|draining|resource|directed))|Queued/;
-
-const change = fc.oneof(
-  ...[...configKeys].flatMap(([key, node]): fc.WeightedArbitrary<[string, boolean | number]>[] => {
-    if (outside.test(key) || needsOtherKeys(key)) return [];
-    // The histories set the options of their rooms themselves, and the judges go by those.
-    if (key.startsWith('rooms.defaults.')) return [];
-    const weight = often.test(key) ? 6 : 1;
-    // The schema has no default for this key; on a new store it is true.
-    if (key === 'strangersMayAsk') return [{ weight, arbitrary: fc.constant([key, false]) }];
-    if (key === 'offline.waitMs')
-      return [{ weight, arbitrary: fc.constantFrom(false, 0, 20, 8_000).map((value) => [key, value]) }];
-    if (node.type === 'boolean') return [{ weight, arbitrary: fc.constant([key, node.default !== true]) }];
-    if (node.type !== 'integer' || node.default === undefined) return [];
-    const least = Math.max(node.minimum ?? 0, floors.find(([pattern]) => pattern.test(key))?.[1] ?? 0);
-    return [{ weight, arbitrary: fc.constantFrom(0, 1, 4).map((more) => [key, least + more]) }];
-  }),
-);
-
 /** One of the values, each as often as it is listed. */
 export const oneOf = <const T>(...values: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
-
-/** Most sizes are lowered together, since a history uses few of them. A `…Length` counts characters.
- *  `wakeBatch` comes with a group, and the sizes of rooms and removals by the seed (history.ts). */
-const smallSizes: fc.Arbitrary<Partial<Sizes>> = fc.record(
-  Object.fromEntries(
-    Object.keys(defaultSizes)
-      .filter((name) => name !== 'wakeBatch' && !/room|removal/i.test(name))
-      .map((name) => [name, name.endsWith('Length') ? oneOf(1, 600, 15_000) : oneOf(1, 2, 3)]),
-  ),
-  { requiredKeys: [] },
-);
 
 const profile: fc.Arbitrary<Profile> = fc.record({
   transport: oneOf('tls', 'tls', 'starttls', 'websocket'),
@@ -167,12 +116,12 @@ const profile: fc.Arbitrary<Profile> = fc.record({
   inactive: oneOf(false, false, false, false, true),
 });
 
-export const settings: fc.Arbitrary<Settings> = fc.record({
+const baseSettings = fc.record({
   seed: fc.nat(),
   servers: oneOf(1, 2),
   config: fc.oneof(
     { weight: 3, arbitrary: fc.constant({}) },
-    { weight: 2, arbitrary: fc.array(change, { minLength: 3, maxLength: 12 }).map(Object.fromEntries) },
+    { weight: 2, arbitrary: fc.array(changedKey, { minLength: 3, maxLength: 12 }).map(Object.fromEntries) },
   ),
   sizes: fc.oneof({ weight: 2, arbitrary: fc.constant({}) }, { weight: 1, arbitrary: smallSizes }),
   contacts: oneOf('none', 'both', 'any'),
@@ -184,3 +133,5 @@ export const settings: fc.Arbitrary<Settings> = fc.record({
   links: oneOf('certified', 'dialback', 'mixed'),
   profiles: fc.array(profile, { minLength: DEVICES, maxLength: DEVICES }),
 });
+
+export const settings: fc.Arbitrary<Settings> = baseSettings.map(withFurtherKeys);
