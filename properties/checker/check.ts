@@ -12,7 +12,7 @@ export interface CheckScope {
   readonly name: string;
   /** In words, printed beside every tick. */
   readonly bounds: string;
-  /** States, transitions and depth, once they have been counted: a difference is a change of the system. */
+  /** States, transitions and depth, as they were last counted. They estimate the cost; a difference fails no check. */
   readonly pinned?: readonly [states: number, transitions: number, depth: number];
   /** In which run it is: with the tests, with a pull request, or only in full. */
   readonly run: 'test' | 'pull request' | 'full';

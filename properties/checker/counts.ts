@@ -1,5 +1,5 @@
-/** The recorded sizes of the explored systems. `npm run counts` writes counts.json. Not here: those of the core's
- *  programmes (schedules/counts.ts). @module */
+/** The recorded sizes of the explored systems, for the manual and to run the cheapest first. `npm run counts` writes
+ *  counts.json. Not here: the core's programmes (schedules/counts.ts), what must occur (witnesses.ts). @module */
 import type { CheckScope } from './check.ts';
 import recorded from './counts.json' with { type: 'json' };
 

@@ -11,7 +11,7 @@ const { values } = readCommandLine({
   options: {
     strict: {
       type: 'boolean',
-      about: 'also fails for a changed count of states and for a gap in coverage, as CI does',
+      about: 'also fails for a gap in coverage, as CI does',
     },
     jobs: { type: 'integer', min: 1, about: 'how many threads; one for each core unless it is given' },
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where a failure is saved' },

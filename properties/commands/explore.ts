@@ -2,8 +2,8 @@
  *  themselves; every schedule of the real core, and of two of them, in its programmes; then the negative controls, each of
  *  which must be refuted. `--scope full` takes the large scopes too, `--only NAME` one check, `--json FILE`
  *  keeps a summary. `--accept TRACE` does none of this: it follows what a real server did in the composed system, and says where no way is left.
- *  `--update` (`npm run counts`) plays the programmes and the scopes of machines and account, and records their counts in
- *  the two files counts.json; `--programme TEXT` plays only those with that text in their name.
+ *  `--update` (`npm run counts`) plays the programmes and the scopes, and records their counts and new witnesses;
+ *  `--programme TEXT` plays only those with that text in their name.
  *  @module */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { TraceError, decodeTrace } from '../../src/core/traces/trace.ts';
@@ -13,7 +13,6 @@ import { AccountSystem } from '../checker/account/system.ts';
 import type { Check, CheckScope } from '../checker/check.ts';
 import { Composed } from '../checker/composed.ts';
 import { explore } from '../checker/explore.ts';
-import { machineChecks } from '../checker/machines/checks.ts';
 import { statements } from '../checker/monitors.ts';
 import { dialogue, reportOf } from '../checker/report.ts';
 import { checkSchedules } from '../checker/schedules/check.ts';
@@ -29,6 +28,7 @@ import { wrongSites } from '../checker/schedules/wrong-sites.ts';
 import { composedCheck } from '../checker/scopes.ts';
 import { negativeControls } from '../checker/variants.ts';
 import { acceptTrace, sumOf, wordsOf } from '../checker/ways/traces.ts';
+import { lostWitnesses, requiredWitnesses, witnessesOf } from '../checker/witnesses.ts';
 import { checks } from '../checker/checks.ts';
 import { exploreCluster } from '../simulator/cluster/commands.ts';
 import { readCommandLine } from '../support/command-line.ts';
@@ -48,7 +48,7 @@ const { values } = readCommandLine({
       choices: [...new Set([...checks.map(({ name }) => name), 'core', 'two cores', 'cluster'])],
     },
     programme: { type: 'string', about: 'play only the programmes and scopes with this in their name' },
-    update: { type: 'boolean', about: 'record the counts of the programmes, the machines and the account' },
+    update: { type: 'boolean', about: 'record the counts and the new witnesses of the programmes and the scopes' },
     machines: { type: 'boolean', about: 'play only the small scopes of the machines, which takes seconds' },
     'skip-small': { type: 'boolean', about: 'leave out the small scopes, which npm run check has' },
     json: { type: 'string', value: 'FILE', about: 'write a summary' },
@@ -65,11 +65,10 @@ const isInScope = (programme: Programme): boolean =>
   values.scope !== 'test' || countsOf(programme).steps < LONG_PROGRAMME_STEPS;
 const summary: object[] = [];
 const counts = new Map(programmes.map((each) => [each.name, countsOf(each)]));
-/** The checks whose counts are in checker/counts.json. */
-const recorded = [composedCheck, ...machineChecks, ...accountChecks];
-const scopeCounts = new Map(
-  recorded.flatMap((check) => check.scopes.map(({ name, pinned }) => [`${check.name}: ${name}`, pinned])),
+const scopeCounts = new Map<string, readonly number[]>(
+  checks.flatMap((check) => check.scopes.map(({ name, pinned = [] }) => [`${check.name}: ${name}`, pinned])),
 );
+const witnesses = new Map(Object.entries(requiredWitnesses));
 let failures = 0;
 
 const fail = (line: string): void => {
@@ -83,8 +82,14 @@ const scopesOf = (check: Check): readonly CheckScope[] =>
       ? run === 'test'
       : run !== 'full' || isFull));
 
+function checkWitnesses(check: string, scope: string, seen: ReadonlyMap<string, number>): void {
+  const lost = lostWitnesses(check, scope, seen);
+  if (lost !== undefined) fail(lost);
+  else if (seen.size > 0) witnesses.set(`${check}: ${scope}`, [...seen.keys()].sort());
+}
+
 /** @returns what has been seen in the scope; of an account, the statements that have a witness */
-function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckScope): readonly string[] {
+function checkScope(check: Check, { name, bounds, system: make }: CheckScope): readonly string[] {
   console.log(`\n${check.name}: ${name}\n  bounds: ${bounds}`);
   const began = performance.now();
   const system = make();
@@ -98,20 +103,14 @@ function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckS
   if (process.stdout.isTTY) process.stdout.write('\r\x1b[K');
   console.log(`  ${found.states} states, ${found.transitions} transitions, depth ${found.depth}, ${seconds.toFixed(1)} s, ${Math.round(found.states / seconds)} states/s, ${Math.round(found.memoryBytes / 1e6)} MB`);
   const isAccount = system instanceof AccountSystem;
-  const seen = system instanceof Composed ? [...system.seen()] : isAccount ? [...system.witnesses].sort() : [];
+  const seen = isAccount || system instanceof Composed ? [...witnessesOf(system)] : [];
   if (seen.length > 0) console.log(`  seen: ${seen.map(([what, times]) => `${what} ${times}`).join(', ')}`);
   if (isAccount) console.log(`  allowances: ${listAllowances(system.allowances)}`);
   const counted = [found.states, found.transitions, found.depth] as const;
   for (const broken of found.broken) fail(reportOf(check, name, broken, values.traces));
-  if (pinned !== undefined && pinned.join() !== counted.join() && found.broken.size === 0) {
-    const change = `the counts were ${pinned.join(', ')}`;
-    if (values.update) {
-      scopeCounts.set(`${check.name}: ${name}`, counted);
-      console.log(`  UPDATED  ${change}`);
-    } else {
-      const remedy = recorded.includes(check) ? '; if that is intended, run npm run counts' : '';
-      fail(`${change}: the system has changed${remedy}`);
-    }
+  if (found.broken.size === 0) {
+    scopeCounts.set(`${check.name}: ${name}`, counted);
+    checkWitnesses(check.name, name, witnessesOf(system));
   }
   if (found.broken.size === 0) console.log(`  checked up to these bounds: ${Object.keys(check.statements).join(', ')}`);
   summary.push({ check: check.name, scope: name, bounds, states: found.states, transitions: found.transitions, depth: found.depth, seconds, broken: [...found.broken.keys()], seen: Object.fromEntries(seen) });
@@ -132,14 +131,9 @@ function checkProgramme(programme: Programme): ScheduleCheck['premises'] {
   const seen = Object.entries(premises).filter(([, times]) => times > 0);
   console.log(`  ${name}: ${schedules} schedules, ${steps} steps; ${seen.map(([what, times]) => `${what} ${times}`).join(', ')}\n    bounds: ${bounds}`);
   for (const [what, { fault, dialogue: way }] of broken) fail(`${what}: ${fault}\n${dialogue(way)}`);
-  const before = countsOf({ name });
-  if (before.schedules !== schedules || before.steps !== steps) {
-    const change = `the counts were ${before.schedules}, ${before.steps}`;
-    if (!values.update) fail(`${change}: the core has changed; if that is intended, run npm run counts`);
-    else if (broken.size === 0) {
-      counts.set(name, { schedules, steps });
-      console.log(`  UPDATED  ${change}`);
-    }
+  if (broken.size === 0) {
+    counts.set(name, { schedules, steps });
+    checkWitnesses(check, name, new Map(seen));
   }
   summary.push({ check, scope: name, schedules, steps, premises, broken: [...broken.keys()] });
   return premises;
@@ -195,8 +189,15 @@ async function exploreAll(): Promise<void> {
 
 function writeCounts(): void {
   writeFileSync(new URL('../checker/schedules/counts.json', import.meta.url), formatCounts(counts));
-  const lines = [...scopeCounts].map(([name, counted]) => `  ${JSON.stringify(name)}: [${counted?.join(', ')}]`);
-  writeFileSync(new URL('../checker/counts.json', import.meta.url), `{\n${lines.join(',\n')}\n}\n`);
+  writeLists('../checker/counts.json', scopeCounts);
+  writeLists('../checker/witnesses.json', witnesses);
+}
+
+/** Each list has one line, so that a diff shows which scopes have changed. */
+function writeLists(file: string, lists: ReadonlyMap<string, readonly unknown[]>): void {
+  const json = (value: unknown): string => JSON.stringify(value);
+  const lines = [...lists].map(([name, list]) => `  ${json(name)}: [${list.map(json).join(', ')}]`);
+  writeFileSync(new URL(file, import.meta.url), `{\n${lines.join(',\n')}\n}\n`);
 }
 
 /** Plays only the chosen programmes and scopes. One that breaks a theorem keeps its recorded counts. */
@@ -204,7 +205,7 @@ function playProgrammes(): void {
   const isNamed = ({ name }: { readonly name: string }): boolean => name.includes(values.programme ?? '');
   const isChosen = (each: Programme): boolean => !values.machines && isNamed(each) && isInScope(each);
   const chosen = programmes.filter((each) => isChosen(each) && isWanted(hasNetwork(each) ? 'two cores' : 'core'));
-  const scopes = recorded
+  const scopes = checks
     .filter((check) => isWanted(check.name) && !(values.machines && accountChecks.includes(check)))
     .flatMap((check) => scopesOf(check).filter(isNamed).map((scope) => [check, scope] as const));
   if (chosen.length + scopes.length === 0) fail('no programme matches --only and --programme');

@@ -5,14 +5,16 @@ import { endsCheck } from '../../properties/checker/ends/check.ts';
 import { Ends, endsStatements } from '../../properties/checker/ends/ends.ts';
 import { wrongEnds } from '../../properties/checker/ends/wrong-ends.ts';
 import { explore } from '../../properties/checker/explore.ts';
+import { lostWitnesses, witnessesOf } from '../../properties/checker/witnesses.ts';
 
 const scopes = endsCheck.scopes.filter(({ run }) => run === 'test');
 
 describe('two ends of a stream (XEP-0198 §4, §5)', () => {
-  test.each(scopes)('$name: nothing is broken, in as many states as before ($bounds)', ({ system, pinned }) => {
-    const { states, transitions, depth, broken, isComplete } = explore(system());
+  test.each(scopes)('$name: nothing is broken, and each witness occurs ($bounds)', ({ name, system }) => {
+    const explored = system();
+    const { broken, isComplete } = explore(explored);
     expect([...broken]).toEqual([]);
-    expect([states, transitions, depth]).toEqual(pinned);
+    expect(lostWitnesses(endsCheck.name, name, witnessesOf(explored))).toBeUndefined();
     expect(isComplete).toBe(true);
   });
 

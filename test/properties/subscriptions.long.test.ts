@@ -11,14 +11,16 @@ import { deviations, effectsOf, letterOf } from '../../properties/checker/subscr
 import { Tables, tableStatements } from '../../properties/checker/subscriptions/tables.ts';
 import { wrongSubscriptions } from '../../properties/checker/subscriptions/variants.ts';
 import { subscriptionChecks } from '../../properties/subscription.property.ts';
+import { lostWitnesses, witnessesOf } from '../../properties/checker/witnesses.ts';
 
 const scopes = subscriptionChecks.flatMap(({ name, scopes }) => scopes.filter(({ run }) => run === 'test').map((scope) => ({ ...scope, check: name })));
 
 describe('subscriptions', () => {
-  test.each(scopes)('$check: nothing is broken, in as many states as before ($bounds)', ({ system, pinned }) => {
-    const { states, transitions, depth, broken, isComplete } = explore(system());
+  test.each(scopes)('$check: nothing is broken, and each witness occurs ($bounds)', ({ check, name, system }) => {
+    const explored = system();
+    const { broken, isComplete } = explore(explored);
     expect([...broken]).toEqual([]);
-    expect([states, transitions, depth]).toEqual(pinned);
+    expect(lostWitnesses(check, name, witnessesOf(explored))).toBeUndefined();
     expect(isComplete).toBe(true);
   });
 

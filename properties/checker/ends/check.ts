@@ -2,8 +2,11 @@
  *  themselves, however long the stream is. Not here: whose session it is, and what becomes of what is dealt out
  *  (schedules/returns.ts). @module */
 import type { Check, CheckScope } from '../check.ts';
+import { pinnedOf } from '../counts.ts';
 import { Ends, endsStatements } from './ends.ts';
 import type { EndsScope } from './ends.ts';
+
+const NAME = 'two ends of a stream';
 
 /** The bounds, the smallest first. */
 export const endsScopes: readonly (Omit<CheckScope, 'bounds' | 'system'> & { readonly scope: EndsScope })[] = [
@@ -11,37 +14,31 @@ export const endsScopes: readonly (Omit<CheckScope, 'bounds' | 'system'> & { rea
     name: 'one end writes',
     scope: { modulus: 8, unacknowledged: [2, 0], answersEarly: false },
     run: 'test',
-    pinned: [721, 2_288, 67],
   },
   {
     name: 'one end writes more, and is answered early',
     scope: { modulus: 8, unacknowledged: [3, 0], answersEarly: true },
     run: 'test',
-    pinned: [3_409, 13_296, 64],
   },
   {
     name: 'both write, with small counts',
     scope: { modulus: 4, unacknowledged: [1, 1], answersEarly: true },
     run: 'test',
-    pinned: [16_417, 66_816, 56],
   },
   {
     name: 'both write',
     scope: { modulus: 8, unacknowledged: [1, 1], answersEarly: true },
     run: 'full',
-    pinned: [187_521, 744_960, 120],
   },
   {
     name: 'both write, one of them more',
     scope: { modulus: 8, unacknowledged: [2, 1], answersEarly: true },
     run: 'full',
-    pinned: [469_441, 2_162_368, 119],
   },
   {
     name: 'both write more',
     scope: { modulus: 8, unacknowledged: [2, 2], answersEarly: true },
     run: 'full',
-    pinned: [1_765_569, 8_578_304, 112],
   },
 ];
 
@@ -54,12 +51,13 @@ const boundsOf = ({ modulus, unacknowledged: [u, v], answersEarly }: EndsScope):
  *  @example
  *  explore(endsCheck.scopes[0].system()).broken.size // 0 */
 export const endsCheck: Check = {
-  name: 'two ends of a stream',
+  name: NAME,
   about: 'Two ends that write to each other, count what they have handled, lose the line and go on over another one.',
   statements: endsStatements,
   machines: ['acknowledged'],
   scopes: endsScopes.map(({ scope, ...rest }) => ({
     ...rest,
+    pinned: pinnedOf(NAME, rest.name),
     bounds: boundsOf(scope),
     system: (substitutes) => new Ends(scope, substitutes),
   })),

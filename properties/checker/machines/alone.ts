@@ -121,6 +121,8 @@ export function checkAlone<F extends string, S extends string>(setting: Setting<
 /** The system. Its bytes are the number of the machine's state, then the memory. */
 export class Alone<F extends string, S extends string> implements System {
   readonly initial: Uint8Array;
+  /** How often each occurrence has happened, by its label. */
+  readonly seen = new Map<string, number>();
   readonly #setting: Setting<F, S>;
   readonly #table: MachineTable<AnyStateMachine>;
   readonly #fields: readonly F[];
@@ -184,6 +186,7 @@ export class Alone<F extends string, S extends string> implements System {
 
   #move(number: number, before: Memory<F>, occurrence: Occurrence<F>): Move {
     const { next, effects, ignored } = this.#table.step(number, occurrence.event);
+    this.seen.set(occurrence.label, (this.seen.get(occurrence.label) ?? 0) + 1);
     const orders = ignored ? [IGNORED] : (effects as readonly Effect[]).filter(({ type }) => !type.endsWith('Timer')).map(nameOf);
     const after: Record<F, number> = { ...before };
     const ended = delayOf(occurrence.event.type) as F;

@@ -1,5 +1,5 @@
-/** The golden file of schedule counts (counts.json), which `npm run counts` regenerates. A count that differs from it
- *  shows that the core has changed, even where every theorem still holds. @module */
+/** The recorded sizes of the programmes, for the manual and to tell the long ones. `npm run counts` writes counts.json.
+ *  Not here: what must occur in a programme (../witnesses.ts). @module */
 import recorded from './counts.json' with { type: 'json' };
 
 /** The size of the search for one programme. */

@@ -47,7 +47,6 @@ async function exploreScopes(
       check,
       scope: name,
       traces,
-      pinned,
       cost: pinned?.[1] ?? 0,
     }))
     .sort((a, b) => a.cost - b.cost);
@@ -64,23 +63,20 @@ async function exploreScopes(
     await pool.close();
   }
   if (queue.failure !== undefined) return { failure: queue.failure };
+  // A lost witness is reported last, since it would hide the statement that the same edit breaks.
+  const [lost] = jobs.flatMap((job) => results.get(job)?.lost ?? []);
+  if (lost !== undefined) return { failure: `FAILED  ${lost}` };
   for (const { name, statements } of chosen) {
     const witnessed = [...results].flatMap(([job, result]) => (job.check === name ? result.witnessed : []));
     const vacuous = Object.keys(statements).find((each) => !witnessed.includes(each));
     if (vacuous !== undefined) return { failure: `FAILED  ${name}: ${vacuous} has no witness` };
   }
-  const changed = jobs.filter(
-    (job) => job.pinned !== undefined && job.pinned.join() !== results.get(job)?.counts.join(),
-  );
   return {
-    extent: `${counted(sum([...results.values()].map(({ counts }) => counts[0])), 'states')} in ${jobs.length} scopes`,
+    extent: `${counted(sum([...results.values()].map(({ states }) => states)), 'states')} in ${jobs.length} scopes`,
     // Checks that share a statement count it once.
     statements: [
       ...new Set(chosen.flatMap(({ statements }) => Object.entries(statements).map((each) => each.join(' ')))),
     ],
-    warnings: [...new Set(changed.map(({ check }) => check))].map(
-      (check) => `the states of "${check}" have changed. If that is intended, run npm run counts.`,
-    ),
   };
 }
 

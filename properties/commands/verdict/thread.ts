@@ -5,6 +5,7 @@ import type { Check, CheckScope } from '../../checker/check.ts';
 import { explore } from '../../checker/explore.ts';
 import { reportOf } from '../../checker/report.ts';
 import { checks } from '../../checker/checks.ts';
+import { lostWitnesses, witnessesOf } from '../../checker/witnesses.ts';
 
 export interface ScopeJob {
   readonly kind: 'scope';
@@ -14,7 +15,9 @@ export interface ScopeJob {
 }
 
 export interface ScopeResult {
-  readonly counts: NonNullable<CheckScope['pinned']>;
+  readonly states: number;
+  /** Names the required witnesses that have not occurred. */
+  readonly lost: string | undefined;
   /** The statements whose premise has occurred; all of them, for a system that doesn't count that. */
   readonly witnessed: readonly string[];
   readonly failure: string | undefined;
@@ -23,10 +26,11 @@ export interface ScopeResult {
 function perform(job: ScopeJob): ScopeResult {
   const check = checks.find(({ name }) => name === job.check) as Check;
   const system = (check.scopes.find(({ name }) => name === job.scope) as CheckScope).system();
-  const { states, transitions, depth, broken } = explore(system, { until: 'anything' });
+  const { states, broken } = explore(system, { until: 'anything' });
   const [first] = broken;
   return {
-    counts: [states, transitions, depth],
+    states,
+    lost: lostWitnesses(job.check, job.scope, witnessesOf(system)),
     witnessed: system instanceof AccountSystem ? [...system.witnesses.keys()] : Object.keys(check.statements),
     failure: first && `${job.check}: ${job.scope}\nFAILED  ${reportOf(check, job.scope, first, job.traces)}`,
   };

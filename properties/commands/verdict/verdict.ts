@@ -80,7 +80,6 @@ export async function runParts(parts: readonly Part[], isStrict: boolean, print:
     }
     passed.push({ ...outcome, method: part.method });
   }
-  // A changed count stops nothing, since it would hide the statement that the same edit breaks.
   const warnings = passed.flatMap((part) => part.warnings ?? []);
   for (const warning of warnings) print(`Warning: ${warning}`);
   print(`\n${tableOf(passed)}`);

@@ -8,6 +8,7 @@ import { pathOf } from '../../../machines/engine/states.ts';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { stepOf } from '../../../machines/engine/step.ts';
+import { explore } from '../../../properties/checker/explore.ts';
 import { composedInPromela } from '../../../properties/checker/promela/composed-model.ts';
 import { composedScopes } from '../../../properties/checker/scopes.ts';
 import { formats } from '../../../src/machine-formats/formats.ts';
@@ -85,7 +86,7 @@ describe('export: diagrams', () => {
 
 describe.skipIf(missingPrograms().length > 0)('export: the composed system in Promela', () => {
   test('SPIN finds as many states in it as the explorer, and nothing wrong', () => {
-    const { pinned: [states] = [] } = composedScopes.find(({ name }) => name === 'a room') ?? {};
+    const { states } = explore(composedScopes.find(({ name }) => name === 'a room')!.system());
     expect(verify(composedInPromela())).toMatchObject({ states, isBeyond: false });
   });
 });
