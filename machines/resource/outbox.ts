@@ -56,11 +56,13 @@ export type OutboxEffect<Stanza> =
     }
   | { readonly type: 'cancelTimer'; readonly timer: OutboxTimer };
 
-/** The core's settings of these names, which are all on in an edition. */
+/** The first three are the core's settings of these names, which are on in an edition. */
 export interface OutboxSettings {
   readonly promptAcks?: boolean;
   readonly pipelinesAcks?: boolean;
   readonly padsShortCounts?: boolean;
+  /** Any short answer to a request is padded without a pause. This needs a transport that never merges requests. */
+  readonly padsAtOnce?: boolean;
 }
 
 type MachineEvent = AnyAcknowledgedEvent | TimerEvent;
@@ -77,9 +79,11 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
   #acked = 0;
   #read = 0;
   #confirmed = 0;
-  /** The last stanza before the latest request, and how many requests may still be answered. */
+  /** The last stanza before the latest request, and before each request that may still be answered. */
   #asked = 0;
-  #openRequests = 0;
+  #openRequests: number[] = [];
+  /** How far the client's latest count has gone back behind an earlier one. */
+  #setback = 0;
   /** How many answers to the client's requests this stream has carried: so far, and before the latest request.
    *  `@xmpp/client` leaves exactly these out of its count. */
   #answers = 0;
@@ -133,6 +137,13 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
     return isReset ? context.acked : h;
   }
 
+  /** The same for a count that is about to be stepped, whose setback the next padding must make up for too. */
+  takeCount(h: number, uncounted: number): number {
+    const count = this.correctedCount(h, uncounted);
+    this.#setback = Math.max(0, count - h);
+    return count;
+  }
+
   step(event: OutboxEvent<Stanza>): readonly OutboxEffect<Stanza>[] {
     switch (event.type) {
       case 'stanza.written':
@@ -153,7 +164,8 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
         return this.#takeAnswer(event.id);
       case 'stream.resumed':
         // Both ends go on from the client's count, so it is no longer short.
-        this.#answers = this.#openRequests = 0;
+        this.#answers = this.#setback = 0;
+        this.#openRequests = [];
         this.#ping = undefined;
         return this.#advance(event);
       default:
@@ -202,7 +214,7 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
     if (last !== undefined) last.isAsked = true;
     this.#asked = this.#last;
     this.#answersAsked = this.#answers;
-    this.#openRequests += 1;
+    this.#openRequests.push(this.#asked);
   }
 
   #settle(count: number, isReceived: boolean): OutboxEffect<Stanza> {
@@ -212,11 +224,14 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
 
   #acknowledge(event: MachineEvent): OutboxEffect<Stanza>[] {
     const [asked, answers, wasAsking] = [this.#asked, this.#answersAsked, this.state.hasTag('asking')];
-    const isLastAnswer = this.#openRequests === 1;
-    if (this.#openRequests > 0) this.#openRequests -= 1;
+    const answered = this.#openRequests.shift();
+    const isLastAnswer = answered !== undefined && this.#openRequests.length === 0;
     const effects = this.#advance(event);
     // A transport may merge requests, so some are never answered.
-    if (this.#acked >= this.#asked) this.#openRequests = 0;
+    const firstOpen = this.#acked < this.#asked ? this.#openRequests.findIndex((each) => each >= this.#acked) : -1;
+    this.#openRequests.splice(0, firstOpen === -1 ? Infinity : firstOpen);
+    if (this.settings.padsAtOnce === true && answered !== undefined && answered > this.#acked)
+      return [...effects, ...this.#pad(answered - this.#acked), ...this.#beginPause()];
     const shortfall = asked - this.#acked;
     if (shortfall <= 0 || !(wasAsking || isLastAnswer)) return effects;
     if (this.settings.promptAcks !== true) return [...effects, ...this.#padOrPing()];
@@ -260,7 +275,8 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
   /** Adds so many stanzas that a count with this shortfall covers all that await a receipt. This assumes nothing about
    *  the client, since only its count is the receipt.
    *  @returns no effect if that takes too many, or has been tried */
-  #pad(shortfall: number): OutboxEffect<Stanza>[] {
+  #pad(unacknowledged: number): OutboxEffect<Stanza>[] {
+    const shortfall = unacknowledged + this.#setback;
     const last = this.#lastUnread(this.#last);
     if (last === 0 || last === this.#padded || shortfall > this.#mostPadding) return [];
     this.#padded = last;

@@ -1,12 +1,11 @@
 /** Stream management for one session of `createAccounts`: it carries out the effects of an outbox, and tells the
  *  accounts what has arrived. Spec: XEP-0198 §3 to §5. Not here: the queue, padding and the ping
  *  (machines/resource/outbox.ts). @module */
-import { editions } from '../../machines/editions.ts';
 import { defaultDelay } from '../../machines/engine/delays.ts';
 import { acknowledgedMachine, isWithin } from '../../machines/resource/acknowledged.ts';
 import { MAX_DELAY_MS } from '../../machines/resource/clock.ts';
 import { OutboxOf, isLate } from '../../machines/resource/outbox.ts';
-import type { OutboxEffect, OutboxEvent, OutboxStanza } from '../../machines/resource/outbox.ts';
+import type { OutboxEffect, OutboxEvent, OutboxSettings, OutboxStanza } from '../../machines/resource/outbox.ts';
 import { report, scopedClock, systemClock } from '../hub/platform.ts';
 import type { HubClock } from '../hub/platform.ts';
 import type { AccountsEvent } from './api.ts';
@@ -115,8 +114,13 @@ const lastNumberOf = (stanzas: readonly Stanza[]): number =>
   stanzas.findLast(({ number }) => number !== undefined)?.number ?? 0;
 
 class Outbox extends OutboxOf<Stanza> {
-  protected readonly settings = editions['0.7'].core;
+  protected readonly settings: OutboxSettings;
   #pings = 0;
+
+  constructor(padsAtOnce: boolean) {
+    super();
+    this.settings = { promptAcks: true, pipelinesAcks: true, padsShortCounts: true, padsAtOnce };
+  }
 
   protected awaitsReceipt({ number }: Stanza): boolean {
     return number !== undefined;
@@ -132,7 +136,7 @@ class ManagedStream implements StreamManagement {
   readonly #limit: number;
   readonly #silenceMs: number;
   readonly #clock: ReturnType<typeof scopedClock>;
-  readonly #outbox = new Outbox();
+  readonly #outbox: Outbox;
   /** The `number` of the last message that is received. */
   #upTo = 0;
   /** How many stanzas from before `<enabled/>` the client's first count may wrongly include. */
@@ -148,7 +152,9 @@ class ManagedStream implements StreamManagement {
     this.#silenceMs = silenceMs;
     this.#clock = scopedClock(clock);
     // A program without these options doesn't call `close`, so a timer would outlive its session.
-    if (options.clock === undefined && options.onSilent === undefined) this.#clock.end();
+    const hasTimers = options.clock !== undefined || options.onSilent !== undefined;
+    if (!hasTimers) this.#clock.end();
+    this.#outbox = new Outbox(hasTimers);
   }
 
   get #isEnabled(): boolean {
@@ -215,7 +221,7 @@ class ManagedStream implements StreamManagement {
 
   #countOf(h = ''): number {
     const { context } = this.#outbox.state;
-    const count = /^\d{1,10}$/.test(h) ? this.#outbox.correctedCount(Number(h), this.#uncounted) : NaN;
+    const count = /^\d{1,10}$/.test(h) ? this.#outbox.takeCount(Number(h), this.#uncounted) : NaN;
     if (!isWithin(context, count)) throw new RangeError(`h must be from ${context.acked} to ${context.sent}`);
     return count;
   }

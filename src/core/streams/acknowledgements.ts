@@ -32,7 +32,7 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
       const h = countIn(element);
       if (h === undefined)
         return kernel.dismiss(resource, { condition: 'undefined-condition', text: 'An acknowledgement has a count' });
-      const count = outbox.correctedCount(h, resource.uncounted);
+      const count = outbox.takeCount(h, resource.uncounted);
       resource.uncounted = 0;
       kernel.advance(resource, { type: 'messages.received', upTo: count });
       return reportAckDelay(kernel, resource);

@@ -103,3 +103,12 @@ test('a client that fetches its stored messages gets the next page for an answer
   expect(heard.filter((each) => each !== 'result')).toEqual(['first', 'get']);
   expect(await answers(bot, '<iq type="result" id="server-1"/>')).toContain('second');
 });
+
+test('padding also makes up for a count that has gone back', async () => {
+  await answers(bot, '<presence/>');
+  await say('counted before the reset');
+  await answers(bot, ack(2));
+  await say('order');
+  expect([await answers(bot, ack(1)), await afterPause()]).toEqual([[], ['result', 'result']]);
+  expect(await repeatedAfter(ack(3))).toEqual([]);
+});
