@@ -6,6 +6,7 @@ import { textOfMetrics } from '../runtime/driver/metrics.ts';
 import { stanzaOf } from '../runtime/stanza-of.ts';
 import { serverContacts } from '../server/changes/contacts.ts';
 import type { OperatedServer } from '../server/operations/operation.ts';
+import { copyMembers } from '../server/plugins/guard.ts';
 import type { Addresses } from '../server/running-server.ts';
 import { serverAccounts } from './accounts.ts';
 import { serverAdmin } from './admin.ts';
@@ -45,8 +46,18 @@ export function apiOf(parts: OperatedServer & Pick<Listened, 'hearsRemoval'>, ad
 /** @param parts with the plugin's own log */
 export function pluginApiOf(parts: OperatedServer, addresses: Addresses): PluginServer {
   const { engine, log } = parts;
+  const api = apiOf({ ...parts, hearsRemoval: (account) => engine.isHomeOf?.(account) !== false }, addresses);
+  // An observer runs within a step of the core, which its error would break off.
+  const guarded = (hook: string, method: (seen: unknown) => unknown) => async (seen: unknown) => {
+    try {
+      await method(seen);
+    } catch (error) {
+      log.error({ err: error, hook }, 'an observer has failed');
+    }
+  };
   return {
-    ...apiOf({ ...parts, hearsRemoval: (account) => engine.isHomeOf?.(account) !== false }, addresses),
+    ...api,
+    observe: (observer) => api.observe(copyMembers(observer, guarded)),
     log,
     isLeader: () => engine.isFirst?.() !== false,
   };

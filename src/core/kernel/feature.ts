@@ -256,7 +256,7 @@ export interface Feature {
 export interface AsyncFeature extends Omit<Feature, 'stanza'> {
   /** As that of a {@link Feature}. Until the promise settles, what the sender has sent next waits (RFC 6120 §10.1).
    *  If it is rejected or late, the sender gets `internal-server-error` and nobody gets the stanza. After the first
-   *  `await`, `host.submit` and `host.request` throw. */
+   *  `await`, `host.submit` and `host.request` throw, unless the extension is a plugin's. */
   stanza?(host: Host, entering: EnteringStanza): StanzaVerdict | Task<StanzaVerdict> | Promise<StanzaVerdict | void>;
   /** How long the promise may take, in milliseconds; 5,000 unless given. */
   readonly stanzaTimeoutMs?: number;

@@ -28,6 +28,12 @@ const fallbacks = new Map<string, unknown>([
 /** The hooks for whose promises the core waits. */
 const awaitedHooks = ['stanza', 'answer'];
 
+/** The core would fail on a result of another type, and take the blame. */
+const resultTypes = new Map([
+  ['stanza', ['object', 'undefined']],
+  ['answer', ['object', 'string']],
+]);
+
 /** Guards the extensions of one plugin. */
 export class Guard {
   readonly #plugin: string;
@@ -83,6 +89,8 @@ export class Guard {
     try {
       const result = call();
       if (isTask(result)) return this.#task(hook, result);
+      if (resultTypes.get(hook)?.includes(typeof result) === false)
+        throw new TypeError(`${hook} must return an Element, null or a StanzaError, and not ${typeof result}`);
       if (result instanceof Promise && !awaitedHooks.includes(hook))
         result.catch((error: unknown) => this.#report(hook, error));
       // The result of a command may have a hook of its own.

@@ -9,7 +9,7 @@ import { chat, drain, embedded, until } from '../../embedded/embedded.ts';
 import { KeptLog } from '../../runtime/running.ts';
 import { pluginFile } from './reporter.ts';
 
-interface Exports extends Pick<EmbeddedServerOptions, 'extensions' | 'authenticator'> {
+interface Exports extends Pick<EmbeddedServerOptions<Extension>, 'extensions' | 'authenticator'> {
   start?(server: PluginServer): unknown;
 }
 
@@ -67,6 +67,8 @@ const toService = '<message to="a@x.localhost"><body>Hi</body></message>';
 
 test.each<[string, Extension, string, string]>([
   ['a handler that throws', answering(fail), request, failed],
+  ['a handler that returns nothing', answering(() => {}), request, failed],
+  ['a filter that returns false', { name: 'x', stanza: (_, { to }) => to && (false as never) }, toService, failed],
   ['a task that throws', answering(failingTask), request, failed],
   ['a handler that rejects', answering(async () => fail()), request, handler('has failed')],
   ['a handler that resolves with a text', answering(async () => '<x/>'), request, handler('has failed')],
@@ -87,11 +89,19 @@ test('hooks and listeners that fail keep no message from its recipient', async (
     { name: 'a', reached: fail },
     { name: 'b', reached: async () => fail() },
   ];
-  const { online, errors } = await served({ extensions, start: (server) => server.on('message', fail) });
+  const { online, errors } = await served({
+    extensions,
+    start: (server) => [server.on('message', fail), server.observe({ onMessage: fail })],
+  });
   const juliet = await online('juliet');
   juliet.send(chat('juliet', 'Hi'));
   expect(await drain(juliet)).toContain('<body>Hi');
-  expect(errors().sort()).toEqual(['own.mjs: a listener has failed', failed, failed]);
+  expect(errors().sort()).toEqual([
+    'own.mjs: a listener has failed',
+    failed,
+    failed,
+    'own.mjs: an observer has failed',
+  ]);
 });
 
 test('a hook without a safe result ends its stream, in the name of the plugin', async () => {
