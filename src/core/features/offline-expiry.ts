@@ -1,7 +1,6 @@
 /** Deletes the stored messages that are older than `offlineTime`, at the pace of the archive's expiry. It looks at the
  *  head of each account's queue: an index by time would cost every server a write for each message. Each home does so
  *  for its own accounts, whose queues nobody else changes. @module */
-import { union } from '../../../machines/messages/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { pauseAfter } from '../retention.ts';
@@ -75,7 +74,7 @@ export class OfflineExpiry {
       // A store without ranges can remove only the beginning of a queue.
       const end = hasRanges ? -1 : messages.findIndex((message) => !this.#isOld(message));
       const old = end < 0 ? messages.filter((message) => this.#isOld(message)) : messages.slice(0, end);
-      const ranges = union(old.map(({ sequence }) => ({ after: sequence - 1, upTo: sequence })));
+      const ranges = old.map(({ sequence }) => ({ after: sequence - 1, upTo: sequence }));
       const upTo = ranges.at(-1)?.upTo;
       if (upTo !== undefined) {
         yield* ask({ op: 'offline.remove', account, upTo, ...(hasRanges && { ranges }) });
