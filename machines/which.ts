@@ -32,12 +32,15 @@ export function which<R extends PresenceView>(type: MessageType, eligible: NonEm
 }
 
 /** The routes that get a message, after `whetherToBare` or `whetherToFull`; none if it is not delivered. The core,
- *  `recipientsOf` and the explorer all choose by this function. A route whose socket `isStalled` counts as away too. */
+ *  `recipientsOf` and the explorer all choose by this function. A route whose socket `isStalled` counts as away too.
+ *  @param isForEverySession presence doesn't choose, and each eligible route gets the message (DESIGN D25) */
 export function chosenIn<R extends PresenceView & { readonly isStalled?: boolean }>(
   type: MessageType,
   reach: Reach<R>,
+  isForEverySession = false,
 ): readonly R[] {
   if (reach.reach !== 'eligible') return reach.reach === 'route' ? [reach.route] : [];
+  if (isForEverySession) return reach.routes;
   const chosen = which(type, reach.routes);
   if (reach.routes.length === 1 || !chosen.every(isAway)) return chosen;
   const [first, ...rest] = reach.routes.filter((route) => !isAway(route));

@@ -67,6 +67,9 @@ export interface MessageTraits {
   readonly routingType: MessageType;
   /** The message is the error for a bounced message. It is routed like chat, and is never bounced itself. */
   readonly isReturned?: boolean;
+  /** Each eligible session gets the message, whatever its presence. A room's event is such a message: it has no
+   *  carbons, and the client that presence would choose may not understand it (DESIGN D25). */
+  readonly isForEverySession?: boolean;
 }
 
 /** What is known of a message when it enters. */

@@ -56,7 +56,7 @@ export function isOutdated({ ports }: Host, entry: Entry): boolean {
   const mayTake = (session: Session): boolean => admits?.(session) !== false && !session.isDisconnected;
   const reach = whetherToBare(type, [...account.resources.values()].filter(mayTake));
   // An overflowed session would give its copy back at once, and be chosen again without end.
-  return reach.reach !== 'eligible' || chosenIn(type, reach).every((session) => ports.isOverflowed(session));
+  return chosenIn(type, reach, traits.isForEverySession).every((session) => ports.isOverflowed(session));
 }
 
 /** The sessions that the address of a message leads to now. */
@@ -67,7 +67,7 @@ function candidatesFor(host: Host, entry: Entry): readonly Session[] {
   if (named?.isAway === false) return [named];
   // Of messages to a full JID, only chat and archived ones may go to another session (RFC 6121 §8.5.3.2.1).
   const isForAny = resourcepart === undefined || traits.routingType === 'chat' || isArchived;
-  const chosen = isForAny ? chosenIn('chat', whetherToBare('chat', open)) : [];
+  const chosen = isForAny ? chosenIn('chat', whetherToBare('chat', open), traits.isForEverySession) : [];
   // A stalled session is still connected, so it remains a recipient of its full JID (RFC 6121 §8.5.3.1).
   if (named?.isDetached === false) return [named, ...chosen.filter(({ isAway }) => !isAway)];
   if (named === undefined || !copies.some(({ session }) => session === named)) return chosen;

@@ -26,7 +26,7 @@ export function decide<Work>(host: Host<Work>, entry: Entry): Work | undefined {
   const isForAnySession = reach.reach === 'eligible';
   // A session's initial presence is still queued. Wait, because its priority may change the recipients.
   if (isForAnySession && ports.awaitInitialPresence(account)) return wait(host, entry);
-  const chosen = chosenIn(traits.routingType, reach);
+  const chosen = chosenIn(traits.routingType, reach, traits.isForEverySession);
   if (!traits.isStorable)
     entry.fallbacks = isForAnySession
       ? reach.routes.filter((each) => !chosen.includes(each)).map((each) => each.resourcepart)

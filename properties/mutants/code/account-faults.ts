@@ -54,7 +54,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'two clients that change their presence',
     harm: 'A client with a negative priority gets messages to the bare JID.',
     file: 'decide.ts',
-    old: 'chosenIn(traits.routingType, reach)',
+    old: 'chosenIn(traits.routingType, reach, traits.isForEverySession)',
     new: '[...account.resources.values()]',
   },
   {

@@ -4,6 +4,7 @@
 import type { Element } from 'ltx';
 import type { MessageTraits } from '../../../machines/messages/entry.ts';
 import type { MessageType } from '../../../machines/vocabulary.ts';
+import { isRoomEvent } from '../stanzas/room-event.ts';
 import { childElements, childIn, messageTypeOf, ownChildren } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 
@@ -99,7 +100,8 @@ export function traitsOf(message: Element): MessageTraits {
   // Most messages share one object, which lives until they are received.
   if (mayBeStored && message.attrs.type === 'chat') return CHAT;
   const isForTheMoment = !mayBeStored && (!isOfUser(message) || isBoundToSession(message));
-  return { isStorable: mayBeStored, isForTheMoment, routingType: routingTypeOf(message) };
+  const traits = { isStorable: mayBeStored, isForTheMoment, routingType: routingTypeOf(message) };
+  return isRoomEvent(message) ? { ...traits, isForEverySession: true } : traits;
 }
 
 /** Receipts (XEP-0184 §5) and markers (XEP-0333), by namespace and name. */

@@ -8,6 +8,7 @@ import type { ChoiceHost } from '../kernel/delivery-hosts.ts';
 import type { Decision, RouteView } from '../kernel/observer.ts';
 import { itemAgainst } from '../privacy/filter.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { isRoomEvent } from '../stanzas/room-event.ts';
 import type { Resource } from '../state/resources.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 
@@ -16,7 +17,7 @@ import { messageTypeOf } from '../stanzas/stanza.ts';
 export function decisionOf(host: ChoiceHost, message: Element, to: Jid, reach: Reach<Resource>): Decision {
   const type = messageTypeOf(message);
   const eligible = reach.reach === 'eligible' ? reach.routes : reach.reach === 'route' ? [reach.route] : [];
-  const chosen = chosenIn(type, reach);
+  const chosen = chosenIn(type, reach, isRoomEvent(message));
   return {
     type,
     id: message.attrs.id,

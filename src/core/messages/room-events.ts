@@ -16,7 +16,7 @@ export function occupantCopyOf(host: ChoiceHost, { event }: Entry, session: Reso
   return room && host.isInRoom(session, room) ? parcelAs(kinds.message, event.occupants.write(session.jid)) : undefined;
 }
 
-/** The copies for the sessions in the room that presence has not chosen. */
+/** The copies for the sessions in the room that are not chosen, since they have opted out. */
 export function occupantCopiesOf(host: ChoiceHost, entry: Entry, event: Element, chosen: readonly Resource[]) {
   return (entry.event?.occupants?.sessions ?? []).flatMap((session) => {
     const isOpen = entry.account.resources.get(session.resourcepart) === session && !session.isDraining;

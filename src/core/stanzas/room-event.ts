@@ -2,6 +2,7 @@
  *  gets one (../rooms/subscriptions). @module */
 import { Element } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
+import { childIn } from './stanza.ts';
 
 /** The nodes that a room serves, by the names under which they are stored. */
 export const roomNodes = ['messages', 'subject'] as const;
@@ -39,6 +40,13 @@ const firstIn = (element: Element | undefined): Element | undefined => {
   const child = element?.children[0];
   return typeof child === 'string' ? undefined : child;
 };
+
+/** Whether a message has the form of an event, from a room of any server. */
+export function isRoomEvent(message: Element): boolean {
+  const { type = 'normal', from = '' } = message.attrs;
+  if (type !== 'normal' || from.includes('/')) return false;
+  return childIn(message, 'event', NS.pubsubEvent)?.getChild('items')?.attrs['node']?.startsWith(NODE_PREFIX) === true;
+}
 
 /** The message within an event of this server's rooms; undefined for any other stanza. Only a room sends from its bare
  *  JID, so no user can forge one. */

@@ -29,7 +29,7 @@ import type { Change, Enabled } from '../../accounts/push-services.ts';
 import type { Notice, Parcel } from '../../state/parcel.ts';
 import { deviceOf, PushSession } from './push-session.ts';
 import { isWorthwhile, noticeOf, plainNotice } from './push-summary.ts';
-import { publishedIn } from '../../stanzas/room-event.ts';
+import { isRoomEvent, publishedIn } from '../../stanzas/room-event.ts';
 
 /** The devices that a former core has left to be woken have a moment to come by themselves. Then 100 a second are. */
 const FIRST_RECOVERED_MS = 1_000;
@@ -168,7 +168,8 @@ export class Notifier implements Push {
     // The store gets it only once the socket of an ended session is done, which may take a minute.
     const isLate = reach.reach === 'store' && this.#kernel.inboxes.awaitsEnded(to, message);
     if (isLate) return { routes: [], isForAll: true, isHeld: true };
-    return reach.reach === 'eligible' ? { routes: chosenIn(type, reach), isForAll: true } : undefined;
+    if (reach.reach !== 'eligible') return undefined;
+    return { routes: chosenIn(type, reach, isRoomEvent(message)), isForAll: true };
   }
 
   repeated(message: Element, notice: Notice | undefined): void {

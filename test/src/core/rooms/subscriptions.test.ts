@@ -1,6 +1,6 @@
 /** Subscriptions to rooms (MUC/Sub), by what clients read. Not here: processes and stores
  *  (test/system/backend/subscriptions.long.test.ts). @module */
-import { Element } from 'ltx';
+import { Element, parse } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import { publishedMessageIn } from '../../../../properties/random/world/copies.ts';
 import type { CoreConfig } from '../../../../src/core/config.ts';
@@ -203,6 +203,48 @@ describe('an event', () => {
       expect([await read(), await read(DESK), await comeBack()]).toEqual([['one'], ['[one]'], []]);
     },
   );
+
+  test.for([
+    ['no presence', '', ['[one]', '[]']],
+    ['a lower priority', AVAILABLE, ['[one]', '[]']],
+    ['a negative priority', '<presence><priority>-1</priority></presence>', []],
+  ] as const)('goes to a second session with %s, unless that opts out', async ([, presence, expected]) => {
+    const { venue, read, comeBack } = await open();
+    await venue.send('romeo', presence);
+    await venue.send(DESK, '<presence><priority>5</priority></presence>');
+    await venue.send('juliet', say('one'), to.groupchat(`<composing xmlns="${NS.chatStates}"/>`));
+    expect([await read(), await read(DESK)]).toEqual([expected, ['[one]', '[]']]);
+    expect([await comeBack(), await comeBack('romeo/third')]).toEqual([[], []]);
+  });
+
+  test('is kept for an available client, where only the session without presence receives it', async () => {
+    const { venue, tell, read, comeBack } = await open();
+    await venue.send(DESK, acks, AVAILABLE);
+    await tell('one');
+    (await venue.client(DESK)).drop();
+    await venue.world.settle();
+    expect([await read(), await comeBack('romeo/third')]).toEqual([['[one]'], ['[one]']]);
+  });
+
+  test("of another domain's room goes to every session too, and a user's imitation does not", async () => {
+    const content = (text: string) =>
+      `<event xmlns="${NS.pubsubEvent}"><items node="urn:xmpp:mucsub:nodes:messages"><item>`
+      + `<message xmlns="${NS.client}" type="groupchat"><body>${text}</body></message></item></items></event>`;
+    const service: Feature = {
+      name: 'far-rooms',
+      service: (host) => ({
+        domain: 'far.localhost',
+        receive: () =>
+          host.submit(parse(`<message from="a@far.localhost" to="romeo@localhost">${content('far')}</message>`)),
+      }),
+    };
+    const { venue } = await open({}, {}, [service]);
+    await venue.send(DESK, AVAILABLE);
+    await venue.send('juliet', '<message to="far.localhost"/>');
+    await venue.send('juliet', `<message to="romeo@localhost">${content('forged')}</message>`);
+    const [page, desk] = [String(await venue.heard('romeo')), String(await venue.heard(DESK))];
+    expect([page, desk].map((heard) => heard.match(/(?<=<body>)\w+/g))).toEqual([['far'], ['far', 'forged']]);
+  });
 
   test('is not read again by a session in the room that had opted out', async () => {
     const { venue, tell, read, comeBack } = await open();
