@@ -1,5 +1,5 @@
 /** The messages of the models of delivery, and what their contents ask for. Spec: XEP-0160 §3, XEP-0280 §6.1,
- *  XEP-0313 §6.1.1, XEP-0334, the tables in docs/explanation/delivery.md. Not here: where they go (verdict.ts).
+ *  XEP-0313 §6.1.1, XEP-0334, the tables in docs/reference/delivery.md. Not here: where they go (verdict.ts).
  *  @module */
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';

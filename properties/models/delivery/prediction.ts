@@ -1,5 +1,5 @@
 /** What follows from a message: who reads it or a copy, what is archived and stored, and which error its sender
- *  gets. Spec: XEP-0280 §6, XEP-0313 §6.1, XEP-0359, docs/explanation/delivery.md, decisions 0022, 0027 and 0033.
+ *  gets. Spec: XEP-0280 §6, XEP-0313 §6.1, XEP-0359, docs/reference/delivery.md, decisions 0022, 0027 and 0033.
  *  Not here: where it goes (verdict.ts), what really happens (witness.ts). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import { siteOf } from '../../simulator/failures.ts';

@@ -1,5 +1,5 @@
 /** Where a message for an account goes as things stand. Spec: RFC 6121 §8.5, XEP-0016 §2.2, the first table of
- *  docs/explanation/delivery.md, docs/explanation/privacy.md. Not here: what follows from that (prediction.ts).
+ *  docs/reference/delivery.md, docs/explanation/privacy.md. Not here: what follows from that (prediction.ts).
  *  @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Session } from '../../simulator/client/session.ts';

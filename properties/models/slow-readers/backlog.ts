@@ -1,5 +1,5 @@
 /** The model of what is held back for the clients of one account whose sockets are full. Spec:
- *  docs/explanation/delivery.md, docs/explanation/privacy.md. Not here: its histories (full-socket.ts). @module */
+ *  docs/reference/delivery.md, docs/explanation/privacy.md. Not here: its histories (full-socket.ts). @module */
 import { chosenOf } from '../delivery/verdict.ts';
 
 /** A session of the account, as far as it decides what it gets. */

@@ -1,5 +1,5 @@
 /** Each field of what observers are told about a message or a request, for each type and each kind of address.
- *  Spec: docs/reference/reasons.md, docs/explanation/delivery.md. @module */
+ *  Spec: docs/reference/reasons.md, docs/reference/delivery.md. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { contents, ping } from '../../simulator/client/stanzas.ts';

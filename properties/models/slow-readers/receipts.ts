@@ -1,5 +1,5 @@
 /** The model of who has a message, who may still get it, and what observers are told meanwhile. Spec:
- *  docs/explanation/delivery.md, docs/reference/reasons.md. Not here: its histories (dead-socket.ts). @module */
+ *  docs/reference/delivery.md, docs/reference/reasons.md. Not here: its histories (dead-socket.ts). @module */
 import { chosenOf } from '../delivery/verdict.ts';
 
 /** A session of the account. */

@@ -134,8 +134,8 @@ describe('site: search', () => {
   });
 
   test.each([
-    ['drain', ['explanation/delivery.html#the-end-of-a-stream', 'reference/machines/route.html']],
-    ['offline message', ['explanation/delivery.html#offline-messages-go-out-before-new-ones']],
+    ['drain', ['reference/delivery.html#the-end-of-a-stream', 'reference/machines/route.html']],
+    ['offline message', ['reference/delivery.html#offline-messages-go-out-before-new-ones']],
     ['rooms', ['explanation/rooms.html', 'reference/machines/room.html']],
     ['configuration', ['reference/config.html']],
     ['certificate', ['guides/certificates.html']],
@@ -144,7 +144,7 @@ describe('site: search', () => {
     ['inspector token', ['guides/inspect-server.html#access-and-the-token']],
     ['presence machine', ['reference/machines/presence.html']],
     ['dialback', ['reference/conformance.html#xep-0220-server-dialback', 'explanation/federation.html#how-a-server-proves-its-domain']],
-    ['resumption', ['explanation/delivery.html#resumption']],
+    ['resumption', ['reference/delivery.html#resumption']],
     ['test a client', ['guides/test-server.html']],
     ['backup', ['guides/backup.html']],
     ['migration', ['guides/backup.html#upgrade']],
