@@ -26,6 +26,7 @@ import { OfflineExpiry } from './features/offline-expiry.ts';
 import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
 import { observing } from './watching/observers.ts';
+import type { Audience } from './kernel/broadcast.ts';
 import type { Observer, Place } from './kernel/observer.ts';
 import { forgetParted } from './presence/directed.ts';
 import { editGroups, regroupLater } from './presence/groups.ts';
@@ -33,7 +34,8 @@ import { changePrivacy } from './presence/privacy-change.ts';
 import { enqueue, whenIdle } from './streams/queue.ts';
 import { askPeer } from './streams/silence.ts';
 import { Stream } from './state/resources.ts';
-import { roomsService } from './rooms/service.ts';
+import { audienceOf } from './rooms/audience.ts';
+import { roomsOf, roomsService } from './rooms/service.ts';
 import { secretsOf } from './secrets.ts';
 import type { Service } from './kernel/service.ts';
 import { hearPresence } from './host/events.ts';
@@ -96,6 +98,9 @@ export interface Core {
   /** The removals of accounts that have not ended; likewise.
    *  @internal */
   removals?(): readonly RemovalStatus[];
+  /** Who has to do with a room, if that is in memory; likewise.
+   *  @internal */
+  audience?(room: string): Audience | undefined;
   /** What decides whether one address sees another online, as far as it is in memory.
    *  @param watcher who would see, a bare or full JID
    *  @param contact who would be seen, likewise
@@ -237,6 +242,10 @@ export function createCore(config: CoreConfig, features: readonly Extension[], s
     links: () => federation.statuses(),
     usage: () => ({ links: federation.links, waitingLength: kernel.waitingLength, draining: kernel.draining.size }),
     removals: () => [...removalsIn(kernel)],
+    audience(address) {
+      const room = roomsOf(kernel)?.loaded.get(address as BareJid);
+      return room && audienceOf(room);
+    },
     sight: (watcher, contact) => sightOf(kernel, watcher, contact, () => federation.places()),
     offlineWait: config.offlineWait,
     edition: config.edition,

@@ -4,6 +4,7 @@ import { exists } from '../accounts/account.ts';
 import { setPassword } from '../accounts/changes.ts';
 import { runCall } from '../backend/calls.ts';
 import { withSource } from '../kernel/authority.ts';
+import { reportBroadcast } from '../kernel/broadcast.ts';
 import { route } from '../kernel/destination.ts';
 import type { ShardRequest, ShardRequests } from '../kernel/shard-request.ts';
 import { invariant } from '../invariant.ts';
@@ -66,7 +67,11 @@ export type Copying = Extract<ShardRequest, { readonly recipients: readonly stri
 export type Copier = (recipients: readonly Jid[]) => Task | undefined;
 
 export const copiers: { readonly [K in Copying['type']]: (kernel: Kernel, request: ShardRequest<K>) => Copier } = {
-  'stanza.copy': (kernel, { stanza, doubtedSince }) => copier(kernel, unpack(stanza), doubtedSince),
+  'stanza.copy'(kernel, { stanza: packed, doubtedSince }) {
+    const stanza = unpack(packed);
+    reportBroadcast(kernel, stanza);
+    return copier(kernel, stanza, doubtedSince);
+  },
   'event.copy': eventCopier,
   'presence.copy': presenceCopier,
   'node.tell': (kernel, request) => nodesOf(kernel).copier(request),
@@ -95,6 +100,7 @@ export const handlers: {
     const to = parseJid(address);
     invariant(to !== undefined && kernel.home?.has(to) === true, 'homes agree on who has an address');
     const stanza = withPredecessors(withSource(unpack(packed), source), predecessors);
+    reportBroadcast(kernel, stanza);
     return doubtedSince === undefined ? route(kernel, stanza, to) : routeAgain(kernel, stanza, to, doubtedSince);
   },
   'stanza.submit': (kernel, { stanza }) => submit(kernel, unpack(stanza)),

@@ -25,6 +25,7 @@ import { Home } from './home.ts';
 import type { RoomsAtHome } from './home.ts';
 import type { Missed } from './missed.ts';
 import { Notes } from './notes.ts';
+import type { Broadcast } from './broadcast.ts';
 import { Events } from './events.ts';
 import { Extensions } from './extensions.ts';
 import type { Feature, Host, Question } from './feature.ts';
@@ -142,6 +143,7 @@ export class Kernel extends TaskRunner implements Host {
   /** Told of the fate of each message; costs nothing while it is not set. */
   onFate: ((fate: Fate) => void) | undefined;
   onFollowUp: ((followUp: FollowUp) => void) | undefined;
+  onBroadcast: ((broadcast: Broadcast) => void) | undefined;
   onRefusal: ((refusal: Refusal) => void) | undefined;
   /** Told of each accepted message; costs nothing while it is not set. */
   onMessage: ((message: EnteringMessage) => void) | undefined;

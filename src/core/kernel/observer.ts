@@ -7,6 +7,7 @@ import type { CallResult } from '../call.ts';
 import type { ChatEvent } from '../chat-event.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { ResourceView } from '../state/resource-view.ts';
+import type { Broadcast } from './broadcast.ts';
 import type { DenyingItem, FateReason } from './reason.ts';
 import type { LinkCause } from './link-cause.ts';
 
@@ -20,6 +21,9 @@ export interface Observer {
   onFate?(fate: Fate): void;
   /** Told of push notifications for a message, and of what happens to a message after its fate. */
   onFollowUp?(followUp: FollowUp): void;
+  /** Told of each message that a room sends to everybody.
+   *  @internal */
+  onBroadcast?(broadcast: Broadcast): void;
   /** Told of each IQ request that is refused on its way to another entity. */
   onRefusal?(refusal: Refusal): void;
   /** Told of each message that a client, another server or a component has sent and the server has accepted. */

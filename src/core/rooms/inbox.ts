@@ -2,6 +2,7 @@
  *  that wait for the same room. Spec: RFC 6120 §10.1. Not here: what a stanza waits for (service.ts). @module */
 import type { Element } from 'ltx';
 import { admitInvitation } from '../features/strangers.ts';
+import { reportBroadcast } from '../kernel/broadcast.ts';
 import { deliver } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
@@ -15,6 +16,7 @@ import type { Task } from '../store/task.ts';
 import { refuse } from './state/answer.ts';
 import { addressOf } from './state/room.ts';
 import type { Received, Room, Sent } from './state/room.ts';
+import { nodeOf } from './subscriptions/publication.ts';
 
 /** What the service does with a stanza. */
 interface Receiver {
@@ -131,6 +133,7 @@ export class RoomInbox {
     this.#isBusy = true;
     try {
       for (const each of sent) {
+        if (this.#kernel.onBroadcast !== undefined) this.#reportBroadcast(each);
         if (each.publisher === undefined) this.#deliver(each);
         else this.#receiver.publish(each.publisher, each);
       }
@@ -138,6 +141,10 @@ export class RoomInbox {
       if (!wasBusy) this.#isBusy = false;
     }
     this.#proceed();
+  }
+
+  #reportBroadcast({ stanza, to, author }: Sent): void {
+    if (author !== undefined) reportBroadcast(this.#kernel, stanza, { author, sent: { to, node: nodeOf(stanza) } });
   }
 
   #release(key: string): readonly Received[] {

@@ -198,6 +198,11 @@ class Rooms implements Service, RoomsAtHome {
       const waiting = this.#directory.saving.unsavedChanges(room);
       yield { machine: 'room', of: bare, state: room.state.value, waiting };
       for (const { nick, state } of [...room.occupants.values()].slice(0, most)) yield { machine: 'occupant', of: occupantJid(room, nick), state: state.value, waiting: 0 };
+      let left = most;
+      for (const [user, { state }] of room.subscribers) {
+        if ((left -= 1) < 0) break;
+        yield { machine: 'subscriber', of: `${bare} ${user}`, state: state.value, waiting: 0 };
+      }
     }
   }
 

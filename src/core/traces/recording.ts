@@ -74,6 +74,7 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
     waitingMessages: () => core.waitingMessages?.() ?? [],
     sessions: (account) => core.sessions?.(account) ?? [],
     links: () => core.links?.() ?? [],
+    audience: (room) => core.audience?.(room),
     sight: (watcher, contact) => core.sight(watcher, contact),
     census: () => core.census(),
     offlineWait: core.offlineWait,

@@ -9,6 +9,7 @@ export interface Watched {
   onFate: ((fate: Fate) => void) | undefined;
   onFollowUp: ((followUp: FollowUp) => void) | undefined;
   onRefusal: ((refusal: Refusal) => void) | undefined;
+  onBroadcast?: Observer['onBroadcast'];
   onMessage: Observer['onMessage'];
   onEvent: Observer['onEvent'];
   onCallResult: Observer['onCallResult'];
@@ -34,6 +35,7 @@ export function observing(watched: Watched): (observer: Observer) => () => void 
     watched.onFate = toEach(all.flatMap((each) => each.onFate?.bind(each) ?? []));
     watched.onFollowUp = toEach(all.flatMap((each) => each.onFollowUp?.bind(each) ?? []));
     watched.onRefusal = toEach(all.flatMap((each) => each.onRefusal?.bind(each) ?? []));
+    watched.onBroadcast = toEach(all.flatMap((each) => each.onBroadcast?.bind(each) ?? []));
     watched.onMessage = toEach(all.flatMap((each) => each.onMessage?.bind(each) ?? []));
     watched.onEvent = toEach(all.flatMap((each) => each.onEvent?.bind(each) ?? []));
     watched.onCallResult = toEach(all.flatMap((each) => each.onCallResult?.bind(each) ?? []));

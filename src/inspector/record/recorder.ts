@@ -126,6 +126,7 @@ export class Recorder {
       sessions: (account) => core.sessions?.(account) ?? [],
       links: () => core.links?.() ?? [],
       removals: () => core.removals?.() ?? [],
+      audience: (room) => core.audience?.(room),
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
       offlineWait: core.offlineWait,

@@ -4,6 +4,7 @@
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { claimedNumberOf } from '../../archive/ids.ts';
+import { reportBroadcast } from '../../kernel/broadcast.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { RoomEvents } from '../../kernel/room-events.ts';
 import { deliverCopy, deliverMessage } from '../../messages/admission.ts';
@@ -72,7 +73,8 @@ export class EventDelivery implements RoomEvents {
     return this.#authors.get(`${from} ${id}`);
   }
 
-  #noteAuthor({ room, id, isStorable }: Publication, author: BareJid | undefined): void {
+  #noteAuthor({ room, id, message, isStorable }: Publication, author: BareJid | undefined): void {
+    reportBroadcast(this.#kernel, message, { author, eventId: id });
     if (author !== undefined && isStorable) this.#authors.set(`${room} ${id}`, author);
   }
 }

@@ -10,5 +10,7 @@ export function publicationOf(room: string, id: string, message: Element): Publi
   // Each member marks each message, so the markers of a large room would use up the limit at once.
   const isMarker = childElements(message).some(isReceipt) && !hasContent(message);
   const isStorable = !isMarker && noStoreRuleOf(message) === undefined;
-  return { room, id, message, isStorable, node: isSubjectChange(message) ? 'subject' : 'messages' };
+  return { room, id, message, isStorable, node: nodeOf(message) };
 }
+
+export const nodeOf = (message: Element): Publication['node'] => (isSubjectChange(message) ? 'subject' : 'messages');

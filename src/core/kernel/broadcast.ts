@@ -1,0 +1,67 @@
+/** What ties the copies of a room's message together, and who stood how to the room, as data for the inspector. The
+ *  fate of an event names only the room and the event's own id. Spec: XEP-0045 §7.4, XEP-0359 §3. Not here: reading an
+ *  audience (../rooms/audience.ts). @module */
+import type { Element } from 'ltx';
+import type { Affiliation } from '../../../machines/vocabulary.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import { NS } from '../xml/namespaces.ts';
+
+/** A message that a room of this server sends to everybody. Each home reports what it knows of it, before the fates of
+ *  its copies and perhaps more than once.
+ *  @internal */
+export interface Broadcast {
+  readonly room: string;
+  /** The room's id of it, which no other message of the room has. */
+  readonly stanzaId: string;
+  /** The id that its author gave it, and the author's occupant JID. The occupants' copies have both. */
+  readonly id: string | undefined;
+  readonly from: string;
+  /** The author's bare JID. */
+  readonly author?: string | undefined;
+  /** The id of its events for subscribers. */
+  readonly eventId?: string;
+  /** At the room's home: who is sent the plain message, and which node's subscribers get an event. */
+  readonly sent?: { readonly to: readonly Jid[]; readonly node: string };
+}
+
+/** Who has to do with a room at one moment.
+ *  @internal */
+export interface Audience {
+  readonly isMembersOnly: boolean;
+  readonly isArchiving: boolean;
+  /** The nick of each session in the room, by its address. */
+  readonly sessions: ReadonlyMap<string, string>;
+  /** The nodes of each subscriber, by her bare JID. */
+  readonly subscribers: ReadonlyMap<string, readonly string[]>;
+  /** The members of other servers who have asked for its messages while they are not in it. */
+  readonly forwarded: readonly string[];
+  /** By bare JID or domain. */
+  readonly affiliations: ReadonlyMap<string, Membership>;
+}
+
+/** @internal */
+export interface Membership {
+  readonly affiliation: Affiliation;
+  /** Why a member is not in a members-only room, where the room has noted that. */
+  readonly exit?: 'left' | 'kicked' | 'never-entered' | undefined;
+}
+
+/** What reporting needs of the core. */
+interface BroadcastHost {
+  readonly config: { readonly rooms?: { readonly domain: string } | undefined };
+  readonly onBroadcast: ((broadcast: Broadcast) => void) | undefined;
+}
+
+/** Tells observers of a stanza, if it is a message that a room of this server has sent to everybody. */
+export function reportBroadcast(
+  { config, onBroadcast }: BroadcastHost,
+  stanza: Element,
+  known?: Pick<Broadcast, 'author' | 'eventId' | 'sent'>,
+): void {
+  if (onBroadcast === undefined || stanza.attrs.type !== 'groupchat') return;
+  const { id, from = '' } = stanza.attrs;
+  const [room = ''] = from.split('/', 1);
+  if (!room.endsWith(`@${config.rooms?.domain}`)) return;
+  const mark = stanza.getChildren('stanza-id', NS.stanzaIds).find(({ attrs }) => attrs.by === room);
+  if (mark?.attrs.id !== undefined) onBroadcast({ room, stanzaId: mark.attrs.id, id, from, ...known });
+}
