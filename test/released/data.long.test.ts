@@ -11,6 +11,8 @@ import { postgresStore } from '../../src/stores/postgres.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 import { embedded, joining, until } from '../src/embedded/embedded.ts';
 import { withPostgres } from '../src/stores/postgres/suite.ts';
+import { isWhole } from '../support/effort.ts';
+import { inventory as inventoryOf57bea4d0 } from './data-57bea4d0/inventory.ts';
 import { contactsOfStaff } from './data-741f7705/directory.ts';
 import { inventory as inventoryOf741f7705 } from './data-741f7705/inventory.ts';
 import { inventory as inventoryOfB6b4fd04 } from './data-b6b4fd04/inventory.ts';
@@ -87,7 +89,19 @@ const seventh: Release = {
   tables: [...sixth.tables, 'conversation', 'conversation_list', 'missed', 'offline_exempt', 'room_affiliation'],
   inventory: inventoryOfFe710d23,
 };
-const releases = [second, third, fourth, fifth, sixth, seventh];
+const eighth: Release = {
+  ...seventh,
+  version: '0.7.0',
+  folder: 'data-57bea4d0',
+  schema: 17,
+  // This server had put all its webhook's events into batches.
+  tables: seventh.tables.filter((table) => table !== 'event'),
+  inventory: inventoryOf57bea4d0,
+};
+const releases = [second, third, fourth, fifth, sixth, seventh, eighth];
+
+/** A backup holds the same database as the directory beside it, so CI restores only the oldest and the newest. */
+const withBackups = isWhole ? releases.slice(1) : [third, releases.at(-1)!];
 
 const pathOf = ({ folder }: Release, ...names: readonly string[]): string =>
   join(import.meta.dirname, folder, ...names);
@@ -154,13 +168,16 @@ test('data: the LDAP snapshot of 741f7705 gives its names and groups', () => exp
 
 test('data: the events that wait in 0.4.0 reach the webhook', () => expectBacklog('sqlite'));
 
-test.each([sixth, seventh])('data: what $version has reported as missed is not reported again', async (release) => {
-  const folder = pathOf(release, 'sqlite');
-  setClockOfChildren(sessionsIn(folder).stoppedAt + 1_000);
-  const events = await eventsOf(folder, copyOf(release, 'sqlite'));
-  const missed = events.flatMap(({ type, data }) => (type === 'message.missed' ? data.user : []));
-  expect(missed).toEqual(['sampson@localhost', 'abram@localhost']);
-});
+test.each([sixth, seventh, eighth])(
+  'data: what $version has reported as missed is not reported again',
+  async (release) => {
+    const folder = pathOf(release, 'sqlite');
+    setClockOfChildren(sessionsIn(folder).stoppedAt + 1_000);
+    const events = await eventsOf(folder, copyOf(release, 'sqlite'));
+    const missed = events.flatMap(({ type, data }) => (type === 'message.missed' ? data.user : []));
+    expect(missed).toEqual(['sampson@localhost', 'abram@localhost']);
+  },
+);
 
 test('data: the rooms that 0.5.0 has indexed open through a wrapper, which has no index', async () => {
   const data = copyOf(sixth, 'sqlite');
@@ -177,15 +194,12 @@ test('data: the rooms that 0.5.0 has indexed open through a wrapper, which has n
   expect((await server.admin.conversations.list({ account: 'abram' })).items).toMatchObject([{ name: 'Order 18' }]);
 });
 
-test.each([third, fourth, fifth, sixth, seventh])(
-  'data: the backup of $version is restored, and all of it is there',
-  async (release) => {
-    const [main, data] = [join(import.meta.dirname, '../../src/cli/main.ts'), emptyFolder()];
-    const backup = copyOf(release, 'sqlite', 'backup');
-    execFileSync(process.execPath, [main, 'store', 'restore', backup, '--data', data, '--quiet']);
-    await expectWhole(release, 'sqlite', data);
-  },
-);
+test.each(withBackups)('data: the backup of $version is restored, and all of it is there', async (release) => {
+  const [main, data] = [join(import.meta.dirname, '../../src/cli/main.ts'), emptyFolder()];
+  const backup = copyOf(release, 'sqlite', 'backup');
+  execFileSync(process.execPath, [main, 'store', 'restore', backup, '--data', data, '--quiet']);
+  await expectWhole(release, 'sqlite', data);
+});
 
 withPostgres('data: the PostgreSQL dump', (cluster) => {
   async function restored(release: Release, name: string): Promise<string> {

@@ -1,5 +1,5 @@
 /** A `ResourceState` that a program has stored with 0.4.0 or later takes each event as it did then. The states and
- *  steps of 0.6.0 are those of 0.5.0. @module */
+ *  steps of 0.6.0 and 0.7.0 are those of 0.5.0. @module */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';

@@ -39,8 +39,10 @@ export async function inventory(server: Server, folder: string): Promise<object>
   return { resumed, archive, ...(await inventoryOfSchema6(server)) };
 }
 
-/** The stanzas that come before a message. Requests for acknowledgements are left out: timers decide on them. */
+/** The stanzas that come before a message. Requests for acknowledgements and delay stamps are left out, since they
+ *  depend on how fast the server has started. */
 async function heardBefore(id: string, visitor: Visitor): Promise<readonly string[]> {
   await visitor.until((stanza) => stanza.attrs.id === id && stanza.attrs.type === 'groupchat');
+  for (const stanza of visitor.heard) stanza.remove('delay', 'urn:xmpp:delay');
   return visitor.heard.filter(({ name }) => ['message', 'presence', 'iq'].includes(name)).map(textOf);
 }
