@@ -88,6 +88,8 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
    *  `@xmpp/client` leaves exactly these out of its count. */
   #answers = 0;
   #answersAsked = 0;
+  /** A count has lacked fewer stanzas than there were answers, so this client doesn't leave them out. */
+  #countsAnswers = false;
   /** The last stanza for which padding was tried. */
   #padded = 0;
   /** Present while the timer `shortCount` runs, with the ordinals at its start. */
@@ -227,6 +229,7 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
     const answered = this.#openRequests.shift();
     const isLastAnswer = answered !== undefined && this.#openRequests.length === 0;
     const effects = this.#advance(event);
+    this.#countsAnswers ||= this.written.length < this.#answers;
     // A transport may merge requests, so some are never answered.
     const firstOpen = this.#acked < this.#asked ? this.#openRequests.findIndex((each) => each >= this.#acked) : -1;
     this.#openRequests.splice(0, firstOpen === -1 ? Infinity : firstOpen);
@@ -266,8 +269,8 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
     const padding = this.#pad(shortfall);
     if (padding.length > 0) return padding;
     // A library answers pings by itself, so the answer is a receipt only for the known miscount that padding can't
-    // cure.
-    const isReceipt = shortfall > this.#mostPadding && shortfall === this.#answersAsked;
+    // cure. A withheld count falls further behind with each message, and so may reach the same shortfall.
+    const isReceipt = shortfall > this.#mostPadding && shortfall === this.#answersAsked && !this.#countsAnswers;
     this.#ping = { id: this.nextPingId(), upTo: isReceipt ? this.#asked : this.#last, isReceipt };
     return [{ type: 'ping', id: this.#ping.id }];
   }

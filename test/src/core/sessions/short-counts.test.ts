@@ -93,6 +93,15 @@ test.for([
   expect(await repeatedAfter('<iq type="result" id="server-1"/>')).toEqual(repeated);
 });
 
+test('a client that has counted its 33 answers, and then withholds as many stanzas, gets them again', async () => {
+  await answers(bot, `${ROSTER.repeat(33)}<presence/>`);
+  await answers(bot, ack(34));
+  const orders = Array.from({ length: 33 }, (_, index) => `order-${index}`);
+  for (const id of orders) await say(id);
+  expect([await answers(bot, ack(34)), await afterPause()]).toEqual([[], ['get']]);
+  expect(await repeatedAfter('<iq type="result" id="server-1"/>')).toEqual(orders);
+});
+
 test('a client that fetches its stored messages gets the next page for an answered ping (XEP-0013)', async () => {
   await answers(bot, '<presence><priority>-1</priority></presence>');
   for (const id of ['first', 'second'])
