@@ -93,9 +93,9 @@ install_examples() {
   jars WAYSTATE_JVM docs/examples/jvm -Dout="$tools/target" compiler:help exec:help
 }
 
-# Deno, Bun, and the oldest Nodes that are promised.
+# Deno, Bun, Cloudflare's workerd, and the oldest Nodes that are promised.
 install_runtimes() {
-  npm_programs deno@2.9.6 bun@1.4.5
+  npm_programs deno@2.9.6 bun@1.4.5 workerd@1.20261117.1
   local -A versions=([node20]=20.20.2 [node22]=22.15.0 [node22-newest]=22.23.3)
   local name
   for name in "${!versions[@]}"; do
