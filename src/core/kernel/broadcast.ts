@@ -4,6 +4,7 @@
 import type { Element } from 'ltx';
 import type { Affiliation } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { publishedIn } from '../stanzas/room-event.ts';
 import { NS } from '../xml/namespaces.ts';
 
 /** A message that a room of this server sends to everybody. Each home reports what it knows of it, before the fates of
@@ -19,9 +20,9 @@ export interface Broadcast {
   /** The author's bare JID. */
   readonly author?: string | undefined;
   /** The id of its events for subscribers. */
-  readonly eventId?: string;
+  readonly eventId?: string | undefined;
   /** At the room's home: who is sent the plain message, and which node's subscribers get an event. */
-  readonly sent?: { readonly to: readonly Jid[]; readonly node: string };
+  readonly sent?: { readonly to: readonly Jid[]; readonly node: string } | undefined;
 }
 
 /** Who has to do with a room at one moment.
@@ -52,16 +53,25 @@ interface BroadcastHost {
   readonly onBroadcast: ((broadcast: Broadcast) => void) | undefined;
 }
 
-/** Tells observers of a stanza, if it is a message that a room of this server has sent to everybody. */
+/** Tells observers of a stanza, if it is a message that a room of this server has sent to everybody, or its event. */
 export function reportBroadcast(
-  { config, onBroadcast }: BroadcastHost,
+  host: BroadcastHost,
   stanza: Element,
   known?: Pick<Broadcast, 'author' | 'eventId' | 'sent'>,
 ): void {
-  if (onBroadcast === undefined || stanza.attrs.type !== 'groupchat') return;
-  const { id, from = '' } = stanza.attrs;
-  const [room = ''] = from.split('/', 1);
-  if (!room.endsWith(`@${config.rooms?.domain}`)) return;
-  const mark = stanza.getChildren('stanza-id', NS.stanzaIds).find(({ attrs }) => attrs.by === room);
-  if (mark?.attrs.id !== undefined) onBroadcast({ room, stanzaId: mark.attrs.id, id, from, ...known });
+  const { config, onBroadcast } = host;
+  if (onBroadcast === undefined) return;
+  const { type, id, from = '' } = stanza.attrs;
+  if (type !== 'groupchat') {
+    const published = publishedIn(config, stanza);
+    return published && reportBroadcast(host, published, { eventId: id });
+  }
+  // A room appends its id, and lets no user's stand in its name.
+  const { by: room, id: stanzaId } = stanza.children.findLast(isStanzaId)?.attrs ?? {};
+  if (room === undefined || stanzaId === undefined || !from.startsWith(room)) return;
+  if (room.slice(room.indexOf('@') + 1) !== config.rooms?.domain) return;
+  onBroadcast({ room, stanzaId, id, from, author: known?.author, eventId: known?.eventId, sent: known?.sent });
 }
+
+const isStanzaId = (child: Element | string): child is Element =>
+  typeof child !== 'string' && child.name === 'stanza-id' && child.attrs.xmlns === NS.stanzaIds;

@@ -4,8 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { AskAll } from '../../cluster/node/admin-queries.ts';
 import type { Line } from '../http/line.ts';
 import { kinds } from '../record/subject.ts';
+import type { Recipients, RecipientsQuery } from '../views/recipients.ts';
 import type { Query, Row } from '../views/view.ts';
 import type { Questions } from './questions.ts';
+import { recipientsAcross, withWholeStories } from './stories.ts';
 import { merged } from './views.ts';
 import type { ViewQuery } from './views.ts';
 
@@ -33,6 +35,10 @@ export class ClusterFeed {
     this.#follow(line, query).catch(() => line.end());
   }
 
+  recipients(query: RecipientsQuery): Promise<Recipients> {
+    return recipientsAcross(this.#ask, query);
+  }
+
   stop(): void {
     for (const line of this.#lines) line.end();
     this.#lines.clear();
@@ -51,8 +57,9 @@ export class ClusterFeed {
         continue;
       }
       const { answers, silent } = await this.#ask('inspector.view', asked);
+      const { list: found, opened, concerned } = merged([...answers.values()], window);
+      const list = await withWholeStories(this.#ask, found, query.words, silent);
       if (!this.#lines.has(line)) return;
-      const { list, opened, concerned } = merged([...answers.values()], window);
       if (opened !== undefined) asked = { query: { ...asked.query, since: opened.last }, about: aboutOf(opened.row) };
       // The error of the message that is open is among the messages of its sender.
       if (list.message) asked = { ...asked, about: { name: list.message.from, kind: 'session' } };

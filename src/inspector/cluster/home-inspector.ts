@@ -6,6 +6,9 @@ import type { MessageRow } from '../views/message.ts';
 import { Holds } from '../record/holds.ts';
 import type { Recorder } from '../record/recorder.ts';
 import type { Subject } from '../record/subject.ts';
+import { recipientFactsOf } from '../views/recipients.ts';
+import type { RecipientFacts, RecipientsQuery } from '../views/recipients.ts';
+import { storiesIn, storyRowOf } from '../views/story.ts';
 import { listOf, messagesOf, openedOf } from '../views/view.ts';
 import type { Row } from '../views/view.ts';
 import type { View, ViewQuery } from './views.ts';
@@ -46,6 +49,19 @@ export class HomeInspector {
         this.#message(each),
       ),
     };
+  }
+
+  /** This home's rows of some messages of rooms. */
+  stories(keys: readonly string[], words: readonly string[]): MessageRow[] {
+    const { messages, roll } = this.recorder;
+    const wanted = new Set<string | undefined>(keys);
+    const found = storiesIn(messages.entries.filter(({ story }) => wanted.has(story?.key)));
+    return [...found.values()].map((each) => this.#message(storyRowOf(each, roll, words)));
+  }
+
+  recipients(query: RecipientsQuery): RecipientFacts {
+    const facts = recipientFactsOf(this.recorder, query);
+    return { ...facts, copies: facts.copies.map((repeats) => repeats.map((each) => this.#message(each))) };
   }
 
   /** @param key as a page knows it */

@@ -1,7 +1,9 @@
 /** The inspector's admin queries, and how each node answers them for its homes. Only what a recorder has redacted
  *  leaves a node. @module */
+import type { MessageRow } from '../views/message.ts';
 import { peopleLike, peersOf, sighted } from '../views/people.ts';
 import type { Sighted } from '../views/people.ts';
+import type { RecipientFacts, RecipientsQuery } from '../views/recipients.ts';
 import { scenarioOf } from '../views/scenario.ts';
 import type { Subject } from '../record/subject.ts';
 import { watchedTrace } from '../views/watched.ts';
@@ -25,6 +27,8 @@ export interface Verdicts {
 /** The queries. A node that has nothing to say gives an empty list. */
 export interface Questions {
   'inspector.view'(asked: ViewQuery): View;
+  'inspector.stories'(asked: { readonly keys: readonly string[]; readonly words: readonly string[] }): MessageRow[];
+  'inspector.recipients'(query: RecipientsQuery): readonly RecipientFacts[];
   'inspector.scenario'(key: string): readonly string[];
   'inspector.trace'(key: string): readonly string[];
   'inspector.people'(part: string): readonly string[];
@@ -46,6 +50,8 @@ export function answerersOf(
         inspectors().map((inspector) => inspector.view(asked)),
         asked.query,
       ),
+    'inspector.stories': ({ keys, words }) => inspectors().flatMap((inspector) => inspector.stories(keys, words)),
+    'inspector.recipients': (query) => inspectors().map((inspector) => inspector.recipients(query)),
     'inspector.scenario': (key) => subjects(key).flatMap((subject) => scenarioOf(subject) ?? []),
     'inspector.trace': (key) => subjects(key).map(watchedTrace),
     'inspector.people': (part) => inspectors().flatMap(({ recorder }) => peopleLike(recorder.core, part)),

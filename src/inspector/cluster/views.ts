@@ -27,15 +27,19 @@ const newestFirst = (a: MessageRow, b: MessageRow): number => b.at - a.at;
  *  sender. */
 function joined(rows: readonly MessageRow[]): MessageRow[] {
   const keyOf = ({ id, from, to }: MessageRow): string => JSON.stringify([id, from, preparedBareOf(to)]);
-  const newest = rows.toSorted(newestFirst);
+  // One row stands for a room's message, until all homes have added theirs (stories.ts).
+  const newest = [...Map.groupBy(rows.toSorted(newestFirst), (row) => row.story?.key ?? row).values()].map(
+    (parts) => parts.at(-1) as MessageRow,
+  );
   const errors = Map.groupBy(
     newest.filter(({ onlyError }) => onlyError !== undefined),
     keyOf,
   );
   const used = new Set<MessageRow>();
-  const all = newest.map((row) => {
+  const all = newest.sort(newestFirst).map((row) => {
     const mayHaveError = row.onlyError === undefined && (row.id !== '' || row.fate === 'bounced');
-    const isOpen = mayHaveError && !row.type.startsWith('iq') && !row.why.some(({ step }) => step === 'error');
+    const isOpen =
+      mayHaveError && !row.story && !row.type.startsWith('iq') && !row.why.some(({ step }) => step === 'error');
     const answer = isOpen ? errors.get(keyOf(row))?.shift() : undefined;
     if (answer?.onlyError === undefined) return row;
     used.add(answer);
@@ -58,7 +62,7 @@ export function merged(views: readonly View[], { sort, offset, limit, open }: Qu
   // A joined message was counted at two homes.
   const doubles = listed.length - messages.length;
   const having = (rows: readonly MessageRow[], state: string): number =>
-    rows.filter(({ fate }) => `fate:${fate}` === state).length;
+    rows.filter(({ fate, story }) => story === undefined && `fate:${fate}` === state).length;
   const gain = (state: string): number => having(messages, state) - having(listed, state);
   const latest = (kind: keyof List['knownSince']): number => Math.max(0, ...lists.map((list) => list.knownSince[kind]));
   const facets = Map.groupBy(
@@ -85,7 +89,7 @@ export function merged(views: readonly View[], { sort, offset, limit, open }: Qu
         .filter(({ count }) => count > 0)
         .sort((a, b) => a.state.localeCompare(b.state)),
       ...(open?.startsWith('message ') === true && {
-        message: concerned.find(({ n }) => n === message?.n) ?? message ?? null,
+        message: (message?.story ? undefined : concerned.find(({ n }) => n === message?.n)) ?? message ?? null,
       }),
     },
     opened: views.find(({ opened }) => opened)?.opened,

@@ -10,12 +10,13 @@ import type { Gate } from './gate.ts';
 import { eventLine, webSocketLine } from './line.ts';
 import { isLoopback } from './loopback.ts';
 import type { Reported } from '../record/reported.ts';
-import type { Site } from './site.ts';
+import type { Found, Site } from './site.ts';
 import { chosenOf } from './stately.ts';
 import type { Stately } from './stately.ts';
+import { recipientsQueryOf } from '../views/recipients.ts';
 import { queryOf } from '../views/view.ts';
 
-type Pages = Pick<Feed, 'hasRoom' | 'join' | 'stop'>;
+type Pages = Pick<Feed, 'hasRoom' | 'join' | 'recipients' | 'stop'>;
 
 /** Who is told while something happens: pages, and other inspectors. */
 export interface Live {
@@ -150,8 +151,10 @@ export class Door {
     else response.writeHead(200, forwardingPage.headers).end(forwardingPage.body);
   }
 
-  async #show({ pathname, searchParams }: URL, response: ServerResponse, isHead: boolean): Promise<void> {
-    const found = await this.#site.find(pathname, searchParams);
+  async #show(url: URL, response: ServerResponse, isHead: boolean): Promise<void> {
+    const { pathname, searchParams } = url;
+    const feed = pathname === '/recipients' && this.#live !== undefined ? feedOf(this.#live, url) : undefined;
+    const found = await (feed ? recipientsIn(feed, searchParams) : this.#site.find(pathname, searchParams));
     if ('status' in found) return refuse(response, found.status, found.sentence);
     response.writeHead(200, { ...found.headers, 'Content-Type': found.type, 'Content-Length': found.body.length });
     response.end(isHead ? undefined : found.body);
@@ -171,6 +174,15 @@ const addressOf = ({ url = '' }: IncomingMessage): string => url.replace(/^https
 const tooMany = 'Too many pages of the inspector are open.';
 
 const feedOf = ({ feed, demo }: Live, { searchParams }: URL): Pages => (searchParams.has('demo') ? demo() : feed);
+
+async function recipientsIn(feed: Pages, params: URLSearchParams): Promise<Found> {
+  const query = recipientsQueryOf(params);
+  if (typeof query === 'string') return { status: 400, sentence: query };
+  return feed.recipients(query).then(
+    (recipients) => ({ type: 'application/json', body: Buffer.from(JSON.stringify(recipients)) }),
+    () => ({ status: 500, sentence: "The server can't gather the recipients." }),
+  );
+}
 
 function join(feed: Pages, response: ServerResponse, params: URLSearchParams, isHead: boolean): void {
   if (!feed.hasRoom) return refuse(response, 503, tooMany);

@@ -4,6 +4,8 @@
  *  last one, so that a page may ask anew. Not here: what a page sees (view.ts), by which way it hears of it (line.ts). @module */
 import type { Line } from './line.ts';
 import type { Recorder } from '../record/recorder.ts';
+import { recipientFactsOf, recipientsOf } from '../views/recipients.ts';
+import type { Recipients, RecipientsQuery } from '../views/recipients.ts';
 import { listOf, openedOf } from '../views/view.ts';
 import type { Query } from '../views/view.ts';
 
@@ -62,6 +64,11 @@ export class Feed {
     line.whenLeft(() => this.#part(page));
     this.#timer ??= setInterval(() => this.#tick(), intervalMs).unref();
     this.#tell(page);
+  }
+
+  /** Answers about the recipients of a room's message. */
+  async recipients(query: RecipientsQuery): Promise<Recipients> {
+    return recipientsOf([recipientFactsOf(this.#options.recorder, query)], query);
   }
 
   /** Has the recorder look, until the function that is given back is called. */

@@ -3,11 +3,12 @@
  *  (recorder.ts), how it is put into words (views/why.ts). @module */
 import type { Decision, Fate, FollowUp, FollowUpEvent, MessageName, Refusal } from '../../core/kernel/observer.ts';
 import type { FateReason } from '../../core/kernel/reason.ts';
-import type { WaitingMessage } from '../../core/kernel/wait.ts';
+import type { Wait, WaitingMessage } from '../../core/kernel/wait.ts';
 import { Recent } from '../../core/recent.ts';
-import { clippedCopy, clippedName, isAnswerTo, isSameName, keyOf } from './message-entry.ts';
-import type { FateEntry, MessageEntry, TimedEvent, WaitingEntry } from './message-entry.ts';
+import { clippedCopy, clippedName, isAnswerTo, isSameName, isSameWait, keyOf } from './message-entry.ts';
+import type { FateEntry, MessageEntry, TimedEvent, TimedWait, WaitingEntry } from './message-entry.ts';
 import { Ring } from './ring.ts';
+import { Stories } from './stories.ts';
 
 /** How much is kept. */
 export interface FateLimits {
@@ -20,7 +21,7 @@ export interface FateLimits {
 /** Drops that happen all day on a healthy server. They are kept with the stored messages, away from failures. */
 const routine = new Set<FateReason['code'] | undefined>(['not-storable', 'session-ended', 'session-queue-full']);
 
-/** Follow-ups that are kept of one message. */
+/** Follow-ups that are kept of one message, and as many waits. */
 const MOST_FOLLOW_UPS = 20;
 
 const none: readonly TimedEvent[] = [];
@@ -30,6 +31,7 @@ export class Fates {
   readonly ring: Ring<FateEntry>;
   readonly failures: Ring<FateEntry>;
   readonly stored: Ring<FateEntry>;
+  readonly stories: Stories;
   /** More messages wait than are listed. */
   hasMoreWaiting = false;
   readonly #limits: FateLimits;
@@ -47,6 +49,7 @@ export class Fates {
     this.ring = new Ring(limits.fates);
     this.failures = new Ring(limits.fates);
     this.stored = new Ring(limits.fates);
+    this.stories = new Stories(limits.fates, limits.id);
     this.#decisions = new Recent(limits.fates);
     this.#followUps = new Recent(limits.fates);
   }
@@ -82,9 +85,10 @@ export class Fates {
     const kept = { ...fate, ...name, ...(!isOrdinary && fate.reason && { reason: clippedCopy(fate.reason) }) };
     const decided = this.#takeDecision(fate, key);
     const decision = decided && { ...decided, ...name };
-    const n = this.#waiting.get(key)?.shift()?.n;
+    const { n, waited, story = this.stories.of(name) } = this.#waiting.get(key)?.shift() ?? {};
     if (fate.type === 'error' && this.#attachError(kept)) return;
-    const entry = { n: n ?? (this.#last += 1), at, fate: kept, decision, followUps };
+    const entry = { n: n ?? (this.#last += 1), at, fate: kept, decision, followUps, waited, story };
+    if (fate.type === 'groupchat' && fate.reason?.code === 'to-room') this.stories.accept(entry);
     if (isRecorded) this.ring.push(() => entry);
     if (isOrdinary && isRecorded) return;
     const isRoutine = isOrdinary || fate.fate === 'stored' || routine.has(fate.reason?.code);
@@ -153,8 +157,11 @@ export class Fates {
         waits: [],
         decision: this.#latest && isSameName(this.#latest, message) ? this.#latest : this.#decisions.get(key),
         followUps: this.#followUps.get(key) ?? none,
+        waited: known?.waited,
+        story: known?.story ?? this.stories.of(name),
       });
       entry.waits.push(wait);
+      if (!known?.waits.some((each) => isSameWait(each, wait))) entry.waited = withWait(entry, wait, at);
       now.set(key, entries);
     }
     this.#waiting = now;
@@ -204,6 +211,10 @@ export class Fates {
     return clippedName(name, this.#limits.id);
   }
 }
+
+/** A message's first wait began when it was accepted. */
+const withWait = ({ waited = [], at: since }: WaitingEntry, wait: Wait, at: number): readonly TimedWait[] =>
+  [...waited, { at: waited.length === 0 ? since : at, wait }].slice(-MOST_FOLLOW_UPS);
 
 const summaryOf = (waiting: ReadonlyMap<string, readonly WaitingEntry[]>): string =>
   JSON.stringify([...waiting.values()].flat().map(({ n, waits }) => [n, waits]));

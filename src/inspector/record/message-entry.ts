@@ -1,5 +1,6 @@
 /** What the inspector keeps of a message: names, reasons and times, and never its content. Not here: which messages
  *  are kept (fates.ts). @module */
+import type { Audience } from '../../core/kernel/broadcast.ts';
 import type { Decision, Fate, FollowUpEvent, MessageName } from '../../core/kernel/observer.ts';
 import type { Wait } from '../../core/kernel/wait.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
@@ -11,12 +12,47 @@ export interface TimedEvent {
   readonly event: FollowUpEvent;
 }
 
+/** A wait, and when it was first seen. */
+export interface TimedWait {
+  readonly at: number;
+  readonly wait: Wait;
+}
+
+/** A message that a room has sent to all. It stays as long as an entry of it does. */
+export interface Story {
+  /** The room and its id of the message, which all homes share. */
+  readonly key: string;
+  readonly room: string;
+  readonly at: number;
+  /** The author's id and occupant JID. */
+  readonly id: string;
+  readonly from: string;
+  /** The author's full JID if the original is recorded, and else the bare one. The home of an occupant has none. */
+  author?: string | undefined;
+  /** The id of its events for subscribers. */
+  eventId?: string;
+  /** The node on which it is published; only the room's home has it. */
+  node?: string;
+  /** Only the room's home has it, if a page was open. */
+  sending?: Sending | undefined;
+}
+
+/** The bare JIDs that were sent the plain message, and who had to do with the room then. */
+export interface Sending {
+  readonly to: readonly string[];
+  readonly audience: Audience;
+}
+
 interface Entry {
   /** Its number, which stays when a waiting message gets its fate. */
   readonly n: number;
   readonly at: number;
   readonly decision: Decision | undefined;
   followUps: readonly TimedEvent[];
+  /** What it was seen to wait for so far, in order. */
+  waited?: readonly TimedWait[] | undefined;
+  /** The room's message of which it is the original or a copy. */
+  story?: Story | undefined;
 }
 
 /** A message that has its fate, or a refused IQ request. */
@@ -66,6 +102,10 @@ export const keyOf = ({ type, id = '', from = '', to }: MessageName): string => 
 
 export const isSameName = (a: MessageName, b: MessageName): boolean =>
   a.id === b.id && a.from === b.from && a.to === b.to && a.type === b.type;
+
+/** Whether a message goes on waiting for the same thing. */
+export const isSameWait = (a: Wait, b: Wait): boolean =>
+  a.code === b.code && ('session' in a && a.session) === ('session' in b && b.session);
 
 /** The bare JID of an address as it was written; a malformed one stays as it is. */
 export const preparedBareOf = (address = ''): string => parseJid(address)?.bare ?? address;

@@ -4,6 +4,7 @@
  *  fates.ts), who may look (server.ts), what of it is sent (feed.ts). @module */
 import type { Effect } from '../../core/effect.ts';
 import type { AnyOrder, Input } from '../../core/input.ts';
+import type { Broadcast } from '../../core/kernel/broadcast.ts';
 import { tell } from '../../core/traces/recording.ts';
 import type { Decision, Fate, Transition } from '../../core/kernel/observer.ts';
 import type { Redaction } from '../../core/watching/redaction.ts';
@@ -136,6 +137,7 @@ export class Recorder {
     core.observe({
       onFate: (fate) => this.#noteFate(fate),
       onFollowUp: (followUp) => this.#change(() => this.messages.followUp(followUp, this.#at)),
+      onBroadcast: (broadcast) => this.#safely(() => this.#noteBroadcast(broadcast)),
       onRefusal: (refusal) => this.#change(() => this.messages.refused(refusal, this.#at)),
     });
   }
@@ -379,6 +381,13 @@ export class Recorder {
     if (subject === undefined) return;
     subject.messages += 1;
     subject.last = this.#entries.at;
+  }
+
+  /** Without a page it keeps only what leads from a copy to its author, and nothing that grows with the room. */
+  #noteBroadcast(broadcast: Broadcast): void {
+    const { stories } = this.messages;
+    if (!this.isLooking) return stories.defer(broadcast, this.#at);
+    stories.note(broadcast, this.#at, this.#pace.stretch, () => this.#inner.audience?.(broadcast.room));
   }
 
   #noteFate(fate: Fate): void {

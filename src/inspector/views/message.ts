@@ -1,11 +1,11 @@
 /** A message as a page sees it: its fate, why it had that, and where it went. Not here: the words of why (why.ts). @module */
 import type { Fate } from '../../core/kernel/observer.ts';
 import type { FateEntry, MessageEntry } from '../record/message-entry.ts';
-import { reasonWording, waitWording } from './reason-text.ts';
+import { waitWording } from './reason-text.ts';
 import type { Reason } from './reason.ts';
 import type { Roll } from '../record/roll.ts';
 import type { Subject } from '../record/subject.ts';
-import { disabledStep, reasonsOf } from './why.ts';
+import { disabledStep, reasonsOf, wordingOf } from './why.ts';
 
 /** What a list shows of a message, and what it can be searched by. */
 export interface MessageHead {
@@ -33,6 +33,26 @@ export interface MessageRow extends MessageHead {
   readonly stops: readonly Stop[];
   /** In a cluster, the shard and node where it had this fate. */
   readonly place?: string;
+  /** It stands for a room's message with all its copies (story.ts). */
+  readonly story?: StorySummary;
+}
+
+/** The copies of a room's message, in short. */
+export interface StorySummary {
+  readonly key: string;
+  /** The row is from the room's home, which knows most of the message. */
+  readonly isAtRoom: boolean;
+  /** How many addresses have each fate, and of how many users these are. */
+  readonly fates: Readonly<Record<string, number>>;
+  readonly users: number;
+  /** To how many users it was sent, where that is recorded. */
+  readonly addressees: number | undefined;
+  /** The first copies that the search asks for, or else that have not arrived. */
+  readonly named: readonly NamedCopy[];
+}
+
+export interface NamedCopy extends Pick<MessageHead, 'to' | 'fate' | 'summary'> {
+  readonly isSought: boolean;
 }
 
 /** Somebody who can be opened. */
@@ -62,6 +82,14 @@ export function headOf(entry: MessageEntry): MessageHead {
   return { ...name, ...(error === undefined || fate.fate === 'bounced' ? statusOf(entry) : answeredBy(error)) };
 }
 
+/** What a search looks at: a room's copy is also found by the author and the id of its message. */
+export function searchedHeadOf(entry: MessageEntry): MessageHead {
+  const head = headOf(entry);
+  if (entry.story === undefined) return head;
+  const { id, from, author = '' } = entry.story;
+  return { ...head, type: `${head.type} groupchat`, id: `${head.id} ${id}`, from: `${head.from} ${from} ${author}` };
+}
+
 type Status = Pick<MessageHead, 'fate' | 'reason' | 'summary' | 'condition'>;
 
 /** Where a message stands that somebody else than this server has answered with an error. */
@@ -77,7 +105,8 @@ export const forDisabledAccount = (row: MessageRow): MessageRow => ({
   why: row.why.flatMap((reason) => (reason.step === 'fate' ? [disabledStep, reason] : [reason])),
 });
 
-function statusOf({ fate: { fate, reason, condition, to }, followUps, isForDisabled }: FateEntry): Status {
+function statusOf(entry: FateEntry): Status {
+  const { fate: { fate, reason, condition }, followUps, isForDisabled } = entry;
   const has = (code: string): boolean => followUps.some(({ event }) => event.code === code);
   if (fate === 'stored' && has('sent-from-store')) {
     return { fate: 'delivered', reason: 'sent-from-store', summary: 'from the store' };
@@ -86,7 +115,7 @@ function statusOf({ fate: { fate, reason, condition, to }, followUps, isForDisab
     return { fate: 'dropped', reason: 'blocked-in-store', summary: 'blocked while stored' };
   }
   if (isForDisabled) return { fate, ...disabledStatus };
-  const summary = reason === undefined ? '' : reasonWording(reason, to)[0];
+  const summary = reason === undefined ? '' : wordingOf(entry, reason)[0];
   return { fate, reason: reason?.code ?? '', summary, ...(condition !== undefined && { condition }) };
 }
 
@@ -102,10 +131,14 @@ export function messageOf(entry: MessageEntry, roll: Roll): MessageRow {
   const { from, to } = head;
   const sessions = sessionsOf(entry);
   const receivers = sessions.length > 0 ? sessions.map((jid) => roll.sessionAt(jid)) : [routedTo(roll, from, to)];
-  const stops = [...stopOf(roll.sessionAt(from) ?? roll.get(`room ${bareOf(from)}`), 'sender'), ...receivers.flatMap((subject) => stopOf(subject, 'receiver'))];
+  const stops = stopsOf(roll.sessionAt(from) ?? roll.get(`room ${bareOf(from)}`), receivers);
   const onlyError = 'fate' in entry && entry.fate.type === 'error' && { onlyError: entry.fate };
-  return { n: entry.n, at: entry.at, ...head, ...onlyError, why: reasonsOf(entry), stops: stops.slice(0, most) };
+  return { n: entry.n, at: entry.at, ...head, ...onlyError, why: reasonsOf(entry), stops };
 }
+
+/** The links to those of them who are listed. */
+export const stopsOf = (sender: Subject | undefined, receivers: readonly (Subject | undefined)[]): readonly Stop[] =>
+  [...stopOf(sender, 'sender'), ...receivers.flatMap((subject) => stopOf(subject, 'receiver'))].slice(0, most);
 
 /** A room of this server, or the link to another. */
 function routedTo(roll: Roll, from: string, to: string): Subject | undefined {

@@ -54,7 +54,7 @@ const reasons: Table<FateReason, string> = {
       : `A negative priority opts out of messages to the bare JID: ${optedOut.join(', ')}.`,
     'RFC 6121 §8.5.2.2.1',
   ],
-  'to-room': (_, to) => ['', `The room ${bareOf(to)} has accepted it. Each copy is listed by itself.`, 'XEP-0045 §7.4'],
+  'to-room': (_, to) => ['', `The room ${bareOf(to)} has accepted it. Each copy has its own fate.`, 'XEP-0045 §7.4'],
   'to-service': ({ domain }) => ['', `It was handed to the service ${domain}.`, 'RFC 6120 §10'],
   'to-server': ({ domain, isAcknowledged }) => [
     '',
@@ -173,6 +173,27 @@ const reasons: Table<FateReason, string> = {
   ],
 };
 
+/** Where a room's event for a subscriber ends by other rules than a message does. */
+const eventReasons: Partial<Table<FateReason, string>> = {
+  'offline-store-full': ({ limit }, to) => [
+    'too many messages wait',
+    `${to} is offline, and ${Math.ceil(limit / 2)} or more messages wait. A room's event is stored only below half of `
+      + 'the key offline.limit. A notice tells the subscriber to read the archive.',
+    'XEP-0160 §2',
+  ],
+  'not-storable': (_, to) => [
+    'no session, and not stored',
+    `${to} had no session that could take it. A chat state, a marker, a receipt or a message with <no-store/> `
+      + 'reaches only connected subscribers.',
+    'XEP-0160 §3',
+  ],
+  'store-failed': () => [
+    'the store failed',
+    "The store failed to take it. The server makes the event again if the room's archive has the message.",
+    '',
+  ],
+};
+
 const waits: Table<Wait, undefined> = {
   'sender-queue': () => [
     'behind earlier stanzas',
@@ -267,6 +288,8 @@ function lookUp<Union extends { code: string }, Context>(table: Table<Union, Con
 
 /** @param to the address of the recipient */
 export const reasonWording = (reason: FateReason, to: string): Wording => lookUp(reasons, reason, to);
+export const eventWording = (reason: FateReason, to: string): Wording =>
+  lookUp({ ...reasons, ...eventReasons }, reason, to);
 export const waitWording = (wait: Wait): Wording => lookUp(waits, wait, undefined);
 /** The summary is the name of the step. */
 export const followUpWording = (event: FollowUpEvent): Wording => lookUp(followUps, event, undefined);

@@ -7,9 +7,12 @@ import type { FateEntry, MessageEntry } from '../record/message-entry.ts';
 import type { Ring } from '../record/ring.ts';
 import { firstOf } from './first.ts';
 import type { Inbox } from './inbox.ts';
-import { headOf, messageHas, messageOf, sessionsOf } from './message.ts';
+import { headOf, messageHas, messageOf, searchedHeadOf, sessionsOf } from './message.ts';
 import type { MessageRow } from './message.ts';
 import type { Reason } from './reason.ts';
+import { fatesFound, storiesIn, storyRowOf } from './story.ts';
+import type { Gathered } from './story.ts';
+import type { Roll } from '../record/roll.ts';
 import type { Recorder } from '../record/recorder.ts';
 import { takenOf } from '../data/sheets.ts';
 import type { Described } from '../record/source.ts';
@@ -31,6 +34,8 @@ export interface Query {
   readonly open: string | undefined;
   /** Up to which entry of it the page has everything. */
   readonly since: number;
+  /** A room's message and its copies are one row, and not one each. */
+  readonly joinsCopies?: boolean;
 }
 
 /** A row of the list. */
@@ -107,13 +112,14 @@ export function queryOf(params: URLSearchParams): Query {
     limit: number('limit', 50, most.rows),
     open: params.get('open') ?? undefined,
     since: number('since', 0, 1e9),
+    joinsCopies: true,
   };
 }
 
 /** The window on the list. */
 export function listOf(recorder: Recorder, query: Query): List {
   const { roll, messages: fates, since, faults } = recorder;
-  const { entries } = fates;
+  const entries = query.joinsCopies === true ? withStories(fates.entries) : fates.entries;
   const { kind, words, states, sort, offset, limit, open } = query;
   const counts = { session: 0, room: 0, link: 0, account: 0, actor: 0, message: entries.length };
   const facets = new Facets(kind);
@@ -125,12 +131,11 @@ export function listOf(recorder: Recorder, query: Query): List {
     facets.add(subject.states);
     if (isChosen(subject.states)) found.push(subject);
   }
-  const messages: MessageEntry[] = [];
+  const messages: Listed[] = [];
   if (kind === 'message') {
     for (const entry of entries) {
-      const head = headOf(entry);
-      if (!messageHas(head, words)) continue;
-      const fate = new Map([['fate', head.fate]]);
+      const fate = new Map(fatesOf(entry, words).map((each) => [`fate ${each}`, each]));
+      if (fate.size === 0) continue;
       facets.add(fate);
       if (isChosen(fate)) messages.push(entry);
     }
@@ -139,7 +144,7 @@ export function listOf(recorder: Recorder, query: Query): List {
     counts,
     matched: kind === 'message' ? messages.length : found.length,
     rows: firstOf(found, orderOf<Subject>(sort, (subject) => recorder.waiting.get(subject) ?? 0), offset + limit).slice(offset).map((subject) => rowOf(subject, recorder)),
-    messages: messages.toReversed().slice(offset, offset + limit).map((entry) => messageOf(entry, roll)),
+    messages: messages.toReversed().slice(offset, offset + limit).map((entry) => listedRowOf(entry, roll, words)),
     facets: facets.all,
     ...messageOpen(recorder, open),
     knownSince: {
@@ -152,16 +157,35 @@ export function listOf(recorder: Recorder, query: Query): List {
   };
 }
 
+type Listed = MessageEntry | Gathered;
+
+/** Entries in their order, with one for each message of a room. */
+const withStories = (entries: readonly MessageEntry[]): readonly Listed[] =>
+  [...entries.filter(({ story }) => story === undefined), ...storiesIn(entries).values()]
+    .sort((a, b) => a.at - b.at || a.n - b.n);
+
+/** The fates by which a search finds it; none if it doesn't. */
+function fatesOf(listed: Listed, words: readonly string[]): readonly string[] {
+  if ('copies' in listed) return fatesFound(listed, words);
+  const head = searchedHeadOf(listed);
+  return messageHas(head, words) ? [head.fate] : [];
+}
+
+const listedRowOf = (listed: Listed, roll: Roll, words: readonly string[]): MessageRow =>
+  ('copies' in listed ? storyRowOf(listed, roll, words) : messageOf(listed, roll));
+
 /** @param begun when the list began to be filled */
 const knownSince = (ring: Ring<FateEntry>, begun: number): number =>
   (ring.dropped === 0 ? begun : Math.max(begun, ring.find(() => true)?.at ?? begun));
 
-/** A message is opened as subjects are, by `message` and its number. */
+/** A message is opened as subjects are, by `message` and its number. A room's copy opens the whole message. */
 function messageOpen({ messages, roll }: Recorder, open = ''): Pick<List, 'message'> {
   const number = /^message (\d{1,12})$/.exec(open)?.[1];
   if (number === undefined) return {};
-  const entry = messages.entries.find(({ n }) => n === Number(number));
-  return { message: entry === undefined ? null : messageOf(entry, roll) };
+  const { entries } = messages;
+  const entry = entries.find(({ n }) => n === Number(number));
+  const listed = (entry?.story && storiesIn(entries).get(entry.story.key)) ?? entry;
+  return { message: listed === undefined ? null : listedRowOf(listed, roll, []) };
 }
 
 /** The subject that is open, with what is new of it. */

@@ -2,26 +2,34 @@
  *  into words, and none is inferred. Spec: RFC 6121 §8.5, DESIGN D1-D7. Not here: the words for each code
  *  (reason-text.ts). @module */
 import type { Decision, RouteView, Fate } from '../../core/kernel/observer.ts';
+import type { FateReason } from '../../core/kernel/reason.ts';
 import type { Wait } from '../../core/kernel/wait.ts';
+import { isSameWait } from '../record/message-entry.ts';
 import type { FateEntry, MessageEntry, TimedEvent, WaitingEntry } from '../record/message-entry.ts';
-import { followUpWording, itemText, reasonWording, waitWording } from './reason-text.ts';
+import { eventWording, followUpWording, itemText, reasonWording, waitWording } from './reason-text.ts';
+import type { Wording } from './reason-text.ts';
 import type { Reason } from './reason.ts';
 
 /** The steps, in their order. */
 export function reasonsOf(entry: MessageEntry): readonly Reason[] {
-  if ('waits' in entry) return [...decided(entry.decision), ...entry.waits.flatMap(waited), ...pushedFor(entry)];
-  const { fate, decision, followUps, error } = entry;
+  if ('waits' in entry) {
+    const now = [...entry.waits.flatMap(waited), ...pushedFor(entry)];
+    return [...originOf(entry), ...decided(entry), ...pastWaitsOf(entry), ...now];
+  }
+  const { fate, followUps, error } = entry;
   if (entry.isTooLarge) return [{ step: 'reason', text: tooLarge, spec: 'RFC 6120 §13.12' }];
   if (fate.type === 'error') return [{ step: 'sent', text: unrecorded, spec: '' }, ...answerSteps(fate)];
   const earlier = followUps.filter(({ event }) => event.code === 'returned' && event.isFateWithdrawn);
   return [
+    ...originOf(entry),
     ...earlier.map(followed),
-    ...decided(decision),
-    ...reasonOf(fate),
+    ...decided(entry),
+    ...pastWaitsOf(entry),
+    ...reasonOf(entry),
     ...(entry.isForDisabled ? [disabledStep] : []),
     outcome(entry),
     ...(error === undefined ? [] : fate.fate === 'bounced' ? [wayBack(error)] : answerSteps(error)),
-    ...followUps.filter((each) => !earlier.includes(each)).map(followed),
+    ...followUps.filter((each) => !earlier.includes(each)).map(followedOrRepeated),
     ...laterOf(fate),
   ];
 }
@@ -36,10 +44,42 @@ export const disabledStep: Reason = {
 };
 const unrecorded = 'Only the error that answers this message is known here, not the message itself.';
 
-function reasonOf({ reason, to }: Fate): readonly Reason[] {
-  if (reason === undefined) return [];
-  const [, text, spec] = reasonWording(reason, to);
+const nameOf = (entry: MessageEntry) => ('waits' in entry ? entry.name : entry.fate);
+
+/** Whether it is a room's event for a subscriber. */
+const isEvent = (entry: MessageEntry): boolean => entry.story !== undefined && nameOf(entry).type === 'normal';
+
+export const wordingOf = (entry: FateEntry, reason: FateReason): Wording =>
+  (isEvent(entry) ? eventWording : reasonWording)(reason, entry.fate.to);
+
+function reasonOf(entry: FateEntry): readonly Reason[] {
+  if (entry.fate.reason === undefined) return [];
+  const [, text, spec] = wordingOf(entry, entry.fate.reason);
   return [{ step: 'reason', text, spec }];
+}
+
+/** Whose message a subscriber's event carries. An occupant's copy has the author's id itself. */
+function originOf(entry: MessageEntry): readonly Reason[] {
+  if (entry.story === undefined || !isEvent(entry)) return [];
+  const { id, from, author = from } = entry.story;
+  return [{ step: 'original', text: `The room's event for the message ${id} of ${author}.`, spec: 'XEP-0045 §7.4' }];
+}
+
+/** The waits that are over, as far as a page has seen them. */
+function pastWaitsOf(entry: MessageEntry): readonly Reason[] {
+  const { waited: all = [] } = entry;
+  const current = 'waits' in entry ? entry.waits.map((now) => all.findLast(({ wait }) => isSameWait(wait, now))) : [];
+  return all.filter((each) => !current.includes(each)).map(({ at, wait }) => {
+    const [summary, , spec] = waitWording(wait);
+    const whose = 'session' in wait && !summary.includes(wait.session) ? ` (${wait.session})` : '';
+    return { step: 'waited', text: `It has waited ${summary}${whose}.`, spec, time: { label: 'from', at } };
+  });
+}
+
+/** A stored message goes out again if its receipt is missing, or if only clients without presence have had it. */
+function followedOrRepeated(each: TimedEvent, index: number, all: readonly TimedEvent[]): Reason {
+  const isSending = ({ event }: TimedEvent): boolean => event.code === 'sent-from-store';
+  return isSending(each) && all.slice(0, index).some(isSending) ? { ...followed(each), step: 'again' } : followed(each);
 }
 
 /** An error that somebody else than this server has made: a client, a service or another server. */
@@ -96,15 +136,19 @@ function laterOf({ to, archived, copies = [] }: Fate): readonly Reason[] {
   ];
 }
 
-/** @param decision undefined where no account had to decide, or nobody was looking */
-function decided(decision: Decision | undefined): readonly Reason[] {
+/** An entry has no decision where no account had to decide, or nobody was looking. */
+function decided(entry: MessageEntry): readonly Reason[] {
+  const { decision } = entry;
   if (decision === undefined) return [];
   const { isToFull, type, to, routes, reach } = decision;
-  const sent: Reason = { step: 'sent', text: `A message of type ${type} to the ${isToFull ? 'full' : 'bare'} JID ${to}.`, spec: isToFull ? 'RFC 6121 §8.5.3' : 'RFC 6121 §8.5.2' };
+  const what = isEvent(entry) ? 'An event for a subscriber,' : `A message of type ${type}`;
+  const text = `${what} to the ${isToFull ? 'full' : 'bare'} JID ${to}.`;
+  const sent: Reason = { step: 'sent', text, spec: isToFull ? 'RFC 6121 §8.5.3' : 'RFC 6121 §8.5.2' };
   if (reach === 'bounce' || reach === 'drop') return [sent];
-  if (reach !== 'route') return [sent, ...routes.map(eligibility), ...(reach === 'eligible' ? [choice(decision)] : [])];
-  const text = `${to} has a session, so exactly this one gets the message. Its presence does not matter.`;
-  return [sent, { step: 'session', text, spec: 'RFC 6121 §8.5.3.1' }];
+  const chosen = reach === 'eligible' ? [choice(decision, isEvent(entry))] : [];
+  if (reach !== 'route') return [sent, ...routes.map(eligibility), ...chosen];
+  const only = `${to} has a session, so exactly this one gets the message. Its presence does not matter.`;
+  return [sent, { step: 'session', text: only, spec: 'RFC 6121 §8.5.3.1' }];
 }
 
 function eligibility({ jid, isDraining, hasOptedOut, isAvailable, deniedBy }: RouteView): Reason {
@@ -117,10 +161,11 @@ function eligibility({ jid, isDraining, hasOptedOut, isAvailable, deniedBy }: Ro
     : { step, text: `${jid} is eligible: it has a session. It has sent no presence, but that does not matter.`, spec: 'DESIGN D2' };
 }
 
-function choice({ type, routes, chosen }: Decision): Reason {
+function choice({ type, routes, chosen }: Decision, isOfRoom: boolean): Reason {
   const [step, spec] = ['choice', 'RFC 6121 §8.5.2.1.1'];
   const views = routes.filter(({ jid }) => chosen.includes(jid));
   const who = chosen.join(', ');
+  if (isOfRoom) return { step, text: `A room's event goes to every eligible session: ${who}.`, spec: '' };
   if (views.every(({ isAvailable }) => !isAvailable)) return { step, text: `No eligible resource is available, so all eligible resources get the message: ${who}.`, spec: 'DESIGN D3' };
   if (type === 'headline') return { step, text: `A headline goes to every available resource: ${who}.`, spec };
   return { step, text: `The message goes to the available resources with the highest priority, ${views[0]?.priority ?? 0}: ${who}.`, spec };

@@ -2,7 +2,7 @@
  *  them. @module */
 import { h, keyed, setText } from '../shared/dom.js';
 import { keepRecording, listen } from './live/listen.js';
-import { horizonOf, messageItem } from './live/messages.js';
+import { horizonOf, messageItem, messageKey } from './live/messages.js';
 
 /** @import { List } from '../../views/view.ts' */
 
@@ -51,7 +51,7 @@ export function undeliveredSection() {
   function show(list, q) {
     const { messages, matched } = list;
     const nothing = q === '' ? 'No message has failed or waits.' : 'No matches.';
-    keyed(rows, messages, ({ n }) => String(n), messageItem);
+    keyed(rows, messages, messageKey, messageItem);
     setText(note, matched === 0 ? nothing : matched > most ? `The last ${most} of ${matched}.` : '');
     setText(horizon, horizonOf(list));
   }

@@ -1,7 +1,9 @@
-/** The view of the three questions: why didn't a message arrive (undelivered.js); why does one not see the other
- *  online, which is answered here; and why was a route closed, which is answered at its session. @module */
+/** The view of the questions: why didn't a message arrive (undelivered.js); why does a user get nothing from a room
+ *  (live/recipients.js); why does one not see the other online, which is answered here; and why was a route closed,
+ *  which is answered at its session. @module */
 import { h, keyed, setText } from '../shared/dom.js';
 import { reasonList } from '../shared/reasons.js';
+import { recipientsPart } from './live/recipients.js';
 import { undeliveredSection } from './undelivered.js';
 
 /** @import { Tell, Shown } from '../shared/view.js' */
@@ -33,7 +35,9 @@ export function showWhy(main, part, _tell) {
   const undelivered = hasServer ? undeliveredSection() : undefined;
   const sight = h('section.sight', { 'aria-label': 'Who sees whom' },
     h('h1', {}, 'Why does a contact look offline?'), form, headline, chain, watchers);
-  const sections = [undelivered?.element, sight];
+  const ofRooms = hasServer && h('section', { 'aria-label': 'Who gets the messages of a room' },
+    h('h1', {}, 'Why does a user miss a room’s messages?'), recipientsPart('').element);
+  const sections = [undelivered?.element, ofRooms, sight];
   // A link that names two people asks about them, so their answer comes first.
   main.append(h('div.why', {}, h('div', {}, ...(part === '' ? sections : sections.toReversed())),
     h('aside', {},

@@ -49,7 +49,7 @@ beforeEach(() => void (core = new ToldCore()));
 describe('recorder: bounds', () => {
   test('only fates are observed until somebody looks, and afterwards', () => {
     const recorder = new Recorder(core, { keepBodies: false });
-    expect([...core.observers].map(Object.keys)).toEqual([['onFate', 'onFollowUp', 'onRefusal']]);
+    expect([...core.observers].map(Object.keys)).toEqual([['onFate', 'onFollowUp', 'onBroadcast', 'onRefusal']]);
     recorder.begin(0);
     recorder.begin(0);
     expect([...core.observers].filter(({ onTransition }) => onTransition !== undefined).length).toBe(1);

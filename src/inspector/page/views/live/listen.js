@@ -22,6 +22,14 @@ export function keepRecording() {
   stopKeeping = listen(new URLSearchParams({ kind: 'actor', limit: '0' }), listener);
 }
 
+/** Whether the last listening is to simulated people. */
+let isDemo = false;
+
+/** Asks the server that the page listens to a single question.
+ *  @param {string} path
+ *  @param {URLSearchParams} params */
+export const askBeside = (path, params) => fetch(`./${path}?${params}${isDemo ? '&demo' : ''}`);
+
 /** Begins to listen.
  *  @param {URLSearchParams} params what is asked
  *  @param {Listener} listener
@@ -29,6 +37,7 @@ export function keepRecording() {
 export function listen(params, listener) {
   stopKeeping();
   stopKeeping = () => {};
+  isDemo = params.has('demo');
   return isThrough === false ? byEvents(params, listener) : byWebSocket(params, listener);
 }
 

@@ -4,7 +4,7 @@ import { beginPanel } from './begin.js';
 import { empty, h, keyed, setText } from '../../shared/dom.js';
 import { facetRow } from './facets.js';
 import { keepRecording, listen } from './listen.js';
-import { horizonOf, messageItem, messagePanel } from './messages.js';
+import { horizonOf, messageItem, messageKey, messagePanel } from './messages.js';
 import { openedView } from './opened.js';
 import { rowOf } from './row.js';
 
@@ -52,8 +52,6 @@ export function showLive(main, part, tell) {
   let lastAt = 0;
   /** Where there are only actors, they are what is listed at first. */
   let isFirst = true;
-  /** The message that is shown, as text. */
-  let shownMessage = '';
 
   const search = h('input', { type: 'search', 'aria-label': 'Search', maxlength: 200, spellcheck: 'false', input: () => { asked.q = search.value; asked.offset = 0; soon(); } });
   const sort = h('select', { 'aria-label': 'Order', change: () => { asked.sort = sort.value; connect(); } }, ...Object.entries(sorts).map(([value, text]) => h('option', { value }, text)));
@@ -87,6 +85,7 @@ export function showLive(main, part, tell) {
     layout.classList.toggle('has-open', key !== '');
     begin.hidden = key !== '';
     messageSide.hidden = !isMessage;
+    if (!isMessage) empty(message);
     opened.open(isMessage ? '' : key);
     const params = new URLSearchParams({ ...asked, offset: String(asked.offset), limit: String(pageSize), since: String(opened.last) });
     for (const state of facets.chosen) params.append('state', state);
@@ -132,7 +131,7 @@ export function showLive(main, part, tell) {
     }
     const isMessages = asked.kind === 'message';
     facets.show(list.facets);
-    if (isMessages) keyed(rows, list.messages, ({ n }) => `message ${n}`, messageItem);
+    if (isMessages) keyed(rows, list.messages, messageKey, messageItem);
     else keyed(rows, list.rows, ({ key: own }) => own, (item) => rowOf(item, () => lastAt));
     for (const row of rows.children) row.classList.toggle('is-open', /** @type {HTMLElement} */ (row).dataset['key'] === key);
     const count = isMessages ? list.messages.length : list.rows.length;
@@ -160,10 +159,7 @@ export function showLive(main, part, tell) {
 
   /** @param {MessageRow | null} row */
   function showMessage(row) {
-    const text = JSON.stringify([key, row]);
-    if (text === shownMessage) return;
-    shownMessage = text;
-    message.replaceChildren(messagePanel(row));
+    keyed(message, [row], (each) => (each === null ? '' : messageKey(each)), messagePanel);
   }
 
   /** @param {string} kind */

@@ -6,7 +6,10 @@ import { age, chip, h, hueOf, keyed, setText } from '../../shared/dom.js';
 /** `grow` counts on between two updates.
  *  @typedef {HTMLElement & { update: (item: Row) => void, grow: () => void }} RowElement */
 
-const shown = new Set(['stream', 'session', 'presence', 'route', 'room', 'link', 'peer', 'component', 'subscription', 'occupant']);
+const shown = new Set([
+  'stream', 'session', 'presence', 'route', 'room', 'link', 'peer', 'component', 'subscription',
+  'occupant', 'subscriber',
+]);
 const most = 8;
 
 /** @param {string} slot a machine and, where there are several of it, which */
