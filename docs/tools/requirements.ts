@@ -1,18 +1,15 @@
-/** Writes docs/reference/requirements.json, requirements.md beside it, and the inspector's requirements.json: every normative
- *  statement of what is traced (requirements/extract.ts), and what becomes of it (requirements/trace.ts). `node docs/tools/requirements.ts FOLDER`
- *  reads the specifications, as docs/tools/sections.ts does; without a folder the statements stay as they were read. @module */
+/** Writes docs/reference/requirements.md and the inspector's requirements.json: every normative statement of
+ *  docs/reference/requirements.json, and what becomes of it (requirements/trace.ts). @module */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Requirement } from '../../src/inspector/data/requirement.ts';
-import type { Statement } from './requirements/extract.ts';
 import { requirementsPage } from './requirements/page.ts';
-import { readClaims, traceOf } from './requirements/trace.ts';
+import { readClaims, traceOf, type Statement } from './requirements/trace.ts';
 
 const file = join(import.meta.dirname, '..', 'reference', 'requirements.json');
 
 const lines = (rows: readonly unknown[]): string => `[\n${rows.map((row) => JSON.stringify(row)).join(',\n')}\n]\n`;
 
-/** The statements as they were read. */
 export const readStatements = (): readonly Statement[] => JSON.parse(readFileSync(file, 'utf8')) as readonly Statement[];
 
 /** The statements, and what becomes of each. */
@@ -26,9 +23,5 @@ export function pages(all: readonly Requirement[]): ReadonlyMap<string, string> 
   ]);
 }
 
-if (process.argv[1] === import.meta.filename) {
-  const [, , folder] = process.argv;
-  // Only the extraction needs a development dependency.
-  if (folder !== undefined) writeFileSync(file, lines((await import('./requirements/extract.ts')).extract(folder)));
+if (process.argv[1] === import.meta.filename)
   for (const [path, text] of pages(requirements())) writeFileSync(path, text);
-}

@@ -5,13 +5,22 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { catalogue } from '../../../machines/catalogue.ts';
 import { modelOf } from '../../../src/machine-formats/model.ts';
-import { citationsOf } from '../../../src/inspector/page/shared/citation.js';
+import { citationsOf, type Place } from '../../../src/inspector/page/shared/citation.js';
 import type { Requirement } from '../../../src/inspector/data/requirement.ts';
 import type { TheoremsSheet } from '../../../src/inspector/data/theorems.ts';
-import type { Statement } from './extract.ts';
+import { sectionAt } from '../sections/files.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const folder = join(root, 'docs', 'reference', 'traced');
+
+/** A row of docs/reference/requirements.json. `who` is the sentence's subject, which a claim can correct. */
+export type Statement = Pick<Requirement, 'id' | 'keyword' | 'who'>;
+
+/** The section of a statement. */
+export function placeOf(id: string): Place {
+  const [document = '', number = ''] = id.split(/ [§#]/);
+  return { document, number };
+}
 
 /** Where something is done and what shows it; or the reason why it is not done. Names have spaces between them; what shows a
  *  single statement is a list, each a file of tests with words that stand in it, such as a test's title
@@ -26,27 +35,15 @@ export function readClaims(): ReadonlyMap<string, Claim> {
   }));
 }
 
-/** Whom a statement obliges, by the word before the keyword; a claim can know it better. */
-export function obliged(sentence: string): Requirement['who'] {
-  const before = /^(.*?)\b(?:MUST|SHALL|SHOULD|MAY|REQUIRED|RECOMMENDED|OPTIONAL)\b/.exec(sentence)?.[1] ?? '';
-  if (/\b(?:server|service|room|receiving entity) (?:\w+ )?(?:MUST|SHALL)\b/i.test(sentence) && !/initiating server/i.test(sentence)) return 'server';
-  // What stands before a comma is a condition; who is named there is not obliged by it.
-  const subject = before.split(/[,;:()]/).at(-1) ?? '';
-  if (/\b(?:server|service|room|receiving entity)\b(?!['’-])/i.test(subject)) return /initiating server/.test(subject) ? 'initiating entity' : 'server';
-  const named = /\b(initiating entity|clients?|connected resource|invitee|user)\b(?!['’-])/i.exec(subject)?.[1] ?? '';
-  return named === '' ? 'server' : named === 'initiating entity' ? 'initiating entity' : 'client';
-}
-
-/** Joins statements with claims.
- *  @param statements as they were extracted */
+/** Joins statements with claims. */
 export function traceOf(statements: readonly Statement[], claims: ReadonlyMap<string, Claim>): readonly Requirement[] {
   const cited = citers();
-  return statements.map(({ id, keyword, sentence, title }) => {
+  return statements.map(({ id, keyword, who: subject }) => {
     const about = keysOf(id).find((key) => claims.has(key));
     const claim = about === undefined ? undefined : claims.get(about);
     const section = id.replace(/ #\d+$/, '');
-    const who = claim === 'of clients' ? 'client' : claim === 'of another entity' ? 'another' : obliged(sentence);
-    const head = { id, keyword, who, sentence, title };
+    const who = claim === 'of clients' ? 'client' : claim === 'of another entity' ? 'another' : subject;
+    const head = { id, keyword, who, title: sectionAt(placeOf(id))?.title ?? '' };
     if (claim === undefined || (typeof claim === 'string' && /^of /.test(claim))) return head;
     if (typeof claim === 'string') return { ...head, not: claim, ...(about === id && { isOwn: true as const }) };
     const { machines = [], theorems = [] } = cited.get(section) ?? {};

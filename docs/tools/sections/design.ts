@@ -2,23 +2,22 @@
  *  chapter's rules stand with it. @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cut } from './section.ts';
 import type { Block, SectionFile } from '../../../src/inspector/data/section.ts';
 
 const folder = join(import.meta.dirname, '..', '..', 'explanation');
 const read = (name: string): readonly string[] => readFileSync(join(folder, name), 'utf8').split('\n');
 
-/** Cuts the decisions that are cited.
+/** Reads the decisions that are cited.
  *  @param numbers such as `D5` */
 export function designSections(numbers: Iterable<string>): SectionFile {
   const decisions = read('design.md').map((line) => /^\| (D\d+) \| (.*?) \| (.*?) \|$/.exec(line)).filter((match) => match !== null);
-  return {
-    document: 'DESIGN', title: 'The decisions of Waystate', authors: '', source: 'docs/explanation/design.md', notice: [],
-    sections: cut(decisions.map(([, number = '', text = '', tests = '']) => ({
-      number, title: `Decision ${number}`, anchor: '', below: [],
-      own: [{ p: plain(text) }, ...linked(text), { p: `Checked by ${plain(tests)}.` }],
-    })), numbers),
-  };
+  const cited = new Set(numbers);
+  const sections = decisions.flatMap(([, number = '', text = '', tests = '']) => {
+    if (!cited.has(number)) return [];
+    const blocks = [{ p: plain(text) }, ...linked(text), { p: `Checked by ${plain(tests)}.` }];
+    return [[number, { title: `Decision ${number}`, text: blocks }] as const];
+  });
+  return { document: 'DESIGN', title: 'The decisions of Waystate', sections: Object.fromEntries(sections) };
 }
 
 /** The tables of the chapters that a text refers to. */

@@ -8,7 +8,6 @@ export interface Requirement {
   readonly keyword: string;
   /** Whom it obliges. An initiating entity is a client, or this server towards another one. */
   readonly who: 'server' | 'client' | 'initiating entity' | 'another';
-  readonly sentence: string;
   /** Of its section. */
   readonly title: string;
   /** Files, and states of machines such as `stream:bound`. */

@@ -1,10 +1,9 @@
 /** docs/reference/requirements.md: nothing that the server must do is without a place and a test, or a reason. @module */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
-import { keywordOf, sentencesOf, traced } from '../../../docs/tools/requirements/extract.ts';
+import { expect, test } from 'vitest';
 import { countsOf, isNamed, isStrict } from '../../../docs/tools/requirements/page.ts';
-import { keysOf, obliged, readClaims, traceOf } from '../../../docs/tools/requirements/trace.ts';
+import { keysOf, placeOf, readClaims, traceOf } from '../../../docs/tools/requirements/trace.ts';
 import { pages, readStatements, requirements } from '../../../docs/tools/requirements.ts';
 import { catalogue } from '../../../machines/catalogue.ts';
 import { modelOf } from '../../../src/machine-formats/model.ts';
@@ -24,8 +23,7 @@ test('each SHOULD of the server has a test that is named for it, or a reason: a 
 });
 
 test('a MUST that no claim is about is found', () => {
-  const [first = { id: '', keyword: '', sentence: '', title: '' }] = statements;
-  expect(traceOf([{ ...first, sentence: 'The server MUST answer.' }], new Map())[0]).not.toHaveProperty('where');
+  expect(traceOf([{ id: 'RFC 6120 §4.1 #1', keyword: 'MUST', who: 'server' }], new Map())[0]).not.toHaveProperty('where');
 });
 
 test('what is named is there: files, tests, states of machines', () => {
@@ -50,25 +48,24 @@ test('the pages follow from the statements and the claims; if not, run node docs
   for (const [path, text] of pages(all)) expect(readFileSync(path, 'utf8') === text, path).toBe(true);
 });
 
-test('each document has statements, each with its word and a name of its own', () => {
-  expect([...new Set(statements.map(({ id }) => id.replace(/ §.*$/, '')))]).toEqual(Object.keys(traced));
-  expect(new Set(statements.map(({ id }) => id)).size).toBe(statements.length);
-  expect(statements.filter(({ sentence, keyword }) => keywordOf(sentence) !== keyword)).toEqual([]);
+test('the statements are numbered from 1, and each has a keyword, a subject and a title, but no text', () => {
+  for (const [section, rows] of Map.groupBy(statements, ({ id }) => id.replace(/ #\d+$/, '')))
+    expect(rows).toEqual(rows.map((_, index) => ({
+      id: `${section} #${index + 1}`,
+      keyword: expect.stringMatching(/^((MUST|SHALL|SHOULD)( NOT)?|(NOT )?RECOMMENDED|REQUIRED|MAY|OPTIONAL)$/),
+      who: expect.stringMatching(/^(server|client|initiating entity)$/),
+    })));
+  expect(all.filter(({ title }) => title === '')).toEqual([]);
+  expect(new Set(all.map(({ id }) => placeOf(id).document)).size).toBe(8);
+});
+
+test('the page links each section to its publisher', () => {
+  const [page] = pages(all).values();
+  expect(page).toContain('[Read RFC 6120 §4.3.5](https://www.rfc-editor.org/rfc/rfc6120#section-4.3.5)');
+  expect(page).toContain('[Read XEP-0045 §7.14](https://xmpp.org/extensions/xep-0045.html#exit)');
 });
 
 test('the counts of docs/reference/standards.md are those of the page', () => {
   const [count, own, strict, placed, , excepted] = countsOf(all);
   expect(readFileSync(join(root, 'docs/reference/standards.md'), 'utf8').replaceAll('\n', ' ')).toContain(`Of ${count} normative statements in eight specifications, ${own} apply to the server, ${strict} of them strictly (MUST). ${placed} of these name their implementation and the test that asserts them; ${excepted} are exceptions with a reason.`);
-});
-
-describe('reading', () => {
-  test('a sentence ends with a stop before a capital, and not behind an abbreviation', () => {
-    expect(sentencesOf('It MAY wait (e.g. Romeo). The server MUST NOT. 5 is no capital.')).toEqual(['It MAY wait (e.g. Romeo).', 'The server MUST NOT. 5 is no capital.']);
-  });
-  test('the strictest word counts, and only in capitals', () => {
-    expect([keywordOf('It SHOULD, and MUST NOT.'), keywordOf('it must'), keywordOf('MAYBE')]).toEqual(['MUST NOT', undefined, undefined]);
-  });
-  test('who is obliged is the subject', () => {
-    expect(['A client MUST bind.', "The user's server MUST send.", 'The initiating entity MUST wait.', 'When the client asks, the server MUST answer.', 'If the client gave one, the value MUST be it.'].map(obliged)).toEqual(['client', 'server', 'initiating entity', 'server', 'server']);
-  });
 });

@@ -1,40 +1,47 @@
-/** The texts of the sections that are cited are there, and are those of their documents. @module */
+/** Each cited section has its title and its link, and no text of a specification is kept. @module */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { citedSections, numbersCited } from '../../../docs/tools/sections/cited.ts';
-import { blocksOf, withoutPages } from '../../../docs/tools/sections/rfc.ts';
-import { designFile, directory } from '../../../docs/tools/sections/files.ts';
-import { citationsOf, fileOf } from '../../../src/inspector/page/shared/citation.js';
+import statements from '../../../docs/reference/requirements.json' with { type: 'json' };
+import { designFile, directory, sectionAt } from '../../../docs/tools/sections/files.ts';
+import { citationsOf, publishedAt } from '../../../src/inspector/page/shared/citation.js';
 import type { SectionFile } from '../../../src/inspector/data/section.ts';
 
 const read = (name: string): SectionFile => JSON.parse(readFileSync(join(directory, name), 'utf8')) as SectionFile;
 const names = readdirSync(directory).filter((name) => name.endsWith('.json'));
 const files = new Map(names.map((name) => [name, read(name)]));
 
-test('every citation that can come to a page has its text; if not, run node docs/tools/sections.ts FOLDER', () => {
-  const missing = citedSections().filter(({ document, number }) => {
-    const section = files.get(`${fileOf(document)}.json`)?.sections[number];
-    return section === undefined || (section.text.length === 0 && (section.parts ?? []).length === 0);
-  });
+test('every citation that can come to a page has its title; if not, add it in src/inspector/page/sections', () => {
+  const missing = citedSections().filter((citation) => !sectionAt(citation)?.title);
   expect(missing.map(({ document, number, file }) => `${document} ${number} of ${file}`)).toEqual([]);
   expect(citedSections().length).toBeGreaterThan(500);
 });
 
-test('nothing is there that nobody cites, but for parts of what is cited', () => {
+test('no section is listed that is not cited and has no requirement', () => {
   const cited = numbersCited();
+  const required = new Set(statements.map(({ id }) => id.replace(/ #\d+$/, '')));
   const strays = [...files.values()].flatMap(({ document, sections }) => Object.keys(sections)
-    .filter((number) => !(cited.get(document)?.has(number) ?? false) && !(cited.get(document)?.has(number.replace(/\.?[^.]*$/, '')) ?? false))
+    .filter((number) => cited.get(document)?.has(number) !== true && !required.has(`${document} §${number}`))
     .map((number) => `${document} ${number}`));
   expect(strays).toEqual([]);
 });
 
-test('each file says where it is from, and has the notice that its text must have', () => {
-  const faults = [...files.values()].filter(({ document, source, notice, authors }) => {
-    if (document === 'DESIGN') return source !== 'docs/explanation/design.md';
-    return !source.startsWith('https://') || authors === '' || !notice.join(' ').includes(document.startsWith('RFC') ? 'BCP 78' : 'Permission is hereby granted');
-  });
-  expect(faults.map(({ document }) => document)).toEqual([]);
+test('of a specification only titles and anchors are kept', () => {
+  const others = [...files.values()].filter(({ document }) => document !== 'DESIGN');
+  const sections = others.flatMap((file) => Object.values(file.sections));
+  expect(new Set(others.flatMap(Object.keys))).toEqual(new Set(['document', 'title', 'sections']));
+  expect(new Set(sections.flatMap(Object.keys))).toEqual(new Set(['title', 'anchor']));
+});
+
+test.each([
+  ['RFC 6121', '8.5.3.1', 'https://www.rfc-editor.org/rfc/rfc6121#section-8.5.3.1'],
+  ['RFC 6121', 'A.1', 'https://www.rfc-editor.org/rfc/rfc6121#appendix-A.1'],
+  ['RFC 7622', '', 'https://www.rfc-editor.org/rfc/rfc7622'],
+  ['XEP-0045', '7.14', 'https://xmpp.org/extensions/xep-0045.html#exit'],
+  ['XEP-0045', '99', 'https://xmpp.org/extensions/xep-0045.html'],
+])('%s %s is published at %s', (document, number, address) => {
+  expect(publishedAt({ document, number }, sectionAt({ document, number })?.anchor)).toBe(address);
 });
 
 test('this project\'s decisions are as they are written down; if not, run npm run build', () => {
@@ -54,18 +61,5 @@ describe('citations', () => {
     for (const text of ['', 'nothing', '§4 of nothing', 'RFC 6121 §8.5.4, table 1', '<b>XEP-0045 §7.14.</b>']) {
       expect(citationsOf(text).map((part) => (typeof part === 'string' ? part : part.text)).join('')).toBe(text);
     }
-  });
-});
-
-describe('the text of an RFC', () => {
-  const footer = ['', '', '', 'Saint-Andre                  Standards Track                   [Page 87]', '\f', 'RFC 6121                         XMPP IM                      March 2011', '', ''];
-  test('a paragraph that was parted by a page is whole; one that ended with its page has ended', () => {
-    const parted = ['   The server MUST deliver the stanza to the resource that was addressed', ...footer, '   by the sender.'];
-    expect(blocksOf(withoutPages(parted))).toEqual([{ p: 'The server MUST deliver the stanza to the resource that was addressed by the sender.' }]);
-    const ended = ['   The server MUST ignore it.', ...footer, '   For a message of another type, it is delivered.'];
-    expect(blocksOf(withoutPages(ended))).toHaveLength(2);
-  });
-  test('examples and drawings stay as they were printed, items keep their marks', () => {
-    expect(blocksOf(['   C: <presence', "         to='juliet'/>", '', '   1.  Else, if', '       not.'])).toEqual([{ pre: "C: <presence\n      to='juliet'/>" }, { item: 'Else, if not.', mark: '1.', depth: 0 }]);
   });
 });

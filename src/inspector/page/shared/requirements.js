@@ -38,10 +38,10 @@ export const sectionOf = ({ id }) => id.replace(/ #\d+$/, '');
  *  @param {Requirement} requirement
  *  @param {boolean} isCited whether its section is named, with a link */
 export function requirementItem(requirement, isCited) {
-  const { id, keyword, who, sentence, where = [], shown = [], not, isOwn } = requirement;
+  const { id, keyword, who, title, where = [], shown = [], not, isOwn } = requirement;
   return h('li.requirement', {},
-    h('p', {}, h('b', {}, keyword), ' ', isCited && cites(sectionOf(requirement)), ` ${isCited ? id.replace(/^.* /, '') : ''} `, h('span.hint', {}, who), isOwn === true && h('span.hint', {}, ' · claimed by itself')),
-    h('p', {}, sentence),
+    h('p', {}, h('b', {}, keyword), ' ', isCited && cites(sectionOf(requirement)), ` ${id.replace(/^.* /, '')} `, h('span.hint', {}, who), isOwn === true && h('span.hint', {}, ' · claimed by itself')),
+    isCited && h('p', {}, title),
     not !== undefined && h('p.hint', {}, not),
     where.length > 0 && h('p.traced', {}, 'Code: ', ...where.flatMap((name) => [nameOf(name), ' '])),
     shown.length > 0 && h('p.traced', {}, 'Tests: ', ...shown.flatMap((name) => [nameOf(name), ' '])));

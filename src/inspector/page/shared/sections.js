@@ -1,15 +1,14 @@
-/** The texts of the sections that are cited, each document loaded when it is first asked for, and the panel at the side
- *  that shows one of them: what it says, who of the machines keeps to it, where it is from. @module */
+/** The titles of the cited sections, each document loaded when it is first asked for, and the panel at the side that
+ *  shows one of them: where to read it, which machines keep to it, and its requirements. @module */
 import { ask } from './answers.js';
-import { cites, h } from './dom.js';
+import { h } from './dom.js';
 import { ruleTitle } from './names.js';
 import { addressOf, eventName, machines } from './sheets.js';
-import { fileOf } from './citation.js';
+import { fileOf, publishedAt } from './citation.js';
 import { requirementItem, requirements, sectionOf } from './requirements.js';
 
-/** @import { Citation } from './citation.js' */
+/** @import { Citation, Place } from './citation.js' */
 /** @import { Block, Section, SectionFile } from '../../data/section.ts' */
-/** @typedef {Pick<Citation, 'document' | 'number'>} Place */
 
 /** @type {Map<string, Promise<SectionFile | undefined>>} */
 const files = new Map();
@@ -33,22 +32,26 @@ async function load(document) {
   return undefined;
 }
 
-/** A section for a place beside what cites it: folded, or open.
+/** The entry of a section, or the title of a whole document.
+ *  @param {Place} place
+ *  @returns {Promise<Section | undefined>} */
+async function sectionAt({ document, number }) {
+  const file = await fileFor(document);
+  return number === '' && file !== undefined ? { title: file.title } : file?.sections[number];
+}
+
+/** A section for a place beside what cites it: a link to its publisher, or a design rule that unfolds.
  *  @param {Citation} citation
- *  @param {boolean} isOpen */
-export function foldedSection(citation, isOpen) {
-  const title = h('span', {});
-  const body = h('div', {});
-  const folded = h('details.section', { open: isOpen, toggle: () => folded.open && fill() }, h('summary', {}, h('b', {}, titleOf(citation)), ' ', title), body);
-  let isFilled = false;
-  const fill = async () => {
-    if (isFilled) return;
-    isFilled = true;
-    body.append(...await bodyOf(citation));
-  };
-  fileFor(citation.document).then((file) => { title.textContent = file?.sections[citation.number]?.title ?? ''; });
-  if (isOpen) fill();
-  return folded;
+ *  @param {boolean} isOpen whether a design rule begins unfolded */
+export function citedSection(citation, isOpen) {
+  const isRule = citation.document === 'DESIGN';
+  const element = isRule ? h('details.section', { open: isOpen }) : h('p.section', {});
+  sectionAt(citation).then((section) => {
+    const name = [h('b', {}, titleOf(citation)), ' ', section?.title ?? ''];
+    if (isRule) element.append(h('summary', {}, ...name), bodyOf(citation, section));
+    else element.append(linkTo(citation, section, ...name));
+  });
+  return element;
 }
 
 /** @param {Place} place */
@@ -58,42 +61,29 @@ const nameOf = ({ document, number }) => (number === '' ? document : document ==
  *  @param {Place} place */
 const titleOf = (place) => (place.document === 'DESIGN' ? ruleTitle(place.number) : nameOf(place));
 
-/** What a section says, and where it is from.
- *  @param {Place} place */
-async function bodyOf({ document, number }) {
-  const file = await fileFor(document);
-  const section = file?.sections[number];
-  if (file === undefined || section === undefined) return [h('p.hint', {}, 'The text is not available here.')];
-  return [prose(section.text), ...partsOf(file, section), sourceOf(file, section)];
+/** @param {Place} place
+ *  @param {Section | undefined} section
+ *  @param {(Node | string)[]} content */
+const linkTo = (place, section, ...content) =>
+  h('a', { href: publishedAt(place, section?.anchor), rel: 'noreferrer', target: '_blank' }, ...content);
+
+/** The text of a design rule, or the link to a section of a specification.
+ *  @param {Place} place
+ *  @param {Section | undefined} section */
+function bodyOf(place, section) {
+  if (place.document !== 'DESIGN')
+    return h('p.source', {}, 'Read it at ', linkTo(place, section, publishedAt(place, section?.anchor)));
+  const source = h('p.source', {}, 'The design rules are in ', h('code', {}, 'docs/explanation/design.md'), '.');
+  return h('div.prose', {}, ...(section?.text ?? []).map(blockOf), source);
 }
 
-/** @param {readonly Block[]} blocks */
-function prose(blocks) {
-  return h('div.prose', {}, ...blocks.map((block) => {
-    if ('p' in block) return h('p', {}, block.p);
-    if ('pre' in block) return h('figure', {}, block.caption !== undefined && h('figcaption', {}, block.caption), h('pre', { tabindex: 0 }, block.pre));
-    if ('table' in block) {
-      const [head = [], ...rows] = block.table;
-      return h('div.wide', { tabindex: 0 }, h('table', {}, h('thead', {}, h('tr', {}, ...head.map((cell) => h('th', { scope: 'col' }, cell)))), h('tbody', {}, ...rows.map((row) => h('tr', {}, ...row.map((cell) => h('td', {}, cell)))))));
-    }
-    return h('p', { class: `item depth${Math.min(block.depth, 3)}` }, h('span.mark', {}, /^[o*]$/.test(block.mark) ? '•' : block.mark), h('span', {}, block.item));
-  }));
-}
-
-/** @param {SectionFile} file
- *  @param {Section} section */
-function partsOf({ document, sections }, { parts = [] }) {
-  return parts.length === 0 ? [] : [h('ul.parts', { 'aria-label': 'Sections in it' }, ...parts.map(([number, title]) => h('li', {}, sections[number] === undefined ? number : cites(`${document} §${number}`), ' ', title)))];
-}
-
-/** @param {SectionFile} file
- *  @param {Section} section */
-function sourceOf({ document, title, authors, source, notice }, { anchor }) {
-  const address = anchor === '' ? source : `${source}#${anchor}`;
-  return h('footer.source', {},
-    h('p', {}, `From ${document === 'DESIGN' ? title : `${document}: ${title}`}${authors === '' ? '' : `, by ${authors}`}. `,
-      /^https:/.test(source) ? h('a', { href: address, rel: 'noreferrer', target: '_blank' }, address) : h('code', {}, source)),
-    notice.length > 0 && h('details', {}, h('summary', {}, 'Notice'), ...notice.map((text) => h('p', {}, text))));
+/** @param {Block} block */
+function blockOf(block) {
+  if ('p' in block) return h('p', {}, block.p);
+  const [head = [], ...rows] = block.table;
+  return h('div.wide', { tabindex: 0 }, h('table', {},
+    h('thead', {}, h('tr', {}, ...head.map((cell) => h('th', { scope: 'col' }, cell)))),
+    h('tbody', {}, ...rows.map((row) => h('tr', {}, ...row.map((cell) => h('td', {}, cell)))))));
 }
 
 /** Where machines cite it.
@@ -137,8 +127,8 @@ export async function openSection(place) {
   if (!panel.open) panel.showModal();
   panel.scrollTop = 0;
   title.focus();
-  const [file, body, citers, required] = await Promise.all([fileFor(place.document), bodyOf(place), citersOf(place), requiredIn(place)]);
+  const [section, citers, required] = await Promise.all([sectionAt(place), citersOf(place), requiredIn(place)]);
   if (label.textContent !== titleOf(place)) return; // another has been asked for
-  title.textContent = file?.sections[place.number]?.title ?? '';
-  content.replaceChildren(...body, ...citers, ...required);
+  title.textContent = section?.title ?? '';
+  content.replaceChildren(bodyOf(place, section), ...citers, ...required);
 }

@@ -31,14 +31,16 @@ export function showConformance(main, part) {
   const fill = () => {
     const wanted = words.value.toLowerCase().split(/\s+/).filter((word) => word !== '');
     const found = all.filter((each) => {
-      const text = `${each.id} ${each.title} ${each.sentence} ${(each.where ?? []).join(' ')} ${(each.shown ?? []).join(' ')} ${each.not ?? ''}`.toLowerCase();
+      const text = `${each.id} ${each.title} ${each.keyword} ${(each.where ?? []).join(' ')} ${(each.shown ?? []).join(' ')} ${each.not ?? ''}`.toLowerCase();
       return filters[filter.value]?.(each) === true && wanted.every((word) => text.includes(word));
     });
     setText(count, `${found.length} of ${all.length}${found.length > most ? `, the first ${most} are shown` : ''}`);
     list.replaceChildren(...found.slice(0, most).map((each) => requirementItem(each, true)));
   };
   main.append(h('section.conformance', {}, h('h1', {}, 'Requirements'),
-    h('p', {}, 'Every sentence of the specifications with a keyword of RFC 2119, such as MUST. A test that is named with its title asserts the sentence. A test file without a title covers the section.'),
+    h('p', {}, 'One entry for each sentence of the specifications with a keyword of RFC 2119, such as MUST. ',
+      '#2 is the second such sentence of its section, whose citation leads to the text. ',
+      'A test that is named with its title asserts the sentence. A test file without a title covers the section.'),
     h('p.tools', {}, h('label', { for: 'requirement-words' }, 'Search'), words, h('label', { for: 'requirement-filter' }, 'Show'), filter), count, list));
   requirements().then((loaded) => {
     all = loaded;

@@ -18,7 +18,7 @@ describe.runIf(isInstalled)(isInstalled ? 'requirements in a browser' : 'require
     await page.getByRole('link', { name: 'requirements' }).click();
     await page.getByLabel('Search', { exact: true }).fill('RFC 6120 §4.3.5 #3');
     const first = page.locator('.requirement').first();
-    await first.getByText('MUST NOT accept such stanzas').waitFor();
+    await first.getByText('Completion of Stream Negotiation').waitFor();
     expect(await page.locator('.requirement').count()).toBe(1);
     expect(await first.locator('a[href^="#/machines/"]').count()).toBeGreaterThan(0);
     await first.locator('.cite').first().click();

@@ -1,4 +1,4 @@
-/** The machines and the texts of sections, in a real browser. @module */
+/** The machines and their citations, in a real browser. @module */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Page } from 'playwright-core';
@@ -24,7 +24,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
   const details = (page: Page): ReturnType<Page['locator']> => page.locator('.details');
   const panel = (page: Page): ReturnType<Page['locator']> => page.locator('dialog.panel');
 
-  test('a transition that is clicked shows its guard, its effects, and the text of its section beside the diagram', async () => {
+  test('a transition that is clicked shows its guard, its effects, and the link to its section beside the diagram', async () => {
     const page = await opened('#/machines');
     await page.locator('.machine-lifecycles [data-machine="route"]').waitFor();
     const listed = await page.locator('.machine-index a b').allTextContents();
@@ -40,7 +40,8 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     await page.locator('[data-transition="draining/answer.settled/0"] .event').click();
     await details(page).getByText('isLast', { exact: true }).waitFor();
     await details(page).getByText('closeRoute', { exact: true }).waitFor();
-    await details(page).getByText('In order to exit a multi-user chat room').waitFor();
+    const link = details(page).getByRole('link', { name: 'XEP-0045 §7.14 Exiting a Room' });
+    expect(await link.getAttribute('href')).toBe('https://xmpp.org/extensions/xep-0045.html#exit');
     await details(page).getByText('Design rule: routes drain before closing', { exact: true }).click();
     await details(page).getByText('When a stream ends in order, its route drains').waitFor();
     expect(await page.locator('.diagram .lit').count()).toBe(1);
@@ -150,7 +151,6 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     await cite.focus();
     await page.keyboard.press('Enter');
     await panel(page).getByRole('heading', { name: 'Resource Matches' }).waitFor();
-    await panel(page).getByText('For a message stanza, the server MUST deliver the stanza to the resource.').first().waitFor();
     expect(await panel(page).getByRole('link', { name: /^https:/ }).getAttribute('href')).toBe('https://www.rfc-editor.org/rfc/rfc6121#section-8.5.3.1');
     await page.keyboard.press('p');
     await page.keyboard.press('Escape');
@@ -166,7 +166,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     juliet.send('</stream:stream>');
   });
 
-  test('every citation of every machine opens a text', async () => {
+  test('every citation of every machine opens its title, and its link or its design rule', async () => {
     const page = await opened('#/machines/iq');
     // A diagram that is not displayed is not laid out, which would take longer than all citations.
     await page.evaluate("document.styleSheets[0].insertRule('.diagram-view { display: none }')");
@@ -180,7 +180,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
         seen.add(text);
         if (!isWhole && seen.size % 4 !== 0) continue;
         await cites.nth(index).dispatchEvent('click');
-        await panel(page).locator(':is(.prose > *, .parts li)').first().waitFor();
+        await panel(page).locator(':is(.prose > :not(.source), .source a)').first().waitFor();
         expect(await panel(page).locator('h2').textContent(), text).not.toBe('');
         await page.keyboard.press('Escape');
       }
@@ -237,7 +237,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     await fits('reference', '#/machines/route/page');
     await go(page, '#/machines/subscription');
     await page.locator('.states button.cite').first().click();
-    await panel(page).getByText('There are four primary subscription states').waitFor();
+    await panel(page).getByRole('link', { name: /^https:/ }).waitFor();
     await check(page, `machines-${name}-section`, name === 'light');
     expect(await page.evaluate("(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)(document.querySelector('dialog.panel'))")).toBe(0);
     expect(complaints).toEqual([]);

@@ -104,7 +104,7 @@ describe('inspector: what is served', () => {
   });
 
   test('of the sources those of the machines of the catalogue are there, as text, with their pages and their tables', async () => {
-    for (const [path, type, text] of [['/machines/route.ts', 'text/plain; charset=utf-8', 'routeMachine'], ['/machines/route.md', 'text/plain; charset=utf-8', '# Machine: route'], ['/machines/route.json', 'application/json', '"states":["open"'], ['/sections/rfc6121.json', 'application/json', 'BCP 78']] as const) {
+    for (const [path, type, text] of [['/machines/route.ts', 'text/plain; charset=utf-8', 'routeMachine'], ['/machines/route.md', 'text/plain; charset=utf-8', '# Machine: route'], ['/machines/route.json', 'application/json', '"states":["open"'], ['/sections/rfc6121.json', 'application/json', 'Resource Matches']] as const) {
       const answer = await ask(address, { path, headers: { cookie } });
       expect([answer.status, answer.headers['content-type']], path).toEqual([200, type]);
       expect(answer.text).toContain(text);

@@ -1,8 +1,8 @@
 /** What is chosen of a machine, explained: a state with what it answers, a transition with its guard, its effects and
- *  where it leads, and the sections with their text. @module */
+ *  where it leads, and the sections that it cites. @module */
 import { h, hueOf } from '../../shared/dom.js';
 import { citationsOf } from '../../shared/citation.js';
-import { foldedSection } from '../../shared/sections.js';
+import { citedSection } from '../../shared/sections.js';
 import { leadsNowhere } from '../../diagram/overview/graph.js';
 import { addressOf, eventName } from '../../shared/sheets.js';
 
@@ -109,11 +109,11 @@ function effectItem(effect, wires) {
   return h('li', {}, h('code.effect', {}, effect), ' ', h('small', {}, 'sends ', ...events.flatMap((event, index) => (index === 0 ? [event] : [' or ', event])), ' to the ', h('a', { class: hueOf(first.to), href: `#/machines/${first.to}` }, first.to)));
 }
 
-/** The sections with their text, of which the first is open.
+/** The cited sections. A design rule is open if it comes first.
  *  @param {readonly string[]} spec
  *  @param {boolean} isFirstOpen */
 function sectionsOf(spec, isFirstOpen) {
-  return spec.flatMap(citationsOf).filter((part) => typeof part !== 'string').map((citation, index) => foldedSection(citation, isFirstOpen && index === 0));
+  return spec.flatMap(citationsOf).filter((part) => typeof part !== 'string').map((citation, index) => citedSection(citation, isFirstOpen && index === 0));
 }
 
 /** @type {(sheet: MachineSheet, id: string, guard?: string) => HTMLElement} */

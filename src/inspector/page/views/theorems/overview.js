@@ -48,7 +48,7 @@ export function overviewPage(sheet, open) {
       {},
       `${plural(others.length, 'further statement')} have no number; most are rules of one machine. They are under `,
       h('a', { href: addressOf('checks') }, 'checks'),
-      ". The specifications' own sentences are under ",
+      ". What the specifications ask for is under ",
       h('a', { href: '#/conformance' }, 'requirements'),
       '.',
     ),
