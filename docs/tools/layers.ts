@@ -58,11 +58,11 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
     'src/support/counted.ts', 'src/store-wrappers.ts', 'src/machine-formats/source',
     'src/console', 'src/support/version.ts', 'src/support/node-version.ts', 'src/support/node-http.ts', 'machines',
   ],
-  ['src/counterexamples', 'src/core', 'src/inspector', 'properties/checker', 'properties/mutants/list.ts'],
+  ['src/counterexamples', 'src/core', 'src/inspector', 'machines', 'properties/checker', 'properties/mutants'],
   ['src/cli', 'src', 'machines', 'properties'],
   ['src/embedded', 'src/config', 'src/server', 'src/counterexamples', 'src/core', 'src/runtime', 'machines'],
   ['properties', 'machines', 'src/core', 'src/hub', 'src/judges', 'src/cluster/node', 'src/machine-formats',
-    'src/stores/memory/memory.ts', 'src/stores/operations.ts'],
+    'src/stores/memory/memory.ts', 'src/stores/operations.ts', 'src/support/version.ts'],
   ['properties/conformance/verify', 'properties', 'machines', 'src/core', 'src/config', 'src/stores', 'src/runtime',
     'src/support/printable.ts', 'src/support/version.ts'],
 ];

@@ -7,7 +7,7 @@ import { readCommandLine, refuse } from '../../properties/support/command-line.t
 import type { ReportName } from '../../src/inspector/data/theorems.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-const mutantList = join('src', 'inspector', 'page', 'mutants.json');
+const mutantList = join('docs', 'reference', 'reports', 'mutant-list.json');
 
 /** What makes each report, if it is given `--json`. */
 const commands: Readonly<Record<ReportName, readonly string[]>> = {

@@ -1,7 +1,5 @@
 /** What is told of the theorems, on the page of the docs and on the inspector's: the words come from the theorems themselves,
  *  the counts from the summaries of the last runs. Not here: how either is written (theorems.ts). @module */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Check } from '../../properties/checker/check.ts';
 import { endsCheck } from '../../properties/checker/ends/check.ts';
 import { countsOf } from '../../properties/checker/schedules/counts.ts';
@@ -18,11 +16,8 @@ import { provedTheorems } from '../../properties/prove/theorems.ts';
 import type { Summary } from '../../properties/mutants/run.ts';
 import { statements } from '../../properties/simulator/check.ts';
 import { allTheorems as theorems } from '../../properties/random/theorems.ts';
-import type {
-  GroupSheet, MutantsSheet, NumberedSheet, ScopeSheet, TheoremsSheet,
-} from '../../src/inspector/data/theorems.ts';
+import type { GroupSheet, NumberedSheet, ScopeSheet, TheoremsSheet } from '../../src/inspector/data/theorems.ts';
 import { nobodyWaits } from '../../test/src/runtime/turns/nobody-waits.ts';
-import survivors from '../../properties/mutants/survivors.json' with { type: 'json' };
 import { numbered } from './theorems/numbered.ts';
 import { readReport, reportSheets } from './theorems/reports.ts';
 import type { Explored, Reports, Scheduled } from './theorems/reports.ts';
@@ -38,11 +33,6 @@ export const ways = {
   loop: 'Random floods',
 } as const;
 
-const read = <T>(...path: readonly string[]): T => JSON.parse(readFileSync(join(import.meta.dirname, '..', ...path), 'utf8')) as T;
-
-/** The list of mutants that the inspector's page has, as it was written last. */
-export const mutantList = (): MutantsSheet => read('..', 'src', 'inspector', 'page', 'mutants.json');
-
 /** Everything. */
 export function theoremsData(): TheoremsSheet {
   const explored = readReport('explore');
@@ -56,9 +46,7 @@ export function theoremsData(): TheoremsSheet {
       ...[coreGroup(explored), coresGroup(explored), randomGroup(), simulatedGroup(), clusterGroup(), loopGroup()],
     ],
     controls: negativeControls.map(({ name, about, refutes, steps }) => ({ name, about, refutes, steps })),
-    tallies: summary.machines,
-    survivors: Object.fromEntries(survivors.map(({ name, reason }) => [name, reason])),
-    machines: machinesOf(mutantList()),
+    machines: theoremsByMachine(),
   };
 }
 
@@ -193,14 +181,13 @@ function loopGroup(): GroupSheet {
   };
 }
 
-/** By machine, the theorems that notice a mutant of it, in the order of the groups. */
-function machinesOf({ machines, statements }: MutantsSheet): TheoremsSheet['machines'] {
-  const order = checks.flatMap((check) => Object.keys(check.statements).map((statement) => `${check.name}: ${statement}`));
-  return Object.fromEntries(Object.entries(machines).map(([machine, places]) => {
-    const numbers = new Set(Object.values(places).flat().flatMap((mutant) => (typeof mutant[1] === 'number' ? mutant.slice(3) as readonly number[] : [])));
-    const names = new Set([...numbers].map((number) => (statements[number] ?? []).join(': ')));
-    return [machine, order.filter((name) => names.has(name)).map(nameOnPage)];
-  }));
+function theoremsByMachine(): TheoremsSheet['machines'] {
+  const byMachine: Record<string, string[]> = {};
+  for (const { name, machines, statements } of checks) {
+    const theorems = Object.keys(statements).map((statement) => nameOnPage(`${name}: ${statement}`));
+    for (const machine of machines) (byMachine[machine] ??= []).push(...theorems);
+  }
+  return byMachine;
 }
 
 /** The name of the one group that the checks of all tables are on the inspector's page. */
@@ -208,12 +195,17 @@ const tables = 'each table';
 const isTable = (name: string): boolean => name.endsWith(' is well-formed');
 const nameOnPage = (name: string): string => name.replace(/^.* is well-formed:/, `${tables}:`);
 
-/** The data of the inspector's page: the tables of all machines, of which the same is said, are one group there. */
-export function pageData({ groups, ...data }: TheoremsSheet): TheoremsSheet {
-  const of = groups.filter(({ name }) => isTable(name));
-  const [first] = of;
-  if (first === undefined) return { groups, ...data };
-  const theorems = first.theorems.map((theorem, index) => ({ ...theorem, killed: of.reduce((sum, { theorems: all }) => sum + (all[index]?.killed ?? 0), 0) }));
-  const merged = { ...first, name: tables, about: 'The table of each machine, cell by cell.', theorems, scopes: of.flatMap(({ scopes }) => scopes) };
-  return { groups: groups.flatMap((group) => (group === first ? [merged] : isTable(group.name) ? [] : [group])), ...data };
+/** The data of the inspector's page. It has no figures of mutants, which any edit of a machine outdates. The tables of
+ *  all machines, of which the same is said, are one group there. */
+export function pageData(sheet: TheoremsSheet): TheoremsSheet {
+  const reports = sheet.reports.filter(({ name }) => !name.endsWith('mutants'));
+  const all = sheet.groups.map((group) => ({
+    ...group,
+    theorems: group.theorems.map((theorem) => ({ ...theorem, killed: undefined })),
+  }));
+  const of = all.filter(({ name }) => isTable(name));
+  const about = 'The table of each machine, cell by cell.';
+  const merged = { name: tables, about, scopes: of.flatMap(({ scopes }) => scopes) };
+  const groups = all.flatMap((group) => (group === of[0] ? { ...group, ...merged } : of.includes(group) ? [] : group));
+  return { ...sheet, reports, groups };
 }

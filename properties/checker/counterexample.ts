@@ -35,7 +35,7 @@ export function findCounterexample(walked: Walked, broken: string, limit = LIMIT
  *  counterexampleOf({ mutant: 'route: open on drain.begun #1: drop closeRoute', check: 'route alone', scope: 'route, any order of events', statement: 'T2.c drain' }); */
 export function counterexampleOf({ mutant, check, scope, statement }: Refuted): Trace {
   const trace = findCounterexample({ check, scope, mutant }, statement);
-  if (trace === undefined) throw new TraceError(`In this build "${statement}" is not broken by ${mutant}: the list of mutants comes from another build.`);
+  if (trace === undefined) throw new TraceError(`In this build "${statement}" is not broken by ${mutant}.`);
   return trace;
 }
 

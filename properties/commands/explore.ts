@@ -32,7 +32,7 @@ import { lostWitnesses, requiredWitnesses, witnessesOf } from '../checker/witnes
 import { checks } from '../checker/checks.ts';
 import { exploreCluster } from '../simulator/cluster/commands.ts';
 import { readCommandLine } from '../support/command-line.ts';
-import { fingerprint } from '../support/fingerprint.ts';
+import { measuredAt } from '../support/fingerprint.ts';
 import { requireSupportedMachines } from '../support/supported.ts';
 
 const { values } = readCommandLine({
@@ -180,7 +180,7 @@ async function exploreAll(): Promise<void> {
   for (const check of checks) if (isWanted(check.name)) checkScopes(check);
   if (isWanted('core')) checkCore();
   if (isWanted('two cores')) checkTwoCores();
-  const rows = summary.map((row) => ({ ...row, fingerprint }));
+  const rows = summary.map((row) => ({ ...row, ...measuredAt }));
   if (values.json !== undefined) writeFileSync(values.json, JSON.stringify(rows, null, 1));
   if (isWanted('cluster')) await exploreCluster(isFull, console.log, fail);
   if (isWanted(composedCheck.name)) checkControls();

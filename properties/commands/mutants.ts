@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { catalogue } from '../../machines/catalogue.ts';
 import { checks } from '../checker/checks.ts';
 import { readCommandLine, refuse } from '../support/command-line.ts';
-import { fingerprint } from '../support/fingerprint.ts';
+import { measuredAt } from '../support/fingerprint.ts';
 import { listOf } from '../mutants/list.ts';
 import { mutantsOf } from '../mutants/operators.ts';
 import type { Mutant } from '../mutants/operators.ts';
@@ -67,7 +67,7 @@ function run(taken: Extent): void {
   const summary = summaryOf(verdicts, survivors.filter(({ name }: { name: string }) => isAsked(name)), taken);
   console.log(reportOf(summary));
   console.log(`\n${verdicts.size} mutants in ${Math.round((performance.now() - began) / 1000)} s, up to the scopes of a ${taken}`);
-  const report = { fingerprint, ...summary };
+  const report = { ...measuredAt, ...summary };
   if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(report, undefined, 2)}\n`);
   if (values.list !== undefined) writeFileSync(values.list, `${JSON.stringify(listOf(verdicts))}\n`);
   process.exitCode = verdicts.size > 0 && summary.faults.length === 0 ? 0 : 1;

@@ -23,7 +23,7 @@ import { composedScopes } from '../checker/scopes.ts';
 import { negativeControls } from '../checker/variants.ts';
 import type { NegativeControl } from '../checker/variants.ts';
 import { readCommandLine } from '../support/command-line.ts';
-import { fingerprint } from '../support/fingerprint.ts';
+import { measuredAt } from '../support/fingerprint.ts';
 import { requireSupportedMachines } from '../support/supported.ts';
 
 /** What SPIN has found in a model. */
@@ -218,7 +218,7 @@ function main(): boolean {
     return { ...comparison, refutes: control.refutes };
   });
   const spin = spawnSync('spin', ['-V'], { encoding: 'utf8' }).stdout.trim();
-  const report = { fingerprint, spin, scopes: [...scopes, ...ends], controls };
+  const report = { ...measuredAt, spin, scopes: [...scopes, ...ends], controls };
   if (values.json !== undefined) writeFileSync(values.json, JSON.stringify(report, null, 1));
   const failed = [...scopes, ...ends, ...controls].filter(({ outcome }) => outcome === 'different').length;
   console.log(failed === 0 ? '\nBoth explorers agree on everything that was compared.' : `\n${failed} failed`);

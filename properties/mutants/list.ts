@@ -1,5 +1,5 @@
-/** Every mutant with what became of it, as short as it can be said: what a page lists, and where a counterexample is
- *  looked for. Not here: how many there are of each fate (run.ts). @module */
+/** Every mutant with what became of it, as short as it can be said: what `npm run mutants -- --list`
+ *  writes. Not here: how many there are of each fate (run.ts). @module */
 import { Numbering } from '../checker/numbering.ts';
 import type { Mutant } from './operators.ts';
 import type { Verdict } from './run.ts';

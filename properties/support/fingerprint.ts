@@ -1,8 +1,9 @@
-/** The fingerprint of the machines. A report records it, so that a reader can tell when the report is older than they.
+/** What a report records of the sources that it has measured: their release, and a fingerprint of the machines.
  *  @module */
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
+import { version } from '../../src/support/version.ts';
 
 /** A text in quotes, which is kept, or a comment. */
 const COMMENTS = /('(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`[^`]*`)|\/\*[^]*?\*\/|\/\/.*/g;
@@ -28,3 +29,6 @@ export function fingerprintOf(folder: string): string {
 
 /** The machines as this process has loaded them; an edit during a long run does not count. */
 export const fingerprint = fingerprintOf(join(import.meta.dirname, '..', '..', 'machines'));
+
+/** The fields with which every report begins. */
+export const measuredAt = { release: version, fingerprint };

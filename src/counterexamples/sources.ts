@@ -1,15 +1,14 @@
 /** Counterexamples for the inspector: what refutes a mutant or a negative control, looked for when somebody asks. In a
  *  thread of its own, one at a time and not for long, so that the server next to it has no part in it. Not here: the search
  *  itself (properties/checker/counterexample.ts). @module */
-import { readFile } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { Refuted } from '../../properties/checker/counterexample.ts';
-import type { MutantList } from '../../properties/mutants/list.ts';
+import { catalogue } from '../../machines/catalogue.ts';
+import survivors from '../../properties/mutants/survivors.json' with { type: 'json' };
 import { TraceError } from '../core/traces/trace.ts';
 
 /** What a thread is to look for. */
-export type Wanted = Refuted | { readonly control: string };
+export type Wanted = { readonly mutant: string } | { readonly control: string };
 
 /** What it has found: a trace as text, or why there is none. */
 export type Found = { readonly text: string } | { readonly fault: string };
@@ -39,8 +38,10 @@ export function counterexamples({ timeoutMs, waiting }: Bounds = { timeoutMs: 10
   };
   return {
     async mutant(name) {
-      const refuted = await refutedOf(name);
-      return refuted && inTurn(refuted);
+      // The search for a known survivor would only run out of time.
+      if (survivors.some((each) => each.name === name))
+        throw new TraceError('There is no counterexample: the fate of this mutant is "survivor".');
+      return (await isMutant(name)) ? inTurn({ mutant: name }) : undefined;
     },
     async control(name) {
       const { negativeControls } = await import('../../properties/checker/variants.ts');
@@ -49,22 +50,9 @@ export function counterexamples({ timeoutMs, waiting }: Bounds = { timeoutMs: 10
   };
 }
 
-async function readMutants(): Promise<MutantList> {
-  return JSON.parse(await readFile(new URL('../inspector/page/mutants.json', import.meta.url), 'utf8')) as MutantList;
-}
-
-/** What a mutant was refuted by when mutants were last counted.
- *  @throws (rejects) TraceError for one that was not */
-async function refutedOf(name: string): Promise<Refuted | undefined> {
-  const { machines, scopes, statements } = await readMutants();
-  const [machine = '', where = ''] = name.split(': ', 2);
-  const places = Object.hasOwn(machines, machine) ? machines[machine] : undefined;
-  const listed = places !== undefined && Object.hasOwn(places, where) ? places[where]?.find(([operator]) => name === `${machine}: ${where}: ${operator}`) : undefined;
-  if (listed === undefined) return undefined;
-  const [, fate, scope, killer] = listed;
-  if (typeof fate === 'string') throw new TraceError(`There is no counterexample: the fate of this mutant is "${fate}".`);
-  const [check = '', statement = ''] = statements[killer ?? -1] ?? [];
-  return { mutant: name, check, scope: scopes[scope ?? -1] ?? '', statement };
+async function isMutant(name: string): Promise<boolean> {
+  const { mutantNamesOf } = await import('../../properties/mutants/operators.ts');
+  return catalogue.some((entry) => name.startsWith(`${entry.name}: `) && mutantNamesOf(entry).includes(name));
 }
 
 function found(wanted: Wanted, timeoutMs: number): Promise<string> {

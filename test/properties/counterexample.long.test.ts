@@ -16,10 +16,9 @@ import type { Summary, Verdict } from '../../properties/mutants/run.ts';
 import { replayers } from '../../properties/commands/replay.ts';
 import { TraceError, decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
-import type { MutantsSheet } from '../../src/inspector/data/theorems.ts';
 
 const read = <T>(path: string): T => JSON.parse(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')) as T;
-const list = read<MutantList>('src/inspector/page/mutants.json');
+const list = read<MutantList>('docs/reference/reports/mutant-list.json');
 const summary = read<Summary>('docs/reference/reports/mutants.json');
 
 /** Every mutant of the list that is killed, with the check that has killed it. */
@@ -30,11 +29,6 @@ const killed: readonly (Refuted & { readonly steps: number })[] = Object.entries
 const replayed = (trace: Trace): readonly TraceStep[] => [...replayers.explorer?.(decodeTrace(encodeTrace(trace))) ?? []];
 
 describe('the list of mutants', () => {
-  test('has the form that the inspector\'s page reads', () => {
-    const made: MutantsSheet = listOf(new Map());
-    expect(made).toEqual({ scopes: [], statements: [], machines: {} });
-  });
-
   test('names each by its place, a statement and a scope by a number', () => {
     const of = (where: string, operator: string): { machine: string; where: string; operator: string } => ({ machine: 'lamp', where, operator });
     const verdict: Verdict = { fate: 'killed', check: 'a check', scope: 'a scope', statement: 'one', steps: ['a', 'b'], killers: [{ check: 'a check', statement: 'two' }, { check: 'a check', statement: 'one' }] };
@@ -110,7 +104,7 @@ describe('counterexamples', () => {
     const refuted = killed[0] as Refuted;
     expect(() => counterexampleOf({ ...refuted, mutant: 'stream: nowhere: smile' })).toThrow(new TraceError('line 1: this build has no mutant "stream: nowhere: smile"'));
     expect(() => counterexampleOf({ ...refuted, mutant: 'moon: nowhere: smile' })).toThrow(TraceError);
-    expect(() => counterexampleOf({ ...refuted, statement: 'success' })).toThrow(/the list of mutants comes from another build/);
+    expect(() => counterexampleOf({ ...refuted, statement: 'success' })).toThrow(/"success" is not broken by/);
     expect(() => counterexampleOfControl('no-server')).toThrow(TraceError);
   });
 

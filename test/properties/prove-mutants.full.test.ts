@@ -41,7 +41,7 @@ describe("what is wrong can't be proved", () => {
   });
 
   const { machines, statements } = JSON.parse(
-    readFileSync(new URL('../../src/inspector/page/mutants.json', import.meta.url), 'utf8'),
+    readFileSync(new URL('../../docs/reference/reports/mutant-list.json', import.meta.url), 'utf8'),
   ) as MutantList;
   /** The mutants of a machine that the composed system notices by one of the theorems. A negated guard has no
    *  expression, so no formula. */

@@ -7,9 +7,6 @@ import type { Numbered } from './numbered.ts';
 
 const WIDTH = 120;
 
-/** What stands before the figures of a report that was made with other machines. */
-export const OLDER = 'Older than the machines:';
-
 /** Breaks a text into lines, the first behind `first` and the others behind `rest`. Code stays on one line. */
 export function wrap(text: string, first = '', rest = first): string {
   const [word = '', ...words] = text.match(/(?:`[^`]*`|\S)+/g) ?? [];
@@ -42,8 +39,8 @@ function rowOf({ number, statement, bounds, assumes }: Numbered, proved: string,
   return `| ${cells.join(' | ')} |`;
 }
 
-function itemOf({ title, command, result, isOlder }: ReportSheet): string {
-  return wrap(`**${title}** (\`${command}\`). ${isOlder ? `*${OLDER}* ` : ''}${result}`, '- ', '  ');
+function itemOf({ title, command, result, release }: ReportSheet): string {
+  return wrap(`**${title}** (\`${command}\`), measured at ${release}. ${result}`, '- ', '  ');
 }
 
 export function theoremsPage(sheet: TheoremsSheet): string {
@@ -84,10 +81,9 @@ ${assumptions.map(({ name, text, facts }) => wrap(`\`${name}\`: ${text} Check: $
 
 ## Reports
 
-The folder \`docs/reference/reports\` has the results of long runs, and \`npm run report\` makes them anew. Each records a
-fingerprint of the sources in \`machines\`, apart from comments, descriptions and the hub. If that differs from
-today's, or is missing, the report is marked as older here, by the command and in the inspector. No test fails for that;
-a release needs current ones. A change of the core alone does not mark it.
+The folder \`docs/reference/reports\` has the results of long runs, and \`npm run report\` makes them anew. Each names the
+release at which it was measured, and says nothing about later changes. \`npm run report -- --check\` names those whose
+machines differ from today's in more than comments and descriptions.
 
 ${sheet.reports.map(itemOf).join('\n')}
 `;

@@ -5,6 +5,7 @@ import { controls as wrongClusters } from '../../../properties/simulator/cluster
 import labels from '../../../properties/mutants/code/labels.json' with { type: 'json' };
 import { isFound } from '../../../properties/mutants/code/report.ts';
 import type { Labels } from '../../../properties/mutants/code/report.ts';
+import survivors from '../../../properties/mutants/survivors.json' with { type: 'json' };
 import type { TheoremsSheet } from '../../../src/inspector/data/theorems.ts';
 import { wrongShares } from '../../../test/src/runtime/turns/nobody-waits.ts';
 import { countsOf, numbersIn } from './details.ts';
@@ -37,7 +38,7 @@ const wrongServers = ({ controls }: TheoremsSheet): readonly Entry[] => [
   })),
 ];
 
-function wrongMachines({ tallies, survivors }: TheoremsSheet): Section {
+function wrongMachines(): Section {
   return {
     name: 'wrong machines',
     about:
@@ -47,7 +48,7 @@ function wrongMachines({ tallies, survivors }: TheoremsSheet): Section {
       + '50,000 states. Those of `visit` were compared only in the scopes of the tests, and count only for the first '
       + 'statement that refutes them.',
     reports: ['mutants'],
-    entries: Object.entries(tallies).map(
+    entries: Object.entries(readReport('mutants').machines).map(
       ([name, { mutants, killed, sameTable, equivalentInScope, survivors: left }]) => ({
         name,
         text: countsOf({
@@ -59,7 +60,7 @@ function wrongMachines({ tallies, survivors }: TheoremsSheet): Section {
         }),
       }),
     ),
-    shared: { Survivors: Object.entries(survivors).map(([name, text]) => ({ name, text })) },
+    shared: { Survivors: survivors.map(({ name, reason }) => ({ name, text: reason })) },
   };
 }
 
@@ -78,7 +79,7 @@ function codeSurvivors(): Section {
 
 export const refutedSections = (sheet: TheoremsSheet): readonly Section[] => [
   { name: 'wrong servers', about: 'Each is wrong on purpose, and must be refuted.', entries: wrongServers(sheet) },
-  wrongMachines(sheet),
+  wrongMachines(),
   codeSurvivors(),
   {
     name: 'failures',

@@ -1,4 +1,4 @@
-/** The reports of long runs in docs/reference/reports: what each has found, and whether it is older than the machines.
+/** The reports of long runs in docs/reference/reports: what each has found, and at which release.
  *  Not here: how they are made (../report.ts). @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -44,6 +44,14 @@ export const readReport = <Name extends ReportName>(name: Name): Reports[Name] =
 /** Whether a report, or a row of one that is a list, was made with other machines. One without a fingerprint was. */
 export const isOlder = (report: object, now = fingerprint): boolean =>
   [report].flat().some((part: { readonly fingerprint?: string }) => part.fingerprint !== now);
+
+/** The release at which a report was measured. In one that is a list, each row has it.
+ *  @throws Error if it names none */
+export function releaseOf(report: object): string {
+  const [{ release } = {}]: readonly { readonly release?: string }[] = [report].flat();
+  if (release === undefined) throw new Error('A report in docs/reference/reports names no release; make it anew.');
+  return release;
+}
 
 export const counted = (value: number): string => value.toLocaleString('en-US');
 export const sum = (values: readonly number[]): number => values.reduce((all, each) => all + each, 0);
@@ -128,7 +136,7 @@ function ofWritten({ seed, faults, results }: Report): Told {
 
 function sheetOf<Name extends ReportName>(name: Name, tell: (report: Reports[Name]) => Told): ReportSheet {
   const report = readReport(name);
-  return { name, ...tell(report), isOlder: isOlder(report) };
+  return { name, ...tell(report), release: releaseOf(report) };
 }
 
 export const reportSheets = (): readonly ReportSheet[] => [

@@ -2,7 +2,7 @@
 import type { TheoremsSheet } from '../../../src/inspector/data/theorems.ts';
 import { checkSections, isAbout } from './details.ts';
 import type { Entry, Section } from './details.ts';
-import { OLDER, wrap } from './page.ts';
+import { wrap } from './page.ts';
 import { refutedSections } from './refuted.ts';
 
 const sectionsOf = (sheet: TheoremsSheet): readonly Section[] => [
@@ -21,10 +21,10 @@ const sectionsOf = (sheet: TheoremsSheet): readonly Section[] => [
   {
     name: 'reports',
     about: 'The files of docs/reference/reports.',
-    entries: sheet.reports.map(({ name, result, command, isOlder }) => ({
+    entries: sheet.reports.map(({ name, result, command, release }) => ({
       name: `${name}.json`,
-      text: isOlder ? `${OLDER} ${result}` : result,
-      facts: { command },
+      text: result,
+      facts: { command, 'measured at': release },
     })),
   },
 ];
@@ -36,13 +36,11 @@ const linesOf = ({ name, text, facts = {} }: Entry): readonly string[] => [
 ];
 
 function textOf({ name, about, reports = [], entries, shared = {} }: Section, sheet: TheoremsSheet): string {
-  const older = sheet.reports.filter((report) => report.isOlder && reports.includes(report.name));
+  const used = sheet.reports.filter((report) => reports.includes(report.name));
   return [
     `== ${name} ==`,
     wrap(about),
-    ...(older.length === 0
-      ? []
-      : [`${OLDER} the figures from ${older.map((each) => `${each.name}.json`).join(', ')}.`]),
+    ...used.map((each) => `The figures from ${each.name}.json were measured at ${each.release}.`),
     '',
     ...(entries.length === 0 ? ['  none'] : entries.flatMap(linesOf)),
     ...Object.entries(shared).flatMap(([heading, all]) =>

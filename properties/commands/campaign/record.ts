@@ -1,6 +1,6 @@
 /** The report of a campaign, which `npm run simulate -- --json FILE` writes. Not here: what the commands print
  *  (summary.ts, tables.ts). @module */
-import { fingerprint } from '../../support/fingerprint.ts';
+import { measuredAt } from '../../support/fingerprint.ts';
 import { models } from '../../models/all.ts';
 import { statements } from '../../simulator/check.ts';
 import { allTheorems } from '../../random/theorems.ts';
@@ -9,6 +9,7 @@ import type { Job } from './jobs.ts';
 import { outcomesOf } from './tables.ts';
 
 export interface CampaignRecord {
+  readonly release: string;
   readonly fingerprint: string;
   readonly seed: number;
   /** How many histories of each kind were played. */
@@ -29,7 +30,7 @@ export function recordOf({ played, findings, counts }: Campaign, seed: number, d
   const historiesOf = (name: string): number =>
     ofCore.reduce((sum, { theorems, runs }) => sum + (theorems.includes(name) ? runs : 0), 0);
   return {
-    fingerprint,
+    ...measuredAt,
     seed,
     played,
     failures: [...findings.values()].flat().map(({ name, cause }) => ({ name, cause })),

@@ -2,7 +2,7 @@
  *  written faults (fault.ts), or a sample of mechanical ones (generate.ts). Not here: the runs (search.ts). @module */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { fingerprint } from '../../support/fingerprint.ts';
+import { measuredAt } from '../../support/fingerprint.ts';
 import { codeFaults, root } from './fault.ts';
 import { population, sampleOf } from './generate.ts';
 import labels from './labels.json' with { type: 'json' };
@@ -55,7 +55,7 @@ function newReport(all: readonly CodeMutant[], options: CampaignOptions): Report
   const chosen = judge === undefined && !generated ? judges : [judge ?? 'properties'];
   for (const row of results) for (const each of chosen) row[each] = pending();
   const size = generated ? all.length : undefined;
-  return { fingerprint, seed, runs, population: size, faults: results.length, found: {}, units: {}, results };
+  return { ...measuredAt, seed, runs, population: size, faults: results.length, found: {}, units: {}, results };
 }
 
 /** An earlier report, in which the survivors are pending again if the options ask for that. */

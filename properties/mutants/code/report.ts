@@ -35,6 +35,7 @@ export interface Row extends Partial<Record<Judge, Outcome>> {
 }
 
 export interface Report {
+  readonly release?: string;
   /** Of the machines with which the run began. */
   readonly fingerprint?: string;
   readonly seed: number;

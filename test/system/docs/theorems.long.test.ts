@@ -1,18 +1,18 @@
-/** The details of the theorems, and reports that are older than the machines. @module */
+/** The details of the theorems, and what a report says of its sources. @module */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { theoremsData } from '../../../docs/tools/theorems-data.ts';
+import { pageData, theoremsData } from '../../../docs/tools/theorems-data.ts';
 import { numbered } from '../../../docs/tools/theorems/numbered.ts';
-import { OLDER, theoremsPage } from '../../../docs/tools/theorems/page.ts';
-import { intervalOf, isOlder } from '../../../docs/tools/theorems/reports.ts';
+import { theoremsPage } from '../../../docs/tools/theorems/page.ts';
+import { intervalOf, isOlder, releaseOf } from '../../../docs/tools/theorems/reports.ts';
 import { detailsOf } from '../../../docs/tools/theorems/show.ts';
-import { fingerprintOf } from '../../../properties/support/fingerprint.ts';
+import packageFile from '../../../package.json' with { type: 'json' };
+import { fingerprintOf, measuredAt } from '../../../properties/support/fingerprint.ts';
 import { models } from '../../../properties/models/all.ts';
 import { provedTheorems } from '../../../properties/prove/theorems.ts';
 import { allTheorems } from '../../../properties/random/theorems.ts';
-import type { TheoremsSheet } from '../../../src/inspector/data/theorems.ts';
 
 const sheet = theoremsData();
 const inOneLine = (text: string): string => text.replaceAll(/\s+/g, ' ');
@@ -68,16 +68,26 @@ test.each([
   expect(isOlder(report, 'now')).toBe(expected);
 });
 
-test('the page and the details mark the figures of an older report, and no others', () => {
-  const withOlder = (older: string): TheoremsSheet => ({
-    ...sheet,
-    reports: sheet.reports.map((report) => ({ ...report, isOlder: report.name === older })),
-  });
-  expect(theoremsPage(withOlder('')) + detailsOf(withOlder(''))).not.toContain(OLDER);
-  const items = theoremsPage(withOlder('spin')).split('\n- ').map(inOneLine);
-  expect(items.filter((item) => item.includes(OLDER))).toEqual([expect.stringMatching(/^\*\*SPIN/)]);
-  expect(detailsOf(withOlder('spin'), 'composed system')).toContain(`${OLDER} the figures from spin.json.`);
-  expect(detailsOf(withOlder('spin'), 'models')).not.toContain(OLDER);
+test("a new report names the package's release, and one without a release is refused", () => {
+  expect([releaseOf(measuredAt), releaseOf([measuredAt])]).toEqual([packageFile.version, packageFile.version]);
+  expect(() => releaseOf({ fingerprint: 'then' })).toThrow('names no release');
+});
+
+test('the page and the details name the release of each report', () => {
+  const reports = sheet.reports.map((report) => (report.name === 'spin' ? { ...report, release: '0.0.1' } : report));
+  const items = theoremsPage({ ...sheet, reports })
+    .split('## Reports')[1]!
+    .split('\n- ')
+    .slice(1)
+    .map(inOneLine);
+  expect(items.map((item) => /measured at ([\d.]+)\. /.exec(item)?.[1])).toEqual(reports.map(({ release }) => release));
+  expect(detailsOf({ ...sheet, reports }, 'composed system')).toContain('from spin.json were measured at 0.0.1.');
+  expect(detailsOf({ ...sheet, reports }, 'models')).not.toContain('0.0.1');
+});
+
+test('the details have the figures of the mutants, and the inspector has none', () => {
+  expect(detailsOf(sheet, 'T2.a')).toMatch(/wrong machines refuted: [1-9]/);
+  expect(JSON.stringify(pageData(sheet))).not.toMatch(/"killed"|mutant[^s]|mutants[^"]/);
 });
 
 test("Wilson's interval is wider for a smaller sample, and leans away from zero", () => {

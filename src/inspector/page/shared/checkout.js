@@ -13,7 +13,7 @@ import { traceAddress } from './proofs.js';
 const times = { everyMs: 150, afterFailureMs: 3000 };
 const { dataset } = document.documentElement;
 const lines = h('div', { role: 'status' });
-const recorded = 'The counts below are recorded. After an edit, npm run counts and npm run mutants renew them.';
+const recorded = 'The counts below are recorded. After an edit, npm run counts renews them.';
 let shown = '';
 /** Whether the user has left the page alone since the last save. Only then does a story open by itself. */
 let isIdle = true;

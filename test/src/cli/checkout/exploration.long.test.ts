@@ -8,7 +8,7 @@ import manifest from '../../../../package.json' with { type: 'json' };
 import { accountChecks } from '../../../../properties/checker/account/check.ts';
 import { omitted } from '../../../../src/cli/checkout/check.ts';
 import { scopesOf } from '../../../../src/cli/checkout/exploration.ts';
-import list from '../../../../src/inspector/page/mutants.json' with { type: 'json' };
+import list from '../../../../docs/reference/reports/mutant-list.json' with { type: 'json' };
 
 const explored = [...scopesOf('machines'), ...scopesOf('systems')];
 

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Page } from 'playwright-core';
 import { catalogue } from '../../../../machines/catalogue.ts';
-import type { CatalogueEntry } from '../../../../machines/catalogue.ts';
 import { mutantNamesOf } from '../../../../properties/mutants/operators.ts';
 import type { RunningServer } from '../../../../src/server/running-server.ts';
 import { matrixOf } from '../../../../src/inspector/data/matrix.ts';
@@ -55,43 +54,26 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     expect([...origins]).toEqual([new URL(server.inspector ?? '').origin]);
   });
 
-  test('a transition says which theorem would notice that it is missing or leads elsewhere, and opens the shortest way to that', async () => {
+  test('a transition opens the shortest run that fails without it', async () => {
     const page = await opened('#/machines/route/open/drain.begun/1');
-    const answer = page.getByRole('region', { name: 'What if this transition were wrong?' });
-    const missing = answer.locator('li', { hasText: 'Missing' });
-    await missing.getByText('fails: ').waitFor();
-    expect(await missing.locator('a').first().getAttribute('href')).toMatch(/^#\/theorems\//);
-    await answer.getByText('If it led elsewhere').click();
-    expect((await answer.locator('details li > b').allInnerTexts()).slice(0, 2)).toEqual(['Stays in open', 'Leads to draining']);
-    await missing.getByRole('link', { name: 'Open the counterexample of route: open on drain.begun #2: drop the transition' }).click();
+    await page.getByRole('link', { name: 'What fails without this transition?' }).click();
     await page.locator('.failure', { hasText: 'fails' }).waitFor();
+    expect(decodeURIComponent(page.url())).toContain('mutant:route: open on drain.begun #2: drop the transition');
     expect(complaints).toEqual([]);
   });
 
-  test('every transition of every machine has mutants that stand under it', async () => {
-    const page = await opened('#/machines/stream/negotiating/after%20unauthenticatedTimeout/0');
-    const answer = page.getByRole('region', { name: 'What if this transition were wrong?' });
-    await answer.locator('li', { hasText: 'Missing' }).waitFor();
-    // The report takes half an hour and may be older than a machine, so the page gets the mutants of today's.
-    const placesOf = (entry: CatalogueEntry) =>
-      Object.fromEntries(mutantNamesOf(entry).map((name) => [name.split(': ')[1], [['any', 'survived']]]));
-    const machines = Object.fromEntries(catalogue.map((entry) => [entry.name, placesOf(entry)]));
-    await page.route('**/mutants.json', (route) => route.fulfill({ json: { machines, statements: [] } }));
-    await page.reload();
-    await answer.getByRole('heading').waitFor();
-    const without = await page.evaluate(`(async () => {
-      const [{ machines }, { fillWhatIf }] = await Promise.all([import('./shared/sheets.js'), import('./views/machines/what-if.js')]);
-      const whatIf = (sheet, transition) => {
-        const element = document.createElement('section');
-        fillWhatIf(element, sheet, transition);
-        return element;
-      };
-      const all = [...(await machines()).values()].flatMap((sheet) => sheet.transitions.map((transition) => ({ id: sheet.name + ': ' + transition.id, made: whatIf(sheet, transition) })));
-      await new Promise((resolve) => setTimeout(resolve));
-      return all.filter(({ made }) => made.querySelector('h3') === null).map(({ id }) => id);
+  test('the link of every transition of every machine names a mutant', async () => {
+    const page = await opened('#/machines/iq');
+    const named = await page.evaluate<string[]>(`(async () => {
+      const { machines } = await import('./shared/sheets.js');
+      const { mutantWithout } = await import('./views/machines/what-if.js');
+      return [...(await machines()).values()]
+        .flatMap((sheet) => sheet.transitions.map((transition) => mutantWithout(sheet, transition)));
     })()`);
-    expect(without).toEqual([]);
-    expect(complaints).toEqual([]);
+    const known = new Set(catalogue.flatMap(mutantNamesOf));
+    expect(named.filter((name) => !known.has(name))).toEqual([]);
+    expect(new Set(named).size).toBe(named.length);
+    expect(named.length).toBeGreaterThan(300);
   });
 
   test('every text of every drawing stays in its box, whatever font the browser has', async () => {
@@ -213,7 +195,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     expect(await page.locator('.reference > :not(pre)').allInnerTexts().then((texts) => texts.filter((text) => /^#|```|`|\]\(|\|--|<!--/.test(text)))).toEqual([]);
     expect(await page.getByRole('link', { name: 'golden matrix' }).getAttribute('href')).toBe('#/machines/route/matrix');
     await page.route('**/theorems.json', (route) => route.fulfill({ json: { machines: { route: ['composed system: T2.a', '<img src=x>: <b>'] } } }));
-    await page.getByText('Theorems about this machine').click();
+    await page.getByText('Theorems checked with this machine').click();
     expect(await page.getByRole('link', { name: 'T2.a' }).getAttribute('href')).toBe('#/theorems/composed%20system%3A%20T2.a');
     expect(await page.locator('main img').count()).toBe(0);
     expect(complaints).toEqual([]);

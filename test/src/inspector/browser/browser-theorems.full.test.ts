@@ -50,27 +50,26 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     await theorem(page, 'composed system: T2.a').locator('summary').click();
     await theorem(page, 'composed system: T2.a').locator('.facts-list').waitFor();
     const text = await theorem(page, 'composed system: T2.a').innerText();
-    for (const part of ['Presence never closes a route.', '26 scopes', 'counts the same states', 'finds ', 'openfire-4.6.0-route-removed-on-unavailable']) expect(text).toContain(part);
+    for (const part of ['Presence never closes a route.', '26 scopes', 'counts the same states', 'openfire-4.6.0-route-removed-on-unavailable']) expect(text).toContain(part);
     expect(new URL(page.url()).hash).toBe('#/theorems/composed%20system%3A%20T2.a');
     expect(browser.complaints).toEqual([]);
     expect([...browser.origins]).toEqual([new URL(server.inspector ?? '').origin]);
   });
 
-  test('figures say so if their report is older than the machines, and only then', async () => {
+  test('figures name the release at which they were measured, and no page warns of their age', async () => {
     const page = await opened('');
     const sheet = (await page.evaluate("fetch('/theorems.json').then((answer) => answer.json())")) as TheoremsSheet;
-    const reports = sheet.reports.map((report) => ({ ...report, isOlder: report.name === 'mutants' }));
-    await page.route('**/theorems.json', (route) => route.fulfill({ json: { ...sheet, reports } }));
-    await page.reload();
+    const note = `The explorer ran at release ${sheet.reports.find(({ name }) => name === 'explore')?.release}.`;
     const shown = [
-      ['overview/T2', '[data-number="T2"][open]', 1], ['checks', '.tally', 1], ['mutants/iq', '.mutant', 1],
-      ['route alone', '[data-group="route alone"]', 1], ['observers', '[data-group="observers"]', 0],
+      ['overview/T2', '[data-number="T2"][open]', []], ['checks', '.tally', [note]],
+      ['route alone', '[data-group="route alone"]', [note]], ['mutants/iq', '.tally', [note]],
+      ['cluster', '[data-group="cluster"]', []],
     ] as const;
-    for (const [part, mark, count] of shown) {
+    for (const [part, mark, notes] of shown) {
       await page.goto(new URL(`#/theorems/${part}`, page.url()).href);
       await page.locator(mark).first().waitFor();
-      const note = expect.stringContaining('Older than the machines: the figures from mutants.json.');
-      expect(await page.locator('.older').allInnerTexts(), part).toEqual(Array(count).fill(note));
+      expect(await page.locator('.measured').allInnerTexts(), part).toEqual(notes);
+      expect(await page.locator('main').innerText(), part).not.toMatch(/Older than|\d mutants?/);
     }
   });
 
@@ -122,7 +121,7 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     const page = await opened('/two cores: T10');
     await theorem(page, 'two cores: T10').getByText('Formula').waitFor();
     await page.goto(new URL('#/theorems/T8 eof', page.url()).href);
-    await theorem(page, 'composed system: T8 eof').getByText('Wrong machines').waitFor();
+    await theorem(page, 'composed system: T8 eof').getByText('Bounds').waitFor();
     await page.goto(new URL('#/theorems/T99', page.url()).href);
     await page.getByRole('heading', { name: 'There is no such theorem' }).waitFor();
   });
@@ -134,37 +133,6 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     expect(await page.locator('.theorem').allInnerTexts()).toHaveLength(await page.locator('.theorem', { hasText: /block/i }).count());
     await page.getByLabel('Search theorems').fill('no such thing anywhere');
     await page.getByText('No matching theorems.').waitFor();
-  });
-
-  test('the mutants of a machine are counted and listed, and one opens the shortest way to what it breaks', async () => {
-    const page = await opened('/mutants/route');
-    await page.getByText('100 of 202 mutants').waitFor();
-    expect(await page.locator('.tally').innerText()).toMatch(/201\s+killed/);
-    await page.getByRole('button', { name: 'More' }).click();
-    await page.getByText('200 of 202 mutants').waitFor();
-    await page.getByLabel('Search mutants').fill('open drain.begun double closeRoute');
-    await page.locator('.mutant').first().waitFor();
-    const link = page.getByRole('link', { name: 'Open the counterexample of route: open on drain.begun #2: double closeRoute' });
-    const { header, steps } = await traceBehind(page, await link.getAttribute('href'));
-    expect(header).toMatchObject({ kind: 'explorer', theorem: { name: 'T2.c drain' }, fault: expect.stringContaining('What must be ordered: closeRoute.'), replay: { mutant: 'route: open on drain.begun #2: double closeRoute' } });
-    expect(steps.at(-1)).toMatchObject({ label: 'the session ends', broken: ['T2.c drain'], transitions: [{ machine: 'route', from: 'open' }] });
-    expect(browser.complaints).toEqual([]);
-  });
-
-  test('from a theorem to the mutants that it notices, and back', async () => {
-    const page = await opened('/composed system: T2.a');
-    await theorem(page, 'composed system: T2.a').getByRole('link', { name: 'route', exact: true }).click();
-    await page.getByRole('heading', { name: 'Wrong versions of route' }).waitFor();
-    await page.locator('.mutant').first().waitFor();
-    for (const row of await page.locator('.mutant').all()) expect(await row.textContent()).toContain('T2.a');
-  });
-
-  test('a survivor has its reason, and no counterexample', async () => {
-    const page = await opened('/mutants/subscription');
-    await page.getByLabel('Fate').selectOption('survivor');
-    await page.getByText('15 of 15 mutants').waitFor();
-    expect(await page.locator('.mutant').first().innerText()).toContain('nobody sees both');
-    expect(await page.locator('.opening').count()).toBe(0);
   });
 
   test('a wrong server opens its counterexample: Openfire\'s route that presence removes', async () => {
@@ -182,11 +150,11 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     await page.keyboard.press('j');
     await page.keyboard.press('j');
     await page.keyboard.press('Enter');
-    await theorem(page, 'route alone: T2.e deadline').getByText('Wrong machines').waitFor();
+    await theorem(page, 'route alone: T2.e deadline').getByText('Bounds').waitFor();
     await page.keyboard.press('/');
     await page.keyboard.type('presence never closes');
     await theorem(page, 'composed system: T2.a').waitFor();
-    await page.goto(new URL('#/theorems/mutants/iq', page.url()).href);
+    await page.goto(new URL('#/theorems/servers', page.url()).href);
     await page.locator('.mutant').first().waitFor();
     await page.locator('#main').focus();
     await page.keyboard.press('j');
@@ -200,7 +168,6 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     for (const [part, awaited, picture] of [
       ['overview/T4', '.numbered .theorem', 'overview'], ['checks', '.tally', 'checks'],
       ['live', '.lights [data-theorem]', 'lights'], ['two cores: T10', '.formula', 'formula'], ['servers', '.mutant', 'servers'],
-      ['mutants/iq', '.mutant', 'mutants'],
     ] as const) {
       await page.goto(new URL(`#/theorems/${part}`, page.url()).href);
       await page.locator(awaited).first().waitFor();

@@ -123,11 +123,13 @@ function excerpt(sheet, id, guard = '') {
   return element;
 }
 
-/** The section on a transition's mutants. Its code is loaded with their data, to keep the first load small.
+/** A page that is one file has no server to search, so it gets no link. The code is loaded late, to keep the first
+ *  load small.
  *  @param {MachineSheet} sheet
  *  @param {TransitionSheet} transition */
 function whatIf(sheet, transition) {
-  const element = h('section.what-if', { 'aria-label': 'What if this transition were wrong?' });
-  import('./what-if.js').then(({ fillWhatIf }) => fillWhatIf(element, sheet, transition));
+  const element = h('p.what-if', {});
+  if (document.documentElement.dataset['shared'] === undefined)
+    import('./what-if.js').then(({ whatIfLink }) => element.append(whatIfLink(sheet, transition)));
   return element;
 }

@@ -145,5 +145,5 @@ function theoremsAbout(machine) {
   const list = h('dl', {});
   return h('details.proved', {
     toggle: async () => list.replaceChildren(...(await (await import('./theorem-list.js')).theoremList(machine))),
-  }, h('summary', {}, 'Theorems about this machine'), list);
+  }, h('summary', {}, 'Theorems checked with this machine'), list);
 }

@@ -2,7 +2,6 @@
  *  statements. Not here: a statement (theorem.js). @module */
 import { h } from '../../shared/dom.js';
 import { numberOf, theoremNames } from '../../shared/names.js';
-import { olderNote } from '../../shared/older-reports.js';
 import { addressOf, plural } from '../../shared/proofs.js';
 import { theoremRow } from './theorem.js';
 
@@ -48,7 +47,7 @@ export function overviewPage(sheet, open) {
       {},
       `${plural(others.length, 'further statement')} have no number; most are rules of one machine. They are under `,
       h('a', { href: addressOf('checks') }, 'checks'),
-      ". What the specifications ask for is under ",
+      '. What the specifications ask for is under ',
       h('a', { href: '#/conformance' }, 'requirements'),
       '.',
     ),
@@ -76,11 +75,7 @@ function lineOf(sheet, { number, statement, proved, bounds, assumes }, isOpen) {
       ...of.map(({ group, theorem }) => theoremRow(sheet, group, theorem, { isAway: true, isTitled: false })),
     ]);
     const extent = `${proved === '' ? '' : `Proved: ${proved}. `}Checked up to: ${bounds}. ${assumes}`;
-    const older = olderNote(
-      sheet,
-      parts.flatMap(({ group }) => group.reports),
-    );
-    line.append(h('div', {}, h('p', {}, statement), h('p.hint', {}, extent), older, ...ways));
+    line.append(h('div', {}, h('p', {}, statement), h('p.hint', {}, extent), ...ways));
   };
   unfold();
   return line;

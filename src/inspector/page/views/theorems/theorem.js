@@ -1,8 +1,8 @@
 /** A theorem as a row that unfolds, and the page of those that are checked together. @module */
-import { cites, h, hueOf } from '../../shared/dom.js';
+import { cites, h } from '../../shared/dom.js';
 import { titled } from '../../shared/names.js';
-import { olderNote } from '../../shared/older-reports.js';
 import { addressOf, counted, plural, traceAddress } from '../../shared/proofs.js';
+import { measuredNote } from './measured.js';
 
 /** @import { GroupSheet, ScopeSheet, TheoremSheet, TheoremsSheet } from '../../../data/theorems.ts' */
 
@@ -17,7 +17,7 @@ export function groupPage(sheet, group, open) {
     h('h1', {}, name),
     h('p.lead', {}, about),
     h('p.hint', {}, 'Checked by ', h('code', {}, command), ' within the bounds below.'),
-    olderNote(sheet, group.reports),
+    measuredNote(sheet, group.reports),
     h('div.theorems-list', {}, ...theorems.map((theorem) => theoremRow(sheet, group, theorem, { isOpen: theorem.name === open }))),
     scopes.length > 0 && h('h2', {}, 'Bounds'),
     scopes.length > 0 && h('div.wide', { tabindex: 0 }, scopeTable(scopes)),
@@ -47,8 +47,7 @@ export function theoremRow(sheet, group, theorem, { isOpen = false, isAway = fal
 }
 
 /** @param {TheoremSheet} theorem */
-function noteOf({ killed, premises }) {
-  if (killed !== undefined) return h('small.count', {}, plural(killed, 'mutant'));
+function noteOf({ premises }) {
   return premises === undefined ? undefined : h('small.count', {}, `seen ${counted(premises)} times`);
 }
 
@@ -56,9 +55,8 @@ function noteOf({ killed, premises }) {
  *  @param {GroupSheet} group
  *  @param {TheoremSheet} theorem
  *  @param {boolean} isAway */
-function factsOf({ machines, controls }, group, theorem, isAway) {
-  const { formula, spec, exempt, bounds, killed, histories, seed, premises, refutes = [] } = theorem;
-  const part = `${group.name}: ${theorem.name}`;
+function factsOf({ controls }, group, theorem, isAway) {
+  const { formula, spec, exempt, bounds, histories, seed, premises, refutes = [] } = theorem;
   /** @type {[string, (Node | string | undefined)[]][]} */
   const facts = [
     ['Formula', formula === undefined ? [] : [h('pre.formula', { tabindex: 0 }, formula)]],
@@ -67,7 +65,6 @@ function factsOf({ machines, controls }, group, theorem, isAway) {
     ['Counted', [histories !== undefined ? `${plural(histories, 'history', 'histories')}, seed ${seed}; ` : '', premises !== undefined ? `its premise came up ${plural(premises, 'time')}` : ''].filter(Boolean)],
     ['SPIN', group.scopes.some(({ isEqualInSpin }) => isEqualInSpin) ? [`counts the same states and transitions in ${plural(group.scopes.filter(({ isEqualInSpin }) => isEqualInSpin).length, 'scope')}, and the theorem holds there too`] : []],
     ['Exempt', exempt === undefined ? [] : [exempt]],
-    ['Wrong machines', killed === undefined ? [] : [`finds ${plural(killed, 'mutant')} `, ...Object.keys(machines).filter((machine) => machines[machine]?.includes(part)).map((machine) => h('a', { class: `pill ${hueOf(machine)}`, href: addressOf(`mutants/${machine}/${part}`) }, machine))]],
     ['Wrong servers', refutes.length === 0 ? [] : [h('ul.refuted', {}, ...refutes.map((name) => {
       const control = controls.find((each) => each.name === name);
       return h('li', {}, control === undefined ? name : h('a', { href: traceAddress(`control:${name}`) }, name), control !== undefined && h('small', {}, ` ${control.about} ${plural(control.steps, 'step')}.`));

@@ -1,12 +1,11 @@
 /** The view of the theorems: what holds, within which bounds, what it refutes. `#/theorems/overview/T2` unfolds one
  *  theorem, `#/theorems/checks` lists the groups, `#/theorems/GROUP` has the statements that are checked together,
- *  `#/theorems/GROUP: NAME` one of them, `#/theorems/mutants/MACHINE/WORDS` wrong machines, `#/theorems/servers`
- *  wrong servers. @module */
+ *  `#/theorems/GROUP: NAME` one of them, `#/theorems/servers` wrong servers. @module */
 import { h, hueOf } from '../../shared/dom.js';
-import { controlsPage, mutantsPage, sumOf } from './mutants.js';
+import { controlsPage } from './controls.js';
 import { lightsPage } from './lights.js';
+import { measuredNote } from './measured.js';
 import { overviewPage } from './overview.js';
-import { olderNote } from '../../shared/older-reports.js';
 import { addressOf, counted, found, plural, proofs } from '../../shared/proofs.js';
 import { groupPage, theoremRow } from './theorem.js';
 
@@ -73,16 +72,20 @@ function fill(main, sheet) {
  *  @param {string} part */
 function menuPart(part) {
   if (isOverview(part)) return '';
-  return part.startsWith('mutants/') ? part.split('/', 2).join('/') : (part.split(': ', 1)[0] ?? '');
+  return isOfMutants(part) ? 'checks' : (part.split(': ', 1)[0] ?? '');
 }
 
 /** @param {string} part */
 const isOverview = (part) => part === '' || part.startsWith('overview/');
 
-/** The links of the menu. Groups and machines are listed only while one of their pages is shown.
+/** Links of 0.7.0 and earlier lead to a list of mutants. The page of the checks says how to get one.
+ *  @param {string} part */
+const isOfMutants = (part) => /^mutants(\/|$)/.test(part);
+
+/** The links of the menu. Groups are listed only while one of their pages is shown.
  *  @param {TheoremsSheet} sheet
  *  @param {string} current the part of the link that is chosen */
-function menuItems({ groups, controls, tallies }, current) {
+function menuItems({ groups, controls }, current) {
   /** @type {(part: string, name: string, count?: number, hue?: string) => HTMLElement} */
   const item = (part, name, count, hue = '') => {
     const link = { class: hue, href: addressOf(part), 'aria-current': part === current && 'true' };
@@ -94,31 +97,24 @@ function menuItems({ groups, controls, tallies }, current) {
     heading(way),
     ...of.map(({ name, theorems }) => item(name, name, theorems.length, hueOf(name.split(' alone', 1)[0] ?? ''))),
   ]);
-  const machines = current.startsWith('mutants') ? Object.entries(tallies) : [];
   const isLive = [undefined, 'cluster'].includes(document.documentElement.dataset['live']);
   return [
     item('', 'Overview'),
     ...(isLive ? [item('live', 'On this server')] : []),
     item('checks', 'Checks'),
     item('servers', 'Wrong servers', controls.length),
-    item('mutants', 'Wrong machines', sumOf(Object.values(tallies)).mutants),
     ...groupItems,
-    ...machines.map(([name, tally]) => item(`mutants/${name}`, name, tally.mutants, hueOf(name))),
   ];
 }
 
 /** @param {TheoremsSheet} sheet
  *  @param {string} part */
 function pageOf(sheet, part) {
-  const { groups, tallies } = sheet;
+  const { groups } = sheet;
   if (isOverview(part)) return overviewPage(sheet, part.slice('overview/'.length));
-  if (part === 'checks') return checksPage(sheet);
+  if (part === 'checks' || isOfMutants(part)) return checksPage(sheet);
   if (part === 'servers') return controlsPage(sheet);
   if (part === 'live') return lightsPage();
-  if (part === 'mutants' || part.startsWith('mutants/')) {
-    const [, machine = '', ...words] = part.split('/');
-    return mutantsPage(sheet, Object.hasOwn(tallies, machine) ? machine : '', words.join('/'));
-  }
   // A name alone is that of the first theorem that has it.
   const [name = '', ...rest] = part.split(': ');
   const group = groups.find((each) => each.name === name) ?? groups.find(({ theorems }) => theorems.some((theorem) => theorem.name === part));
@@ -127,17 +123,16 @@ function pageOf(sheet, part) {
 }
 
 /** @param {TheoremsSheet} sheet */
-function checksPage({ groups, controls, tallies, reports }) {
-  const { mutants, killed } = sumOf(Object.values(tallies));
+function checksPage({ groups, controls, reports }) {
   const sum = (/** @type {string} */ what) => groups.flatMap(({ scopes }) => scopes).reduce((all, { counts }) => all + (counts[what] ?? 0), 0);
   const figure = (/** @type {string} */ value, /** @type {string} */ words) => h('li', {}, h('b', {}, value), words);
-  return h('article', {}, h('h1', {}, 'Checks'), h('p.lead', {}, 'Statements about this server, each checked within the bounds that stand beside it. Wrong machines and wrong servers show that the checks find mistakes.'),
-    olderNote({ reports }, ['explore', 'mutants']),
+  return h('article', {}, h('h1', {}, 'Checks'), h('p.lead', {}, 'Statements about this server, each checked within the bounds that stand beside it. Wrong servers show that the checks find mistakes.'),
+    h('p.hint', {}, 'In a checkout, ', h('code', {}, 'npm run mutants'), ' tries wrong versions of every machine.'),
+    measuredNote({ reports }, ['explore']),
     h('ul.tally', {},
       figure(counted(groups.reduce((all, { theorems }) => all + theorems.length, 0)), 'statements'),
       figure(counted(sum('states')), 'states visited in all scopes'),
       figure(counted(sum('schedules')), 'schedules of the real core run'),
-      figure(counted(killed), `of ${counted(mutants)} wrong machines refuted`),
       figure(counted(controls.length), 'wrong servers, each refuted')),
     h('div.wide', {}, h('table.scopes', {},
       h('thead', {}, h('tr', {}, h('th', { scope: 'col' }, 'Group'), h('th.number', { scope: 'col' }, 'Statements'), h('th.number', { scope: 'col' }, 'Scopes'))),
@@ -154,6 +149,5 @@ function foundPage(sheet, text) {
   const matching = found(all, text, ({ group, theorem: { name, statement, spec, formula } }) => [name, statement, group.name, formula, ...spec]);
   return h('article', {}, h('h1', {}, 'Search'),
     h('p.hint', { role: 'status' }, matching.length === 0 ? 'No matching theorems.' : `${plural(matching.length, 'theorem')}${matching.length > mostFound ? `; the first ${mostFound} are shown` : ''}`),
-    olderNote(sheet, matching.flatMap(({ group }) => group.reports)),
     h('div.theorems-list', {}, ...matching.slice(0, mostFound).map(({ group, theorem }) => theoremRow(sheet, group, theorem, { isAway: true }))));
 }
