@@ -81,9 +81,9 @@ ${assumptions.map(({ name, text, facts }) => wrap(`\`${name}\`: ${text} Check: $
 
 ## Reports
 
-The folder \`docs/reference/reports\` has the results of long runs, and \`npm run report\` makes them anew. Each names the
-release at which it was measured, and says nothing about later changes. \`npm run report -- --check\` names those whose
-machines differ from today's in more than comments and descriptions.
+The folder \`docs/reference/reports\` has the results of long runs, and \`npm run report\` makes them anew. Each names
+the release at which it was measured, and says nothing about later changes. \`npm run report -- --check\` lists those
+whose machines differ from today's in more than comments and descriptions.
 
 ${sheet.reports.map(itemOf).join('\n')}
 `;

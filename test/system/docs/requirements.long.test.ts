@@ -23,7 +23,8 @@ test('each SHOULD of the server has a test that is named for it, or a reason: a 
 });
 
 test('a MUST that no claim is about is found', () => {
-  expect(traceOf([{ id: 'RFC 6120 §4.1 #1', keyword: 'MUST', who: 'server' }], new Map())[0]).not.toHaveProperty('where');
+  const [traced] = traceOf([{ id: 'RFC 6120 §4.1 #1', keyword: 'MUST', who: 'server' }], new Map());
+  expect(traced).not.toHaveProperty('where');
 });
 
 test('what is named is there: files, tests, states of machines', () => {

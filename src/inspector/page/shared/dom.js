@@ -107,7 +107,7 @@ export function chip(machine, state, part = '') {
  *  @param {string} machine */
 export const hueOf = (machine) => (/^[a-z-]+$/.test(machine) ? `m-${machine}` : '');
 
-/** Sections, as they are cited; each opens its panel: it tells so as the event `cite`, whose detail is the citation (app.js).
+/** Buttons for the cited sections. Each opens its panel with the event `cite`, whose detail is the citation (app.js).
  *  @param {string | readonly string[] | undefined} spec */
 export function cites(spec) {
   const texts = /** @type {readonly string[]} */ ([spec ?? []].flat());
@@ -119,7 +119,8 @@ export function cites(spec) {
 function citeButton(citation) {
   const isRule = citation.document === 'DESIGN';
   const button = h(isRule ? 'button.cite.rule' : 'button.cite', {
-    type: 'button', title: 'About this section', 'aria-haspopup': 'dialog', click: () => button.dispatchEvent(new CustomEvent('cite', { bubbles: true, detail: citation })),
+    type: 'button', title: 'About this section', 'aria-haspopup': 'dialog',
+    click: () => button.dispatchEvent(new CustomEvent('cite', { bubbles: true, detail: citation })),
   }, isRule ? ruleTitle(citation.number) : citation.text);
   return button;
 }

@@ -40,7 +40,8 @@ export const sectionOf = ({ id }) => id.replace(/ #\d+$/, '');
 export function requirementItem(requirement, isCited) {
   const { id, keyword, who, title, where = [], shown = [], not, isOwn } = requirement;
   return h('li.requirement', {},
-    h('p', {}, h('b', {}, keyword), ' ', isCited && cites(sectionOf(requirement)), ` ${id.replace(/^.* /, '')} `, h('span.hint', {}, who), isOwn === true && h('span.hint', {}, ' · claimed by itself')),
+    h('p', {}, h('b', {}, keyword), ' ', isCited && cites(sectionOf(requirement)), ` ${id.replace(/^.* /, '')} `,
+      h('span.hint', {}, who), isOwn === true && h('span.hint', {}, ' · claimed by itself')),
     isCited && h('p', {}, title),
     not !== undefined && h('p.hint', {}, not),
     where.length > 0 && h('p.traced', {}, 'Code: ', ...where.flatMap((name) => [nameOf(name), ' '])),

@@ -31,7 +31,8 @@ export function showConformance(main, part) {
   const fill = () => {
     const wanted = words.value.toLowerCase().split(/\s+/).filter((word) => word !== '');
     const found = all.filter((each) => {
-      const text = `${each.id} ${each.title} ${each.keyword} ${(each.where ?? []).join(' ')} ${(each.shown ?? []).join(' ')} ${each.not ?? ''}`.toLowerCase();
+      const { id, title, keyword, where = [], shown = [], not = '' } = each;
+      const text = [id, title, keyword, ...where, ...shown, not].join(' ').toLowerCase();
       return filters[filter.value]?.(each) === true && wanted.every((word) => text.includes(word));
     });
     setText(count, `${found.length} of ${all.length}${found.length > most ? `, the first ${most} are shown` : ''}`);

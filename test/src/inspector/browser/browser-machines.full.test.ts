@@ -23,7 +23,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
   const details = (page: Page): ReturnType<Page['locator']> => page.locator('.details');
   const panel = (page: Page): ReturnType<Page['locator']> => page.locator('dialog.panel');
 
-  test('a transition that is clicked shows its guard, its effects, and the link to its section beside the diagram', async () => {
+  test('a transition that is clicked shows its guard, its effects, and the link to its section', async () => {
     const page = await opened('#/machines');
     await page.locator('.machine-lifecycles [data-machine="route"]').waitFor();
     const listed = await page.locator('.machine-index a b').allTextContents();

@@ -113,7 +113,8 @@ function effectItem(effect, wires) {
  *  @param {readonly string[]} spec
  *  @param {boolean} isFirstOpen */
 function sectionsOf(spec, isFirstOpen) {
-  return spec.flatMap(citationsOf).filter((part) => typeof part !== 'string').map((citation, index) => citedSection(citation, isFirstOpen && index === 0));
+  return spec.flatMap(citationsOf).filter((part) => typeof part !== 'string')
+    .map((citation, index) => citedSection(citation, isFirstOpen && index === 0));
 }
 
 /** @type {(sheet: MachineSheet, id: string, guard?: string) => HTMLElement} */

@@ -126,7 +126,9 @@ function pageOf(sheet, part) {
 function checksPage({ groups, controls, reports }) {
   const sum = (/** @type {string} */ what) => groups.flatMap(({ scopes }) => scopes).reduce((all, { counts }) => all + (counts[what] ?? 0), 0);
   const figure = (/** @type {string} */ value, /** @type {string} */ words) => h('li', {}, h('b', {}, value), words);
-  return h('article', {}, h('h1', {}, 'Checks'), h('p.lead', {}, 'Statements about this server, each checked within the bounds that stand beside it. Wrong servers show that the checks find mistakes.'),
+  return h('article', {}, h('h1', {}, 'Checks'),
+    h('p.lead', {}, 'Statements about this server, each checked within the bounds that stand beside it. ',
+      'Wrong servers show that the checks find mistakes.'),
     h('p.hint', {}, 'In a checkout, ', h('code', {}, 'npm run mutants'), ' tries wrong versions of every machine.'),
     measuredNote({ reports }, ['explore']),
     h('ul.tally', {},
