@@ -113,7 +113,7 @@ function compared(mutant: Mutant, places: readonly Place[]): Verdict | undefined
 const isWellFormedness = (check: Check): boolean => wellFormedChecks.includes(check);
 
 /** The scopes that have the machine: the small ones first, and a table before the large ones. */
-function placesOf(machine: string, checks: readonly Check[], extent: Extent): readonly Place[] {
+export function placesOf(machine: string, checks: readonly Check[], extent: Extent): readonly Place[] {
   const places = checks.filter(({ machines }) => machines.includes(machine)).flatMap((check) => check.scopes.map((scope) => ({ check, scope })))
     .toSorted((a, b) => (a.scope.pinned?.[0] ?? LIMIT) - (b.scope.pinned?.[0] ?? LIMIT));
   const isTable = ({ check }: Place): boolean => isWellFormedness(check);

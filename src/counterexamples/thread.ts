@@ -3,20 +3,25 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { checks } from '../../properties/checker/checks.ts';
 import { counterexampleOf, counterexampleOfControl } from '../../properties/checker/counterexample.ts';
+import { explore } from '../../properties/checker/explore.ts';
 import { entryOf } from '../../properties/checker/machines/alone.ts';
 import { mutantNamed } from '../../properties/mutants/operators.ts';
-import { Trial } from '../../properties/mutants/run.ts';
+import { placesOf } from '../../properties/mutants/run.ts';
 import { TraceError, encodeTrace, type Trace } from '../core/traces/trace.ts';
 import type { Found, Wanted } from './sources.ts';
 
-/** Tries a mutant in the checks of its machine, the smallest scope first. */
-function counterexampleOfMutant(name: string): Trace {
-  const [machine = '', where = '', operator = ''] = name.split(': ');
-  const step = mutantNamed(entryOf(machine), name);
-  const mutant = { machine, where, operator, name, step, isSameTable: false, merged: [] };
-  const verdict = new Trial(checks, 'pull request').verdictOf(mutant);
-  if (verdict.fate === 'killed') return counterexampleOf({ ...verdict, mutant: name });
-  throw new TraceError(`There is no counterexample: the fate of this mutant is "${verdict.fate}".`);
+/** Explores the scopes that have the mutant's machine, up to the first failure. `Trial` would first explore each scope
+ *  whole with the right machine, which pays only for many mutants. */
+function counterexampleOfMutant(mutant: string): Trace {
+  const [machine = ''] = mutant.split(': ');
+  const step = mutantNamed(entryOf(machine), mutant);
+  // The checks of a single machine take a fraction of a second, and find most mutants.
+  const places = placesOf(machine, checks, 'pull request');
+  for (const { check, scope } of places.toSorted((a, b) => a.check.machines.length - b.check.machines.length)) {
+    const [statement] = explore(scope.system({ [machine]: step }), { until: 'anything' }).broken.keys();
+    if (statement !== undefined) return counterexampleOf({ mutant, check: check.name, scope: scope.name, statement });
+  }
+  throw new TraceError('There is no counterexample: this mutant breaks no theorem within the bounds.');
 }
 
 function answerTo(wanted: Wanted): Found {
