@@ -10,7 +10,9 @@ const root = join(import.meta.dirname, '../../..');
 const { project, installed, run } = machinesProject();
 
 test('waystate-machines has under 1 MB unpacked, and depends on XState alone', async () => {
-  const bytes = globSync(join(installed, '**')).reduce((sum, file) => sum + statSync(file).size, 0);
+  // Like npm's unpacked size, this counts only files. What a folder takes depends on the file system.
+  const files = globSync(join(installed, '**')).filter((path) => statSync(path).isFile());
+  const bytes = files.reduce((sum, file) => sum + statSync(file).size, 0);
   expect(bytes).toBeLessThan(1_000_000);
   const { dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
   expect(Object.keys(dependencies)).toEqual(['xstate']);
