@@ -82,7 +82,18 @@ const whileUnreceived = {
 } as const;
 
 /** What the server asks of a state. */
-type InboxTag = 'accepted' | 'seen' | 'lost' | 'awaitsTurn' | 'storing' | 'received' | 'reachedClient' | 'returned';
+type InboxTag =
+  | 'accepted'
+  | 'hasCopies'
+  | 'written'
+  | 'seen'
+  | 'lost'
+  | 'awaitsTurn'
+  | 'storing'
+  | 'received'
+  | 'stored'
+  | 'reachedClient'
+  | 'returned';
 
 /** The statechart; {@link stepInbox} advances it.
  *  @example
@@ -128,6 +139,7 @@ export const inboxMachine = setup({
       on: decided,
     },
     sent: {
+      tags: 'hasCopies',
       description: 'Sessions have copies, and no client has received one.',
       meta: receipt,
       on: {
@@ -137,12 +149,13 @@ export const inboxMachine = setup({
       },
     },
     written: {
+      tags: ['written', 'hasCopies'],
       description: 'A copy has been written to a socket or a BOSH session, and no copy is confirmed.',
       meta: receipt,
       on: whileUnreceived,
     },
     seen: {
-      tags: 'seen',
+      tags: ['seen', 'hasCopies'],
       description: 'Only clients without available presence have received it, and other sessions have copies.',
       meta: aside,
       on: {
@@ -179,7 +192,12 @@ export const inboxMachine = setup({
       meta: receipt,
       type: 'final',
     },
-    stored: { description: 'The store has it until a client has received it.', meta: offline, type: 'final' },
+    stored: {
+      tags: 'stored',
+      description: 'The store has it until a client has received it.',
+      meta: offline,
+      type: 'final',
+    },
     aside: {
       tags: 'reachedClient',
       description: 'A client has it, and the store keeps it for an available one.',

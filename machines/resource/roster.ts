@@ -18,7 +18,7 @@ export interface RosterContext {
 }
 
 /** What the server asks of a state. */
-type RosterTag = 'interested';
+type RosterTag = 'interested' | 'awaitsAck';
 
 /** The statechart; {@link stepRoster} advances it.
  *  @example
@@ -63,7 +63,7 @@ export const rosterMachine = setup({
       },
     },
     pushOwed: {
-      tags: 'interested',
+      tags: ['interested', 'awaitsAck'],
       description: 'An interested resource that has not acknowledged every push.',
       meta: { spec: 'RFC 6121 §2.1.6' },
       on: {

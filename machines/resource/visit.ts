@@ -117,6 +117,7 @@ const harmless = [
 type VisitTag =
   | 'none'
   | 'left'
+  | 'inDoubt'
   | 'unrequested'
   | 'present'
   | 'leaving'
@@ -242,7 +243,7 @@ export const visitMachine = setup({
           },
         },
         inDoubt: {
-          tags: 'answered',
+          tags: ['inDoubt', 'answered'],
           description: 'A request to enter has timed out, and the server has withdrawn it. It may have arrived.',
           meta: { spec: ['RFC 6120 §10.4.3', 'XEP-0045 §7.2'] },
           on: { ...answered, 'room.entered': crossing },

@@ -106,7 +106,7 @@ const withData = ({ event }: { event: StreamEvent }): { data?: string } =>
 /** What the server asks of a state. */
 type StreamTag =
   | 'negotiating' | 'unsecured' | 'awaitsLogin' | 'secured' | 'authenticating' | 'completing'
-  | 'binding' | 'bound' | 'suspended' | 'closing' | 'closed';
+  | 'binding' | 'bound' | 'suspended' | 'draining' | 'closing' | 'closed';
 
 /** The statechart; {@link stepStream} advances it.
  *  @example
@@ -360,6 +360,7 @@ export const streamMachine = setup({
       },
     },
     draining: {
+      tags: 'draining',
       description: 'The stream is to end; answers that are owed to its route go out before the closing tag.',
       meta: { spec: ['RFC 6120 §4.4', 'DESIGN D5'] },
       on: {

@@ -27,8 +27,13 @@ export interface System {
   canonical?(state: Uint8Array): void;
   /** What the machines do in the move of this label, where the system can tell. */
   did?(before: Uint8Array, label: string): readonly Transition[];
-  /** What must come of the move of this label, and the statement that says so, where the system can tell. */
-  due?(before: Uint8Array, label: string): { readonly statement: string; readonly words: string } | undefined;
+  /** What must come of the move of this label, and the statement that says so, where the system can tell.
+   *  @param about the statement that is asked about, if several say something of the move */
+  due?(
+    before: Uint8Array, label: string, about?: string,
+  ): { readonly statement: string; readonly words: string } | undefined;
+  /** Sentences about what breaks no statement, but may be a slip. */
+  hints?(): readonly string[];
 }
 
 /** What was found. */

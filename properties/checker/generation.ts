@@ -21,7 +21,7 @@ import type { Substitutes } from './check.ts';
 import { MachineTable } from './machine-table.ts';
 import { answerEvents } from './stanzas.ts';
 import type { Answer } from './stanzas.ts';
-import { isShown } from './states.ts';
+import { isShown, stateTagged } from './states.ts';
 
 /** A deliberately wrong composition. */
 export interface Variant {
@@ -242,7 +242,7 @@ export class Generations implements Host<number> {
   }
 
   #welcomeOf(room: number): VisitEvent {
-    const session = this.isIn('session', this.at.session, 'ended') ? 'ended' : 'connected';
+    const session = stateTagged('session', this.isIn('session', this.at.session, 'ended') ? 'ended' : 'connected');
     return welcomeOf(session, this.isIn('directed', this.at.directed[room] ?? 0, 'told'));
   }
 

@@ -58,7 +58,7 @@ const isDraining = ({ route }: Observed): boolean => isTagged('route', route, 'd
 const lasts = (observed: Observed): boolean => observed.session !== UNBOUND && !hasEnded(observed);
 /** Whether its stream has been closed. What is put out for a session that may be resumed waits for the next stream. */
 export const isClosed = ({ stream, session }: Observed): boolean =>
-  (stream === 'closing' || stream === 'closed') && !isTagged('session', session, 'detached', 'returning');
+  isTagged('stream', stream, 'closing', 'closed') && !isTagged('session', session, 'detached', 'returning');
 const owes = (rooms: readonly number[]): boolean => rooms.some((visits) => visits > 0);
 
 /** The statements that one step of one resource breaks.
@@ -67,7 +67,9 @@ export function brokenByStep(before: Observed, after: Observed, outputs: readonl
   const broken: Statement[] = [];
   const isIn = (what: Output['what'], room?: number): boolean => outputs.some((output) => output.what === what && output.room === room);
   const closed = before.isRouted && !after.isRouted;
-  if (cause === 'stanza' && lasts(before) && before.stream === 'bound' && (!isIn('processed') || (ordered !== undefined && !outputs.some(({ what }) => what === ordered)))) broken.push('T1.d');
+  const isHeard = cause === 'stanza' && lasts(before) && isTagged('stream', before.stream, 'bound');
+  if (isHeard
+    && (!isIn('processed') || (ordered !== undefined && !outputs.some(({ what }) => what === ordered)))) broken.push('T1.d');
   if (closed && !hasEnded(after)) broken.push('T2.a');
   if (isAvailable(before) && !isAvailable(after) && after.isLive && !isIn('self unavailable')) broken.push('T2.b');
   if (closed && after.isLive && cause !== 'replaced' && after.told.some((visits, room) => visits > 0 && !(cause === 'deadline' && isIn('goodbye', room)))) broken.push('T2.c');

@@ -4,18 +4,21 @@ import { join } from 'node:path';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
 import { accountChecks } from './account/check.ts';
 import type { Check } from './check.ts';
-import { traceOf } from './trace.ts';
+import type { System } from './explore.ts';
+import { dueIn, traceOf } from './trace.ts';
 
 export const dialogue = (way: readonly string[]): string =>
   way.map((step, index) => `    ${String(index + 1).padStart(2)}  ${step}`).join('\n');
 
 /** The statement, its story, and the commands that show it again.
- *  @param traces the folder for the trace */
+ *  @param traces the folder for the trace
+ *  @param system the one that was explored */
 export function reportOf(
   check: Check,
   scope: string,
   [broken, way]: readonly [string, readonly string[]],
   traces: string,
+  system: System,
 ): string {
   const trace = traceOf(check, scope, way, { broken });
   const file = join(traces, `${check.name} ${broken}.jsonl`.replaceAll(' ', '-'));
@@ -26,7 +29,7 @@ export function reportOf(
     ? trace.steps.map(({ label, shown }) => [label, ...shown.map(({ what }) => what)].join('\n          → '))
     : way;
   return [
-    `${broken}: ${check.statements[broken]}`,
+    `${broken}: ${check.statements[broken]}${dueIn(system, way, broken)}`,
     dialogue(story),
     `  see it: npm run waystate -- inspect ${file}`,
     `  again: npm run waystate -- replay ${file}`,

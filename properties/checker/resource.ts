@@ -137,7 +137,8 @@ export class Resources extends Numbering<ResourceState> {
     if (generation === null) return moves.filter((move) => move.next !== -1);
     const { tables } = this.generations;
     if (phase === 'open' && state.used.expel < this.#scope.budget.expel) moves.push(this.#step(use(state, 'expel'), state, 'server ends their stream', 'end', (it) => it.stream(events.streamFailed)));
-    if ((phase === 'open' || phase === 'ended') && tables.stream.state(generation.stream).value !== 'closed') moves.push({ ...this.#still({ ...state, phase: 'cut' }, 'they are cut off'), kind: 'drop' });
+    if ((phase === 'open' || phase === 'ended') && !tables.stream.state(generation.stream).hasTag('closed'))
+      moves.push({ ...this.#still({ ...state, phase: 'cut' }, 'they are cut off'), kind: 'drop' });
     if (phase === 'cut' && queue.length === 0) moves.push(this.#step({ ...state, phase: 'gone' }, state, 'server learns that they are cut off', 'eof', (it) => it.stream(events.streamLost)));
     if (generation.timer) moves.push({ ...this.#step(state, state, 'their drain times out', 'deadline', () => this.generations.expire()), kind: 'deadline' });
     if (state.checks < (this.#scope.mishaps?.checks ?? 0)) moves.push(...this.#checks(state));

@@ -129,10 +129,10 @@ function* stepsOf(system: System, way: readonly string[]): Generator<TraceStep> 
 }
 
 /** What must have come of the last move of a way by a statement, where the system can tell. */
-function dueIn(system: System, way: readonly string[], broken: string): string {
+export function dueIn(system: System, way: readonly string[], broken: string): string {
   if (system.due === undefined) return '';
   const before = way.slice(0, -1).reduce((state, label, index) => moveNamed(system, state, label, index + 1).state, system.initial);
-  const due = system.due(before, way.at(-1) ?? '');
+  const due = system.due(before, way.at(-1) ?? '', broken);
   return due?.statement === broken ? ` ${due.words}` : '';
 }
 

@@ -102,12 +102,13 @@ function checkScope(check: Check, { name, bounds, system: make }: CheckScope): r
   const seconds = (performance.now() - began) / 1000;
   if (process.stdout.isTTY) process.stdout.write('\r\x1b[K');
   console.log(`  ${found.states} states, ${found.transitions} transitions, depth ${found.depth}, ${seconds.toFixed(1)} s, ${Math.round(found.states / seconds)} states/s, ${Math.round(found.memoryBytes / 1e6)} MB`);
+  for (const hint of system.hints?.() ?? []) console.log(`  Hint: ${hint}`);
   const isAccount = system instanceof AccountSystem;
   const seen = isAccount || system instanceof Composed ? [...witnessesOf(system)] : [];
   if (seen.length > 0) console.log(`  seen: ${seen.map(([what, times]) => `${what} ${times}`).join(', ')}`);
   if (isAccount) console.log(`  allowances: ${listAllowances(system.allowances)}`);
   const counted = [found.states, found.transitions, found.depth] as const;
-  for (const broken of found.broken) fail(reportOf(check, name, broken, values.traces));
+  for (const broken of found.broken) fail(reportOf(check, name, broken, values.traces, system));
   if (found.broken.size === 0) {
     scopeCounts.set(`${check.name}: ${name}`, counted);
     checkWitnesses(check.name, name, witnessesOf(system));

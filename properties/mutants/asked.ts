@@ -12,6 +12,8 @@ type State = SnapshotFrom<AnyStateMachine>;
 /** By state, the events that were asked. */
 type Questions = Map<string, Map<string, { readonly type: string }>>;
 
+const tagsOf = ({ tags }: State): string => [...tags].sort().join();
+
 /** The questions of one scope, found by exploring it with the machines themselves. */
 export class Asked {
   readonly #questions = new Map<string, Questions>();
@@ -22,7 +24,7 @@ export class Asked {
     explore(scope.system(Object.fromEntries([...this.#machines].map(([name, step]) => [name, this.#listening(name, step)]))));
   }
 
-  /** Whether a substitute answers every question as the machine does, and comes to the same states. */
+  /** Whether a substitute answers every question as the machine does, and comes to the same states and tags. */
   isSame(machine: string, substitute: Stepper<AnyStateMachine>): boolean {
     const step = this.#machines.get(machine);
     const questions = this.#questions.get(machine);
@@ -30,6 +32,7 @@ export class Asked {
     if (keyOf(step.initial) !== keyOf(substitute.initial) || JSON.stringify(step.initialEffects) !== JSON.stringify(substitute.initialEffects)) return false;
     const reached = new Map<string, readonly [State, State]>([[keyOf(step.initial), [step.initial, substitute.initial]]]);
     for (const [key, [here, there]] of reached) {
+      if (tagsOf(here) !== tagsOf(there)) return false;
       for (const event of questions.get(key)?.values() ?? []) {
         const [one, other] = [step(here, event as never), substitute(there, event as never)];
         const next = keyOf(one.state);

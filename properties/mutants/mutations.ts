@@ -17,6 +17,7 @@ export interface StateConfig {
   id?: string;
   initial?: string;
   type?: string;
+  tags?: string | string[];
   states?: Record<string, StateConfig>;
   on?: Record<string, TransitionConfig | TransitionConfig[]>;
   after?: Record<string, TransitionConfig | TransitionConfig[]>;
@@ -52,13 +53,19 @@ export function mutationsOf(config: StateConfig): readonly Mutation[] {
   return states.flatMap(({ path, state }) => [
     ...initials(path, state),
     ...timers(path, state),
+    ...tags(path, states),
     ...(['on', 'after'] as const).flatMap((slot) => placesOf(path, state, slot).flatMap((place) => [
       ...droppings(place), ...targets(place, config.id ?? '', leaves), ...guards(place), ...actions(place),
     ])),
   ]);
 }
 
-function statesOf(state: StateConfig, path: readonly string[]): { readonly path: readonly string[]; readonly state: StateConfig }[] {
+interface Located {
+  readonly path: readonly string[];
+  readonly state: StateConfig;
+}
+
+function statesOf(state: StateConfig, path: readonly string[]): Located[] {
   return [{ path, state }, ...Object.entries(state.states ?? {}).flatMap(([name, inner]) => statesOf(inner, [...path, name]))];
 }
 
@@ -102,6 +109,22 @@ function timers(path: readonly string[], state: StateConfig): readonly Mutation[
     operator: 'drop the timer', where: `${path.join('.')} after ${delay}`,
     apply: (config) => void delete stateAt(config, path).after?.[delay],
   }));
+}
+
+/** One tag fewer; for an innermost state also each tag of the machine that it lacks. */
+function tags(path: readonly string[], states: readonly Located[]): readonly Mutation[] {
+  const around = states.filter((each) => each.path.every((name, index) => name === path[index]));
+  const tagsIn = (some: readonly Located[]): string[] => [...new Set(some.flatMap(({ state }) => listOf(state.tags)))];
+  const own = tagsIn(around.slice(-1));
+  const isLeaf = around.at(-1)?.state.states === undefined;
+  const lacking = isLeaf ? tagsIn(states).filter((tag) => !tagsIn(around).includes(tag)) : [];
+  const by = (operator: string, changed: string[]): Mutation => ({
+    operator, where: path.join('.'), apply: (config) => void (stateAt(config, path).tags = changed),
+  });
+  return [
+    ...own.map((tag) => by(`drop the tag ${tag}`, own.filter((each) => each !== tag))),
+    ...lacking.map((tag) => by(`add the tag ${tag}`, [...own, tag])),
+  ];
 }
 
 function droppings(place: Place): readonly Mutation[] {

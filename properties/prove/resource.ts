@@ -8,7 +8,7 @@ import type { Substitutes } from '../checker/check.ts';
 import { Generations, events, expiry, isWired } from '../checker/generation.ts';
 import type { Generation, Tables, Variant } from '../checker/generation.ts';
 import { entryOf } from '../checker/machines/alone.ts';
-import { isAvailable, isTagged } from '../checker/states.ts';
+import { isAvailable, isTagged, timerEvent } from '../checker/states.ts';
 import { Choices } from './choices.ts';
 import type { Taken } from './choices.ts';
 import { variablesIn } from './events.ts';
@@ -218,7 +218,7 @@ export class AnyResource extends Generations {
       ['the client does not read', 'lost', stall],
       ['the server ends the stream', 'other', () => this.stream(events.streamFailed)],
       ['another client takes the place of this one', 'replaced', () => this.#replace()],
-      ['the time to close is over', 'other', () => this.stream({ type: 'xstate.after.closeTimeout.stream.closing' })],
+      ['the time to close is over', 'other', () => this.stream(timerEvent('stream', 'closeTimeout'))],
       ['another stream gets the session', 'other', this.#onlyIn('session', ['returning'], () => this.resume())],
       ['the drain times out', 'deadline', () => this.expire()],
       ['more routes drain than may', 'deadline', () => this.route({ type: 'route.displaced' })],

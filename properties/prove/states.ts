@@ -19,6 +19,10 @@ export function isWhere(machine: string, holds: (path: string) => boolean, varia
 export const isIn = (machine: string, tags: readonly string[], variable = machine): string =>
   isWhere(machine, (path) => isTagged(machine, path, ...tags), variable);
 
+/** That the state of a machine has one tag, and none of some others. */
+export const isInBut = (machine: string, tag: string, others: readonly string[]): string =>
+  isWhere(machine, (path) => isTagged(machine, path, tag) && !isTagged(machine, path, ...others));
+
 /** That a machine is in one of some states, or in a state inside it. */
 export const isWithin = (machine: string, states: readonly string[]): string =>
   isWhere(machine, (path) => states.some((state) => path === state || path.startsWith(`${state}.`)));

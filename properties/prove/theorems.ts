@@ -1,20 +1,19 @@
 /** The theorems that are proved, and the invariants that they follow from: each in words and as a formula in SMT-LIB
  *  over the variables of one resource (resource.ts), visit (visit.ts) or message (message.ts). A machine's state has
  *  its name, `next.…` is a value after a step, `by.…` what has caused the step, and `said.…` what comes out of it. The
- *  invariants ask session, presence and route for tags. Of stream, visit and inbox they specify what each state means,
- *  so they name those. Not here: the proof (induction.ts). @module */
+ *  invariants know a state only by its tags. Not here: the proof (induction.ts). @module */
 import { stepPresence } from '../../machines/presence.ts';
 import { stepRoute } from '../../machines/route.ts';
 import type { MessageType } from '../../machines/vocabulary.ts';
 import { decided } from '../checker/composed.ts';
 import type { Variant } from '../checker/generation.ts';
-import { isAvailable, isNegative, isShown, leavesOf } from '../checker/states.ts';
+import { isAvailable, isNegative, isShown, isTagged, leavesOf } from '../checker/states.ts';
 import { viewOf } from '../checker/view.ts';
 import { assumed } from './assumptions.ts';
 import type { Assumption } from './assumptions.ts';
 import type { Lemma } from './deliveries.ts';
 import { deliveredTypes, someEligible, someChosen } from './deliveries.ts';
-import { isIn, isWhere, isWithin } from './states.ts';
+import { isIn, isInBut, isWhere, isWithin } from './states.ts';
 
 /** Something that is so in every state that a resource or a message comes to. */
 export interface Invariant {
@@ -78,9 +77,9 @@ const sessions: readonly Invariant[] = [
       'A resource is connected exactly while its stream carries stanzas. '
       + 'A stream drains only after its session has ended.',
     formula: both(
-      isWithin('stream', ['bound', 'draining', 'suspended', 'closing', 'closed']),
-      `(= ${isWithin('stream', ['bound'])} ${isIn('session', ['connected', 'resumable'])})`,
-      implies(isWithin('stream', ['draining', 'suspended']), hasEnded),
+      isIn('stream', ['bound', 'draining', 'suspended', 'closing', 'closed']),
+      `(= ${isIn('stream', ['bound'])} ${isIn('session', ['connected', 'resumable'])})`,
+      implies(isIn('stream', ['draining', 'suspended']), hasEnded),
     ),
   },
 ];
@@ -90,7 +89,7 @@ const ending: Invariant = {
 };
 const draining: Invariant = {
   words: 'While a route drains, so does its stream.',
-  formula: implies(isDraining, isWithin('stream', ['draining', 'suspended'])),
+  formula: implies(isDraining, isIn('stream', ['draining', 'suspended'])),
 };
 const timers: Invariant = {
   words: 'The timer of a drain runs exactly while the route drains.',
@@ -108,16 +107,18 @@ const acknowledgements: Invariant = {
   formula: implies(not(hasEnded), '(and (= session.isAcknowledged acknowledges) (not session.isSuspended))'),
 };
 
-const inVisit = (...states: readonly string[]): string => isWithin('visit', states);
-const isAnswered = either('visit.isSpokenFor', inVisit('outside.inDoubt', 'outside.spokenFor'));
+const inVisit = (...tags: readonly string[]): string => isIn('visit', tags);
+const isOutside = isWhere('visit', (path) => !isTagged('visit', path, 'owing'));
+const isVisiting = isInBut('visit', 'owing', ['owedToFormer']);
+const isAnswered = either('visit.isSpokenFor', inVisit('answered'));
 const phases: Invariant = {
   words:
     'The state of a visit says to whom the room owes a goodbye: to nobody, to this session, or only to former ones.',
   formula: both(
     '(>= visit.visits 0) (>= visit.former 0) (>= visit.requests 0)',
-    `(= ${inVisit('outside')} (= (+ visit.visits visit.former) 0))`,
-    `(= ${inVisit('visiting')} (> visit.visits 0))`,
-    implies(inVisit('outside'), '(and (not visit.isInside) (not visit.isSpokenFor) (= visit.requests 0))'),
+    `(= ${isOutside} (= (+ visit.visits visit.former) 0))`,
+    `(= ${isVisiting} (> visit.visits 0))`,
+    implies(isOutside, '(and (not visit.isInside) (not visit.isSpokenFor) (= visit.requests 0))'),
     implies('(and visit.isSpokenFor visit.isInside)', '(> visit.former 0)'),
   ),
 };
@@ -128,16 +129,16 @@ const observed: readonly Invariant[] = [
       + 'those of this session, those of former sessions, repeated requests, and whether the room has the resource in.',
     formula: both(
       '(= visit.visits visits) (= visit.former formerly) (= visit.requests repeats) (= visit.isInside inside)',
-      `(= ${inVisit('visiting.asked', 'visiting.present')} there)`,
-      `(= ${inVisit('visiting.present')} (and there inside (= (+ visits formerly) 1)))`,
+      `(= ${isInBut('visit', 'owing', ['owedToFormer', 'leaving'])} there)`,
+      `(= ${inVisit('present')} (and there inside (= (+ visits formerly) 1)))`,
     ),
   },
   {
     words: 'The server knows whose last word the client has had, and whether a check still counts.',
     formula: both(
       `(= ${isAnswered} answered)`,
-      `(= ${inVisit('outside.left', 'outside.inDoubt')} crossing)`,
-      `(= ${inVisit('outside.unrequested')} unasked)`,
+      `(= ${inVisit('left', 'inDoubt')} crossing)`,
+      `(= ${inVisit('unrequested')} unasked)`,
       implies(both(inVisit('owedToFormer'), 'answered'), 'inside'),
       '(= visit.isChecking checking) (=> checking (> visits 0))',
     ),
@@ -168,7 +169,7 @@ const visits: readonly Invariant[] = [
       'A client believes that it is in the room only while the room owes it a goodbye, or has shown it in unasked.',
     formula: implies(
       '(and routed believes)',
-      either(both(inVisit('visiting'), 'visit.isInside', '(not visit.isSpokenFor)'), inVisit('outside.unrequested')),
+      either(both(isVisiting, 'visit.isInside', '(not visit.isSpokenFor)'), inVisit('unrequested')),
     ),
   },
   {
@@ -207,29 +208,34 @@ function reachability(eligible?: Variant['eligible']): string {
   );
 }
 
-const inState = (...states: readonly string[]): string => isWithin('inbox', states);
+const inState = (...tags: readonly string[]): string => isIn('inbox', tags);
+const isQueued = isInBut('inbox', 'awaitsTurn', ['lost']);
+const isAside = isInBut('inbox', 'reachedClient', ['received']);
 
 const places: readonly Invariant[] = [
   { words: 'The machine has an answer to each event.', formula: '(not ignored)' },
   {
     words: 'A message has left in exactly four states.',
-    formula: `(= left ${inState('received', 'stored', 'aside', 'returned')})`,
+    formula: `(= left ${inState('reachedClient', 'stored', 'returned')})`,
   },
   {
     words: 'Until then its state says whether it is being decided about, is held, or waits for the store.',
     formula:
-      `(=> (not left) (and (= deciding ${inState('accepted')}) (= held ${inState('queued')}) `
+      `(=> (not left) (and (= deciding ${inState('accepted')}) (= held ${isQueued}) `
       + `(= asked ${inState('storing')})))`,
   },
   {
     words: 'The machine counts the open copies, and knows whether a client without presence has received one.',
     formula:
       `(=> (not left) (and (= inbox.copies copies) (>= copies 0) (= written ${inState('written')}) `
-      + `(= (> copies 0) ${inState('sent', 'written', 'seen')}) (= seen ${inState('seen')})))`,
+      + `(= (> copies 0) ${inState('hasCopies')}) (= seen ${inState('seen')})))`,
   },
   {
     words: 'A message whose copies are all lost has a turn ordered. One that is not yet sent has none.',
-    formula: `(and (=> ${inState('lost')} due) (=> ${inState('accepted', 'queued', 'storing')} (not due)))`,
+    formula: both(
+      implies(inState('lost'), 'due'),
+      implies(either(inState('accepted', 'storing'), isQueued), not('due')),
+    ),
   },
 ];
 
@@ -237,7 +243,7 @@ const ends: Invariant = {
   words: 'Each final state has its cause. A message is set aside only after a receipt, and when no copy is open.',
   formula:
     `(and (= received ${inState('received')}) (= confirmed ${inState('stored')}) (= refused ${inState('returned')}) `
-    + `(= aside ${inState('aside')}) (=> aside (and seen (= copies 0))))`,
+    + `(= aside ${isAside}) (=> aside (and seen (= copies 0))))`,
 };
 
 /** What is proved of one message of an inbox, over the variables of message.ts (DESIGN D7, D10, D11). */
@@ -298,7 +304,7 @@ export const provedTheorems: readonly ProvedTheorem[] = [
     invariants: sessions,
     step: implies(
       both(
-        isWithin('stream', ['bound']),
+        isIn('stream', ['bound']),
         isWhere('presence', isShown),
         not(isWhere('presence', isShown, 'next.presence')),
         not('by.lost'),
@@ -327,7 +333,7 @@ export const provedTheorems: readonly ProvedTheorem[] = [
         ),
       ),
       implies(both('by.goodbye', 'routed', not(isAnswered)), either('said.goodbye', 'said.refusal')),
-      implies(both('by.welcome', 'routed', inVisit('visiting'), not(isAnswered)), 'said.welcome'),
+      implies(both('by.welcome', 'routed', isVisiting, not(isAnswered)), 'said.welcome'),
     ),
     assumes: [assumed.answers, assumed.joins],
   },

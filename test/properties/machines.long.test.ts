@@ -6,7 +6,7 @@ import { explore } from '../../properties/checker/explore.ts';
 import { entryOf } from '../../properties/checker/machines/alone.ts';
 import { aloneChecks, machineChecks } from '../../properties/checker/machines/checks.ts';
 import { wellFormedChecks } from '../../properties/checker/machines/well-formed.ts';
-import { mutantNamed } from '../../properties/mutants/operators.ts';
+import { mutantNamed, mutantNamesOf } from '../../properties/mutants/operators.ts';
 
 describe('every machine, whatever happens to it', () => {
   test('every machine is well-formed (T12), and every one but the subscription is looked at alone', () => {
@@ -211,7 +211,6 @@ const wrong: readonly (readonly [about: string, mutant: string, statement: strin
   ['has a transition that is never taken', 'presence: connected on presence.available #1: remove the guard isNegative', 'T12 taken', 1],
   ['leaves a cell of Appendix A open', 'subscription: to on inbound.subscribed: drop the transition', 'T12 total', 2],
   ['never owes anything and never rests', 'farewell: the machine: begin in asked', 'T12 leaves', 1],
-  ['has two states for one', 'presence: invisibleNegative on presence.available #1: remove the guard isNegative', 'T12 distinct', 3],
   ['counts without end', 'stream: negotiating.binding on bind.failed #1: drop the transition', 'T12 bounded', 11],
   ['delivers live before what is stored', 'delivery: live on messages.stored: drop the transition', 'T4 stored first', 2],
   ['asks for a page twice', 'delivery: reading on page.outdated: double readPage', 'one page at a time', 3],
@@ -253,6 +252,12 @@ const wrong: readonly (readonly [about: string, mutant: string, statement: strin
   ['moves without coming to rest', 'home: draining on close.requested #1: drop quiesce', 'one way to close', 4],
   ['moves without its sessions', 'home: settling on work.done: drop writeHandoffState', 'handoff at rest', 5],
   ['never gives up its shard', 'home: closing on work.done: drop the transition', 'what the node reads', 3],
+  ['keeps requests from a client', 'presence: available: drop the tag getsRequests', 'what the core reads', 2],
+  ['hides that it may be resumed', 'session: resumable: drop the tag resumable', 'what the core reads', 2],
+  ['is open while it drains', 'route: draining: add the tag open', 'what the core reads', 3],
+  ['hides that a goodbye is owed', 'visit: visiting: drop the tag owing', 'what the core reads', 2],
+  ['is live while it reads a page', 'delivery: reading: add the tag live', 'what the core reads', 2],
+  ['hides that it waits for a turn', 'inbox: queued: drop the tag awaitsTurn', 'what the core reads', 2],
 ];
 
 const machineOf = (mutant: string): string => mutant.split(':')[0] ?? '';
@@ -263,6 +268,17 @@ describe('negative controls', () => {
     const scope = machineChecks.find(({ machines, statements }) => machines[0] === machine && statement in statements)?.scopes[0];
     const way = scope && explore(scope.system({ [machine]: mutantNamed(entryOf(machine), name) }), { until: statement }).broken.get(statement);
     expect(way?.length).toBe(steps);
+  });
+
+  test('each tag that a state loses or gains is refuted by its machine alone', () => {
+    const mutants = aloneChecks.flatMap(({ machines: [machine = ''], scopes }) =>
+      mutantNamesOf(entryOf(machine)).filter((name) => name.includes(' the tag '))
+        .map((name) => ({ machine, name, scopes })));
+    const survivors = mutants.filter(({ machine, name, scopes: [scope] }) =>
+      explore(scope!.system({ [machine]: mutantNamed(entryOf(machine), name) }), { until: 'anything' })
+        .broken.size === 0);
+    expect(mutants.length).toBeGreaterThan(900);
+    expect(survivors.map(({ name }) => name)).toEqual([]);
   });
 
   test('every statement refutes one', () => {

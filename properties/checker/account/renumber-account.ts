@@ -1,6 +1,10 @@
 /** Gives the counters of an account their smallest values, and keeps the result of each comparison that the step
  *  makes. It holds for a store with ranges that doesn't fail, and logins without an iq. Not here: the world around
  *  the account (renumber.ts), the clock and the numbers of requests (counters.ts). @module */
+import { hasTag } from '../../../machines/engine/states.ts';
+import { deliveryMachine } from '../../../machines/messages/delivery.ts';
+import { stepReceiver } from '../../../machines/messages/receiver.ts';
+import { presenceMachine } from '../../../machines/presence.ts';
 import type { Saved } from '../../../machines/account/saved.ts';
 import { AVAILABLE } from '../../../machines/messages/entry.ts';
 import type { Removal } from '../../../machines/messages/host.ts';
@@ -98,7 +102,7 @@ class SessionNumbers {
 
   /** A closed session waits for the answers to its requests, and reads no further. */
   get #isClosed(): boolean {
-    return this.#saved.delivery.value === 'closed';
+    return hasTag(deliveryMachine, this.#saved.delivery, 'closed');
   }
 
   session(): Session {
@@ -106,8 +110,8 @@ class SessionNumbers {
     const { position, version, mayHaveStored } = this.#counters;
     // A client that is not available has no use for its last priority.
     const { value, context } = state.presence;
-    const presence =
-      value === 'connected' || value === 'ended' ? { value, context: { ...context, priority: 0 } } : state.presence;
+    const isSilent = !hasTag(presenceMachine, { value }, 'getsPresence');
+    const presence = isSilent ? { value, context: { ...context, priority: 0 } } : state.presence;
     const saved = {
       ...this.#saved,
       state: { ...state, presence },
@@ -115,9 +119,9 @@ class SessionNumbers {
       written: 0,
       received: 0,
     };
-    if (this.#isClosed) return { ...saved, receiver: 'bound', cursor: NO_CURSOR };
+    if (this.#isClosed) return { ...saved, receiver: stepReceiver.initial.value, cursor: NO_CURSOR };
     // `lastHad` is compared only with 0 and with stored rows, and only until the client's first presence.
-    const lastHad = receiver === 'available' ? 0 : (cursor.lastHad ?? 0);
+    const lastHad = hasTag(stepReceiver.machine, { value: receiver }, 'available') ? 0 : (cursor.lastHad ?? 0);
     return {
       ...saved,
       cursor: {

@@ -14,6 +14,7 @@ import { NAMES, SIDES, TwoSided, otherOf } from '../two-sided.ts';
 import type { Side } from '../two-sided.ts';
 import { honest } from './habits.ts';
 import type { Habits } from './habits.ts';
+import { timerEvent } from '../states.ts';
 
 /** How much may happen. */
 export interface EndsScope {
@@ -79,7 +80,7 @@ export const events = {
   requested: { type: 'ack.requested' },
   lost: { type: 'stream.lost' },
   released: { type: 'queue.released' },
-  moment: { type: 'xstate.after.ackDelay.acknowledged.due' },
+  moment: timerEvent('acknowledged', 'ackDelay'),
 } as const satisfies Record<string, Event>;
 export const received: readonly Event[] = counts.map((h) => ({ type: 'ack.received', h }));
 export const resumed: readonly Event[] = counts.map((h) => ({ type: 'stream.resumed', h }));

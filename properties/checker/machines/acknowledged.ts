@@ -33,7 +33,7 @@ const statements = {
   'a moment':
     'The moment before it is asked runs exactly while something new was written and nobody has asked (XEP-0198 §4).',
   'what the core reads':
-    'Whether the stream is lost, how many stanzas were handled, '
+    'Whether stanzas are counted, a count is due or asked for, or the stream is lost; how many stanzas were handled, '
     + 'and with which counts the other end may come back (XEP-0198 §5).',
 } as const;
 
@@ -71,7 +71,7 @@ function counting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<key
         statement: 'one question',
         oneOf: before.isNew === 1 && before.isAsked === 0 && before.left + 1 >= WINDOW ? [['requestAck']] : nothing,
       };
-    case 'xstate.after.ackDelay.acknowledged.due':
+    case 'xstate.after.ackDelay':
       return due('one question', 'requestAck');
     case 'queue.released':
       return due('T9.d dealt out', 'dealOut');
@@ -144,7 +144,7 @@ export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
       may: (memory: Memory<Field>) => memory.isLost === 1 && isTrue(memory, h),
     })),
     { label: 'nobody will come', event: { type: 'queue.released' } },
-    timesOut('xstate.after.ackDelay.acknowledged.due'),
+    timesOut('ackDelay'),
   ],
   remember(memory, occurrence, orders) {
     const {
@@ -171,19 +171,22 @@ export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
   always: {
     'a moment': ({ after }) => after.ackDelay === (after.isNew === 1 && after.isAsked === 0 ? 1 : 0),
     'what the core reads': ({ after, reads }) =>
-      reads
-      === readingOf(after.isLost === 1, after.handled, isCounting(after) ? counts.filter((h) => isTrue(after, h)) : []),
+      reads === readingOf(after.handled, isCounting(after) ? counts.filter((h) => isTrue(after, h)) : []),
   },
-  reads({ value, context }) {
-    const { handled } = context as AcknowledgedContext;
-    const isOver = value === 'released';
-    return readingOf(
-      value === 'waiting',
-      handled,
-      isOver ? [] : counts.filter((h) => isWithin(context as AcknowledgedContext, h)),
-    );
+  tags: {
+    'what the core reads': {
+      off: ({ hasBegun }) => hasBegun === 0,
+      due: ({ isNew, isAsked }) => isNew === 1 && isAsked === 0,
+      asking: ({ isAsked }) => isAsked === 1,
+      waiting: ({ isLost }) => isLost === 1,
+      released: ({ isOver }) => isOver === 1,
+    },
+  },
+  reads(state) {
+    const context = state.context as AcknowledgedContext;
+    return readingOf(context.handled, state.hasTag('released') ? [] : counts.filter((h) => isWithin(context, h)));
   },
 });
 
-const readingOf = (isLost: boolean, handled: number, within: readonly number[]): string =>
-  `${isLost ? 'lost' : 'there'}, ${handled} handled, may say ${within.join(' ')}`;
+const readingOf = (handled: number, within: readonly number[]): string =>
+  `${handled} handled, may say ${within.join(' ')}`;

@@ -5,10 +5,14 @@
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
+import { delaysIn, runsIn } from '../../../machines/engine/delays.ts';
+import type { Delay } from '../../../machines/engine/delays.ts';
+import { pathOf } from '../../../machines/engine/states.ts';
 import type { Stepper } from '../../../machines/engine/step.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { Check, Substitutes } from '../check.ts';
 import { pinnedOf } from '../counts.ts';
+import { movesOf } from '../explore.ts';
 import type { Move, System } from '../explore.ts';
 import { MachineTable } from '../machine-table.ts';
 
@@ -36,7 +40,7 @@ export interface Seen<F extends string> {
   readonly orders: readonly string[];
   /** The delays whose timers were started, anew or for the first time. */
   readonly started: readonly string[];
-  /** What the core reads of the machine's state afterwards. */
+  /** What the core reads of the machine's state afterwards, besides its tags. */
   readonly reads: string;
 }
 
@@ -72,8 +76,10 @@ export interface Setting<F extends string, S extends string> {
   due(occurrence: Occurrence<F>, before: Memory<F>): Due<S>;
   /** What must hold of every step, whatever is due. */
   readonly always?: Readonly<Partial<Record<S, (seen: Seen<F>) => boolean>>>;
-  /** What the core reads of a state, where it reads anything. */
-  reads?(state: { readonly value: unknown; readonly context: unknown }): string;
+  /** When the state must have each tag, by the statement that says so; undefined allows both. */
+  readonly tags?: Readonly<Partial<Record<S, Readonly<Record<string, (memory: Memory<F>) => boolean | undefined>>>>>;
+  /** What the core reads of a state besides its tags. The name is withheld, since no verdict may depend on it. */
+  reads?(state: { readonly context: unknown; readonly status: string; hasTag(tag: string): boolean }): string;
   /** To whom an order goes, where it is not the only one to whom orders go: what goes to different
    *  ones in one step has no order that anyone can see. */
   partyOf?(order: string): string;
@@ -89,11 +95,12 @@ export function entryOf(name: string, substitutes?: Substitutes): CatalogueEntry
   return { ...entry, step: substitutes?.[name] ?? entry.step };
 }
 
-/** The occurrence of a timer's end; the timer must run.
- *  @param timer as `startTimer` names it */
-export function timesOut<F extends string>(timer: string): Occurrence<F> {
-  const delay = delayOf(timer) as F;
-  return { label: `${delay} is over`, event: { type: timer }, may: (memory) => memory[delay] === 1 };
+/** The type of the event that ends a delay, in whichever state its timer runs. */
+export const endOf = <D extends string>(delay: D) => `xstate.after.${delay}` as const;
+
+/** The occurrence of a timer's end; the timer must run. */
+export function timesOut<F extends string>(delay: F): Occurrence<F> {
+  return { label: `${delay} is over`, event: { type: endOf(delay) }, may: (memory) => memory[delay] === 1 };
 }
 
 /** Instead of a state's number: the machine is about to begin. */
@@ -104,6 +111,12 @@ const delayOf = (timer: string): string => timer.split('.')[2] ?? timer;
 interface Effect {
   readonly type: string;
   readonly params?: Readonly<Record<string, unknown>>;
+}
+
+interface TagRule<F extends string, S extends string> {
+  readonly statement: S;
+  readonly tag: string;
+  isDue(memory: Memory<F>): boolean | undefined;
 }
 
 /** The check of a machine alone.
@@ -128,6 +141,8 @@ export class Alone<F extends string, S extends string> implements System {
   readonly #fields: readonly F[];
   readonly #rules: readonly [S, (seen: Seen<F>) => boolean][];
   readonly #initialEffects: readonly Effect[];
+  readonly #delays: readonly Delay[];
+  readonly #tags: readonly TagRule<F, S>[];
 
   constructor(setting: Setting<F, S>, step: Stepper<AnyStateMachine>) {
     this.#setting = setting;
@@ -135,18 +150,28 @@ export class Alone<F extends string, S extends string> implements System {
     this.#fields = Object.keys(setting.memory) as F[];
     this.#rules = Object.entries(setting.always ?? {}) as [S, (seen: Seen<F>) => boolean][];
     this.#initialEffects = step.initialEffects as readonly Effect[];
+    this.#delays = delaysIn(step.machine);
+    this.#tags = (Object.keys(setting.tags ?? {}) as S[]).flatMap((statement) =>
+      Object.entries(setting.tags?.[statement] ?? {}).map(([tag, isDue]) => ({ statement, tag, isDue })));
     this.initial = this.#encode(NOT_BEGUN, setting.memory);
   }
 
   /** When it begins it has not done anything yet. */
   did(before: Uint8Array, label: string): readonly Transition[] {
     const number = numberIn(before);
-    const event = this.#setting.occurrences.find((occurrence) => occurrence.label === label)?.event;
-    if (number === NOT_BEGUN || event === undefined) return [];
-    return [this.#table.transition(this.#setting.machine, 'somebody', number, event)];
+    const occurrence = this.#setting.occurrences.find((each) => each.label === label);
+    if (number === NOT_BEGUN || occurrence === undefined) return [];
+    return [this.#table.transition(this.#setting.machine, 'somebody', number, this.#eventOf(number, occurrence))];
   }
 
-  due(before: Uint8Array, label: string): { readonly statement: string; readonly words: string } | undefined {
+  due(before: Uint8Array, label: string, about?: string): ReturnType<NonNullable<System['due']>> {
+    const after = movesOf(this, before).find((move) => move.label === label)?.state ?? before;
+    const wrong = this.#wrongTags(numberIn(after), this.#memoryIn(after)).find(({ statement }) => statement === about);
+    if (wrong !== undefined) {
+      const { value, tags } = this.#table.state(numberIn(after));
+      const demand = tags.has(wrong.tag) ? 'must not have' : 'must have';
+      return { statement: wrong.statement, words: `The state ${pathOf(value)} ${demand} the tag ${wrong.tag} here.` };
+    }
     const occurrence = this.#setting.occurrences.find((each) => each.label === label);
     if (numberIn(before) === NOT_BEGUN || occurrence === undefined) return undefined;
     const { statement, oneOf } = this.#setting.due(occurrence, this.#memoryIn(before));
@@ -173,7 +198,8 @@ export class Alone<F extends string, S extends string> implements System {
     const occurrence = { label: 'the machine begins', event: { type: '' } };
     const started = startedBy(this.#initialEffects);
     const seen: Seen<F> = { occurrence, before, after, orders: [], started, reads: this.#readsOf(0) };
-    return { label: seen.occurrence.label, state: this.#encode(0, after), shown: this.#shown(seen, this.#initialEffects), broken: this.#brokenAlways(seen) };
+    const [shown, broken] = [this.#shown(seen, 0, this.#initialEffects), this.#brokenAlways(seen, 0)];
+    return { label: occurrence.label, state: this.#encode(0, after), shown, broken };
   }
 
   #memoryIn(state: Uint8Array): Record<F, number> {
@@ -184,8 +210,20 @@ export class Alone<F extends string, S extends string> implements System {
     return this.#setting.reads?.(this.#table.state(number) as SnapshotFrom<AnyStateMachine>) ?? '';
   }
 
+  /** XState names a timer's event after its state, so the event is looked up among the timers that run. */
+  #eventOf(number: number, { event }: Occurrence<F>): { readonly type: string } {
+    const state = this.#table.state(number);
+    const isEnded = (delay: Delay): boolean => endOf(delay.name) === event.type && runsIn(state.machine, delay, state);
+    return event.type.startsWith('xstate.after.') ? this.#delays.find(isEnded)?.event ?? event : event;
+  }
+
+  #wrongTags(number: number, memory: Memory<F>): readonly TagRule<F, S>[] {
+    const { tags } = this.#table.state(number);
+    return this.#tags.filter(({ tag, isDue }) => isDue(memory) === !tags.has(tag));
+  }
+
   #move(number: number, before: Memory<F>, occurrence: Occurrence<F>): Move {
-    const { next, effects, ignored } = this.#table.step(number, occurrence.event);
+    const { next, effects, ignored } = this.#table.step(number, this.#eventOf(number, occurrence));
     this.seen.set(occurrence.label, (this.seen.get(occurrence.label) ?? 0) + 1);
     const orders = ignored ? [IGNORED] : (effects as readonly Effect[]).filter(({ type }) => !type.endsWith('Timer')).map(nameOf);
     const after: Record<F, number> = { ...before };
@@ -195,28 +233,31 @@ export class Alone<F extends string, S extends string> implements System {
     this.#setting.remember(after, occurrence, orders);
     const started = startedBy(effects as readonly Effect[]);
     const seen: Seen<F> = { occurrence, before, after, orders, started, reads: this.#readsOf(next) };
-    return { label: occurrence.label, state: this.#encode(next, after), shown: this.#shown(seen, effects as readonly Effect[]), broken: this.#broken(seen) };
+    const [shown, broken] = [this.#shown(seen, next, effects as readonly Effect[]), this.#broken(seen, next)];
+    return { label: occurrence.label, state: this.#encode(next, after), shown, broken };
   }
 
-  #broken(seen: Seen<F>): readonly string[] {
-    const broken = this.#brokenAlways(seen);
+  #broken(seen: Seen<F>, next: number): readonly string[] {
+    const broken = this.#brokenAlways(seen, next);
     const { statement, oneOf } = this.#setting.due(seen.occurrence, seen.before);
     const isDone = oneOf.some((orders) => orders.length === seen.orders.length && orders.every((order, index) => order === seen.orders[index]));
     return isDone || broken.includes(statement) ? broken : [...broken, statement];
   }
 
-  #brokenAlways(seen: Seen<F>): readonly S[] {
-    return this.#rules.filter(([, holds]) => !holds(seen)).map(([name]) => name);
+  #brokenAlways(seen: Seen<F>, next: number): readonly S[] {
+    const broken = this.#rules.filter(([, holds]) => !holds(seen)).map(([name]) => name);
+    return [...new Set([...broken, ...this.#wrongTags(next, seen.after).map(({ statement }) => statement)])];
   }
 
-  #shown({ occurrence, before, orders, reads }: Seen<F>, effects: readonly Effect[]): string {
+  #shown({ occurrence, before, orders, reads }: Seen<F>, next: number, effects: readonly Effect[]): string {
     const { partyOf, isIgnoringSeen } = this.#setting;
     const isSilent = orders[0] === IGNORED && isIgnoringSeen?.(occurrence, before) !== true;
     const party = (order: string): string => partyOf?.(order) ?? '';
     const said = isSilent ? [] : orders;
     const byParty = [...new Set(said.map(party))].sort().map((name) => `${name}: ${said.filter((order) => party(order) === name).join(', ')}`);
     const timers = effects.filter(({ type }) => type.endsWith('Timer')).map(nameOf);
-    return [...byParty, ...timers, reads].join('; ');
+    const tags = [...this.#table.state(next).tags].sort().join(', ');
+    return [...byParty, ...timers, tags, reads].filter((part) => part !== '').join('; ');
   }
 
   #keepTimers(memory: Record<F, number>, effects: readonly Effect[]): void {

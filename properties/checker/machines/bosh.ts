@@ -72,12 +72,12 @@ const occurrences: readonly Occurrence<Field>[] = [
   },
   { label: 'server: gives up', event: { type: 'session.failed' }, may: ({ over }) => over < 2 },
   { label: 'server: stops', event: { type: 'listener.closed' }, may: ({ over }) => over === 1 },
-  timesOut('xstate.after.waitTimeout.bosh.open.holding'),
-  timesOut('xstate.after.lingerTimeout.bosh.ended'),
-  ...['idle', 'abandoned', 'unacknowledged', 'terminating', 'closing'].map((state): Occurrence<Field> => ({
-    label: `the client is inactive (${state})`,
-    event: { type: `xstate.after.inactivityTimeout.bosh.open.${state}` },
-    may: (memory) => memory.inactivityTimeout === 1 && phaseOf(memory) === state,
+  timesOut('waitTimeout'),
+  timesOut('lingerTimeout'),
+  ...['idle', 'abandoned', 'unacknowledged', 'terminating', 'closing'].map((phase): Occurrence<Field> => ({
+    ...timesOut('inactivityTimeout'),
+    label: `the client is inactive (${phase})`,
+    may: (memory) => memory.inactivityTimeout === 1 && phaseOf(memory) === phase,
   })),
 ];
 
@@ -113,7 +113,7 @@ function dutyOf({ label, event: { type } }: Occurrence<Field>, before: Memory<Fi
     case 'request.repeated':
       if (hasClosed === 1) return due('end', ...ending);
       return isAbandoned === 1 ? due('no output for nobody', 'requestOutput') : due('no output for nobody');
-    case 'xstate.after.waitTimeout.bosh.open.holding':
+    case 'xstate.after.waitTimeout':
       return due('no output for nobody', 'answerEmpty');
     case 'stream.closed':
       return open > isAbandoned ? due('end', ...ending) : due('end');
@@ -155,7 +155,16 @@ export const boshCheck = checkAlone<Field, Statement>({
       if (event.type !== 'request.received' || after.over > 0) return true;
       return started.join() === (isHolding(after) ? 'waitTimeout' : 'inactivityTimeout');
     },
-    'what the connection reads': ({ after, reads }) => reads === phaseOf(after),
+    'what the connection reads': ({ after, reads }) => (reads === 'done') === (after.over === 2),
   },
-  reads: ({ value }) => (typeof value === 'string' ? value : (value as { open: string }).open),
+  reads: ({ status }) => status,
+  tags: {
+    'what the connection reads': {
+      holding: isHolding,
+      takesOutput: (memory) => ['idle', 'holding', 'abandoned'].includes(phaseOf(memory)),
+      abandoned: (memory) => phaseOf(memory) === 'abandoned',
+      terminating: (memory) => phaseOf(memory) === 'terminating',
+      ended: ({ over }) => over > 0,
+    },
+  },
 });

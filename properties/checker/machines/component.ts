@@ -45,8 +45,8 @@ const occurrences: readonly Occurrence<Field>[] = [
   { label: 'server: shutdown', event: { type: 'stream.failed', condition: 'system-shutdown', text: 'bye' } as { type: string }, may: ({ over }) => over === 0 },
   { label: 'component: </stream>', event: { type: 'stream.ended' }, may: isReading },
   { label: 'the connection is lost', event: { type: 'stream.lost' }, may: ({ over }) => over !== 2 },
-  timesOut('xstate.after.unauthenticatedTimeout.component.negotiating'),
-  timesOut('xstate.after.closeTimeout.component.closing'),
+  timesOut('unauthenticatedTimeout'),
+  timesOut('closeTimeout'),
 ];
 
 /** What is due. */
@@ -87,8 +87,13 @@ export const componentCheck = checkAlone<Field, Statement>({
     ...endsInOrder,
     'time to authenticate': ({ after }) => after.unauthenticatedTimeout === (after.isAdmitted + after.hasSaid + after.over === 0 ? 1 : 0),
     'time to close': ({ after }) => after.closeTimeout === (after.hasSaid === 1 && after.over === 0 ? 1 : 0),
-    'what the core reads': ({ after, reads }) => reads === (after.over > 0 ? 'closed' : after.isAdmitted === 1 && after.hasSaid === 0 ? 'established' : 'other'),
   },
-  reads: ({ value }) => (value === 'established' || value === 'closed' ? value : 'other'),
+  tags: {
+    'what the core reads': {
+      established: ({ isAdmitted, hasSaid, over }) => isAdmitted === 1 && hasSaid + over === 0,
+      closing: ({ hasSaid, over }) => hasSaid === 1 && over === 0,
+      closed: ({ over }) => over > 0,
+    },
+  },
   partyOf: (order) => (order === 'admit' ? 'core' : 'component'),
 });

@@ -2,7 +2,7 @@
  *  XEP-0160 §2, DESIGN D7, D8, D17. Not here: the held stanzas themselves, which the schedules of the core follow.
  *  @module */
 import type { AnyDeliveryEvent } from '../../../machines/messages/delivery.ts';
-import { checkAlone, due, nothing, timesOut } from './alone.ts';
+import { checkAlone, due, endOf, nothing, timesOut } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 
 /** `isAsked`: the store owes a page. `isUnconfirmed`: a page is on its way. `isFull`: the socket takes no more.
@@ -10,9 +10,8 @@ import type { Memory, Occurrence } from './alone.ts';
  *  `isLimited`: the timer runs that limits a postponed wait. */
 type Field = 'isAsked' | 'isUnconfirmed' | 'isFull' | 'isClosed' | 'isLacking' | 'isLimited' | 'offlineWait';
 
-const WAIT_OVER = 'xstate.after.offlineWait.delivery.waiting';
-const QUIET = 'xstate.after.offlineWait.delivery.postponed';
-const endings = [WAIT_OVER, QUIET, 'limit.reached'];
+const WAIT_OVER = endOf('offlineWait');
+const endings = [WAIT_OVER, 'limit.reached'];
 
 const statements = {
   'T1.e bounded wait':
@@ -30,6 +29,8 @@ const statements = {
     'Stanzas are held back exactly while a reply of the store, the confirmation of a page or the '
     + 'draining of the socket is pending (DESIGN D7).',
   'delivery closes once': 'Nothing is ordered for a route that has closed (DESIGN D1).',
+  'what the core reads':
+    'The state tells what is awaited: a page, its confirmation, the socket, the end of a wait, or nothing.',
 } as const;
 
 const isReading = ({ isAsked, isUnconfirmed }: Memory<Field>): boolean => isAsked + isUnconfirmed > 0;
@@ -65,8 +66,8 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
     occurs('nothing is left to wait for', { type: 'wait.ended' }),
     occurs('the client sends a request', { type: 'request.received' }),
     occurs('the wait reaches its limit', { type: 'limit.reached' }, ({ isLimited }) => isLimited === 1),
-    { ...timesOut(WAIT_OVER), may: ({ offlineWait, isLimited }) => offlineWait > isLimited },
-    { ...timesOut(QUIET), label: 'the client has been quiet', may: ({ isLimited }) => isLimited === 1 },
+    { ...timesOut('offlineWait'), may: ({ offlineWait, isLimited }) => offlineWait > isLimited },
+    { ...timesOut('offlineWait'), label: 'the client has been quiet', may: ({ isLimited }) => isLimited === 1 },
   ],
   remember(memory, { event: { type } }, orders) {
     if (memory.isClosed === 1) return;
@@ -84,7 +85,7 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
   due(occurrence, before) {
     if (before.isClosed === 1) return { statement: 'delivery closes once', oneOf: nothing };
     const cancel = before.isLimited === 1 ? ['cancelLimit'] : [];
-    if (occurrence.event.type === WAIT_OVER || occurrence.event.type === QUIET)
+    if (occurrence.event.type === WAIT_OVER)
       return { statement: 'T1.e bounded wait', oneOf: [[...cancel, 'deliverUnreceived']] };
     const event = occurrence.event as AnyDeliveryEvent;
     switch (event.type) {
@@ -122,8 +123,19 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
       after.offlineWait === after.isLacking
       && started.includes('offlineWait')
         === after.isLacking > (occurrence.event.type === 'request.received' ? 0 : before.isLacking),
-    'T3 nothing stranded': ({ after, reads }) => reads === (isPending(after) ? 'holds back' : 'holds nothing'),
   },
-  reads: ({ value }) =>
-    ['live', 'waiting', 'postponed', 'closed'].includes(value as string) ? 'holds nothing' : 'holds back',
+  tags: {
+    'T3 nothing stranded': {
+      holdsBack: isPending,
+    },
+    'what the core reads': {
+      live: (memory) => !isPending(memory) && memory.isLacking + memory.isClosed === 0,
+      waiting: ({ isLacking }) => isLacking === 1,
+      reading: ({ isAsked }) => isAsked === 1,
+      confirming: ({ isUnconfirmed }) => isUnconfirmed === 1,
+      congested: (memory) => memory.isFull === 1 && !isReading(memory),
+      awaitsClient: (memory) => isPending(memory) && memory.isAsked === 0,
+      closed: ({ isClosed }) => isClosed === 1,
+    },
+  },
 });

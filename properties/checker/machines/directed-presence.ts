@@ -38,9 +38,13 @@ export const directedPresenceCheck = checkAlone<Field, keyof typeof statements>(
       ? { statement: 'T6 ghost', oneOf: [['sendUnavailable']] }
       : { statement: 'T6 doubled', oneOf: nothing };
   },
-  always: {
-    'told': ({ after, reads }) => (reads === 'told') === (after.said === 1),
-    'withdrawn': ({ after, reads }) => (reads === 'withdrawn') === (after.said === 2),
+  tags: {
+    'told': {
+      untold: ({ said }) => said === 0,
+      told: ({ said }) => said === 1,
+    },
+    'withdrawn': {
+      withdrawn: ({ said }) => said === 2,
+    },
   },
-  reads: ({ value }) => String(value),
 });

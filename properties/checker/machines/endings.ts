@@ -23,7 +23,7 @@ export function retried(orders: Orders, failures: number, { least, most }: { rea
 
 /** What is due once the server's closing tag has been sent (RFC 6120 §4.4). */
 export function closing(type: string): Due<'closing'> {
-  const isEnd = type === 'stream.ended' || type === 'stream.failed' || type.startsWith('xstate.after.closeTimeout.');
+  const isEnd = type === 'stream.ended' || type === 'stream.failed' || type === 'xstate.after.closeTimeout';
   return { statement: 'closing', oneOf: isEnd ? [['disconnect']] : nothing };
 }
 

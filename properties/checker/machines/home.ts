@@ -19,12 +19,6 @@ const statements = {
 
 const isServing = ({ awaited, isLeaving }: Memory<Field>): boolean => awaited === work.none && isLeaving === 0;
 
-function stateOf({ awaited, isLeaving, isClosing }: Memory<Field>): string | undefined {
-  if (awaited !== work.none) return ['', 'opening', 'draining', 'settling', 'packing', 'closing'][awaited];
-  if (isClosing === 1) return 'closed';
-  return isLeaving === 1 ? 'drained' : 'serving';
-}
-
 /** The home of a shard, alone. */
 export const homeCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'home',
@@ -63,8 +57,17 @@ export const homeCheck = checkAlone<Field, keyof typeof statements>({
     const order = type === 'move.requested' ? 'detachClients' : 'shutDownStreams';
     return { statement: 'clients leave once', oneOf: isServing(before) ? [[order]] : nothing };
   },
-  always: {
-    'what the node reads': ({ after, reads }) => reads === `${stateOf(after)}${after.isLast === 1 ? ', last' : ''}`,
+  always: { 'what the node reads': ({ after, reads }) => (reads === 'last') === (after.isLast === 1) },
+  tags: {
+    'what the node reads': {
+      opening: ({ awaited }) => awaited === work.recovery,
+      serving: isServing,
+      draining: ({ awaited }) => awaited === work.drain,
+      settling: ({ awaited }) => awaited === work.rest,
+      packing: ({ awaited }) => awaited === work.handoff,
+      closing: ({ awaited }) => awaited === work.end,
+      closed: ({ awaited, isClosing }) => awaited === work.none && isClosing === 1,
+    },
   },
-  reads: ({ value, context }) => `${String(value)}${(context as { isLast?: boolean }).isLast ? ', last' : ''}`,
+  reads: ({ context }) => ((context as { isLast?: boolean }).isLast ? 'last' : ''),
 });

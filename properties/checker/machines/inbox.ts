@@ -22,6 +22,8 @@ const statements = {
   'T3 leaves by receipt or return':
     'A message leaves the inbox exactly when a client has received it, the store has confirmed it, or it is returned '
     + '(DESIGN D7).',
+  'what the core reads':
+    'The state tells whether a message is new, waits for a turn or the store, or has copies, and how far these are.',
 } as const;
 
 type May = Occurrence<Field>['may'] & {};
@@ -86,9 +88,21 @@ export const inboxCheck = checkAlone<Field, keyof typeof statements>({
       ? { statement: 'follows the sessions', oneOf: [['offer']] }
       : { statement: 'T3 never nowhere', oneOf: [['decideAgain']] };
   },
-  always: {
-    'T3 leaves by receipt or return': ({ after, reads }) =>
-      reads === (after.isWritten === 1 ? 'written' : ends[after.end]),
+  tags: {
+    'T3 leaves by receipt or return': {
+      received: ({ end }) => ends[end] === 'received',
+      stored: ({ end }) => ends[end] === 'stored',
+      reachedClient: ({ end }) => ends[end] === 'received' || ends[end] === 'aside',
+      returned: ({ end }) => ends[end] === 'returned',
+      written: ({ isWritten }) => isWritten === 1,
+    },
+    'what the core reads': {
+      accepted: ({ isNew }) => isNew === 1,
+      awaitsTurn: ({ end, isNew, isAsked, copies }) => end + isNew + isAsked + copies === 0,
+      hasCopies: ({ end, copies }) => end === 0 && copies > 0,
+      seen: ({ isSeen }) => isSeen === 1,
+      lost: ({ copies, isDue }) => copies === 0 && isDue === 1,
+      storing: ({ isAsked }) => isAsked === 1,
+    },
   },
-  reads: ({ value }) => [...ends, 'written'].find((end) => end === value) ?? 'owed',
 });

@@ -19,7 +19,7 @@ export const iqCheck = checkAlone<Field, keyof typeof statements>({
   occurrences: [
     { label: 'the answer comes', event: { type: 'answer.received' } },
     { label: 'the session ends', event: { type: 'session.ended' } },
-    timesOut('xstate.after.requestTimeout.iq.pending'),
+    timesOut('requestTimeout'),
   ],
   remember(memory) {
     memory.isOver = 1;

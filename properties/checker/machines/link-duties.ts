@@ -90,7 +90,7 @@ function negotiating({ label, event: { type } }: Occurrence<LinkField>, { next, 
     case 'stream.failed': return { statement: 'T3 bounced', oneOf: unreachable(['closeStream']) };
     case 'stream.ended': return { statement: 'T3 bounced', oneOf: unreachable(['closeStream', 'disconnect']) };
     case 'stream.lost': return { statement: 'T3 bounced', oneOf: unreachable([]) };
-    case 'xstate.after.linkTimeout.link.opening': return { statement: 'T8 bounded wait', oneOf: unreachable(['closeStream']) };
+    case 'xstate.after.linkTimeout': return { statement: 'T8 bounded wait', oneOf: unreachable(['closeStream']) };
     case 'tls.established': return { statement: 'header', oneOf: [['openStream']] };
     default: break;
   }

@@ -43,9 +43,11 @@ const occurrences: readonly Occurrence<LinkField>[] = [
   { label: 'the stream fails, or the server stops', event: { type: 'stream.failed' }, may: ({ stream }) => stream < ADOPTED },
   { label: '</stream>', event: { type: 'stream.ended' }, may: isReading },
   { label: 'the stream is lost', event: { type: 'stream.lost' }, may: ({ stream }) => stream >= 2 },
-  timesOut('xstate.after.linkTimeout.link.opening'),
-  { ...timesOut('xstate.after.closeTimeout.link.closing'), label: 'the time to close is over', may: ({ closeTimeout, isOver }) => closeTimeout === 1 && isOver === 0 },
-  { ...timesOut('xstate.after.closeTimeout.link.leaving'), label: 'the time to leave is over', may: ({ closeTimeout, isOver }) => closeTimeout === 1 && isOver === 1 },
+  timesOut('linkTimeout'),
+  { ...timesOut('closeTimeout'), label: 'the time to close is over',
+    may: ({ closeTimeout, isOver }) => closeTimeout === 1 && isOver === 0 },
+  { ...timesOut('closeTimeout'), label: 'the time to leave is over',
+    may: ({ closeTimeout, isOver }) => closeTimeout === 1 && isOver === 1 },
 ];
 
 /** What is remembered of a stream that is gone. */
@@ -69,7 +71,8 @@ function happened(memory: Record<LinkField, number>, { event: { type } }: Occurr
 }
 
 /** Whether the stream is no more, or nobody waits for its end any longer. */
-const isGone = ({ event: { type } }: Occurrence<LinkField>): boolean => type === 'stream.lost' || type === 'connection.refused' || type === 'xstate.after.closeTimeout.link.leaving';
+const isGone = ({ label, event: { type } }: Occurrence<LinkField>): boolean =>
+  type === 'stream.lost' || type === 'connection.refused' || label === 'the time to leave is over';
 
 const count = (orders: readonly string[], name: string): number => orders.filter((order) => order.split(' ')[0] === name).length;
 
@@ -107,11 +110,18 @@ export const linkCheck = checkAlone<LinkField, LinkStatement>({
     'the closing tag': ({ before, after, orders }) => nothingFollowsTheClosingTag(toPeer(orders), before.hasSaid === 1)
       && (before.stream === 2 || !orders.includes('closeStream')) && (before.stream === 1 || !orders.includes('disconnect') || after.hasSaid === 1),
     'disconnect comes last': ({ before, orders }) => disconnectComesLast(toPeer(orders), before.isOver === 1),
-    'what the core reads': ({ after, reads }) => {
-      const carries = after.stream === ADOPTED || (after.outcome === 1 && after.hasSaid + after.isOver === 0);
-      return reads === (carries ? 'up' : after.stream === 0 ? 'idle' : 'other');
+  },
+  tags: {
+    'what the core reads': {
+      idle: ({ stream }) => stream === 0,
+      opening: isTrying,
+      restarted: (memory) => isTrying(memory) && memory.isCertified === 1 && memory.next === NEXT.features,
+      proving: (memory) => isTrying(memory) && memory.next === NEXT.verdict,
+      up: ({ stream, outcome, hasSaid, isOver }) => stream === ADOPTED || (outcome === 1 && hasSaid + isOver === 0),
+      suspended: ({ stream }) => stream === SUSPENDED,
+      closing: ({ hasSaid, isOver }) => hasSaid === 1 && isOver === 0,
+      ending: ({ hasSaid, isOver }) => hasSaid + isOver > 0,
     },
   },
-  reads: ({ value }) => (value === 'up' || value === 'idle' ? value : 'other'),
   partyOf: (order) => (order.startsWith('bounceQueue') ? 'senders' : 'other server'),
 });

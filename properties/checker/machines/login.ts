@@ -1,10 +1,8 @@
 /** The end of one login, alone: how long messages wait, and what becomes of the early ones. Spec: RFC 3921 §3,
  *  XEP-0198 §4, DESIGN D22. Not here: the messages themselves, which the exploration of an account follows. @module */
-import { hasTag } from '../../../machines/engine/states.ts';
-import { loginMachine } from '../../../machines/messages/login.ts';
 import type { LoginEvent } from '../../../machines/messages/login.ts';
 import { checkAlone, due, timesOut } from './alone.ts';
-import type { Memory, Occurrence } from './alone.ts';
+import type { Occurrence } from './alone.ts';
 
 /** `isWaiting`: the client may be deaf. `hasSpoken`: it has sent an element. `isUncounted`: it may yet enable
  *  acknowledgements as a part of its login. `owesAck`: it has done so behind an early message. */
@@ -26,8 +24,8 @@ const occurs = (label: string, event: LoginEvent, may?: Occurrence<Field>['may']
   ...(may && { may }),
 });
 
-const expires = (delay: Field, state: string, hasSpoken: number): Occurrence<Field> => ({
-  ...timesOut(`xstate.after.${delay}.login.${state}`),
+const expires = (delay: Field, hasSpoken: number): Occurrence<Field> => ({
+  ...timesOut(delay),
   label: `${delay} is over ${hasSpoken === 1 ? 'after' : 'without'} an element`,
   may: (memory) => memory[delay] === 1 && memory.hasSpoken === hasSpoken,
 });
@@ -35,11 +33,6 @@ const expires = (delay: Field, state: string, hasSpoken: number): Occurrence<Fie
 const hasEarly = ({ event }: Occurrence<Field>): boolean => 'hasEarly' in event && event.hasEarly === true;
 const endsLogin = (type: string): boolean => /presence.received|acks.enabled|session.ended|loginTimeout/.test(type);
 const endsWait = (type: string): boolean => endsLogin(type) || /element.received|loginWait/.test(type);
-
-function roleOf({ isWaiting, isUncounted, owesAck }: Memory<Field>): string {
-  if (isUncounted === 1) return isWaiting === 1 ? 'holdsBack' : 'records';
-  return owesAck === 1 ? 'awaitsAck' : 'complete';
-}
 
 /** The login machine, alone. */
 export const loginCheck = checkAlone<Field, keyof typeof statements>({
@@ -62,10 +55,10 @@ export const loginCheck = checkAlone<Field, keyof typeof statements>({
     occurs('it acknowledges', { type: 'ack.received' }),
     occurs('it sends its closing tag', { type: 'close.received' }),
     occurs('the session ends', { type: 'session.ended' }),
-    expires('loginWait', 'bound', 0),
-    expires('loginWait', 'establishing', 1),
-    expires('loginTimeout', 'silent', 0),
-    expires('loginTimeout', 'listening', 1),
+    expires('loginWait', 0),
+    expires('loginWait', 1),
+    expires('loginTimeout', 0),
+    expires('loginTimeout', 1),
   ],
   remember(memory, occurrence) {
     const { type } = occurrence.event;
@@ -92,11 +85,18 @@ export const loginCheck = checkAlone<Field, keyof typeof statements>({
       after.loginWait === after.isWaiting
       && started.includes('loginWait')
         === (after.isWaiting === 1 && after.isBound + after.hasSpoken > before.isBound + before.hasSpoken),
-    'T3 early messages': ({ after, reads }) => reads === roleOf(after),
     'early messages are forgotten': ({ after }) => after.loginTimeout === after.isUncounted - after.isWaiting,
   },
-  reads: (state) =>
-    (['holdsBack', 'records', 'awaitsAck', 'complete'] as const)
-      .filter((tag) => hasTag(loginMachine, state, tag))
-      .join(),
+  tags: {
+    'T1.e short wait': {
+      holdsBack: ({ isWaiting }) => isWaiting === 1,
+      awaitsElement: ({ isUncounted, isWaiting, hasSpoken }) =>
+        isUncounted === 1 && (isWaiting === 1 || hasSpoken === 0),
+    },
+    'T3 early messages': {
+      records: ({ isUncounted, isWaiting }) => isUncounted === 1 && isWaiting === 0,
+      awaitsAck: ({ owesAck }) => owesAck === 1,
+      complete: ({ isUncounted, owesAck }) => isUncounted + owesAck === 0,
+    },
+  },
 });

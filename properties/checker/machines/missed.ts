@@ -67,13 +67,11 @@ export const missedCheck = checkAlone<Field, keyof typeof statements>({
     if (event.type === 'copy.lost') return due('T16 told', ...report);
     return due('T16 told', ...(event.type === 'message.sent' ? ['wake'] : []));
   },
-  always: {
-    'what the core reads': ({ after, reads }) => reads === `${after.isUnread} ${after.isUnreceived} ${after.stands}`,
-  },
-  reads({ value }) {
-    const phase = typeof value === 'string' ? value : (value as { readonly behind: string }).behind;
-    return [phase !== 'caughtUp', phase === 'missed' || phase === 'notified', phase === 'notified']
-      .map(Number)
-      .join(' ');
+  tags: {
+    'what the core reads': {
+      sent: ({ isUnread, isUnreceived }) => isUnread === 1 && isUnreceived === 0,
+      missed: ({ isUnreceived, stands }) => isUnreceived === 1 && stands === 0,
+      notified: ({ stands }) => stands === 1,
+    },
   },
 });

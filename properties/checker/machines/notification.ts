@@ -47,8 +47,8 @@ export const notificationCheck = checkAlone<Field, keyof typeof statements>({
     occurs('the queue overflows', { type: 'queue.overflowed' }, (memory) => memory.isDetached > memory.isOverflowed),
     occurs('the session ends', { type: 'push.ended' }, () => true),
     occurs('the server ends the session', { type: 'session.terminated' }, () => true),
-    timesOut('xstate.after.pushDelay.notification.pending'),
-    timesOut('xstate.after.resumptionTimeout.notification.detached.expected'),
+    timesOut('pushDelay'),
+    timesOut('resumptionTimeout'),
   ],
   remember(memory, { event: { type } }, orders) {
     if (type === 'message.sent') memory.due += 1;
@@ -78,8 +78,14 @@ export const notificationCheck = checkAlone<Field, keyof typeof statements>({
       && started.includes('pushDelay') === (after.due === 1 && before.due !== 1),
     'T16 reviewed': ({ after }) => after.resumptionTimeout === after.isUnreviewed,
     'T16 overflow': ({ after, reads }) => reads.includes('overflowed') === (after.isOverflowed === 1),
-    'T16 notified': ({ after, reads }) => reads.includes('ended') === (after.isEnded === 1),
   },
-  reads: ({ value, context }) =>
-    `${value === 'ended' ? value : 'open'}, ${(context as NotificationContext).isOverflowed ? 'overflowed' : 'whole'}`,
+  tags: {
+    'T16 notified': {
+      ended: ({ isEnded }) => isEnded === 1,
+    },
+    'T16 reviewed': {
+      expected: ({ isUnreviewed }) => isUnreviewed === 1,
+    },
+  },
+  reads: ({ context }) => ((context as NotificationContext).isOverflowed ? 'overflowed' : 'whole'),
 });

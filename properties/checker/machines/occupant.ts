@@ -101,8 +101,11 @@ export const occupantCheck = checkAlone<Field, Statement>({
     memory.role = roleAfter(memory.role, event as OccupantEvent);
   },
   due: ({ event }, { role }) => dueOf(event as OccupantEvent, role),
-  always: {
-    'role': ({ after, reads }) => reads === roles[after.role],
+  tags: {
+    'role': {
+      visitor: ({ role }) => roles[role] === 'visitor',
+      participant: ({ role }) => roles[role] === 'participant',
+      moderator: ({ role }) => roles[role] === 'moderator',
+    },
   },
-  reads: ({ value }) => (typeof value === 'string' ? value : (value as { readonly present: string }).present),
 });

@@ -33,8 +33,8 @@ const occurrences: readonly Occurrence<PeerField>[] = [
   { label: 'server: shutdown', event: { type: 'stream.failed', condition: 'system-shutdown', text: 'bye' } as { type: string }, may: ({ over }) => over === 0 },
   { label: 'peer: </stream>', event: { type: 'stream.ended' }, may: isReading },
   { label: 'the connection is lost', event: { type: 'stream.lost' }, may: ({ over }) => over !== 2 },
-  timesOut('xstate.after.unauthenticatedTimeout.peer.negotiating'),
-  timesOut('xstate.after.closeTimeout.peer.closing'),
+  timesOut('unauthenticatedTimeout'),
+  timesOut('closeTimeout'),
 ];
 
 /** What each order tells an observer. */
@@ -90,9 +90,14 @@ export const peerCheck = checkAlone<PeerField, PeerStatement>({
     ...endsInOrder,
     'time to prove': ({ after }) => after.unauthenticatedTimeout === (after.isAdmitted + after.hasSaid + after.over === 0 ? 1 : 0),
     'time to close': ({ after }) => after.closeTimeout === (after.hasSaid === 1 && after.over === 0 ? 1 : 0),
-    'what the core reads': ({ after, reads }) => reads === (after.over > 0 ? 'closed' : after.hasSaid === 1 ? 'closing' : after.isAdmitted === 1 ? 'established' : 'other'),
   },
-  reads: ({ value }) => (value === 'established' || value === 'closing' || value === 'closed' ? value : 'other'),
+  tags: {
+    'what the core reads': {
+      established: ({ isAdmitted, hasSaid, over }) => isAdmitted === 1 && hasSaid + over === 0,
+      closing: ({ hasSaid, over }) => hasSaid === 1 && over === 0,
+      closed: ({ over }) => over > 0,
+    },
+  },
   partyOf: (order) => (order === 'admit' ? 'core' : 'peer'),
   isIgnoringSeen: ({ event: { type } }, { hasSaid }) => hasSaid === 0 && ['header.received', 'tls.requested', 'auth.requested', 'key.received'].includes(type),
 });

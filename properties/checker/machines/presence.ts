@@ -1,7 +1,5 @@
 /** The presence of one connected resource, alone. Spec: RFC 6121 §4, §3.1.3, XEP-0160, XEP-0186. Not here: what
  *  single entities are told (directed-presence.ts); the route, which presence doesn't touch. @module */
-import { pathOf } from '../../../machines/engine/states.ts';
-import * as states from '../states.ts';
 import { checkAlone, nothing } from './alone.ts';
 import type { Memory } from './alone.ts';
 
@@ -18,11 +16,15 @@ const statements = {
   'last word': 'What decides about delivery is what the resource last said: whether it is available, and its priority (RFC 6121 §4.7.2.3, §8.5.2.1).',
   'invisible mode': 'Whoever was told of the resource is told that it is gone when it becomes invisible, and nobody is told of it from then on but those whom it tells directly; probes are sent when the client asks for them, and then only; becoming visible again says nothing to anyone (XEP-0186 §3.1, §3.2).',
   'presence ends once': 'Nobody is told anything of a resource whose session has ended (RFC 6121 §4.5.2).',
+  'what the core reads':
+    'A resource gets presence and requests to subscribe while it is available or invisible (RFC 6121 §3.1.3, §4.4.2).',
 } as const;
 
 const saidBy = (label: string): number => priorities.findIndex((priority) => label === `available, ${priority}`);
 /** Whether subscribers know of the resource. */
 const isTold = ({ priority, isInvisible }: Memory<Field>): boolean => priority > 0 && isInvisible === 0;
+const isHidden = ({ isInvisible, hasEnded }: Memory<Field>): boolean => isInvisible === 1 && hasEnded === 0;
+const isListening = (memory: Memory<Field>): boolean => memory.priority > 0 || isHidden(memory);
 const isNegative = (priority: number): boolean => (priorities[priority] ?? 0) < 0;
 
 /** The presence of one resource, alone. */
@@ -69,13 +71,19 @@ export const presenceCheck = checkAlone<Field, keyof typeof statements>({
     'T6 subscribers': ({ occurrence, before, after, orders }) =>
       orders.filter((order) => order === 'broadcastAvailable').length === (isTold(after) && occurrence.event.type === 'presence.available' ? 1 : 0)
       && orders.filter((order) => order === 'broadcastUnavailable').length === (isTold(before) && !isTold(after) ? 1 : 0),
-    'last word': ({ after, reads }) => reads === `${after.priority === 0 ? 'not available' : `available ${priorities[after.priority]}${isNegative(after.priority) ? ', opted out' : ''}`}${after.isInvisible === 1 && after.hasEnded === 0 ? ', invisible' : ''}`,
+    'last word': ({ after, reads }) => after.priority === 0 || reads === `priority ${priorities[after.priority]}`,
   },
-  reads({ value, context }) {
-    const path = pathOf(value);
-    const mode = states.isInvisible(path) ? ', invisible' : '';
-    if (!states.isAvailable(path)) return `not available${mode}`;
-    const { priority } = context as { priority: number };
-    return `available ${priority}${states.isNegative(path) ? ', opted out' : ''}${mode}`;
+  tags: {
+    'last word': {
+      available: ({ priority }) => priority > 0,
+      unavailable: ({ priority }) => priority === 0,
+      optedOut: ({ priority }) => isNegative(priority),
+      invisible: isHidden,
+    },
+    'what the core reads': {
+      getsPresence: isListening,
+      getsRequests: isListening,
+    },
   },
+  reads: (state) => (state.hasTag('available') ? `priority ${(state.context as { priority: number }).priority}` : ''),
 });

@@ -1,7 +1,6 @@
 /** One session as a receiver, alone: when it is offered earlier messages, and which. Spec: XEP-0013 §2.2, DESIGN D10,
  *  D19. Not here: the messages themselves, which the exploration of an account follows. @module */
 import { checkAlone, due } from './alone.ts';
-import type { Memory } from './alone.ts';
 
 type Field = 'wasAddressed' | 'hasJoined' | 'wasAvailable' | 'hasFetched';
 
@@ -16,12 +15,6 @@ const statements = {
 } as const;
 
 const join = ['recordPosition', 'offerUnreceived'];
-
-function roleOf({ hasFetched, wasAvailable, hasJoined }: Memory<Field>): string {
-  if (hasFetched === 1) return 'fetching';
-  if (wasAvailable === 1) return 'available';
-  return hasJoined === 1 ? 'joined' : 'not joined';
-}
 
 /** The receiver machine, alone. */
 export const receiverCheck = checkAlone<Field, keyof typeof statements>({
@@ -47,6 +40,12 @@ export const receiverCheck = checkAlone<Field, keyof typeof statements>({
     if (type !== 'session.addressed') return due('joins without presence', ...join);
     return due('joins without presence', ...(wasAddressed === 1 ? [] : ['offerUnreceived']));
   },
-  always: { 'what the core reads': ({ after, reads }) => reads === roleOf(after) },
-  reads: ({ value }) => (value === 'bound' || value === 'addressed' ? 'not joined' : (value as string)),
+  tags: {
+    'what the core reads': {
+      bound: ({ wasAddressed, hasJoined }) => wasAddressed + hasJoined === 0,
+      joined: ({ hasJoined }) => hasJoined === 1,
+      available: ({ wasAvailable, hasFetched }) => wasAvailable === 1 && hasFetched === 0,
+      fetching: ({ hasFetched }) => hasFetched === 1,
+    },
+  },
 });

@@ -1,6 +1,6 @@
 /** The removal of an account, alone: it deletes the account only behind all contacts and rooms, and a stored one is
  *  never given up. Spec: XEP-0077 §3.2. Not here: the work itself (../../models/authority/removal.ts). @module */
-import type { RemovalEvent, stepRemoval } from '../../../machines/account/removal.ts';
+import type { RemovalEvent } from '../../../machines/account/removal.ts';
 import { checkAlone, due } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 
@@ -89,12 +89,11 @@ export const removalCheck = checkAlone<Field, keyof typeof statements>({
           : due('it goes on', 'restoreAccount', 'reportFailure', 'refuseWaiting');
     }
   },
-  always: {
-    'what the core reads': ({ after, reads }) =>
-      reads === `${Number(!isRegistered(after))} ${after.isSuspended} ${after.isRemoved}`,
+  tags: {
+    'what the core reads': {
+      leaving: ({ work, isSuspended, isRemoved }) => work + isSuspended + isRemoved > 0,
+      suspended: ({ isSuspended }) => isSuspended === 1,
+      removed: ({ isRemoved }) => isRemoved === 1,
+    },
   },
-  reads: (state) =>
-    (['leaving', 'suspended', 'removed'] as const)
-      .map((tag) => Number((state as typeof stepRemoval.initial).hasTag(tag)))
-      .join(' '),
 });

@@ -78,6 +78,11 @@ export const residenceCheck = checkAlone<Field, keyof typeof statements>({
         return due('nothing is lost', ...(event.hold === 'none' || isRetained === 1 ? ['unloadRoom'] : []));
     }
   },
-  always: { 'what the core reads': ({ after, reads }) => reads === `${after.isOccupied} ${after.isRetained}` },
-  reads: ({ value }) => `${Number(value === 'occupied')} ${Number(value === 'retained')}`,
+  tags: {
+    'what the core reads': {
+      absent: ({ isLoaded, isAsking }) => isLoaded + isAsking === 0,
+      occupied: ({ isOccupied }) => isOccupied === 1,
+      retained: ({ isRetained }) => isRetained === 1,
+    },
+  },
 });

@@ -65,10 +65,15 @@ export const roomCheck = checkAlone<Field, Statement>({
     if (type === 'room.destroyed') return { statement: 'expelled', oneOf: isKept === 1 ? [['forgetRoom', 'expelOccupants']] : [['expelOccupants']] };
     return { statement: 'expelled', oneOf: isConfigured === 0 ? [['expelOccupants']] : nothing };
   },
-  always: {
-    'locked': ({ after, reads }) => (reads === 'locked') === (after.isConfigured === 0 && after.isOver === 0),
-    'persistent': ({ after, reads }) => (reads === 'persistent') === (after.isKept === 1),
-    'over': ({ after, reads }) => (reads === 'destroyed') === (after.isOver === 1),
+  tags: {
+    'locked': {
+      locked: ({ isConfigured, isOver }) => isConfigured + isOver === 0,
+    },
+    'persistent': {
+      persistent: ({ isKept }) => isKept === 1,
+    },
+    'over': {
+      destroyed: ({ isOver }) => isOver === 1,
+    },
   },
-  reads: ({ value }) => String(value),
 });

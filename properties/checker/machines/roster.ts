@@ -32,9 +32,8 @@ export const rosterCheck = checkAlone<Field, keyof typeof statements>({
     if (event.type === 'roster.requested') return { statement: 'roster is sent', oneOf: [['sendRoster']] };
     return { statement: 'pushed to the interested', oneOf: event.type === 'roster.changed' && isInterested === 1 ? [['pushRoster']] : nothing };
   },
-  always: {
-    'interest lasts': ({ after, reads }) => reads.startsWith('interested') === (after.isInterested === 1),
-    'pushes are acknowledged': ({ after, reads }) => reads.endsWith('awaited') === after.awaited > 0,
+  tags: {
+    'interest lasts': { interested: ({ isInterested }) => isInterested === 1 },
+    'pushes are acknowledged': { awaitsAck: ({ awaited }) => awaited > 0 },
   },
-  reads: ({ value }) => (value === 'connected' ? 'connected' : value === 'pushOwed' ? 'interested, push awaited' : 'interested'),
 });

@@ -1,7 +1,5 @@
 /** A route alone, from resource binding to its close: T2.e, T3 for its queue, T8. Spec: RFC 6120 §4.4,
  *  XEP-0198 §5, DESIGN D1, D5, D6. Not here: the session that orders it about (session.ts). @module */
-import { pathOf } from '../../../machines/engine/states.ts';
-import { takesMessages } from '../states.ts';
 import { checkAlone, nothing, timesOut } from './alone.ts';
 import type { Memory } from './alone.ts';
 
@@ -18,6 +16,8 @@ const statements = {
   'T8 abandoned': 'A route to which nothing can be delivered any more closes at once (DESIGN D5).',
   'T1 takes messages': 'A route takes new messages while its session lasts, with a stream or without, and no longer (DESIGN D1, D5, D6).',
   'route closes once': 'A route leaves the routing table once, last of all, and nothing is ordered for it afterwards (DESIGN D1).',
+  'what the core reads':
+    'The state tells whether the route is open, detached, retired, draining or closed (DESIGN D1, D5, D6).',
 } as const;
 
 const isOpen = ({ isDraining, isDetached, isRetired, isClosed }: Memory<Field>): boolean => isDraining + isDetached + isRetired + isClosed === 0;
@@ -40,7 +40,7 @@ export const routeCheck = checkAlone<Field, keyof typeof statements>({
     { label: 'the stream is lost', event: { type: 'session.detached' }, may: isOpen },
     { label: 'nobody will come back', event: { type: 'route.retired' }, may: lasts },
     { label: 'the session is resumed', event: { type: 'session.attached' }, may: (memory) => memory.isDetached === 1 },
-    timesOut('xstate.after.drainTimeout.route.draining'),
+    timesOut('drainTimeout'),
   ],
   remember(memory, { event }, orders) {
     if (memory.isClosed === 1) return;
@@ -83,7 +83,17 @@ export const routeCheck = checkAlone<Field, keyof typeof statements>({
   },
   always: {
     'T2.e timer': ({ after }) => after.drainTimeout === after.isDraining,
-    'T1 takes messages': ({ after, reads }) => reads === (lasts(after) ? 'takes messages' : 'takes none'),
   },
-  reads: ({ value }) => (takesMessages(pathOf(value)) ? 'takes messages' : 'takes none'),
+  tags: {
+    'T1 takes messages': {
+      takesMessages: lasts,
+    },
+    'what the core reads': {
+      open: isOpen,
+      detached: ({ isDetached }) => isDetached === 1,
+      retired: ({ isRetired }) => isRetired === 1,
+      draining: ({ isDraining }) => isDraining === 1,
+      closed: ({ isClosed }) => isClosed === 1,
+    },
+  },
 });

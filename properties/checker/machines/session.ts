@@ -18,6 +18,8 @@ const statements = {
   'session ends in order': 'A stream that ends in order ends the presence first, and then drains the route (RFC 6121 §4.5.2, DESIGN D5).',
   'session gives way': 'A session whose full JID is bound anew ends at once, with a stream or without: its presence first, then its route (RFC 6120 §7.7.2.2).',
   'session ends once': 'Nothing is ordered for a session that has ended (RFC 6121 §4.5.2).',
+  'what the core reads':
+    'The state tells whether the session has a stream, may be resumed, is claimed, or has ended (XEP-0198 §5).',
 } as const;
 
 const end = ['endPresence', 'closeRoute'];
@@ -40,7 +42,7 @@ export const sessionCheck = checkAlone<Field, keyof typeof statements>({
     { label: 'another stream claims the session', event: { type: 'session.claimed' } },
     { label: 'the session is resumed', event: { type: 'session.resumed' } },
     { label: 'nobody will come back', event: { type: 'session.abandoned' } },
-    timesOut('xstate.after.resumptionTimeout.session.detached'),
+    timesOut('resumptionTimeout'),
   ],
   remember(memory, { event }, orders) {
     if (memory.hasEnded === 1) return;
@@ -77,5 +79,14 @@ export const sessionCheck = checkAlone<Field, keyof typeof statements>({
   },
   always: {
     'T9 timer': ({ after }) => after.resumptionTimeout === 1 - Math.max(after.hasStream, after.isClaimed, after.hasEnded),
+  },
+  tags: {
+    'what the core reads': {
+      connected: ({ isResumable, hasEnded }) => isResumable + hasEnded === 0,
+      resumable: ({ isResumable, hasStream, hasEnded }) => isResumable === 1 && hasStream === 1 && hasEnded === 0,
+      detached: ({ hasStream, isClaimed, hasEnded }) => hasStream + isClaimed + hasEnded === 0,
+      returning: ({ isClaimed, hasEnded }) => isClaimed === 1 && hasEnded === 0,
+      ended: ({ hasEnded }) => hasEnded === 1,
+    },
   },
 });

@@ -1,7 +1,5 @@
 /** The end of a core, alone: its links outlive its clients, and the first request decides whether sessions are kept.
  *  Spec: DESIGN D5, XEP-0198 §5. Not here: the order in which a home asks (home.ts). @module */
-import { hasClosedLinks } from '../../../machines/server/shutdown.ts';
-import type { stepShutdown } from '../../../machines/server/shutdown.ts';
 import { checkAlone, nothing } from './alone.ts';
 import type { Memory } from './alone.ts';
 
@@ -56,6 +54,12 @@ export const shutdownCheck = checkAlone<Field, keyof typeof statements>({
     if (isClosed === 1) return { statement: 'links close last', oneOf: [[order, 'closeLinks']] };
     return { statement: 'clients leave', oneOf: [[order]] };
   },
-  always: { 'what the core reads': ({ after, reads }) => reads === `${after.isMoving} ${after.isClosed}` },
-  reads: (state: typeof stepShutdown.initial) => `${Number(state.matches('moving'))} ${Number(hasClosedLinks(state))}`,
+  tags: {
+    'what the core reads': {
+      serving: ({ isStopping, isMoving }) => isStopping + isMoving === 0,
+      stopping: ({ isStopping, isClosed }) => isStopping === 1 && isClosed === 0,
+      moving: ({ isMoving }) => isMoving === 1,
+      closed: ({ isClosed }) => isClosed === 1,
+    },
+  },
 });

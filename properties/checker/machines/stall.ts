@@ -33,9 +33,10 @@ export const stallCheck = checkAlone<'isBlocked' | 'isOverdue', keyof typeof sta
     if (type === 'client.arrived' && isBlocked === 1) return due('T3 offered to others', 'offerLater');
     return due('T3 offered to others');
   },
-  always: {
-    'stalled for two reasons': ({ after, reads }) =>
-      (reads === 'stalled') === (after.isBlocked + after.isOverdue === 2),
+  tags: {
+    'stalled for two reasons': {
+      reading: ({ isBlocked, isOverdue }) => isBlocked + isOverdue === 0,
+      stalled: ({ isBlocked, isOverdue }) => isBlocked + isOverdue === 2,
+    },
   },
-  reads: ({ value }) => (value === 'stalled' ? 'stalled' : 'not stalled'),
 });

@@ -1,5 +1,5 @@
 /** The whole table of a machine over its alphabet, and when two tables are the same: bisimulation, as
- *  seen from outside by what is ordered and what is kept. Not here: how a machine is advanced
+ *  seen from outside by what is ordered, what is kept and the tags. Not here: how a machine is advanced
  *  (machines/engine/step.ts). @module */
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import type { Stepper } from '../../../machines/engine/step.ts';
@@ -57,10 +57,15 @@ export function stepTableOf(step: Stepper<AnyStateMachine>, alphabet: Alphabet):
   return { initially: JSON.stringify(step.initialEffects), rows };
 }
 
+/** What a host can read of a state, apart from its name. */
+const readIn = ({ status, tags, context }: SnapshotFrom<AnyStateMachine>): string =>
+  JSON.stringify([status, [...tags].sort(), status === 'done' ? '' : context]);
+
 /** For each row the number of its class: rows of one class can't be told apart from outside. A machine
  *  that has ended keeps nothing. */
 export function classesOf({ rows }: StepTable): readonly number[] {
-  let classes = numbered(rows.map(({ state, cells }) => [state.status, state.status === 'done' ? '' : JSON.stringify(state.context), ...cells.map(({ shown }) => shown)].join('\n')));
+  let classes = numbered(rows.map(({ state, cells }) =>
+    [readIn(state), ...cells.map(({ shown }) => shown)].join('\n')));
   for (;;) {
     const finer = numbered(rows.map(({ cells }, index) => `${classes[index]} ${cells.map(({ next }) => classes[next]).join()}`));
     if (finer.every((number, index) => number === classes[index])) return classes;
@@ -81,7 +86,8 @@ export function signatureOf(table: StepTable): string {
   // Rows are found breadth first, and classes are numbered as their rows are found: no other order is left.
   table.rows.forEach(({ state, cells }, index) => {
     const number = classes[index] ?? 0;
-    if (!lines.has(number)) lines.set(number, [state.status, state.status === 'done' ? '' : JSON.stringify(state.context), ...cells.map(({ next, shown }) => `${shown}→${classes[next]}`)].join('\n'));
+    if (lines.has(number)) return;
+    lines.set(number, [readIn(state), ...cells.map(({ next, shown }) => `${shown}→${classes[next]}`)].join('\n'));
   });
   return [table.initially, ...[...lines].sort(([a], [b]) => a - b).map(([, line]) => line)].join('\n\n');
 }

@@ -67,7 +67,7 @@ type Statement = keyof typeof statements;
 
 const faults = ['', 'not-well-formed', 'system-shutdown bye'];
 /** Nothing is owed, not even a closing tag. */
-const SILENCE = 3;
+export const SILENCE = 3;
 
 /** The number by which it is remembered what is owed. */
 export function owedAfter(label: string): number {
@@ -112,7 +112,8 @@ function negotiating({ label, event: { type } }: Occurrence<StreamField>, before
     case 'stream.failed': return { statement: 'error', oneOf: [failing(faults[owedAfter(label)] ?? '')] };
     case 'stream.ended': return { statement: 'the peer closes', oneOf: [['closeStream', 'disconnect']] };
     case 'stream.lost': return { statement: 'the transport is lost', oneOf: [[]] };
-    case 'xstate.after.unauthenticatedTimeout.stream.negotiating': return { statement: 'time to authenticate', oneOf: [failing('connection-timeout')] };
+    case 'xstate.after.unauthenticatedTimeout':
+      return { statement: 'time to authenticate', oneOf: [failing('connection-timeout')] };
     default: return before.sasl === 1 || before.sasl === 2 ? exchanging(label, before) : authenticating(label, before);
   }
 }

@@ -7,7 +7,7 @@
 import { checkAlone, timesOut } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 import { endsInOrder } from './endings.ts';
-import { dutyOf, owedAfter, statements } from './stream-duties.ts';
+import { SILENCE, dutyOf, owedAfter, statements } from './stream-duties.ts';
 import type { StreamField } from './stream-duties.ts';
 
 type StreamMemory = Memory<StreamField>;
@@ -51,8 +51,8 @@ const occurrences: readonly Occurrence<StreamField>[] = [
   { label: 'client: </stream>', event: { type: 'stream.ended' }, may: isReading },
   { label: 'the transport is lost', event: { type: 'stream.lost' }, may: ({ over }) => over !== 2 },
   { label: 'the route has closed', event: { type: 'route.closed' }, may: ({ session, hasRoute }) => session === 2 && hasRoute === 1 },
-  timesOut('xstate.after.unauthenticatedTimeout.stream.negotiating'),
-  timesOut('xstate.after.closeTimeout.stream.closing'),
+  timesOut('unauthenticatedTimeout'),
+  timesOut('closeTimeout'),
 ];
 
 /** What each order tells an observer. */
@@ -90,6 +90,11 @@ function happened(memory: Record<StreamField, number>, { label, event }: Occurre
   if (event.type === 'route.closed') memory.hasRoute = 0;
 }
 
+const isNegotiating = ({ session, hasSaid, over }: StreamMemory): boolean => session + hasSaid + over === 0;
+const awaitsLogin = (memory: StreamMemory): boolean =>
+  isNegotiating(memory) && memory.isOpen === 1 && memory.sasl === 0;
+const isDraining = ({ session, hasSaid, over }: StreamMemory): boolean => session === 2 && hasSaid + over === 0;
+
 /** The stream, alone. */
 export const streamCheck = checkAlone<StreamField, keyof typeof statements>({
   machine: 'stream',
@@ -113,9 +118,24 @@ export const streamCheck = checkAlone<StreamField, keyof typeof statements>({
     'amid the handshake': ({ before, orders }) => before.isSecuring === 0 || orders.every((order) => order === 'ignored' || order === 'closeStream' || order === 'disconnect' || order.startsWith('sendStreamError')),
     'time to authenticate': ({ after }) => after.unauthenticatedTimeout === (after.session + after.hasSaid + after.over === 0 ? 1 : 0),
     'time to close': ({ after }) => after.closeTimeout === (after.hasSaid === 1 && after.over === 0 ? 1 : 0),
-    'what the core reads': ({ after, reads }) => (reads === 'bound') === (after.session === 1) && (reads === 'closed') === (after.over > 0),
   },
-  reads: ({ value }) => (value === 'bound' || value === 'closed' ? value : 'other'),
+  tags: {
+    'what the core reads': {
+      negotiating: isNegotiating,
+      awaitsLogin,
+      unsecured: (memory) => awaitsLogin(memory) && memory.isSecure + memory.failures === 0,
+      // The observer doesn't remember whether SASL has failed before TLS or under it.
+      secured: (memory) => awaitsLogin(memory) && memory.isSecure === 1 && (memory.failures === 0 || undefined),
+      authenticating: (memory) => isNegotiating(memory) && (memory.sasl === 1 || memory.sasl === 2),
+      completing: (memory) => isNegotiating(memory) && memory.isCompleting === 1,
+      binding: (memory) => isNegotiating(memory) && memory.sasl === 3 && memory.isOpen > memory.isCompleting,
+      bound: ({ session }) => session === 1,
+      suspended: ({ owed, over }) => owed === SILENCE && over === 0,
+      draining: (memory) => isDraining(memory) && memory.owed !== SILENCE,
+      closing: ({ hasSaid, over }) => hasSaid === 1 && over === 0,
+      closed: ({ over }) => over > 0,
+    },
+  },
   partyOf: (order) => (/^(begin|continue|abandon)Sasl/.test(order) ? 'SASL' : order === 'bindResource' || order === 'resumeSession' ? 'binder' : 'client'),
   isIgnoringSeen: ({ label }, { session, hasSaid }) => label.startsWith('client: ') && session + hasSaid === 0,
 });

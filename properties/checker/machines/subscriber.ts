@@ -36,6 +36,9 @@ export const subscriberCheck = checkAlone<'isStored', keyof typeof statements>({
     const ends = isStored === 1 && (event.type === 'subscription.cancelled' || !event.admitted);
     return due('it ends with the right', ...(ends ? ['forgetSubscription'] : []));
   },
-  always: { 'what the core reads': ({ after, reads }) => reads === `${after.isStored}` },
-  reads: ({ value }) => `${Number(value === 'subscribed')}`,
+  tags: {
+    'what the core reads': {
+      subscribed: ({ isStored }) => isStored === 1,
+    },
+  },
 });

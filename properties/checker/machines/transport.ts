@@ -51,9 +51,9 @@ const isEnding = ({ hasSaid, isDismissed, over }: Memory<Field>): boolean => ove
 const isListening = ({ hasFailed, isDiscarding }: Memory<Field>): boolean => hasFailed + isDiscarding === 0;
 const isLeaving = (memory: Memory<Field>): boolean => isEnding(memory) && memory.isDiscarding === 1;
 
-const timer = (delay: Field, state: string, isDue: (memory: Memory<Field>) => boolean): Occurrence<Field> => ({
-  ...timesOut(`xstate.after.${delay}.transport.${state}`),
-  label: `${delay} is over in ${state}`,
+const timer = (delay: Field, phase: string, isDue: (memory: Memory<Field>) => boolean): Occurrence<Field> => ({
+  ...timesOut(delay),
+  label: `${delay} is over in ${phase}`,
   may: (memory) => memory[delay] === 1 && isDue(memory),
 });
 
@@ -68,7 +68,7 @@ const occurrences: readonly Occurrence<Field>[] = [
   { label: 'socket: takes the rest', event: { type: 'output.flushed' } },
   { label: 'socket: closes', event: { type: 'socket.closed' }, may: ({ isFinishing }) => isFinishing === 0 },
   { label: 'the input is finished', event: { type: 'input.finished' }, may: ({ isFinishing }) => isFinishing === 1 },
-  timesOut('xstate.after.lingerTimeout.transport.ending'),
+  timesOut('lingerTimeout'),
   timer('stallTimeout', 'ending.closing', (memory) => !isLeaving(memory)),
   timer('stallTimeout', 'ending.leaving', isLeaving),
   timer('closeTimeout', 'ending.closed', (memory) => !isLeaving(memory)),
@@ -143,18 +143,16 @@ export const transportCheck = checkAlone<Field, Statement>({
       after.stallTimeout === Number(isEnding(after) && after.isFlushed === 0)
       && after.closeTimeout === Number(isEnding(after) && after.isFlushed === 1)
       && (occurrence.event.type !== 'output.progressed' || !isEnding(before) || started.includes('stallTimeout')),
-    'what the connection reads': ({ after, reads }) =>
-      reads
-      === (after.over > 0
-        ? 'gone'
-        : `${isEnding(after) ? (isLeaving(after) ? 'discarding' : 'closed') : 'sending'} ${isListening(after)}`),
+    'what the connection reads': ({ after, reads }) => after.over > 0 || (reads === 'listens') === isListening(after),
   },
-  reads({ value, context }) {
-    if (value === 'gone' || value === 'lost') return 'gone';
-    const { ending } = value as { ending?: string };
-    const isDiscarding = ending === 'leaving' || ending === 'lingering';
-    const phase = ending === undefined ? 'sending' : isDiscarding ? 'discarding' : 'closed';
-    return `${phase} ${(context as { isListening: boolean }).isListening}`;
+  tags: {
+    'what the connection reads': {
+      sending: (memory) => memory.over === 0 && !isEnding(memory),
+      discarding: isLeaving,
+      gone: ({ over }) => over > 0,
+      lost: ({ over }) => over === 2,
+    },
   },
+  reads: (state) => (!state.hasTag('gone') && (state.context as { isListening: boolean }).isListening ? 'listens' : ''),
   isIgnoringSeen: ({ event }) => event.type === 'peer.silent',
 });

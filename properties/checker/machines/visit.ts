@@ -7,7 +7,7 @@
 import type { VisitEvent } from '../../../machines/resource/visit.ts';
 import { checkAlone } from './alone.ts';
 import type { Due, Memory } from './alone.ts';
-import { AGAIN, JOIN, LEAVE, NONE, SPOKEN_FOR, STATUS, Visitor, places } from './visitor.ts';
+import { AGAIN, ENDED, JOIN, LEAVE, NONE, SPOKEN_FOR, STATUS, TIMED_OUT, UNASKED, Visitor, places } from './visitor.ts';
 import type { Field, Statement } from './visitor.ts';
 
 const statements: Readonly<Record<Statement, string>> = {
@@ -38,6 +38,8 @@ const statements: Readonly<Record<Statement, string>> = {
     + "than the client's last available presence does not count, and the room is asked again (XEP-0410 §3.2).",
   'T17 given up':
     'The server leaves a room that it gives up, and then says its goodbye, so that the goodbye is true (DESIGN D5).',
+  'what the core reads':
+    'The state tells to whom the room owes a goodbye, whether the client is in it, and whose last word it has had.',
 };
 
 type Happening = readonly [
@@ -103,6 +105,11 @@ function after(label: string, before: Memory<Field>): readonly [Visitor, Due<Sta
   return [visitor, happen(visitor)];
 }
 
+/** Asks something of the visitor that a memory stands for. */
+const asking = (holds: (it: Visitor) => boolean) => (memory: Memory<Field>) => holds(new Visitor(memory));
+const isOutsideAfter = (...words: number[]) => asking((it) => it.open === 0 && words.includes(it.lastWord));
+const isPresent = (it: Visitor): boolean => it.hasOneVisit && it.isOccupant && it.hasJoined;
+
 const unvisited = { isOccupant: 0, former: 0, hasJoined: 0, lastWord: NONE, isCheckValid: 0 };
 
 /** The visit, alone with its client and its room. */
@@ -119,4 +126,18 @@ export const visitCheck = checkAlone<Field, Statement>({
   })),
   remember: (memory, { label }) => after(label, memory)[0].saveTo(memory),
   due: ({ label }, before) => after(label, before)[1],
+  tags: {
+    'what the core reads': {
+      none: isOutsideAfter(NONE),
+      left: isOutsideAfter(ENDED),
+      answered: isOutsideAfter(TIMED_OUT, SPOKEN_FOR),
+      inDoubt: isOutsideAfter(TIMED_OUT),
+      unrequested: isOutsideAfter(UNASKED),
+      owing: asking((it) => it.open > 0),
+      owedToFormer: asking((it) => it.open > 0 && it.own === 0),
+      leaving: asking((it) => it.own > 0 && !it.hasJoined),
+      present: asking(isPresent),
+      inRoom: asking((it) => isPresent(it) || it.lastWord === UNASKED),
+    },
+  },
 });

@@ -29,7 +29,8 @@ export type Statement =
   | 'T17 lost join'
   | 'T17 lost leave'
   | 'T17 checked'
-  | 'T17 given up';
+  | 'T17 given up'
+  | 'what the core reads';
 
 type Duty = Due<Statement>;
 

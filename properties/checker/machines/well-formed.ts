@@ -11,14 +11,13 @@ import type { Check, CheckScope } from '../check.ts';
 import { pinnedOf } from '../counts.ts';
 import type { Move, System } from '../explore.ts';
 import { classesOf, farthestOf, isFollowed, stepTableOf } from './step-table.ts';
-import type { StepTable } from './step-table.ts';
+import type { Alphabet, Row, StepTable } from './step-table.ts';
 
 const statements = {
   'T12 reached': 'Every state of the machine is reached.',
   'T12 taken': 'Every transition is taken: of two candidates for one event, neither hides the other.',
   'T12 total': 'Where a table of the specification has every cell, so has the machine: no event is ignored.',
   'T12 leaves': 'From every state there is a way to the end, or back to the beginning, but for what lasts as long as its session.',
-  'T12 distinct': 'No two states behave alike, but for those that are listed.',
   'T12 bounded': 'What is kept stays bounded, but for what the world bounds.',
 } as const;
 
@@ -26,18 +25,6 @@ type Statement = keyof typeof statements;
 
 /** Machines whose specification lists every cell. */
 const total: Readonly<Record<string, string>> = { subscription: 'RFC 6121 §A.2 and §A.3 list every state and stanza' };
-
-/** States that behave alike, and why they are two. */
-export const alike: Readonly<Record<string, readonly { readonly states: readonly string[]; readonly reason: string }[]>> = {
-  stream: [{
-    states: ['negotiating.unsecured', 'negotiating.unauthenticated'],
-    reason: 'A client whose SASL has failed in the clear may do what it might before; the machine says that it has failed, and its count says how often.',
-  }],
-  iq: [{ states: ['answered', 'expired'], reason: 'Both are the end; whoever inspects a request wants to know which.' }],
-  inbox: [{ states: ['received', 'returned', 'stored', 'aside'], reason: 'All are ends; observers want to know which.' }],
-  receiver: [{ states: ['joined', 'available'], reason: 'The rules of delivery read which kept messages each gets.' }],
-  home: [{ states: ['packing', 'closing'], reason: 'Both only wait; the node gives a home that packs no input.' }],
-};
 
 /** Machines that neither end nor begin again, and why. */
 export const unending: Readonly<Record<string, string>> = {
@@ -77,6 +64,10 @@ class Table implements System {
     this.#faults = faultsOf(entry, step.machine, this.#table);
   }
 
+  hints(): readonly string[] {
+    return equalStates(this.#entry, this.#table);
+  }
+
   moves(state: Uint8Array, visit: (move: Move) => void): void {
     const row = rowIn(state);
     this.#table.rows[row]?.cells.forEach(({ next }, index) => {
@@ -106,12 +97,10 @@ function faultsOf({ name, alphabet }: CatalogueEntry, machine: AnyStateMachine, 
   const faults = new Map<number, Fault[]>();
   const found = (row: number, statement: Statement, words: string): void => void faults.set(row, [...(faults.get(row) ?? []), { statement, words }]);
   const leaves = leavingRows(table);
-  const twins = twinRows(name, table);
   table.rows.forEach(({ state, cells }, row) => {
     const here = pathOf(state.value);
     if (name in total && cells.some(({ shown }) => shown === 'ignored')) found(row, 'T12 total', `something is ignored in ${here}`);
     if (isFollowed(state) && !leaves.has(row) && !(name in unending)) found(row, 'T12 leaves', `nothing leads from ${here} to the end, or back to the beginning`);
-    if (twins.has(row)) found(row, 'T12 distinct', `${here} behaves as ${twins.get(row)} does`);
     if (!isFollowed(state) && !(name in boundedByTheWorld)) found(row, 'T12 bounded', `what is kept grows on and on: ${JSON.stringify(state.context)}`);
   });
   const reached = new Set(table.rows.flatMap(({ state }) => state._nodes.map((node: AnyStateNode) => node.id)));
@@ -137,15 +126,28 @@ function leavingRows({ rows }: StepTable): ReadonlySet<number> {
   return leaving;
 }
 
-/** Rows whose state behaves like another state with the same context, wherever both occur: with that state's name. */
-function twinRows(name: string, table: StepTable): ReadonlyMap<number, string> {
-  const classes = classesOf(table);
-  const valueOf = (row: number): string => pathOf(table.rows[row]?.state.value);
-  return new Map(table.rows.flatMap(({ state }, index) => {
-    const pair = [valueOf(classes.indexOf(classes[index] ?? 0)), valueOf(index)] as const;
-    const isListed = (alike[name] ?? []).some(({ states }) => pair.every((each) => states.includes(each)));
-    return !isFollowed(state) || pair[0] === pair[1] || isListed ? [] : [[index, pair[0]] as const];
-  }));
+/** A table in which timers go by their delays. XState names them after their states, which would tell any two apart. */
+function withTimersByDelay({ initially, rows }: StepTable, alphabet: Alphabet): StepTable {
+  const byDelay = (text: string): string => text.replaceAll(/(xstate\.after\.\w+)[^"]*/g, '$1');
+  const columns = [...Map.groupBy(alphabet.keys(), (index) => byDelay(JSON.stringify(alphabet[index]))).values()];
+  const merged = ({ cells }: Row): Row['cells'] => columns.flatMap((indexes) => {
+    const cell = cells[indexes.find((index) => cells[index]?.shown !== 'ignored') ?? indexes[0] ?? 0];
+    return cell === undefined ? [] : { next: cell.next, shown: byDelay(cell.shown) };
+  });
+  return { initially, rows: rows.map((row) => ({ ...row, cells: merged(row) })) };
+}
+
+/** Names the states that have the same tags and behave alike with some context. That breaks nothing, but may be a slip.
+ *  Final states are left out, since they often differ only in what their names tell an observer. */
+function equalStates({ name, alphabet }: CatalogueEntry, table: StepTable): readonly string[] {
+  const classes = classesOf(withTimersByDelay(table, alphabet));
+  const pathAt = (row: number): string => pathOf(table.rows[row]?.state.value);
+  const hints = table.rows.flatMap(({ state }, row) => {
+    const [first, second] = [pathAt(classes.indexOf(classes[row] ?? 0)), pathAt(row)].sort();
+    const isEqual = first !== second && isFollowed(state) && state.status !== 'done';
+    return isEqual ? `In ${name}, the states ${first} and ${second} have the same tags and behave alike.` : [];
+  });
+  return [...new Set(hints)];
 }
 
 function scopeOf(entry: CatalogueEntry): CheckScope {

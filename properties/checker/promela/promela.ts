@@ -42,7 +42,7 @@ const alphabets: Readonly<Record<MachineName, readonly object[]>> = {
     .flatMap<object>(({ to, event }) => (to === 'route' ? event : [])).concat(events.replaced, expiry),
 };
 
-/** The tags that the model asks for; of the stream, the states. */
+/** The tags that the model asks for. */
 const values: Readonly<Record<MachineName, readonly string[]>> = {
   stream: ['bound', 'closing', 'closed'], session: ['connected', 'resumable', 'detached', 'returning', 'ended'], presence: [], directed: ['told'], visit: ['none', 'left'], route: ['open', 'detached', 'draining', 'closed'],
 };
@@ -99,9 +99,8 @@ function predicates(system: Composed): string[] {
   const { tables } = system.resources.generations;
   const named = Object.entries(values).flatMap(([machine, asked]) => asked.map((value) => {
     const table = tables[machine as MachineName];
-    const isIn = (state: ReturnType<typeof table.state>): boolean =>
-      (machine === 'stream' ? state.value === value : state.tags.has(value));
-    const those = count(table.size).filter((number) => isIn(table.state(number))).map((number) => `(s) == ${number}`);
+    const those = count(table.size).filter((number) => table.state(number).tags.has(value))
+      .map((number) => `(s) == ${number}`);
     return `#define ${machine}_is_${value}(s) (${those.length === 0 ? 'false' : those.join(' || ')})`;
   }));
   const priority = count(tables.presence.size).reduceRight((rest, number) => `((p) == ${number} -> ${tables.presence.state(number).context.priority} : ${rest})`, '0');

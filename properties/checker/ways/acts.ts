@@ -5,6 +5,7 @@ import { fixedTimers } from '../../../machines/resource/timers.ts';
 import type { Wire } from '../../../machines/wires.ts';
 import { events, expiry } from '../generation.ts';
 import type { Generations } from '../generation.ts';
+import { timerEvent } from '../states.ts';
 
 /** What has been seen of one machine. */
 export interface Seen {
@@ -52,12 +53,12 @@ export const acts: Readonly<Record<string, Act>> = {
   'visit room.entered': explored('a room welcomes the client'),
   'visit room.left': explored('a room says goodbye to the client'),
   'visit session.replaced': explored('what a room owed to the former session'),
-  'route xstate.after.drainTimeout.route.draining': explored('the drain times out'),
+  [`route ${timerEvent('route', 'drainTimeout').type}`]: explored('the drain times out'),
   'route route.displaced': added('more routes drain than may, and this is the oldest'),
   'route answer.settled': returning('the client has acknowledged everything'),
   'stream bind.requested': added('the client wants another resource'),
   'stream reader.stuck': added('the client does not read'),
-  'stream xstate.after.closeTimeout.stream.closing': added('the client does not close its stream'),
+  [`stream ${timerEvent('stream', 'closeTimeout').type}`]: added('the client does not close its stream'),
   'session acks.enabled': explored('the client acknowledges what it gets'),
   'session resumption.enabled': explored('the client may come back'),
   'session session.claimed': explored('another stream asks for the session'),

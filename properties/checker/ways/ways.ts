@@ -11,6 +11,10 @@ import type { Seen } from './acts.ts';
 import { judge } from './deliveries.ts';
 import { Follower } from './follower.ts';
 import type { Count, Refusal, Said } from './follower.ts';
+import { isTagged } from '../states.ts';
+import { pathOf } from '../../../machines/engine/states.ts';
+
+const isBound = (value: unknown): boolean => isTagged('stream', pathOf(value), 'bound');
 
 /** What came of a run. */
 export interface Accepted {
@@ -87,7 +91,7 @@ class Run {
     this.#forget(step);
     const bound = boundIn(step);
     for (const transition of step.transitions) {
-      const isBinding = transition.machine === 'stream' && transition.to === 'bound' && transition.from !== 'bound';
+      const isBinding = transition.machine === 'stream' && isBound(transition.to) && !isBound(transition.from);
       if (isBinding) this.#bind(transition, bound.shift());
       else this.#note(transition);
     }
@@ -165,9 +169,8 @@ class Run {
     const peer = this.#peerOf(of.slice(jid.length + 1));
     const seen = { machine, room: this.#numberOf(jid, peer), event, to, ignored };
     if (machine === 'visit') return ignored ? undefined : seen;
-    return event.type.startsWith('directed.') || (from === 'told' && to === 'untold' && !this.#rooms.has(peer))
-      ? seen
-      : undefined;
+    const isEnded = isTagged(machine, pathOf(from), 'told') && isTagged(machine, pathOf(to), 'untold');
+    return event.type.startsWith('directed.') || (isEnded && !this.#rooms.has(peer)) ? seen : undefined;
   }
 
   /** What the composed system knows of all that a client was sent. */

@@ -16,6 +16,7 @@ export interface ScopeJob {
 
 export interface ScopeResult {
   readonly states: number;
+  readonly hints: readonly string[];
   /** Names the required witnesses that have not occurred. */
   readonly lost: string | undefined;
   /** The statements whose premise has occurred; all of them, for a system that doesn't count that. */
@@ -30,9 +31,10 @@ function perform(job: ScopeJob): ScopeResult {
   const [first] = broken;
   return {
     states,
+    hints: system.hints?.() ?? [],
     lost: lostWitnesses(job.check, job.scope, witnessesOf(system)),
     witnessed: system instanceof AccountSystem ? [...system.witnesses.keys()] : Object.keys(check.statements),
-    failure: first && `${job.check}: ${job.scope}\nFAILED  ${reportOf(check, job.scope, first, job.traces)}`,
+    failure: first && `${job.check}: ${job.scope}\nFAILED  ${reportOf(check, job.scope, first, job.traces, system)}`,
   };
 }
 
