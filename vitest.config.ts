@@ -40,6 +40,10 @@ export default defineConfig(({ mode }) => {
   });
   // Unless a command names them, the two properties run in test/properties/guarantees.test.ts.
   const guarantees = process.argv.join().includes('guarantees') ? ['properties/guarantees/tests.ts'] : [];
+  // `npm run check` and the inspector run these before their long checks, since they find most edits in seconds.
+  const early = process.argv.includes('--project=early')
+    ? ['test/machines/tags.test.ts', 'test/scenarios/in-process.test.ts', 'test/src/core/host/wires.test.ts']
+    : [];
   const projects = [
     project('tests', { ...native, globalSetup: 'test/support/built.ts', isolate: false }),
     project('isolated', {
@@ -49,6 +53,7 @@ export default defineConfig(({ mode }) => {
     }),
     project('mocked'),
     project('alone', { maxWorkers: 1, sequence: { groupOrder: 1 } }),
+    project('early', { ...native, include: early, isolate: false, maxWorkers: 1 }),
     project('guarantees', { ...native, include: guarantees, testTimeout: 0 }),
   ];
   return { test: { projects, reporters: ['default'], slowTestThreshold: 10_000 } };

@@ -1,5 +1,6 @@
 /** `npm run check`: one verdict on all theorems, which is the same in each run. Not here: its parts
  *  (verdict/parts.ts), the search with fresh seeds (run.ts), the larger scopes (explore.ts). @module */
+import { editedMachine } from './edited.ts';
 import { readCommandLine } from '../support/command-line.ts';
 import { requireSupportedMachines } from '../support/supported.ts';
 import { SEED, partsOf } from './verdict/parts.ts';
@@ -21,4 +22,7 @@ requireSupportedMachines();
 
 const options = { isStrict: values.strict === true, threads: values.jobs, traces: values.traces };
 console.log(`Checking all theorems with seed ${SEED}. This takes a few minutes.\n`);
-process.exitCode = (await runParts(partsOf(options), options.isStrict, console.log)) ? 0 : 1;
+const hasPassed = await runParts(partsOf(options), options.isStrict, console.log);
+const edited = hasPassed ? undefined : editedMachine();
+if (edited !== undefined) console.log(`Last saved: ${edited.file}`);
+process.exitCode = hasPassed ? 0 : 1;

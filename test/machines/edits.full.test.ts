@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { hasJdk } from '../src/machine-formats/jdk.ts';
 import { EditedCheckout } from './edited-checkout.ts';
 import type { Edit } from './edited-checkout.ts';
+import { equalLoginState, renameStates } from './harmless-edits.ts';
 
 const waystate = 'node src/cli/main.ts';
 const meta = "meta: { spec: 'DESIGN D4' }";
@@ -145,4 +146,21 @@ test.runIf(hasJdk)('the port in Java follows them from the export alone', async 
   expect(await copy.run(`${waystate} export --format composition --format golden --out out`)).toEqual(passed);
   expect(copy.read('out/resource.golden.jsonl')).toContain('"available.idle"');
   expect(await copy.run('java -XX:TieredStopAtLevel=1 docs/examples/Port.java out')).toEqual(passed);
+});
+
+test('with renamed states the proofs, the scenarios and the account pass', { timeout: 900_000 }, async () => {
+  using copy = new EditedCheckout();
+  renameStates(copy);
+  expect(await copy.run('node properties/commands/prove.ts')).toEqual(passed);
+  expect(await copy.run('npm test -- --project=early')).toEqual(passed);
+  const account = 'node properties/commands/explore.ts --only account --scope test --programme login';
+  expect(await copy.run(account)).toEqual(passed);
+});
+
+test("a harmless new state takes its machine's file and npm run generate", { timeout: 900_000 }, async () => {
+  using copy = new EditedCheckout();
+  copy.save('machines/messages/login.ts', ...equalLoginState);
+  expect(await copy.run('npm run generate')).toEqual(passed);
+  expect(await copy.run('npm run types')).toEqual(passed);
+  expect(await copy.run('npm test -- test/machines docs/generate.test system/house')).toEqual(passed);
 });

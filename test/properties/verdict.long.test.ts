@@ -40,6 +40,11 @@ test('a warning fails only a strict run, and hides no later failure', async () =
   expect(output).toMatch(/a story\n\nVerdict: FAILED in the sampled part\.$/);
 });
 
+test('a hint is printed, and fails no run', async () => {
+  const hinted = partOf('explored', { extent: '1 scope', statements: [], hints: ['Two states are equal.'] });
+  expect(await outputOf([hinted], true)).toEqual([true, expect.stringMatching(/Hint: Two states[^]*PASSED\.$/)]);
+});
+
 test('a part that throws fails the check, and no later one runs', async () => {
   const run = vi.fn<Part['run']>();
   const [hasPassed, output] = await outputOf([
@@ -71,6 +76,8 @@ test('the command tells the same story of a wrong machine with one thread and wi
     expect(status).toBe(1);
     return stdout.replaceAll(/^\[.*\n/gm, '');
   });
-  expect(one).toMatch(/FAILED {2}[^]*see it: [^]*Verdict: FAILED in the machines\. Not checked: the two guarantees/);
+  expect(one).toMatch(
+    /FAILED {2}[^]*see it: [^]*Verdict: FAILED in the machines\. Not checked: the scenarios, the two/,
+  );
   expect(two).toBe(one);
 });

@@ -18,7 +18,7 @@ const commands = [
   'properties/checker/report.ts', 'properties/commands/explore.ts', 'properties/commands/mutants.ts',
   'properties/commands/prove.ts', 'properties/commands/spin.ts', 'properties/conformance/verify',
   'properties/mutants/code', 'properties/prove/command.ts', 'properties/support/command-line.ts',
-  'properties/support/fingerprint.ts',
+  'properties/support/fingerprint.ts', 'properties/commands/edited.ts',
 ];
 
 describe('imports', () => {

@@ -73,6 +73,7 @@ async function exploreScopes(
   }
   return {
     extent: `${counted(sum([...results.values()].map(({ states }) => states)), 'states')} in ${jobs.length} scopes`,
+    hints: jobs.flatMap((job) => results.get(job)?.hints ?? []),
     // Checks that share a statement count it once.
     statements: [
       ...new Set(chosen.flatMap(({ statements }) => Object.entries(statements).map((each) => each.join(' ')))),
@@ -133,6 +134,13 @@ async function sampleGuarantees(): Promise<Outcome> {
   return { failure: `FAILED  the two guarantees\n\n${output}\n\n  again: npm run guarantees -- --seed ${SEED}` };
 }
 
+/** The scenarios, and the tests of tags and wires, run the real server on the machines in seconds. */
+async function runEarlyTests(): Promise<Outcome> {
+  const output = await failureOf('../node_modules/vitest/vitest.mjs', ['run', '--project=early', '--bail=1']);
+  if (output === undefined) return { extent: 'with the tests of tags and wires', statements: [] };
+  return { failure: `FAILED  the scenarios\n\n${output}\n\n  again: npm test -- --project=early` };
+}
+
 async function prove({ traces }: PartOptions, signal: AbortSignal): Promise<Outcome> {
   const output = await failureOf('commands/prove.ts', ['--traces', traces], signal);
   const statements = provedTheorems.map(({ name }) => name);
@@ -159,6 +167,7 @@ export function partsOf(options: PartOptions): readonly Part[] {
       method: 'explored',
       run: (onProgress) => exploreScopes(machineChecks, options, onProgress),
     },
+    { name: 'the scenarios', method: 'sampled', run: runEarlyTests },
     { name: 'the two guarantees', method: 'sampled', run: guarantees },
     { name: 'the proofs', method: 'proved', run: startProofs },
     { name: 'the account', method: 'explored', run: (onProgress) => exploreScopes(accountChecks, options, onProgress) },

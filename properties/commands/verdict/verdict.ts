@@ -7,6 +7,8 @@ const methods = ['proved', 'explored', 'sampled'] as const;
 export interface Passed {
   /** How much it has done, such as `12 scopes`. */
   readonly extent: string;
+  /** What may be a slip, and fails no run. */
+  readonly hints?: readonly string[];
   /** One for each statement that it has judged. A name begins with the number of its theorem, if there is one. */
   readonly statements: readonly string[];
   /** What breaks no statement, and fails only a strict run. */
@@ -81,6 +83,7 @@ export async function runParts(parts: readonly Part[], isStrict: boolean, print:
     passed.push({ ...outcome, method: part.method });
   }
   const warnings = passed.flatMap((part) => part.warnings ?? []);
+  for (const hint of passed.flatMap((part) => part.hints ?? [])) print(`Hint: ${hint}`);
   for (const warning of warnings) print(`Warning: ${warning}`);
   print(`\n${tableOf(passed)}`);
   const isRefused = isStrict && warnings.length > 0;

@@ -1,4 +1,4 @@
-/** A reporter of vitest that sends the result of each guarantee to the process that has started it (check.ts).
+/** A reporter of vitest that sends the result of each test to the process that has started it (tests.ts).
  *  @module */
 
 /** The result of a test, or why the file of the tests has failed as a whole. */

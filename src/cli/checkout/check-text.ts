@@ -1,8 +1,10 @@
 /** The results of a checkout's checks, for the terminal. @module */
 import type {
   CheckStatus,
+  CheckoutStatus,
   ExplorationStatus,
   ProofStatus,
+  TestStatus,
   TypeStatus,
   Unchecked,
 } from '../../inspector/data/checkout.ts';
@@ -18,15 +20,26 @@ export function checkText({ verdicts, fault, histories, seed }: CheckStatus): st
   ].join('\n');
 }
 
-export function explorationText({ scopes, verdicts: [refuted], fault }: ExplorationStatus): string {
+export function explorationText({ scopes, verdicts: [refuted], hints, fault }: ExplorationStatus): string {
   if (fault !== undefined) return `The exploration could not end: ${fault}`;
-  if (refuted === undefined) return `Nothing is refuted in ${scopes} explored scopes.`;
+  if (refuted === undefined)
+    return [`Nothing is refuted in ${scopes} explored scopes.`, ...hints.map((hint) => `Hint: ${hint}`)].join('\n');
   return `Refuted: ${refuted.statement}. ${refuted.reason ?? ''}\nTo repeat it: npm run explore`;
 }
 
 /** Empty if there is no error. */
 export const typesText = (types: TypeStatus | Unchecked): string =>
   'fault' in types ? `The types could not be checked: ${types.fault}` : types.errors.map(faultText).join('\n');
+
+export function testsText(tests: TestStatus | Unchecked, edited: CheckoutStatus['edited']): string {
+  if ('fault' in tests) return `The tests could not run: ${tests.fault}`;
+  if (tests.verdicts.length === 0) return `All ${tests.passed} scenarios and tests of tags and wires pass.`;
+  return [
+    ...tests.verdicts.map(({ statement }) => `Failed: ${statement}`),
+    ...(edited === undefined ? [] : [`Last saved: ${edited.file}`]),
+    'To repeat it: npm test -- --project=early',
+  ].join('\n');
+}
 
 export function proofsText(proofs: ProofStatus | Unchecked): string {
   if ('fault' in proofs) return `The proofs could not run: ${proofs.fault}`;

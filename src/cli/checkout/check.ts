@@ -1,15 +1,16 @@
 /** The checks of one version of the sources, in the background and the cheapest first: each machine alone, and then in
- *  two lanes the types and the guarantees, and the joined machines and the account. The lane that ends first takes the
- *  proofs. @module */
+ *  two lanes the types, the early tests and the guarantees, and the joined machines and the account. The lane that ends
+ *  first takes the proofs. @module */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeTrace } from '../../core/traces/trace.ts';
 import type { CheckoutStatus, ExplorationStatus, Unchecked, Verdict } from '../../inspector/data/checkout.ts';
 import type { Reported } from './check-reporter.ts';
-import { checkText, explorationText, proofsText, typesText } from './check-text.ts';
+import { checkText, explorationText, proofsText, testsText, typesText } from './check-text.ts';
 import type { Explored } from './exploration.ts';
 import { Job } from './job.ts';
 import { checkProofs, checkTypes, exploreSystems } from './static-checks.ts';
+import { runEarlyTests, runVitest } from './tests.ts';
 
 /** The seed is fixed, so that only an edit changes a verdict. Thirty histories have obligations of every kind. */
 const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '30' } = process.env;
@@ -25,15 +26,23 @@ export class Check {
   readonly #signal: AbortSignal;
   readonly #print: (text: string) => void;
   readonly #machinesAlone: Promise<void>;
-  #exploration: ExplorationStatus = { isRunning: true, scopes: 0, verdicts: [] };
-  #results: Pick<CheckoutStatus, 'types' | 'proofs'> = {};
+  readonly #edited: CheckoutStatus['edited'];
+  #exploration: ExplorationStatus = { isRunning: true, scopes: 0, verdicts: [], hints: [] };
+  #results: Pick<CheckoutStatus, 'types' | 'tests' | 'proofs'> = {};
   #fault: string | undefined;
   #isRunning = true;
 
   /** @param signal ends the checks
    *  @param print takes the result of each
-   *  @param alone the exploration of each machine alone, which is under way */
-  constructor(signal: AbortSignal, print: (text: string) => void, alone: Promise<Explored>) {
+   *  @param alone the exploration of each machine alone, which is under way
+   *  @param edited the machine that was saved last */
+  constructor(
+    signal: AbortSignal,
+    print: (text: string) => void,
+    alone: Promise<Explored>,
+    edited?: CheckoutStatus['edited'],
+  ) {
+    this.#edited = edited;
     this.#signal = signal;
     this.#print = (text) => void (signal.aborted || text === '' || print(text));
     this.#machinesAlone = alone
@@ -43,7 +52,10 @@ export class Check {
 
   async runLongerChecks(): Promise<void> {
     await this.#machinesAlone;
-    await Promise.race([this.#checkTypes().then(() => this.#checkGuarantees()), this.#exploreSystems()]);
+    const running = this.#checkTypes()
+      .then(() => this.#runTests())
+      .then(() => this.#checkGuarantees());
+    await Promise.race([running, this.#exploreSystems()]);
     const proofs = await this.#inJob((job) => checkProofs(job, this.traces));
     this.#results = { ...this.#results, proofs };
     this.#print(proofsText(proofs));
@@ -57,7 +69,8 @@ export class Check {
       verdicts: this.#verdicts,
       ...(this.#fault !== undefined && { fault: this.#fault }),
     };
-    return { exploration: this.#exploration, check, ...this.#results, omitted: Object.values(omitted) };
+    const edited = this.#edited && { edited: this.#edited };
+    return { ...edited, exploration: this.#exploration, check, ...this.#results, omitted: Object.values(omitted) };
   }
 
   async #inJob<T>(work: (job: Job) => Promise<T>): Promise<T | Unchecked> {
@@ -82,6 +95,7 @@ export class Check {
         isRunning: !isLast && refutation === undefined,
         scopes: this.#exploration.scopes + result.scopes,
         verdicts: refutation ? [{ ...refutation, isHolding: false, trace: 'guarantee:explored' }] : [],
+        hints: [...this.#exploration.hints, ...result.hints],
       };
     }
     if (!this.#exploration.isRunning) this.#print(explorationText(this.#exploration));
@@ -93,13 +107,16 @@ export class Check {
     this.#print(typesText(types));
   }
 
+  async #runTests(): Promise<void> {
+    const tests = await this.#inJob(runEarlyTests);
+    this.#results = { ...this.#results, tests };
+    this.#print(testsText(tests, this.#edited));
+  }
+
   async #checkGuarantees(): Promise<void> {
-    const args = ['run', '--project=guarantees', `--reporter=${join(import.meta.dirname, 'check-reporter.ts')}`];
     const { fault } = await this.#inJob(async (job) => {
-      const { code } = await job.run('node_modules/vitest/vitest.mjs', args, {
-        env: { WAYSTATE_SEED, WAYSTATE_RUNS, WAYSTATE_TRACES: job.folder, WAYSTATE_OPENFIRE: '' },
-        onMessage: (reported) => this.#take(reported as Reported, job.folder),
-      });
+      const env = { WAYSTATE_SEED, WAYSTATE_RUNS, WAYSTATE_TRACES: job.folder, WAYSTATE_OPENFIRE: '' };
+      const code = await runVitest(job, 'guarantees', (reported) => this.#take(reported, job.folder), env);
       return { fault: `vitest has ended with code ${code}. Try npm run guarantees.` };
     });
     if (this.#verdicts.length < GUARANTEES) this.#fault ??= fault;

@@ -87,7 +87,7 @@ export class Checkout implements WatchedSources {
       before?.revision.stop();
       this.#shown = { revision, sources: this.#sourcesOf(loaded, code) };
       this.#revisions += 1;
-      this.#check = new Check(signal, this.#print, revision.explore());
+      this.#check = new Check(signal, this.#print, revision.explore(), loaded.edited);
       await bundled;
       if (signal.aborted) return;
     } catch (error) {

@@ -3,7 +3,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Check, CheckScope } from '../../../properties/checker/check.ts';
 import { explore } from '../../../properties/checker/explore.ts';
-import { traceOf } from '../../../properties/checker/trace.ts';
+import { dueIn, traceOf } from '../../../properties/checker/trace.ts';
 import { checks } from '../../../properties/checker/checks.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
 
@@ -12,6 +12,7 @@ export type Stage = 'machines' | 'systems';
 export interface Explored {
   /** How many have been explored to their end. */
   readonly scopes: number;
+  readonly hints: readonly string[];
   /** `trace` is the text of the shortest run. */
   readonly refutation?: { readonly statement: string; readonly reason: string; readonly trace: string };
 }
@@ -32,17 +33,20 @@ export function scopesOf(stage: Stage, edited = ''): { readonly check: Check; re
 /** @throws (rejects) Error if a machine throws, or a scope has no end */
 export async function exploreStage(stage: Stage, edited?: string): Promise<Explored> {
   let scopes = 0;
+  const hints: string[] = [];
   for (const { check, scope } of scopesOf(stage, edited)) {
-    const { broken, isComplete, states } = explore(scope.system(), { until: 'anything', limit: limitOf(scope) });
+    const system = scope.system();
+    const { broken, isComplete, states } = explore(system, { until: 'anything', limit: limitOf(scope) });
     for (const [name, way] of broken) {
       const trace = encodeTrace(traceOf(check, scope.name, way, { broken: name }));
-      const reason = check.statements[name] ?? name;
-      return { scopes, refutation: { statement: `${name} (${check.name})`, reason, trace } };
+      const reason = `${check.statements[name] ?? name}${dueIn(system, way, name)}`;
+      return { scopes, hints, refutation: { statement: `${name} (${check.name})`, reason, trace } };
     }
     if (!isComplete) throw new Error(`"${check.name}" has no end after ${states} states. Try npm run explore.`);
     scopes += 1;
+    hints.push(...(system.hints?.() ?? []));
     // The thread also answers the page.
     await setImmediate();
   }
-  return { scopes };
+  return { scopes, hints };
 }

@@ -1,11 +1,10 @@
 /** The thread that loads the machines as they are saved now, and then answers for them. Each save gets a new one,
  *  because Node can't forget a module. Not here: who asks (revision.ts). @module */
-import { statSync } from 'node:fs';
 import { createRequire, enableCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parentPort } from 'node:worker_threads';
-import type { LoadFault } from '../../inspector/data/checkout.ts';
+import type { CheckoutStatus, LoadFault } from '../../inspector/data/checkout.ts';
 import type { MachineModel } from '../../machine-formats/model.ts';
 import { parseSource } from '../../machine-formats/source/parse.ts';
 import { filesIn, root } from '../../server/processes/built.ts';
@@ -17,6 +16,7 @@ export interface Loaded {
   /** By path. */
   readonly files: ReadonlyMap<string, { readonly type: string; readonly body: Uint8Array }>;
   readonly models: ReadonlyMap<string, MachineModel>;
+  readonly edited: CheckoutStatus['edited'];
 }
 
 /** What takes longer is made when it is asked for. */
@@ -42,14 +42,14 @@ async function load(): Promise<Loaded> {
   const { SOURCE_INDEX, sourceIndex } = await import('../../inspector/http/source-index.ts');
   const index = { type: 'application/json', body: Buffer.from(await sourceIndex(root)) };
   const files = new Map(pageFiles({ live: 'none', isWatched: true })).set(SOURCE_INDEX, index);
-  return { files, models };
+  return { files, models, edited: await edited() };
 }
 
+const edited = async (): Promise<Loaded['edited']> =>
+  (await import('../../../properties/commands/edited.ts')).editedMachine(root);
+
 async function exploration(): Promise<unknown> {
-  const { catalogue, machineFile } = await import('../../../machines/catalogue.ts');
-  const savedAt = (name: string): number => statSync(join(root, machineFile(name))).mtimeMs;
-  const [edited] = catalogue.map(({ name }) => name).sort((a, b) => savedAt(b) - savedAt(a));
-  return (await import('./exploration.ts')).exploreStage('machines', edited);
+  return (await import('./exploration.ts')).exploreStage('machines', (await edited())?.name);
 }
 
 async function matrix(machine: string): Promise<string | undefined> {

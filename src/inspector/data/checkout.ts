@@ -8,7 +8,7 @@ export interface LoadFault {
   readonly message: string;
 }
 
-/** The result of one guarantee or proof. A guarantee that fails without a trace could not be judged. */
+/** The result of one guarantee, proof or test. A guarantee that fails without a trace could not be judged. */
 export interface Verdict {
   readonly statement: string;
   readonly isHolding: boolean;
@@ -37,7 +37,16 @@ export interface ExplorationStatus {
   readonly scopes: number;
   /** The refutation, if there is one. */
   readonly verdicts: readonly Verdict[];
+  /** What breaks no statement, but may be a slip. */
+  readonly hints: readonly string[];
   readonly fault?: string;
+}
+
+/** A run of the scenarios and of the tests of tags and wires. */
+export interface TestStatus {
+  readonly passed: number;
+  /** Those that have failed. */
+  readonly verdicts: readonly Verdict[];
 }
 
 /** What the compiler says of `machines/`. */
@@ -61,12 +70,15 @@ export interface CheckoutStatus {
   readonly revision: number;
   /** Of the sources as they are saved now; each is absent while these load. */
   readonly fault?: LoadFault;
+  /** The machine that was saved last, unless another file of `machines/` was saved after it. */
+  readonly edited?: { readonly name: string; readonly file: string };
   readonly exploration?: ExplorationStatus;
   readonly check?: CheckStatus;
   /** The commands of the checks that a save doesn't start. */
   readonly omitted?: readonly string[];
   /** Each is absent until its check has ended. */
   readonly types?: TypeStatus | Unchecked;
+  readonly tests?: TestStatus | Unchecked;
   readonly proofs?: ProofStatus | Unchecked;
 }
 

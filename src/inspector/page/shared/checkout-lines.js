@@ -25,25 +25,35 @@ const listed = (parts) => parts.flatMap((part) => [', ', part]).slice(1);
 export function linesOf(status, run) {
   if (status === undefined)
     return [line('paused', 'The inspector does not answer.', 'This page no longer follows your edits.')];
-  const { fault, exploration, check, proofs, types, omitted = [] } = status;
+  const { fault, exploration, check, proofs, types, tests, edited, omitted = [] } = status;
   if (fault !== undefined) {
     const title = fault.place === undefined ? 'The sources do not load.' : `${fault.place} does not load.`;
     return [line('bad', title, 'The page shows the last version that did.', h('samp', {}, fault.message))];
   }
-  const failures = [...explorationLines(exploration), ...checkLines(check), ...proofLines(proofs), ...typeLines(types)];
+  const failures = [
+    ...explorationLines(exploration),
+    ...testLines(tests),
+    ...checkLines(check),
+    ...proofLines(proofs),
+    ...typeLines(types),
+  ];
   if (run !== undefined) failures.push(runLine(run));
+  if (failures.length > 0 && edited !== undefined && edited.name !== run?.machine) failures.push(editedLine(edited));
+  const hints = (exploration?.hints ?? []).map((hint) => line('paused', 'Hint:', hint));
   const pending = pendingIn(status);
-  if (pending.length > 0) return [...failures, line('', 'Checking:', `${pending.join(', ')}…`)];
-  if (failures.length > 0) return failures;
+  if (pending.length > 0) return [...failures, ...hints, line('', 'Checking:', `${pending.join(', ')}…`)];
+  if (failures.length > 0) return [...failures, ...hints];
   const commands = omitted.map((command) => h('code', {}, command));
-  return [line('good', 'Exploration, types, proofs and guarantees pass.', 'Not run: ', ...listed(commands))];
+  const title = 'Exploration, types, scenarios, proofs and guarantees pass.';
+  return [line('good', title, 'Not run: ', ...listed(commands)), ...hints];
 }
 
 /** @param {CheckoutStatus} status */
-const pendingIn = ({ exploration, types, proofs, check }) =>
+const pendingIn = ({ exploration, types, tests, proofs, check }) =>
   [
     exploration?.isRunning !== false && 'exploration',
     types === undefined && 'types',
+    tests === undefined && 'scenarios',
     proofs === undefined && 'proofs',
     check?.isRunning !== false && 'guarantees',
   ].filter(Boolean);
@@ -52,6 +62,19 @@ const pendingIn = ({ exploration, types, proofs, check }) =>
 function runLine({ machine, end, words }) {
   const link = h('a', { href: addressOf(machine, end ?? '') }, end === undefined ? machine : `${machine}: ${words}`);
   return h('p', {}, 'The failing run is red in the diagrams. ', end === undefined ? 'See ' : 'It ends at ', link);
+}
+
+/** @param {NonNullable<CheckoutStatus['edited']>} edited */
+const editedLine = ({ name, file }) => h('p', {}, 'Last saved: ', h('a', { href: addressOf(name, '') }, file));
+
+/** One mistake fails many tests, so only the first reason is written out. @param {CheckoutStatus['tests']} tests */
+function testLines(tests) {
+  if (tests === undefined || 'fault' in tests) return faultLines('The tests could not run.', tests?.fault);
+  const [first, ...others] = tests.verdicts;
+  if (first === undefined) return [];
+  const title = others.length === 0 ? '1 test fails:' : `${tests.verdicts.length} tests fail, the first:`;
+  const reason = first.reason?.split('\n', MOST_ERRORS).join('\n');
+  return [line('bad', title, first.statement, h('samp', {}, reason))];
 }
 
 /** @param {CheckoutStatus['exploration']} exploration */

@@ -7,25 +7,27 @@ import { allTakenOf, isWithin } from './taken.js';
 /** @import { TraceStep } from '../../../core/traces/trace.ts' */
 /** @import { CheckoutStatus } from '../../data/checkout.ts' */
 
-/** `marked` has `MACHINE ID` of each transition. `machine` has moved last. Where it is the only one, `end` is the id of
- *  its last transition, or of the state that has ignored the last event, and `words` name that.
+/** `marked` has `MACHINE ID` of each transition. `machine` is the edited one if that has moved, or else the last one.
+ *  Where it is the only one, `end` is the id of its last transition, or of the state that has ignored the last event,
+ *  and `words` name that.
  *  @typedef {{ marked: ReadonlySet<string>, machine: string, end: string | undefined, words: string }} FailingRun */
 
 /** The run of the first check that has one with transitions; the explorer's is the shortest.
  *  @param {CheckoutStatus} status
  *  @returns {Promise<FailingRun | undefined>} */
-export async function failingRunOf({ exploration, proofs, check }) {
+export async function failingRunOf({ exploration, proofs, check, edited }) {
   const verdicts = [exploration, proofs, check].flatMap((each) => (each && 'verdicts' in each ? each.verdicts : []));
   for (const id of verdicts.flatMap(({ trace }) => trace ?? [])) {
     // The next save may have removed the trace.
-    const run = await runOf(id).catch(() => undefined);
+    const run = await runOf(id, edited?.name).catch(() => undefined);
     if (run !== undefined) return run;
   }
   return undefined;
 }
 
-/** @param {string} id of a trace */
-async function runOf(id) {
+/** @param {string} id of a trace
+ *  @param {string} [edited] the name of a machine */
+async function runOf(id, edited) {
   const [answer, sheets] = await Promise.all([ask(`/traces/${encodeURIComponent(id)}`), machines()]);
   const [, ...lines] = (await answer.text()).trim().split('\n');
   const moves = lines.flatMap((line) => /** @type {TraceStep} */ (JSON.parse(line)).transitions.map(moveOf));
@@ -41,7 +43,7 @@ async function runOf(id) {
     const step = { event: event.type, from, to, effects: effects.map(({ type }) => type) };
     return ignored ? [] : allTakenOf(sheets.get(machine), step);
   };
-  const last = moves.at(-1);
+  const last = moves.findLast((move) => move.machine === edited) ?? moves.at(-1);
   if (last === undefined) return undefined;
   const { machine, from, event } = last;
   const marked = new Set(moves.flatMap((move) => takenIn(move).map((each) => `${move.machine} ${each.id}`)));

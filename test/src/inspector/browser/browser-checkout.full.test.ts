@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { scopesOf } from '../../../../src/cli/checkout/exploration.ts';
+import { equalLoginState } from '../../../machines/harmless-edits.ts';
 import { inspectCopy } from '../checkout.ts';
 import type { CheckoutCopy } from '../checkout.ts';
 import { presenceEdits } from '../edited-presence.ts';
@@ -80,6 +81,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
         check: { isRunning: false, histories: 4 },
         proofs: { verdicts: expect.any(Array) },
         types: { errors: [] },
+        tests: { verdicts: [] },
       });
       expect(await green.innerText()).toContain('Not run: npm run');
       expect(await wordsOf(page)).toBeLessThanOrEqual(220);
@@ -108,6 +110,36 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     await check(page, 'refuted');
     copy.save(file);
     await marked.first().waitFor({ state: 'detached' });
+  });
+
+  test('a dropped tag is refuted with its state, and fails a scenario', slowly, async () => {
+    const page = await open(`${copy.address}#/machines/route`, { viewport: { width: 1440, height: 900 } });
+    copy.save(PRESENCE, ["['available', 'getsPresence', 'getsRequests']", "['available', 'getsPresence']"]);
+    onTestFinished(() => copy.save(PRESENCE));
+    await statusOf(page).getByText('The state available must have the tag getsRequests here.').waitFor();
+    await statusOf(page).getByRole('link', { name: 'presence: connected, presence.available' }).click();
+    await page
+      .locator('.is-failing.lit[data-transition^="connected/presence.available"]')
+      .waitFor({ state: 'attached' });
+    await statusOf(page)
+      .getByText(/^\d+ tests fail, the first:/)
+      .waitFor(slowly);
+    expect(copy.said()).toMatch(/Failed: subscription-handshake.txt[^]*Last saved: machines\/presence.ts/);
+    await check(page, 'dropped-tag');
+  });
+
+  test('two equal states are a hint, and a failure without a run leads to the edited machine', slowly, async () => {
+    const file = 'machines/messages/login.ts';
+    const page = await open(`${copy.address}#/machines/route`);
+    copy.save(file, ...equalLoginState);
+    onTestFinished(() => copy.save(file));
+    await statusOf(page).getByText('the states listening and relistening have the same tags').waitFor();
+    expect(await statusOf(page).locator('[data-tone="bad"], a').count()).toBe(0);
+    await check(page, 'hint');
+    copy.save(file, ['const again =', "export const most: number = 'many'; const again ="]);
+    await statusOf(page).getByText('1 type error.').waitFor(slowly);
+    await statusOf(page).getByRole('link', { name: file }).click();
+    await page.locator('.diagram [data-state="establishing"]').first().waitFor();
   });
 
   test("a save plays Play's history on the new machine, whose states keep their places", async () => {
