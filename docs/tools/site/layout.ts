@@ -37,7 +37,7 @@ export function framed({ address, title, body, headings, all, hasApi }: Frame): 
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
-<title>${escape(title)} · Waystate</title>
+<title>${title === 'Waystate' ? '' : `${escape(title)} · `}Waystate</title>
 <link rel="icon" href="data:,">
 <link rel="stylesheet" href="${to('site.css')}">
 <script defer src="${to('search-index.js')}"></script>

@@ -43,7 +43,8 @@ export function addressOf(path: string): string {
 
 function sourceOf(path: string, section: string): Source {
   const text = readFileSync(join(root, path), 'utf8');
-  const title = (/^# (.+)$/m.exec(text)?.[1] ?? path).replaceAll('`', '');
+  // The front page has the same heading as the README.
+  const title = path === 'README.md' ? 'README' : (/^# (.+)$/m.exec(text)?.[1] ?? path).replaceAll('`', '');
   return { path, address: addressOf(path), section, title, text };
 }
 
