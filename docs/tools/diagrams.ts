@@ -1,54 +1,78 @@
-/** Draws the machines for the pages and for the inspector: `src/inspector/page/machines/NAME.svg`.
- *  `docs/tools/generate.ts` writes them. @module */
-import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+/** Draws the machines: in detail as `src/inspector/page/machines/NAME.svg`, and the overviews of the manual in
+ *  `docs/pictures/machines`. `docs/tools/generate.ts` writes them. @module */
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import elk from 'elkjs/package.json' with { type: 'json' };
-import { catalogue } from '../../machines/catalogue.ts';
 import { digestOf, models, recorded } from '../../src/inspector/data/drawn.ts';
 import { draw } from '../../src/machine-formats/diagram/draw.ts';
 import { layoutOf } from '../../src/machine-formats/diagram/layout.ts';
-import { modelOf } from '../../src/machine-formats/model.ts';
+import type { MachineModel } from '../../src/machine-formats/model.ts';
+import { narrowOf, overviewsOf } from './overviews.ts';
 
-const directory = join(import.meta.dirname, '..', '..', 'src', 'inspector', 'page', 'machines');
-const digestFile = join(directory, '..', '..', 'data', 'drawn.json');
+const root = join(import.meta.dirname, '..', '..');
+const directory = join(root, 'src', 'inspector', 'page', 'machines');
+const digestFile = join(root, 'src', 'inspector', 'data', 'drawn.json');
+/** Where the committed overviews are. */
+export const overviewDirectory = join(root, 'docs', 'pictures', 'machines');
 
-/** Every drawing, by file name. */
+/** Every detailed drawing, by file name. */
 export async function drawings(): Promise<ReadonlyMap<string, string>> {
   const files = new Map<string, string>();
-  for (const entry of catalogue) {
-    files.set(`${entry.name}.svg`, draw(await layoutOf(modelOf(entry))));
-  }
+  for (const [name, model] of models) files.set(`${name}.svg`, draw(await layoutOf(model)));
   return files;
 }
 
-const keptDrawings = (): readonly string[] => readdirSync(directory).filter((name) => name.endsWith('.svg'));
+const pathsOf = (name: string): readonly string[] => [
+  join(directory, `${name}.svg`),
+  join(overviewDirectory, `${name}.svg`),
+  join(overviewDirectory, narrowOf(`${name}.svg`)),
+];
+
+const read = (path: string): string => readFileSync(path, 'utf8');
+const pathsIn = (folder: string): readonly string[] => readdirSync(folder).sort().map((name) => join(folder, name));
+
+/** The drawings of one machine, by path. */
+async function filesOf(name: string, model: MachineModel): Promise<readonly (readonly [string, string])[]> {
+  const overviews = [...overviewsOf(name)].map(([file, text]) => [join(overviewDirectory, file), text] as const);
+  return [[join(directory, `${name}.svg`), draw(await layoutOf(model))], ...overviews];
+}
+
+/** The paths of the drawings that belong to no machine. */
+function leftOver(): readonly string[] {
+  const wanted = new Set([...models.keys()].flatMap(pathsOf));
+  return [directory, overviewDirectory].flatMap(pathsIn).filter((path) => path.endsWith('.svg') && !wanted.has(path));
+}
 
 /** The names of the drawings that are missing, out of date, or left over; none when all is in order. */
 export async function staleDrawings(): Promise<readonly string[]> {
-  const fresh = await drawings();
-  const kept = new Set(keptDrawings());
-  const changed = [...fresh].filter(([name, text]) => !kept.has(name) || readFileSync(join(directory, name), 'utf8') !== text);
-  return [...changed.map(([name]) => name), ...[...kept].filter((name) => !fresh.has(name))];
+  const stale = [...leftOver()];
+  for (const [name, model] of models) {
+    for (const [path, text] of await filesOf(name, model)) {
+      if (!existsSync(path) || read(path) !== text) stale.push(path);
+    }
+  }
+  return [...new Set(stale.map((path) => basename(path)))];
 }
 
 /** The sources that decide how a model is drawn, and the version of the layout library. */
 function drawingCode(): readonly string[] {
-  const folder = join(directory, '..', '..', '..', 'machine-formats', 'diagram');
-  const sources = readdirSync(folder).filter((name) => name.endsWith('.ts')).sort();
-  return [elk.version, ...sources.map((name) => readFileSync(join(folder, name), 'utf8'))];
+  const folders = ['src/machine-formats/diagram', 'src/inspector/page/diagram/overview'];
+  const sources = folders.flatMap((folder) => pathsIn(join(root, folder))).filter((path) => /\.[jt]s$/.test(path));
+  return [elk.version, ...sources.map(read), read(join(import.meta.dirname, 'overviews.ts'))];
 }
 
 /** Writes those whose machine, file or drawing code has changed, since all together take many seconds. */
 export async function writeDrawings(): Promise<void> {
   const code = drawingCode();
   const record = [];
-  for (const name of keptDrawings()) if (!models.has(basename(name, '.svg'))) rmSync(join(directory, name));
+  mkdirSync(overviewDirectory, { recursive: true });
+  for (const path of leftOver()) rmSync(path);
   for (const [name, model] of models) {
-    const path = join(directory, `${name}.svg`);
-    const digests = () => ({ model: digestOf(model), file: digestOf([...code, readFileSync(path, 'utf8')]) });
-    const isCurrent = existsSync(path) && isDeepStrictEqual(digests(), recorded[name]);
-    if (!isCurrent) writeFileSync(path, draw(await layoutOf(model)));
+    const paths = pathsOf(name);
+    const digests = () => ({ model: digestOf(model), file: digestOf([...code, ...paths.map(read)]) });
+    const isCurrent = paths.every(existsSync) && isDeepStrictEqual(digests(), recorded[name]);
+    if (!isCurrent) for (const [path, text] of await filesOf(name, model)) writeFileSync(path, text);
     record.push([name, digests()]);
   }
   writeFileSync(digestFile, `${JSON.stringify(Object.fromEntries(record), null, 2)}\n`);

@@ -15,6 +15,7 @@ import { EMBEDDING_ONLY, modelOf } from '../../src/machine-formats/model.ts';
 import { staleDrawings, writeDrawings } from './diagrams.ts';
 import { effectsOf } from './effects.ts';
 import { staleExamples } from './examples.ts';
+import { pictureOf } from './overviews.ts';
 
 const directory = join(import.meta.dirname, '..', 'reference', 'machines');
 
@@ -53,14 +54,18 @@ function indexPage(): string {
       return [entry.group, link, entry.about, entry.spec, String(states.length), String(transitions.length)];
     })), '',
     '## Notation', '',
-    'A transition without a target leaves the state as it is. The diagram lists it inside the state, and the Mermaid',
-    'text leaves it out. A clock marks a timer.', '',
+    "A page shows [the inspector's overview](../inspector.md#state-diagrams). A dot marks the initial state, and a",
+    'double border a final one. Each arrow runs through a label with its events. The machine takes a dashed one by',
+    'itself.', '',
+    'A transition without a target leaves the state as it is. The overview marks it by a small loop, the detailed',
+    'drawing lists it inside the state, and the Mermaid text leaves it out. In the detailed drawing, a clock marks a',
+    'timer.', '',
     "An action whose name begins with `note` keeps something in the machine's context. Every other one is an effect",
     'for the core to carry out. An event that is listed neither for a state nor for the state around it is ignored',
     'there, and the step says so.', '',
     '## Side by side', '',
     'Machines of one hue are about one thing: streams, the session, presence, subscriptions, the route, rooms, requests.', '',
-    listed.map(({ name }) => `[<img src="${drawingOf(name)}" alt="${name}" height="240">](${name}.md)`).join('\n'), '',
+    listed.map(({ name }) => `[<img src="${overviewOf(name)}" alt="${name}" height="240">](${name}.md)`).join('\n'), '',
     '## Wires', '',
     'Machines never call each other. These effects of one machine are events for another machine of the same',
     'resource, and the core carries them over ([machines/wires.ts](../../../machines/wires.ts)).', '',
@@ -90,7 +95,8 @@ function pageOf(entry: CatalogueEntry): string {
     `${about} Specification: ${spec}.`, '',
     `Source: [${machineFile(name)}](../../../${machineFile(name)}).`,
     `Every state against every event: [golden matrix](../../../test/machines/golden/${name}.txt).`, '',
-    picture(name, about), '',
+    pictureOf(overviewOf(name), `State diagram of ${name}`), '',
+    `[The detailed drawing](${drawingOf(name)}) adds all guards, effects and sections.`,
     '[Notation](README.md#notation). The same as text:', '',
     '```mermaid', mermaid(model), '```', '',
     '## States', '',
@@ -108,8 +114,8 @@ function pageOf(entry: CatalogueEntry): string {
   );
 }
 
-/** The drawing of a machine, from its page. */
-const picture = (name: string, about: string): string => `![${name}: ${about}](${drawingOf(name)})`;
+/** The pictures of a machine, from its page. */
+const overviewOf = (name: string): string => `../../pictures/machines/${name}.svg`;
 const drawingOf = (name: string): string => `../../../src/inspector/page/machines/${name}.svg`;
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {

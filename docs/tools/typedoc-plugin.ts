@@ -35,10 +35,8 @@ export function load({ converter, renderer }: Application): void {
     describeMachines(project);
     groupByTask(project);
   });
-  renderer.on(RendererEvent.BEGIN, () => {
-    renderer.postRenderAsyncJobs.push(({ outputDirectory }) => writeDiagrams(outputDirectory));
-  });
   renderer.on(RendererEvent.END, ({ project, outputDirectory }) => {
+    writeDiagrams(outputDirectory);
     const exports: ApiExport[] = (project.children ?? []).flatMap((entry) => (entry.children ?? [])
       .filter((each) => !each.isReference()).map((each) =>
       ({ address: renderer.router?.getFullUrl(each) ?? '', from: entry.name, name: each.name, text: `${ReflectionKind.singularString(each.kind)}. ${sentenceOf(each)}` })));

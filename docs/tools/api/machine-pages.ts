@@ -6,10 +6,10 @@ import type { CommentDisplayPart, DeclarationReflection, ProjectReflection, Refl
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import * as machines from '../../../machines/index.ts';
 import { changedMachines } from '../../../src/inspector/data/drawn.ts';
-import { draw } from '../../../src/machine-formats/diagram/draw.ts';
-import { layoutOf } from '../../../src/machine-formats/diagram/layout.ts';
 import { modelOf } from '../../../src/machine-formats/model.ts';
+import { overviewDirectory } from '../diagrams.ts';
 import { effectsOf } from '../effects.ts';
+import { overviewsOf, pictureOf } from '../overviews.ts';
 import { link, text } from './text.ts';
 
 /** Rewrites the page of each machine of the catalogue, and the types that refer to a machine.
@@ -52,12 +52,10 @@ export function describeMachines(project: ProjectReflection): void {
 }
 
 /** Writes the diagrams beside the pages. To draw all takes seconds, so only those of changed machines are drawn. */
-export async function writeDiagrams(out: string): Promise<void> {
-  const drawn = join(import.meta.dirname, '../../../src/inspector/page/machines');
-  cpSync(drawn, join(out, 'diagrams'), { recursive: true });
-  const changed = changedMachines();
-  for (const entry of machines.catalogue.filter(({ name }) => changed.includes(name))) {
-    writeFileSync(join(out, 'diagrams', `${entry.name}.svg`), draw(await layoutOf(modelOf(entry))));
+export function writeDiagrams(out: string): void {
+  cpSync(overviewDirectory, join(out, 'diagrams'), { recursive: true });
+  for (const name of changedMachines()) {
+    for (const [file, svg] of overviewsOf(name)) writeFileSync(join(out, 'diagrams', file), svg);
   }
 }
 
@@ -87,10 +85,9 @@ function sectionsOf(entry: CatalogueEntry, events: DeclarationReflection): Comme
     ? [['`startTimer`, `cancelTimer`', 'Start or cancel a timer, whose end comes back as an event.']]
     : [];
   const effectRows = [...[...effectsOf(name)].map(([effect, meaning]) => [code([effect]), meaning]), ...timers];
-  const diagram = `../diagrams/${name}.svg`;
   return [
     text(` [The manual](../../machines/${name}.md) lists its states and transitions.\n\n## Diagram\n\n`),
-    text(`<p class="diagram"><a href="${diagram}"><img src="${diagram}" alt="State diagram of ${name}"></a></p>\n\n`),
+    text(`<p class="diagram">${pictureOf(`../diagrams/${name}.svg`, `State diagram of ${name}`)}</p>\n\n`),
     text('## Events\n\nTheir type is '),
     link(events),
     text(`. Each stands with the states that handle it.\n\n${table('Event', eventRows)}\n\n`),

@@ -4,6 +4,7 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import MarkdownIt from 'markdown-it';
 import type Token from 'markdown-it/lib/token.mjs';
+import { narrowOf, pictureOf } from '../overviews.ts';
 import { escape, highlight } from './highlight.ts';
 import { addressOf, root } from './sources.ts';
 import type { Source } from './sources.ts';
@@ -29,6 +30,9 @@ export interface Rendered {
   readonly files: readonly string[];
 }
 
+/** The title that marks an image which has a second file for phones. */
+const TWO_WIDTHS = 'two widths';
+
 const markdown = new MarkdownIt({ html: false, linkify: false });
 markdown.validateLink = () => true;
 
@@ -38,8 +42,11 @@ export function render({ path, address, text }: Source, exported: ReadonlyMap<st
   const headings: Heading[] = [];
   const files: string[] = [];
   const seen = new Map<string, number>();
-  // HTML stays text, but for the two kinds that the pages use: comments, and pictures of a given height.
-  const tokens = markdown.parse(text.replace(/<!--[\s\S]*?-->/g, '').replace(/<img src="([^"]*)" alt="([^"]*)"[^>]*>/g, '![$2]($1)'), {});
+  // HTML stays text, but for what the pages use: comments, and pictures of a given height or of two widths.
+  const plain = text.replace(/<!--[\s\S]*?-->/g, '')
+    .replace(/<picture>.*?<img src="([^"]*)" alt="([^"]*)"><\/picture>/g, `![$2]($1 "${TWO_WIDTHS}")`)
+    .replace(/<img src="([^"]*)" alt="([^"]*)"[^>]*>/g, '![$2]($1)');
+  const tokens = markdown.parse(plain, {});
   tokens.forEach((token, at) => {
     const inline = tokens[at + 1];
     if (token.type === 'heading_open') {
@@ -59,6 +66,7 @@ export function render({ path, address, text }: Source, exported: ReadonlyMap<st
       if (heading !== undefined && tokens[at - 1]?.type !== 'heading_open') heading.text += ` ${textOf(token)}`;
     }
     for (const child of token.children ?? []) {
+      if (child.attrGet('title') === TWO_WIDTHS) addressed(path, address, narrowOf(child.attrGet('src') ?? ''), files);
       for (const name of ['href', 'src']) {
         const target = child.attrGet(name);
         if (target !== null) child.attrSet(name, addressed(path, address, target, files));
@@ -114,6 +122,13 @@ markdown.renderer.rules['fence'] = (tokens, at) => {
   const { info = '', content = '' } = tokens[at] ?? {};
   const [language = ''] = info.split(' ');
   return `<pre tabindex="0"><code data-language="${escape(language)}">${highlight(content, language)}</code></pre>\n`;
+};
+
+const plainImage = markdown.renderer.rules.image;
+markdown.renderer.rules.image = (tokens, at, ...rest) => {
+  const token = tokens[at];
+  if (token?.attrGet('title') === TWO_WIDTHS) return pictureOf(token.attrGet('src') ?? '', token.content);
+  return plainImage?.(tokens, at, ...rest) ?? '';
 };
 
 // What is within a link leads where that does.

@@ -13,7 +13,7 @@ export const digestOf = (value: MachineModel | readonly string[]): string =>
 /** The machines that this thread runs, by name. */
 export const models: ReadonlyMap<string, MachineModel> = new Map(catalogue.map((each) => [each.name, modelOf(each)]));
 
-/** For each machine, the digest of what was drawn, and that of its file together with the code that has drawn it. */
+/** For each machine, the digest of what was drawn, and that of its files together with the code that drew them. */
 export const recorded: Readonly<Record<string, { readonly model: string; readonly file: string }>> = drawn;
 
 /** The names of the machines that have changed since they were drawn. */

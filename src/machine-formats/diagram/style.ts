@@ -109,6 +109,9 @@ export function styleOf(name: string, hasMarks: boolean): string {
   return sheet(`\n.machine{--hue:${light}}`, `.machine{--hue:${dark}}`) + (hasMarks ? furtherRules : '');
 }
 
+/** The style that an overview carries as a file of its own. */
+export const overviewStyleOf = (name: string): string => styleOf(name, true) + pageRules;
+
 /** The style for a page that has several drawings inline. */
 export function styleSheet(): string {
   const each = (mode: keyof Hue): string => Object.entries(hueOf).map(([name, hue]) => `\n.machine[data-machine="${name}"]{--hue:${hues[hue][mode]}}`).join('');

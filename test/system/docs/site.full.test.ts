@@ -11,6 +11,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { taskOf } from '../../../docs/tools/api/tasks.ts';
 import { buildSite } from '../../../docs/tools/site.ts';
 import { catalogue } from '../../../machines/catalogue.ts';
+import { FONT_SIZE } from '../../../src/inspector/page/diagram/overview/graph.js';
 import { modelOf } from '../../../src/machine-formats/model.ts';
 import { isInstalled, launch } from '../../src/inspector/browser/chromium.ts';
 import { exportsOfPackage } from './exports.ts';
@@ -52,6 +53,12 @@ describe('site: links', () => {
     const leadsTo = (address: string, target: string): boolean => targetsIn(htmlOf(join(out, address))).some((link) => join(dirname(address), link) === target);
     expect(pages.filter((address) => !leadsTo(address, 'reference/api/index.html'))).toEqual([]);
     expect(api.filter((address) => !leadsTo(address, 'index.html'))).toEqual([]);
+  });
+
+  test("the front page says what Waystate is, with the README's picture", () => {
+    const [, picture = ''] = /!\[.*?\]\((.*?)\)/.exec(htmlOf(join(root, 'README.md'))) ?? [];
+    expect(htmlOf(join(out, 'index.html'))).toContain('Waystate is an XMPP server core');
+    expect(targetsIn(htmlOf(join(out, 'index.html')))).toContain(`files/${picture}`);
   });
 
   test('the name of an export, in code, leads to its page', () => {
@@ -164,6 +171,7 @@ describe('site: search', () => {
   });
 });
 
+const statesIn = (svg: string): string[] => svg.match(/data-state="[^"]*"/g) ?? [];
 const pictures = process.env['WAYSTATE_SCREENSHOTS'];
 
 describe.runIf(isInstalled)(isInstalled ? 'site: in a browser' : 'site: in a browser (skipped: Debian\'s chromium is not installed)', () => {
@@ -182,6 +190,39 @@ describe.runIf(isInstalled)(isInstalled ? 'site: in a browser' : 'site: in a bro
     await page.getByRole('link', { name: 'the route is removed' }).click();
     await page.getByRole('img', { name: 'route: open' }).waitFor();
     expect(complaints).toEqual([]);
+  });
+
+  test('the manual, the API pages and the inspector draw a machine alike, with text of 11 px at 390 px', async () => {
+    await using browser = await launch();
+    const page = await browser.newPage({ viewport: { width: 390, height: 860 } });
+    const shoot = async (name: string): Promise<void> => {
+      if (pictures !== undefined) await page.screenshot({ path: join(pictures, `${name}.png`), fullPage: true });
+    };
+    for (const name of ['route', 'presence', 'stream']) {
+      const picture = readFileSync(join(root, `docs/pictures/machines/${name}-narrow.svg`), 'utf8');
+      const ofApi = `reference/api/variables/waystate_machines.${name}Machine.html`;
+      for (const address of [`reference/machines/${name}.html`, ofApi]) {
+        await page.goto(pathToFileURL(join(out, address)).href);
+        const image = page.getByAltText(`State diagram of ${name}`);
+        const [source, scale] = await image.evaluate(
+          (img: { currentSrc: string; width: number; naturalWidth: number }) =>
+            [img.currentSrc, img.width / img.naturalWidth] as const,
+        );
+        expect(readFileSync(new URL(source), 'utf8')).toBe(picture);
+        expect(FONT_SIZE * scale, address).toBeGreaterThanOrEqual(11);
+        await shoot(`${name}-${address.split('/')[1]}`);
+      }
+      for (const view of ['', '/page']) {
+        await page.goto('about:blank');
+        await page.goto(`${pathToFileURL(join(out, 'inspector.html')).href}#/machines/${name}${view}`);
+        const drawing = page.locator('.diagram svg.overview');
+        const width = (await drawing.boundingBox())?.width ?? 0;
+        expect(width).toBeLessThan(390);
+        expect((FONT_SIZE * width) / Number(await drawing.getAttribute('width'))).toBeGreaterThanOrEqual(11);
+        expect(statesIn(await drawing.innerHTML())).toEqual(statesIn(picture));
+        await shoot(`${name}-inspector${view.slice(1)}`);
+      }
+    }
   });
 
   test('from a file: "drain" is found by keyboard and opened; the pages fit 390 px', async () => {

@@ -7,7 +7,8 @@ import { ownDetails } from '../shared/own.js';
 import { canShare, fileName, save } from '../shared/share.js';
 import { drawingStyle, drawingText, light, machines, svgOf } from '../shared/sheets.js';
 import { addCollapseButtons } from './collapse-buttons.js';
-import { drawOverview, transitionText } from './overview/drawing.js';
+import { drawOverview } from './overview/drawing.js';
+import { transitionText } from './overview/shapes.js';
 import { viewportOf } from './viewport.js';
 import { walkable } from './walkable.js';
 

@@ -1,35 +1,14 @@
-/** Draws the overview of a machine, with the classes and ids of the detailed drawing, so that a page styles, lights and
- *  walks both alike. @module */
+/** Draws the overview of a machine in a page. Not here: what it consists of (shapes.js). @module */
 import { svgPart } from '../../shared/dom.js';
-import { eventName, isAutomatic } from '../../shared/sheets.js';
-import { ANY_STATE, withAnyState } from './any-state.js';
-import { wayOf } from './way.js';
-import { allIn, FONT_SIZE, LINE_HEIGHT } from './graph.js';
-import { layOutLabelled } from './labelled.js';
-import { layOut } from './layout.js';
-import { headOf } from './packing.js';
+import { FONT_SIZE } from './graph.js';
+import { shapeOfLayout, shapeOfOverview } from './shapes.js';
 
-/** @import { MachineSheet, TransitionSheet } from '../../../data/sheets.ts' */
-/** @import { Arrow, Box, Measure, Rectangle } from './graph.js' */
-/** @import { LabelledOverview, PlacedLabel } from './labelled.js' */
-/** @import { Row } from './labels.js' */
-/** @import { Overview } from './layout.js' */
-/** @import { Point } from './routing.js' */
+/** @import { MachineSheet } from '../../../data/sheets.ts' */
+/** @import { Measure } from './graph.js' */
+/** @import { Shape } from './shapes.js' */
 
 /** That of an overview's text in machines.css. */
 const font = `${FONT_SIZE}px "Helvetica Neue",Helvetica,Arial,"Liberation Sans",Arimo,"Nimbus Sans",sans-serif`;
-
-/** A transition on one line: `EVENT [guard] / action → target`. @param {TransitionSheet} transition */
-export const transitionText = ({ event, branch, guard, effects, target }) =>
-  [
-    eventName(event),
-    branch,
-    guard && `[${guard}]`,
-    effects.length > 0 && `/ ${effects.join(', ')}`,
-    target && `→ ${target}`,
-  ]
-    .filter(Boolean)
-    .join(' ');
 
 /** Gives a function that measures text as this browser sets it. @returns {Measure} */
 export function textMeasure() {
@@ -42,122 +21,13 @@ export function textMeasure() {
 
 /** Draws a machine with its events, or without them where they have no room.
  *  @param {MachineSheet} sheet
- *  @param {Parameters<typeof layOutLabelled>[1]} frame
+ *  @param {Parameters<typeof shapeOfOverview>[1]} frame
  *  @param {ReadonlyMap<string, boolean>} choices as for `layOut` */
-export function drawOverview(sheet, frame, choices) {
-  const measure = textMeasure();
-  const labelled = layOutLabelled(withAnyState(sheet), frame, measure, choices);
-  return drawLayout(sheet, labelled ?? layOut(sheet, frame, measure, choices));
-}
+export const drawOverview = (sheet, frame, choices) => elementOf(shapeOfOverview(sheet, frame, textMeasure(), choices));
 
-/** @param {MachineSheet} sheet
- *  @param {Overview & Partial<LabelledOverview>} layout */
-export function drawLayout(sheet, { width, height, places, ways, stays, omitted, labels, lists }) {
-  const name = sheet.name.replace(/^own\//, '');
-  const attributes = {
-    class: 'machine overview',
-    'data-machine': name,
-    'data-omitted': omitted.length,
-    width,
-    height,
-    viewBox: `0 0 ${width} ${height}`,
-    role: 'graphics-document document',
-    'aria-roledescription': 'state diagram',
-    'aria-label': `Overview of ${name}`,
-  };
-  const states = [...places].map(([box, place]) =>
-    stateOf(
-      box,
-      place,
-      stays.find(({ source }) => source === box),
-      lists?.get(box),
-    ),
-  );
-  const edges =
-    labels?.map((label) => labelOf(label, ways)) ?? [...ways].map(([arrow, points]) => edgeOf(arrow, wayOf(points, 6)));
-  return svgPart('svg', attributes, svgPart('rect', { class: 'paper', width, height }), ...states, ...edges);
-}
+/** @type {(...given: Parameters<typeof shapeOfLayout>) => SVGElement} */
+export const drawLayout = (sheet, layout) => elementOf(shapeOfLayout(sheet, layout));
 
-/** @type {(box: Box, place: Rectangle, stay: Arrow | undefined, list?: Row[]) => Element | undefined} */
-function stateOf(box, place, stay, list) {
-  const { id, state, isOpen, children } = box;
-  if (state === undefined) return undefined;
-  const { x, y, width, height } = place;
-  const isCollapsed = !isOpen && children.length > 0;
-  const kind = children.length > 0 ? 'compound' : state.isFinal ? 'final' : 'atomic';
-  const classes = ['state', kind, state.isInitial && 'initial', isCollapsed && 'collapsed', ...(state.marks ?? [])];
-  const text = isOpen ? box.title : box.name;
-  const head = isOpen ? headOf(box) + 1 : list ? text.height + 9 : height;
-  const [left, top] = isOpen ? [x + 8, y + 3] : [x + width / 2, y + (head - text.height) / 2];
-  const lines = text.lines.map((line, index) =>
-    svgPart('tspan', { x: left, y: top + 10.5 + index * LINE_HEIGHT }, line),
-  );
-  if (id === ANY_STATE) return svgPart('text', { class: 'guard any-state', 'text-anchor': 'middle' }, ...lines);
-  const about = [id, state.description, isCollapsed && `${allIn(box).length - 1} inside`].filter(Boolean).join(': ');
-  return svgPart(
-    'g',
-    { class: classes.filter(Boolean).join(' '), 'data-state': id },
-    svgPart('title', {}, about),
-    svgPart('rect', { class: 'box', ...place, rx: 6 }),
-    svgPart('rect', { class: 'tint', ...place, height: head, rx: 6 }),
-    state.isFinal
-      && svgPart('rect', { class: 'inner', x: x + 2.5, y: y + 2.5, width: width - 5, height: height - 5, rx: 4 }),
-    svgPart('text', { class: 'name', 'text-anchor': isOpen ? 'start' : 'middle' }, ...lines),
-    ...textsOf(list ?? [], { x, y: y + head, width, height: height - head }),
-    state.isInitial
-      && svgPart(
-        'g',
-        { class: 'start', 'data-start': id },
-        svgPart('circle', { class: 'dot', cx: x - 8, cy: y - 3, r: 3.2 }),
-        svgPart('path', { class: 'way', d: `M${x - 8} ${y}q0 7 4 7` }),
-        svgPart('path', { class: 'dot', d: `M${x} ${y + 7}l-5 -3v6Z` }),
-      ),
-    stay
-      && edgeOf(stay, {
-        way: `M${x + width} ${y + height - 5}a4.5 4.5 0 1 1 -4 7`,
-        head: `M${x + width - 5} ${y + height - 1}l-1.6 5.2l5.2 -1.6Z`,
-      }),
-  );
-}
-
-/** Centres rows in a rectangle. A click on one chooses the transitions that it names (walkable.js).
- *  @type {(rows: readonly Row[], place: Rectangle) => Element[]} */
-function textsOf(rows, { x, y, width, height }) {
-  const top = y + (height - rows.length * LINE_HEIGHT) / 2 + 10;
-  return rows.map(({ text, kind, ids }, index) => {
-    const place = { x: x + width / 2, y: top + index * LINE_HEIGHT, 'text-anchor': 'middle' };
-    return svgPart('text', { class: kind, 'data-names': JSON.stringify(ids), ...place }, text);
-  });
-}
-
-/** A label with the arrows that run through it.
- *  @type {(label: PlacedLabel, ways: ReadonlyMap<Arrow, Point[]>) => Element} */
-function labelOf({ arrows, rows, place, way }, ways) {
-  const exit = wayOf(way, 8);
-  const edges = arrows.map((arrow) => {
-    const entry = wayOf(ways.get(arrow) ?? [], 5);
-    return edgeOf(arrow, { way: entry.way + exit.way, head: entry.head + exit.head });
-  });
-  const plate = svgPart('rect', { class: 'plate', ...place, rx: 4 });
-  return svgPart('g', { class: 'labelled' }, ...edges, plate, ...textsOf(rows, place));
-}
-
-/** The transitions of an arrow lie on each other. The first takes the pointer, and its tooltip names them all.
- *  @type {(arrow: Arrow, paths: { way: string, head: string }) => Element} */
-function edgeOf({ source, target, transitions }, { way, head }) {
-  const texts = transitions.map((each) => `${each.source}: ${transitionText(each)}`);
-  return svgPart(
-    'g',
-    { class: transitions.every(isAutomatic) ? 'edge automatic' : 'edge', 'data-from': source.id, 'data-to': target.id },
-    svgPart('path', { class: 'way', d: way }),
-    svgPart('path', { class: 'head', d: head }),
-    ...transitions.map(({ id }, index) =>
-      svgPart(
-        'g',
-        { class: 'transition', 'data-transition': id },
-        svgPart('title', {}, index === 0 ? texts.join('\n') : texts[index]),
-        svgPart('path', { class: 'hit', d: way + head }),
-      ),
-    ),
-  );
-}
+/** @type {(shape: Shape) => SVGElement} */
+const elementOf = ({ name, attributes, children }) =>
+  svgPart(name, attributes, ...children.map((child) => (typeof child === 'string' ? child : elementOf(child))));

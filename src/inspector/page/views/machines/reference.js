@@ -1,9 +1,9 @@
 /** The page of a machine from the documentation, as text to read: headings, paragraphs, tables and blocks of code,
  *  which is all of Markdown that docs/tools/generate.ts writes there. Links to files lead to where the inspector shows
  *  them. @module */
+import { diagramFigure } from '../../diagram/figure.js';
 import { ask } from '../../shared/answers.js';
 import { cites, h } from '../../shared/dom.js';
-import { drawingText, svgOf } from '../../shared/sheets.js';
 
 /** @import { Child } from '../../shared/dom.js' */
 
@@ -21,7 +21,7 @@ export function referencePage(machine) {
     link('matrix', 'golden matrix'),
     '.',
   );
-  const place = h('div.reference', {}, links, drawn(machine));
+  const place = h('div.reference', { 'data-grows': true }, links, diagramFigure(machine).element);
   load(machine).then((text) =>
     place.append(
       ...(text === undefined ? [h('p.hint', {}, 'The documentation is not installed here.')] : blocksOf(text, machine)),
@@ -54,16 +54,6 @@ function blockOf(block, machine) {
   if (block.startsWith('## ')) return h('h2', {}, block.slice(3));
   if (block.startsWith('|')) return table(block.split('\n').map(cellsOf), machine);
   return h('p', {}, ...inline(block.replaceAll('\n', ' '), machine));
-}
-
-/** @param {string} machine */
-function drawn(machine) {
-  const figure = h('figure.diagram', {});
-  drawingText(machine).then(
-    (text) => figure.append(svgOf(text)),
-    () => figure.remove(),
-  );
-  return figure;
 }
 
 /** The cells of a row; a bar within one is written `\|`.
