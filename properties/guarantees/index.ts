@@ -1,7 +1,7 @@
 /** `waystate/guarantees`: the two guarantees as property tests of servers with your extensions or store, and the
  *  simulated servers, histories and stories for properties of your own. For Node, with any test runner.
  *  @module waystate/guarantees */
-import type fc from 'fast-check';
+import * as fastCheck from 'fast-check';
 import { needNode } from '../../src/support/node-version.ts';
 import { guarantees as both } from '../guarantees.property.ts';
 import type { ClientHistory, Guarantee, PlayedHistory, PlayHistoryOptions } from './api.ts';
@@ -15,6 +15,12 @@ export type * from './api.ts';
 export { assertProperty } from './story.ts';
 
 needNode('waystate/guarantees');
+
+/** The [fast-check](https://fast-check.dev) that this package runs. Make your properties with it: those of another
+ *  major version can't use the package's histories, and {@link assertProperty} refuses them.
+ *  @example
+ *  fc.sample(fc.constant('Ay me!'), 1); // ['Ay me!'] */
+export const fc: typeof fastCheck = fastCheck;
 
 /** The two guarantees: presence never decides whether a user gets a message, and a route closes only after the user
  *  has been told that they left. Make a test of each, with a timeout of some minutes.
@@ -39,10 +45,9 @@ export function startServers(jids: readonly string[], options?: SimulatedServers
 /** The histories of the two guarantees: messages, presence, rooms, lost connections and restarts.
  *  @param mostly the most frequent kind of step: messages, or visits to rooms
  *  @example
- *  import fc from 'fast-check';
  *  const [history] = fc.sample(clientHistories('visits'), { seed: 1, numRuns: 1 });
  *  Object.keys(history!.traits).length; // 4 */
-export function clientHistories(mostly: 'messages' | 'visits' = 'messages'): fc.Arbitrary<ClientHistory> {
+export function clientHistories(mostly: 'messages' | 'visits' = 'messages'): fastCheck.Arbitrary<ClientHistory> {
   return histories(mostly);
 }
 

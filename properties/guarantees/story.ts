@@ -10,9 +10,8 @@ import { recordLast } from './servers.ts';
  *  `traces/` under the name of vitest's test.
  *  @param parameters those of fast-check; the `seed` and `path` of a failure go straight to it
  *  @throws (rejects) Error with the story of the shrunk counterexample, the command that opens it, and the parameters
- *    that play it again
+ *    that play it again; TypeError for a property that was not made with {@link fc}, or with its major version
  *  @example
- *  import fc from 'fast-check';
  *  const isEchoed = fc.asyncProperty(fc.scheduler(), async (scheduler) => {
  *    await using servers = await startServers(['juliet@verona.test/phone'], { scheduler });
  *    servers.client('juliet@verona.test/phone').send('<presence/>');
@@ -24,6 +23,8 @@ export async function assertProperty<Values>(
   property: fc.IAsyncProperty<Values>,
   parameters: fc.Parameters<Values> = {},
 ): Promise<void> {
+  if (typeof property?.isAsync !== 'function')
+    throw new TypeError(`This is no property of fast-check ${fc.__version}. Import fc from 'waystate/guarantees'.`);
   const details = await fc.check(property, parameters);
   if (!details.failed) return;
   const { counterexample, counterexamplePath: path, errorInstance: cause, seed } = details;

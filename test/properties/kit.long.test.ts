@@ -1,8 +1,7 @@
 /** `waystate/guarantees` with a program's own stores and extensions. @module */
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { assertProperty, clientHistories, guarantees, playHistory } from '../../properties/guarantees/index.ts';
+import { assertProperty, clientHistories, fc, guarantees, playHistory } from '../../properties/guarantees/index.ts';
 import type { GuaranteeOptions, PlayHistoryOptions } from '../../properties/guarantees/index.ts';
 import { memoryStore, wrapStore } from '../../src/index.ts';
 import type { Store } from '../../src/index.ts';
@@ -90,4 +89,11 @@ test.for<[string, object, string]>([
   ['no history', { runs: 0 }, 'runs is 0'],
 ])('%s is refused before any history', async ([, options, complaint]) => {
   await expect(guarantees[0].check(options as GuaranteeOptions)).rejects.toThrow(new RegExp(`^${complaint}`));
+});
+
+test('a property of another fast-check is refused with the cure', async () => {
+  const { generate, shrink, run } = fc.asyncProperty(fc.nat(), async () => {});
+  await expect(assertProperty({ generate, shrink, run } as never)).rejects.toThrow(
+    /no property of fast-check 4\..* Import fc from 'waystate\/guarantees'/,
+  );
 });

@@ -121,7 +121,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       title: 'Check the two guarantees',
       about: 'Two real servers with your extensions or store play random histories over a simulated network.',
       guide: 'guides/write-a-property.md',
-      first: ['guarantees', 'startServers', 'assertProperty'],
+      first: ['guarantees', 'startServers', 'assertProperty', 'fc'],
       paths: ['properties/guarantees/'],
     },
     {

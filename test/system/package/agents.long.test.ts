@@ -11,13 +11,14 @@ import type { Element } from 'ltx';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { serve } from '../../released/serving.ts';
 import { Visitor } from '../../released/visitor.ts';
+import { installedBy } from '../docs/installs.ts';
 import { Project } from './installed.ts';
 import '../clients/programs/native-scram.ts';
 
 let project: Project;
 const children: ChildProcess[] = [];
 beforeAll(() => {
-  project = new Project(['@xmpp/component']);
+  project = new Project(installedBy('docs/guides/extensions.md'), { isHoisted: false });
   cpSync(join(import.meta.dirname, '../../../docs/examples'), join(project.folder, 'examples'), { recursive: true });
 });
 afterEach(() => children.splice(0).forEach((child) => child.kill()));

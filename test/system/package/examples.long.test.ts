@@ -7,11 +7,12 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { installedBy } from '../docs/installs.ts';
 import { Project } from './installed.ts';
 
 let project: Project;
 beforeAll(() => {
-  project = new Project(['@xmpp/client']);
+  project = new Project(installedBy('docs/guides/test-server.md'), { isHoisted: false });
   cpSync(join(import.meta.dirname, '../../../docs/examples'), join(project.folder, 'examples'), { recursive: true });
 });
 afterAll(() => project.remove());

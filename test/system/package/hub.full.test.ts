@@ -14,6 +14,7 @@ import { startProxy } from '../../bench/hub/proxy.ts';
 import { browsing, isInstalled } from '../../src/inspector/browser/browsing.ts';
 import { freePort } from '../../support/free-port.ts';
 import { withPostgres } from '../../src/stores/postgres/suite.ts';
+import { installedBy } from '../docs/installs.ts';
 import { Project } from './installed.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -21,7 +22,7 @@ const examples = readdirSync(join(root, 'docs/examples')).filter((name) => /^(hu
 let project: Project;
 
 beforeAll(() => {
-  project = new Project(['socket.io', '@types/ws', '@types/node', 'undici-types']);
+  project = new Project([...installedBy('docs/guides/hub.md'), 'undici-types'], { isHoisted: false });
   for (const name of examples) cpSync(join(root, 'docs/examples', name), join(project.folder, name));
 });
 afterAll(() => project.remove());

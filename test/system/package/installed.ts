@@ -30,17 +30,20 @@ function newFolder(): string {
 export class Project {
   readonly folder = newFolder();
 
-  /** @param packages further ones that the project itself has */
-  constructor(packages: readonly string[] = []) {
+  /** @param packages further ones that the project itself has
+   *  @param isHoisted false keeps the package's dependencies from the project, which may have other versions of them */
+  constructor(packages: readonly string[] = [], { isHoisted = true } = {}) {
     const installed = join(this.folder, 'node_modules', 'waystate');
     cpSync(built(), join(installed, 'dist'), { recursive: true });
     cpSync(join(root, 'package.json'), join(installed, 'package.json'));
-    for (const name of new Set([...Object.keys(packageFile.dependencies), ...packages])) this.#link(name);
+    const dependencies = Object.keys(packageFile.dependencies);
+    for (const name of new Set([...(isHoisted ? dependencies : []), ...packages])) this.#link(name, this.folder);
+    for (const name of isHoisted ? [] : dependencies) this.#link(name, installed);
     this.write('package.json', '{ "type": "module" }');
   }
 
-  #link(name: string): void {
-    const target = join(this.folder, 'node_modules', name);
+  #link(name: string, folder: string): void {
+    const target = join(folder, 'node_modules', name);
     mkdirSync(dirname(target), { recursive: true });
     symlinkSync(join(root, 'node_modules', name), target);
   }

@@ -1,8 +1,9 @@
-/** `waystate/guarantees` in a project that has only the package and vitest: the test files of the guide, and the first
- *  of them with a wrong extension. Not here: stores and options (test/properties/kit.long.test.ts). @module */
+/** `waystate/guarantees` in a project that has only what the guide installs: the test files of the guide, and the
+ *  first of them with a wrong extension. Not here: stores and options (test/properties/kit.long.test.ts). @module */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { installedBy } from '../docs/installs.ts';
 import { codeBlocks } from '../docs/pages.ts';
 import { Project } from './installed.ts';
 
@@ -11,7 +12,7 @@ const [ofGuarantees = '', ofProperty = ''] = codeBlocks
   .map(({ code }) => code.replace('{ extensions, store }', '{ extensions, store, runs: 4 }'));
 
 let project: Project;
-beforeAll(() => void (project = new Project(['vitest'])));
+beforeAll(() => void (project = new Project(installedBy('docs/guides/write-a-property.md'), { isHoisted: false })));
 afterAll(() => project.remove());
 
 const vitest = (...args: string[]) =>
