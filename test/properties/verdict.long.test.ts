@@ -31,6 +31,25 @@ test('the last screen counts the statements of each theorem by method, and passe
   expect(screen.split('\n').length).toBeLessThan(24);
 });
 
+test('the last screen says how much each part has left out, and why', async () => {
+  const leftOut = [
+    ['requeued', 40],
+    ['raced', 50],
+    ['replaced', 1],
+    ['requeued', 39],
+  ] as const;
+  const [, output] = await outputOf([
+    proofs,
+    partOf('explored', { extent: '1 scope', statements: [], cases: { judged: 1_870, leftOut } }),
+    partOf('sampled', { extent: '1 history', statements: [], cases: { judged: 5, leftOut: [] } }),
+  ]);
+  expect(output.split('\n').slice(-3)).toEqual([
+    'Left out in the explored part: 130 of 2,000 cases (6.5 %), most often requeued and raced.',
+    'Left out in the sampled part: 0 of 5 cases.',
+    'Verdict: PASSED.',
+  ]);
+});
+
 test('a warning fails only a strict run, and hides no later failure', async () => {
   expect(await outputOf([changed], true)).toEqual([
     false,

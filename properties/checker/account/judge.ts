@@ -105,12 +105,25 @@ export class Judge {
     const message = this.#message(number);
     const isAddressed = message.to === client.resource || (isForUser(message) && number <= client.eligibleUpTo);
     this.#verdict('T1.a address', isLive(client) && isAddressed);
-    if (isRequeued(this.#world, number)) return;
+    const requeued = isRequeued(this.#world, number) && 'requeued';
     if (client.written.length > 0) {
-      this.#verdict('T3 once in a session', !client.written.includes(number));
+      this.#verdict('T3 once in a session', !client.written.includes(number) || requeued);
       const isLate = client.written.some((other) => other > number && shareOrder(message, this.#message(other)));
-      this.#verdict('T4 order', !isLate || (isDelayed && !client.overtaken.includes(number) && 'out-of-order'));
+      const wasHeldUp = isDelayed && !client.overtaken.includes(number) && 'out-of-order';
+      this.#verdict('T4 order', !isLate || wasHeldUp || requeued);
     }
+    if (!requeued) this.#notePassed(client, number);
+    if (failures > 0) return this.#verdict('T3 receipts last', 'store-failed');
+    if (client.settled.length > 0) this.#verdict('T3 receipts last', !client.settled.includes(number) || requeued);
+    const names = new Set(clients.map(({ resource }) => resource)).size;
+    const before = clients.flatMap(({ written }) => written);
+    if (isOrderly && (names === 1 || names === clients.length) && before.length > client.written.length)
+      this.#verdict('T1.f once without presence', !before.includes(number) || requeued);
+  }
+
+  /** Notes the earlier messages that a message passes on its way to a client. */
+  #notePassed(client: Client, number: number): void {
+    const [message, { clients }] = [this.#message(number), this.#world];
     const isOvertaken = (earlier: number): boolean =>
       !client.written.includes(earlier) && !this.#mayOvertake(client, message, earlier);
     client.overtaken = union(client.overtaken, upTo(number - 1).filter(isOvertaken));
@@ -119,12 +132,6 @@ export class Judge {
         (other) => other !== client && other.resource === this.#message(earlier).to && this.#holds(other, earlier),
       );
     this.#world.bypassed = union(this.#world.bypassed, upTo(number - 1).filter(awaitsNamed));
-    if (failures > 0) return this.#verdict('T3 receipts last', 'store-failed');
-    if (client.settled.length > 0) this.#verdict('T3 receipts last', !client.settled.includes(number));
-    const names = new Set(clients.map(({ resource }) => resource)).size;
-    const before = clients.flatMap(({ written }) => written);
-    if (isOrderly && (names === 1 || names === clients.length) && before.length > client.written.length)
-      this.#verdict('T1.f once without presence', !before.includes(number));
   }
 
   #mayOvertake(client: Client, later: Message, number: number): boolean {

@@ -52,6 +52,17 @@ export const statementsJudgedIn = (counts: Counts): string[] => [
   ...allTheorems.flatMap(({ name }) => (counts.premisesOf(`: ${name}`) > 0 ? name : [])),
 ];
 
+/** How many obligations and comparisons have had a full verdict, and the excuses, skips and allowances of the rest. */
+export function casesIn(counts: Counts): { judged: number; leftOut: [reason: string, count: number][] } {
+  const { outcomes, premises } = counts.tallies;
+  const ofServer = [...outcomes].filter(([key]) => !key.endsWith(': judged'));
+  const ofCluster = [...premises].filter(([key]) => /^nodes: \w+ (excused|skipped): /.test(key));
+  return {
+    judged: sum(judgedIn(counts).map((each) => each.outcomes?.[0] ?? each.compared ?? 0)),
+    leftOut: [...ofServer, ...ofCluster].map(([key, count]) => [key.replace(/.*: /, ''), count]),
+  };
+}
+
 function rowOf(number: string, parts: readonly Judged[]): string {
   const cells = [0, 1, 2].map((index) => sum(parts.map(({ outcomes }) => outcomes?.[index] ?? 0)));
   const compared = sum(parts.map((each) => each.compared ?? 0));

@@ -1,11 +1,12 @@
 /** The parts of `npm run check`, the cheapest first. Not here: what is printed (verdict.ts). @module */
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { Finding, Job, ReportJob } from '../campaign/jobs.ts';
 import { jobsOf } from '../campaign/plan.ts';
-import { Pool } from '../campaign/pool.ts';
-import { statementsJudgedIn } from '../campaign/summary.ts';
+import { Pool, startThread } from '../campaign/pool.ts';
+import { casesIn, statementsJudgedIn } from '../campaign/summary.ts';
 import { accountChecks } from '../../checker/account/check.ts';
 import type { Check } from '../../checker/check.ts';
 import { checks } from '../../checker/checks.ts';
@@ -71,7 +72,11 @@ async function exploreScopes(
     const vacuous = Object.keys(statements).find((each) => !witnessed.includes(each));
     if (vacuous !== undefined) return { failure: `FAILED  ${name}: ${vacuous} has no witness` };
   }
+  const cases = [...results.values()].flatMap((result) => result.cases ?? []);
   return {
+    ...(cases.length > 0 && {
+      cases: { judged: sum(cases.map(({ judged }) => judged)), leftOut: cases.flatMap(({ leftOut }) => leftOut) },
+    }),
     extent: `${counted(sum([...results.values()].map(({ states }) => states)), 'states')} in ${jobs.length} scopes`,
     hints: jobs.flatMap((job) => results.get(job)?.hints ?? []),
     // Checks that share a statement count it once.
@@ -101,6 +106,7 @@ async function sampleHistories({ isStrict, threads, traces }: PartOptions, onPro
     return {
       extent: counted(sum(jobs.map(({ runs }) => runs)), 'histories'),
       statements: statementsJudgedIn(counts),
+      cases: casesIn(counts),
       warnings: gaps.map((gap) => `not covered: ${gap}`),
     };
   } finally {
@@ -128,10 +134,14 @@ function failureOf(script: string, args: readonly string[], signal?: AbortSignal
   });
 }
 
-async function sampleGuarantees(): Promise<Outcome> {
-  const output = await failureOf('guarantees/run.ts', ['--seed', `${SEED}`]);
-  if (output === undefined) return { extent: `${GUARANTEE_HISTORIES} histories each`, statements: ['T1', 'T2'] };
-  return { failure: `FAILED  the two guarantees\n\n${output}\n\n  again: npm run guarantees -- --seed ${SEED}` };
+async function sampleGuarantees({ traces }: PartOptions): Promise<Outcome> {
+  const thread = startThread(new URL('guarantees-thread.ts', import.meta.url), undefined);
+  thread.postMessage({ kind: 'guarantees', seed: SEED, runs: GUARANTEE_HISTORIES, traces });
+  try {
+    return ((await once(thread, 'message')) as [Outcome])[0];
+  } finally {
+    await thread.terminate();
+  }
 }
 
 /** The scenarios, and the tests of tags and wires, run the real server on the machines in seconds. */
@@ -157,7 +167,7 @@ export function partsOf(options: PartOptions): readonly Part[] {
   /** Guarantees and proofs use one core each, so they run side by side. */
   const guarantees = async (): Promise<Outcome> => {
     if ((options.threads ?? availableParallelism()) > 1) void startProofs();
-    const outcome = await sampleGuarantees();
+    const outcome = await sampleGuarantees(options);
     if ('failure' in outcome) abort.abort();
     return outcome;
   };

@@ -6,6 +6,7 @@ import { explore } from '../../checker/explore.ts';
 import { reportOf } from '../../checker/report.ts';
 import { checks } from '../../checker/checks.ts';
 import { lostWitnesses, witnessesOf } from '../../checker/witnesses.ts';
+import type { Cases } from './verdict.ts';
 
 export interface ScopeJob {
   readonly kind: 'scope';
@@ -22,7 +23,14 @@ export interface ScopeResult {
   /** The statements whose premise has occurred; all of them, for a system that doesn't count that. */
   readonly witnessed: readonly string[];
   readonly failure: string | undefined;
+  /** Only the judge of an account leaves cases out. */
+  readonly cases: Cases | undefined;
 }
+
+const casesOf = ({ witnesses, allowances }: AccountSystem): Cases => ({
+  judged: [...witnesses.values()].reduce((sum, count) => sum + count, 0),
+  leftOut: [...allowances],
+});
 
 function perform(job: ScopeJob): ScopeResult {
   const check = checks.find(({ name }) => name === job.check) as Check;
@@ -35,6 +43,7 @@ function perform(job: ScopeJob): ScopeResult {
     lost: lostWitnesses(job.check, job.scope, witnessesOf(system)),
     witnessed: system instanceof AccountSystem ? [...system.witnesses.keys()] : Object.keys(check.statements),
     failure: first && `${job.check}: ${job.scope}\nFAILED  ${reportOf(check, job.scope, first, job.traces, system)}`,
+    cases: system instanceof AccountSystem ? casesOf(system) : undefined,
   };
 }
 

@@ -4,6 +4,13 @@ import { titles } from '../campaign/summary.ts';
 
 const methods = ['proved', 'explored', 'sampled'] as const;
 
+/** The cases that a part's judges have met. */
+export interface Cases {
+  readonly judged: number;
+  /** Those in which they have demanded nothing or less, by reason. A reason may occur several times. */
+  readonly leftOut: readonly (readonly [reason: string, count: number])[];
+}
+
 export interface Passed {
   /** How much it has done, such as `12 scopes`. */
   readonly extent: string;
@@ -13,6 +20,8 @@ export interface Passed {
   readonly statements: readonly string[];
   /** What breaks no statement, and fails only a strict run. */
   readonly warnings?: readonly string[];
+  /** Absent for a part whose judges leave nothing out. */
+  readonly cases?: Cases;
 }
 
 export type Outcome = Passed | { readonly failure: string };
@@ -65,8 +74,19 @@ function tableOf(passed: readonly (Passed & Pick<Part, 'method'>)[]): string {
     rowOf('How many statements of each theorem are', methods),
     ...rows,
     'Proved: by induction. Explored: in every order, within bounds. Sampled: at random.',
-    'docs/explanation/what-is-proved.md has the assumptions and the bounds.',
+    'docs/explanation/what-is-proved.md has the assumptions, the bounds, and the reasons for leaving a case out.',
   ].join('\n');
+}
+
+/** How many of a part's cases were left out, and the most frequent reasons (DESIGN D23). */
+function leftOutOf(name: string, { judged, leftOut }: Cases): string {
+  const sumOf = (some: Cases['leftOut']): number => some.reduce((sum, [, count]) => sum + count, 0);
+  const reasons = [...Map.groupBy(leftOut, ([reason]) => reason)].sort(([, a], [, b]) => sumOf(b) - sumOf(a));
+  const [count, all] = [sumOf(leftOut), sumOf(leftOut) + judged];
+  const share = `${count.toLocaleString('en-US')} of ${all.toLocaleString('en-US')} cases`;
+  if (count === 0) return `Left out in ${name}: ${share}.`;
+  const frequent = reasons.slice(0, 2).map(([reason]) => reason);
+  return `Left out in ${name}: ${share} (${((100 * count) / all).toFixed(1)} %), most often ${frequent.join(' and ')}.`;
 }
 
 /** @returns whether the check has passed */
@@ -80,12 +100,13 @@ export async function runParts(parts: readonly Part[], isStrict: boolean, print:
       print(`Verdict: FAILED in ${part.name}.${rest.length > 0 ? ` Not checked: ${rest.join(', ')}.` : ''}`);
       return false;
     }
-    passed.push({ ...outcome, method: part.method });
+    passed.push({ ...outcome, method: part.method, name: part.name });
   }
   const warnings = passed.flatMap((part) => part.warnings ?? []);
   for (const hint of passed.flatMap((part) => part.hints ?? [])) print(`Hint: ${hint}`);
   for (const warning of warnings) print(`Warning: ${warning}`);
   print(`\n${tableOf(passed)}`);
+  for (const { name, cases } of passed) if (cases !== undefined) print(leftOutOf(name, cases));
   const isRefused = isStrict && warnings.length > 0;
   print(`Verdict: ${isRefused ? 'FAILED' : 'PASSED'}${warnings.length > 0 ? ', with the warnings above' : ''}.`);
   return !isRefused;

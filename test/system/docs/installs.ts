@@ -25,4 +25,5 @@ export const installs: readonly Install[] = codeBlocks.flatMap(({ page, language
 );
 
 /** The names of the packages that a page installs. */
-export const installedBy = (path: string): string[] => installs.flatMap(({ page, name }) => (page === path ? name : []));
+export const installedBy = (path: string): string[] =>
+  installs.flatMap(({ page, name }) => (page === path ? name : []));
