@@ -24,7 +24,10 @@ export type { ProfileName, ServerTheorem } from './server-theorem.ts';
 export type Outcome = 'delivered' | 'stored' | 'bounced' | 'lost';
 
 /** Where a server may choose, and what it does there with messages of type `chat` and `normal`. */
-export type Choices = Readonly<Record<ChoiceName, Outcome>>;
+export interface Choices extends Readonly<Record<ChoiceName, Outcome>> {
+  /** Present if it broadcasts the presence that a client directs to its own bare JID. */
+  readonly ownBareJid?: 'broadcast';
+}
 
 type ChoiceName = `${'chat' | 'normal'} to ${'silent' | 'unavailable' | 'absent'}`;
 
@@ -89,13 +92,14 @@ const deeds: Readonly<Record<Outcome, string>> = {
 
 /** The choices, each as what the server does. */
 export function choicesInWords(choices: Choices): readonly string[] {
-  return (['silent', 'unavailable', 'absent'] as const).flatMap((how) => {
+  const sentences = (['silent', 'unavailable', 'absent'] as const).flatMap((how) => {
     const [chat, normal] = [choices[`chat to ${how}`], choices[`normal to ${how}`]];
     const told = (outcome: Outcome, what: string): string => `${deeds[outcome]} ${what} to an account ${places[how]}`;
     return chat === normal
       ? [told(chat, 'a message')]
       : [told(chat, 'a chat message'), told(normal, 'a normal message')];
   });
+  return [...sentences, ...(choices.ownBareJid ? ["takes presence to the sender's own bare JID as a broadcast"] : [])];
 }
 
 /** People who write to each other and come and go, so that much is stored. */

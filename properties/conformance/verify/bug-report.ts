@@ -4,6 +4,7 @@ import { printable } from '../../../src/support/printable.ts';
 import { version } from '../../../src/support/version.ts';
 import type { Rule } from '../server/discrepancy.ts';
 import type { Finding, Outcomes } from './campaign.ts';
+import { excerptOf } from './excerpt.ts';
 import type { Entry } from './transcript.ts';
 
 /** Whether a failure breaks a standard, in a few words. */
@@ -53,7 +54,7 @@ function evidenceOf({ discrepancy: { stanza }, transcript, run, fault }: Finding
 /** @param command replays the failure */
 export function bugReportOf(finding: Finding, { software, waits }: Outcomes, command: string): string {
   const { title, rule } = finding.discrepancy;
-  const [steps, afterwards] = finding.transcript.parts;
+  const [steps, afterwards] = excerptOf(finding.transcript, finding.discrepancy);
   const { failed, played } = finding.again;
   const paragraphs = [
     `# ${title}`,
@@ -61,14 +62,14 @@ export function bugReportOf(finding: Finding, { software, waits }: Outcomes, com
     `**This ${basisOf(rule, linkTo(rule))}.** The rule: ${rule.says}`,
     ...evidenceOf(finding),
     '## XML sent and received',
-    'The accounts begin with empty rosters. Left out are the logins, stanzas that are not of this test, and the IQs '
-      + 'with which the clients wait for each step to be processed.'
+    'The accounts begin with empty rosters. Left out are the logins, received stanzas that have no bearing on the '
+      + 'fault, and the IQs with which the clients wait for each step to be processed.'
       + (waits === undefined ? '' : ` A message that is due gets ${waits.limitMs} ms more.`),
     exchange(steps),
     ...(afterwards.length === 0
       ? []
       : [
-          'Then each account logs in with presence, to get any stored messages, and all log out:',
+          'Then each account logs in with presence, to get any stored messages, and all log out. Of that, this matters:',
           exchange(afterwards),
         ]),
     '## To reproduce',

@@ -6,6 +6,7 @@ import { oneFate } from '../../message.property.ts';
 import { notServed } from '../server/discrepancy.ts';
 import type { Discrepancy } from '../server/discrepancy.ts';
 import { readHistory, writeHistory } from '../server/notation.ts';
+import { isTakenAsBroadcast, toOwnBareJid, withBroadcasts } from '../server/own-bare-jid.ts';
 import { playOn } from '../server/play.ts';
 import { isElsewhere } from '../server/elsewhere.ts';
 import {
@@ -124,7 +125,7 @@ export async function verify(campaign: Campaign): Promise<Outcomes> {
 }
 
 async function judgeAll(campaign: Campaign): Promise<Outcomes> {
-  const choices: Record<string, string> = {};
+  const choices: { -readonly [Name in keyof Choices]?: Choices[Name] } = {};
   const player = new Player(campaign, choices);
   for (const { choice, history } of questions) {
     const { run, failure = '', transcript } = await player.play(history);
@@ -141,6 +142,8 @@ async function judgeAll(campaign: Campaign): Promise<Outcomes> {
     }
     choices[choice] = outcomeOf(run, 1);
   }
+  const { run: ofOwnJid } = await player.play(toOwnBareJid);
+  if (ofOwnJid !== undefined && isTakenAsBroadcast(ofOwnJid)) choices.ownBareJid = 'broadcast';
   const elsewhere = campaign.options.other !== undefined;
   const { profiles, room, replay } = campaign;
   const ofRoom = room === undefined ? [] : [roomTheorem(room, profiles.includes('strict'))];
@@ -164,7 +167,8 @@ async function judgeAll(campaign: Campaign): Promise<Outcomes> {
         ...[...histories, backlog, ...losing].map((history) => ({ history })),
         ...theorems.flatMap((only) => (only.trials ?? []).map((history) => ({ history, only }))),
       ];
-  for (const { history, only } of plays) {
+  for (const { history: drawn, only } of plays) {
+    const history = choices.ownBareJid ? withBroadcasts(drawn) : drawn;
     if (campaign.isOver?.() === true) break;
     if (only !== undefined && findings.has(only)) continue;
     const outcome: Played = await player.play(history, { ...usual, isBrief }, only);

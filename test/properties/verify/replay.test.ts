@@ -3,13 +3,15 @@ import { parse } from 'ltx';
 import MarkdownIt from 'markdown-it';
 import { expect, test } from 'vitest';
 import { labelsOf } from '../../../properties/random/arbitrary/history.ts';
-import { noEcho } from '../../../properties/conformance/server/discrepancy.ts';
+import { noEcho, repeated } from '../../../properties/conformance/server/discrepancy.ts';
 import { inOrder, noLeak } from '../../../properties/conformance/server/explained.ts';
 import { readHistory, writeHistory } from '../../../properties/conformance/server/notation.ts';
+import { isTakenAsBroadcast, withBroadcasts } from '../../../properties/conformance/server/own-bare-jid.ts';
 import { historiesFor } from '../../../properties/conformance/server/profile.ts';
 import { accountsByName } from '../../../properties/conformance/verify/accounts.ts';
 import { Addresses } from '../../../properties/conformance/verify/addresses.ts';
 import { bugReportOf } from '../../../properties/conformance/verify/bug-report.ts';
+import { excerptOf } from '../../../properties/conformance/verify/excerpt.ts';
 import { readReplay } from '../../../properties/conformance/verify/replay.ts';
 import { roomHistories } from '../../../properties/conformance/verify/room.ts';
 import { Transcript } from '../../../properties/conformance/verify/transcript.ts';
@@ -74,4 +76,34 @@ test('what a server says stays inside the code of a report, and an unsteady faul
   expect(new MarkdownIt().render(report)).not.toContain('<em>');
   expect(report).not.toContain('\u001b');
   expect(report).toContain('again in 1 of 3 attempts');
+});
+
+test('presence to the own bare JID counts as a broadcast only where its sender has read it', () => {
+  const reading = (xml: string): boolean => isTakenAsBroadcast(runOf({ [romeo]: [xml] }));
+  expect(reading(`<presence from="${romeo}"/>`)).toBe(true);
+  expect(reading(`<presence from="${romeo}" type="unavailable"/>`)).toBe(false);
+  expect(reading('<presence from="romeo@localhost/collector"/>')).toBe(false);
+  const others = 'romeo/a connect, romeo/a available juliet, romeo/a available romeo/b';
+  const history = readHistory(`${others}, romeo/a available romeo, romeo/a unavailable romeo`);
+  expect(writeHistory(withBroadcasts(history))).toBe(`${others}, romeo/a available 0, romeo/a unavailable`);
+});
+
+test('a report has all that was sent, and of the rest what bears on the stanza at fault', () => {
+  const cast = accountsByName(['a', 'b', 'c'].map((username) => ({ username, password: 'x' })));
+  const transcript = new Transcript(new Addresses(cast, 'localhost', 't'));
+  const [message, end] = [`<message from="${romeo}" to="${juliet}"/>`, '</stream:stream>'];
+  const [own, other] = [juliet, 'nurse@localhost/a'].map((from) => `<presence from="${from}"/>`) as [string, string];
+  const [result, error, sent] = ['<iq type="result"/>', '<iq type="error"/>', '<presence/>'];
+  const there = (xml: string | undefined) => xml && transcript.addresses.sent(xml);
+  transcript.add(juliet, 'sends', sent);
+  for (const xml of [own, other, result, error, message]) transcript.add(juliet, 'receives', there(xml));
+  for (const name of ['nurse', 'juliet']) transcript.add(`${name}@localhost/collector`, 'sends', sent);
+  for (const jid of [romeo, juliet]) transcript.add(jid, 'receives', end);
+  const shown = (fault: Parameters<typeof excerptOf>[1]) =>
+    excerptOf(transcript, fault).map((entries) => entries.map(({ xml }) => xml));
+  expect(shown(repeated(juliet, message))).toEqual([[sent, error, there(message)], [sent]]);
+  expect(shown(noEcho(juliet, 'closes its stream'))).toEqual([
+    [sent, there(own), error],
+    [sent, end],
+  ]);
 });

@@ -2,7 +2,7 @@
  *  they are installed, each with another server that the command plays. All of them are on loopback, and end with the
  *  test. One run of a server is judged for all that is claimed of it. @module */
 import { EventEmitter } from 'node:events';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { checkTheorems, verifyServer } from '../../../src/cli/commands/verify.ts';
 import type { CheckOptions, VerifyOptions } from '../../../src/cli/commands/verify.ts';
 import { runs, sampleOf } from '../../support/effort.ts';
@@ -109,6 +109,24 @@ describe('what the command finds', async () => {
       for (const name of alsoFails) expect(printed).toContain(`fails     ${name} (`);
       expect(printed).toMatch(/^holds {5}the server serves its clients/m);
       expect(exitCode).toBe(1);
+    },
+  );
+
+  test.runIf(installed.prosody === undefined)(
+    'Prosody may take presence to the own bare JID as initial presence, and a report has only what bears on a fault',
+    async () => {
+      const peer = await startProsody((await beside(loopback.prosody, loopback.spare)).options);
+      onTestFinished(() => peer.stop());
+      const replay = (steps: string) =>
+        check(`${peer.c2s.host}:${peer.c2s.port}`, { domain: peer.domain, wait: 300, replay: steps });
+      const own = 'romeo/a connect, romeo/a available romeo, juliet/a connect';
+      const { printed } = await replay(`choice: ${own}, juliet/a chat romeo, juliet/a chat nurse`);
+      expect(printed).toContain("takes presence to the sender's own bare JID as a broadcast");
+      expect(printed).toMatch(/^holds {5}a message has the fate that the server has chosen/m);
+      const lost = await replay(`bare-jid: ${own}, romeo/a headline romeo`);
+      const xml = lost.printed.slice(lost.printed.indexOf('## XML sent and received'));
+      expect(xml).toMatch(/ sends -->\n<message [^>]*type="headline"/);
+      expect(xml).not.toMatch(/ receives -->\n<presence/);
     },
   );
 
