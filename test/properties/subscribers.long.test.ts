@@ -1,14 +1,17 @@
 /** A room's subscribers in the simulation, with a failure at each step of a message. Spec: THEOREMS T1, T15. @module */
 import { expect, test } from 'vitest';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
+import { SERVER_HISTORIES } from '../../properties/commands/campaign/plan.ts';
+import { check } from '../../properties/simulator/check.ts';
 import type { CheckOptions } from '../../properties/simulator/check.ts';
+import { historyOf } from '../../properties/simulator/generator/history.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import { subscribers } from '../../properties/simulator/theorems/subscribers.ts';
 import { replayers } from '../../properties/commands/replay.ts';
 import { traceOf } from '../../properties/simulator/trace.ts';
 import { decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
 import { faultOf, JULIET, ROMEO } from './written-history.ts';
-import { without } from './wrong-servers.ts';
+import { without, wrongStore } from './wrong-servers.ts';
 
 const post: Act = { do: 'post', by: ROMEO, then: 'rest' };
 const enter: Act = { do: 'follow', by: JULIET, how: 'enter', then: 'rest' };
@@ -40,6 +43,26 @@ test.for([false, true])('a stop and then a crash lose nothing, with saved sessio
   expect(
     await faultOf({ ...settings, config }, resuming, [...subscribed, enter, cut, post, ...restarts]),
   ).toBeUndefined();
+});
+
+/** A store that takes some notes about a room's events, and keeps none of them. */
+const withoutNotes = (isLost: (text: string) => boolean): CheckOptions => ({
+  ...wrongStore('note.write', (request: { text: string }, perform) =>
+    request.text.includes('"room-events"') && isLost(request.text) ? null : perform(request as never),
+  ),
+  only: [subscribers],
+});
+
+test.for([
+  ['in an inbox', 29, (text: string) => !text.includes('"since"')],
+  ['on its way from the archive', 30, (text: string) => text.includes('"since"')],
+] as const)('the histories of `check` refute a server that loses an event %s in a crash', async ([, turn, isLost]) => {
+  let fault: string | undefined;
+  for (let seed = 1; seed <= SERVER_HISTORIES && fault === undefined; seed += 1) {
+    const history = historyOf(seed);
+    if (history.settings.seed % 31 === turn) fault = (await check(history, withoutNotes(isLost)))?.fault;
+  }
+  expect(fault).toMatch(/is subscribed, and does not read post/);
 });
 
 test('a server that keeps its events from one subscriber is refuted', async () => {

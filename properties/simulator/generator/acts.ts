@@ -110,6 +110,7 @@ const parameters = {
       'be muted',
       'list',
       'enter',
+      'enter for the history',
     ),
   },
   /** A message to that room. */

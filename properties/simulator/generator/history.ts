@@ -11,7 +11,7 @@ import { races } from './races.ts';
 import { lastsDays, oneOf, settings } from './settings.ts';
 import type { Profile, Settings } from './settings.ts';
 import { withUnconfirmedWrites } from './unconfirmed.ts';
-import { withSubscribers } from './subscriptions.ts';
+import { withEventsInCrash, withSubscribers } from './subscriptions.ts';
 
 /** All that decides a run. It is plain JSON, and the same history gives the same bytes. */
 export interface History {
@@ -157,6 +157,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
     .map(withUnloading)
     .map(withWebhooks)
     .map(({ settings: drawn, acts }) => withUnconfirmedWrites(drawn, acts))
+    .map(withEventsInCrash)
     .map(withInterruptedWaking);
 }
 

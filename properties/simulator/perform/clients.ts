@@ -52,13 +52,13 @@ export function messageOf(
   return { id, to, type, content, target, hasOriginId, xml, from, sentAt: world.loop.now };
 }
 
-export function enter(session: Session, room: string, nick: string): void {
+export function enter(session: Session, room: string, nick: string, history = 0): void {
   if (!session.view.rooms.has(room) && !session.rooms.has(room))
     session.enteredAt.set(room, session.stream.line.loop.now);
   session.askedAt.set(room, session.stream.line.loop.now);
   session.rooms.add(room);
   session.nicks.add(`${room}/${nick}`);
-  session.send(`<presence to="${room}/${nick}"><x xmlns="${NS.muc}"><history maxstanzas="0"/></x></presence>`);
+  session.send(`<presence to="${room}/${nick}"><x xmlns="${NS.muc}"><history maxstanzas="${history}"/></x></presence>`);
 }
 
 type Elsewhere = 'claim' | 'mark' | 'bookmark' | 'follow' | 'post' | keyof typeof injected | keyof typeof byOperator;

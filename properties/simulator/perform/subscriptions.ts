@@ -46,7 +46,7 @@ export const bySubscribers: Performers<'follow' | 'post'> = {
       const { marketSilenced } = world.conditions;
       const undoing = marketSilenced.get(account)?.isMuted
         ? ['unsubscribe', 'be a member']
-        : ['subscribe', 'take a nick', 'enter'];
+        : ['subscribe', 'take a nick', 'enter', 'enter for the history'];
       if (undoing.includes(how)) marketSilenced.delete(account);
       switch (how) {
         case 'be kicked':
@@ -65,6 +65,8 @@ export const bySubscribers: Performers<'follow' | 'post'> = {
           return session.request(['set', grant('member'), MARKET]);
         case 'enter':
           return enter(session, MARKET, nick);
+        case 'enter for the history':
+          return enter(session, MARKET, nick, 20);
         case 'list':
           for (const to of [MARKET, MARKET.replace(/.*@/, '')])
             session.request(['get', `<subscriptions xmlns="${NS.mucSub}"/>`, to]);

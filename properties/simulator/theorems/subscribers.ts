@@ -1,21 +1,33 @@
 /** T1 for the subscribers of a room (`Settings.hasMarket`). Not here: its occupants (views.ts). @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
 import { publishedMessageIn } from '../../random/world/copies.ts';
 import type { Session } from '../client/session.ts';
 import { citing, LOSSES, lostIn } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
 import { DISTURBING, LOSSY, RESTARTS, siteOf } from '../failures.ts';
+import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import { MARKET } from '../world.ts';
 import type { World } from '../world.ts';
 
-function excuseOf({ failures, config, sessions }: World, user: string, sentAt: number): Excuse | undefined {
+/** The loss of a connection of the user while she had one without acknowledgements, which may have taken the event. */
+function silentLossOf({ failures, logins, sessions }: World, user: string, sentAt: number): Failure | undefined {
+  const counted = sessions.flatMap(({ counts, streams }) => (counts?.isEnabled === true ? streams : []));
+  return logins
+    .filter(({ account, stream }) => account === user && !counted.includes(stream))
+    .filter(({ stream: { releasedAt = Infinity } }) => releasedAt >= sentAt)
+    .map(({ begunAt, stream }) => failures.find(['connection'], [user], Math.max(begunAt, sentAt), stream.releasedAt))
+    .find((failure) => failure !== undefined);
+}
+
+function excuseOf(world: World, user: string, sentAt: number): Excuse | undefined {
+  const { failures, config } = world;
   const isRemote = siteOf(user) !== siteOf(MARKET);
   const restart = failures.find(RESTARTS, [user], sentAt);
   // The next server finds a message only if the store has taken it, and its note.
   const refusal = failures.during(['store'], [user, MARKET], sentAt);
   const loss = isRemote ? failures.find(LOSSY, [user, MARKET], sentAt) : config.archive?.rooms ? undefined : restart;
-  const mayLoseSilently = sessions.some(({ account, counts }) => account === user && counts?.isEnabled !== true);
-  const dead = mayLoseSilently ? failures.find(['connection'], [user], sentAt) : undefined;
+  const dead = silentLossOf(world, user, sentAt);
   return (
     lostIn(refusal ?? loss) ?? citing('dead-socket', dead) ?? citing('expired', failures.find(['clock'], [user], 0))
   );
@@ -25,9 +37,9 @@ export const subscribers: Theorem = {
   number: 'T1',
   name: 'a subscriber gets what is said in a room',
   statement:
-    'What a room has sent to anybody reaches each of its subscribers, also across a stop or a crash. No session reads '
-    + 'it twice, and no event reaches a user whose subscription had ended. Nobody reads a subscriber who was '
-    + 'muted or kicked.',
+    'What a room has sent to anybody, if only as its history, reaches each of its subscribers, also across a stop or a '
+    + 'crash. No session reads it twice, and no event reaches a user whose subscription had ended. Nobody reads a '
+    + 'subscriber who was muted or kicked.',
   unless: 'the subscription ends later; an account is removed; limits are lowered or flooded',
   excuses: [...LOSSES, 'dead-socket', 'expired', 'repeated'],
   spec: ['XEP-0045 §7.4', 'XEP-0160 §2'],
@@ -60,6 +72,9 @@ export const subscribers: Theorem = {
         if (post === undefined) return;
         const { account, name } = session;
         const earlier = readers.get(id) ?? [];
+        // The room's history shows that it has accepted a message, and replaces no event.
+        if (heard.getChildren('delay', NS.delay).some(({ attrs }) => attrs.from === MARKET) && published === undefined)
+          return void readers.set(id, earlier);
         readers.set(id, [...earlier, session]);
         const last = changesOf(account).at(-1);
         const hasEnded = last === undefined || (!last.is && last.doneAt <= post.sentAt);
