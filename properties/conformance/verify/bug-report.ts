@@ -69,7 +69,7 @@ export function bugReportOf(finding: Finding, { software, waits }: Outcomes, com
     ...(afterwards.length === 0
       ? []
       : [
-          'Then each account logs in with presence, to get any stored messages, and all log out. Of that, this matters:',
+          'Then each account logs in with presence, to get any stored messages, and all log out. An excerpt:',
           exchange(afterwards),
         ]),
     '## To reproduce',
