@@ -12,7 +12,8 @@ import { Project } from './installed.ts';
 
 let project: Project;
 beforeAll(() => {
-  project = new Project(installedBy('docs/guides/test-server.md'), { isHoisted: false });
+  const packages = ['test-server', 'embed-machine'].flatMap((guide) => installedBy(`docs/guides/${guide}.md`));
+  project = new Project(packages, { isHoisted: false });
   cpSync(join(import.meta.dirname, '../../../docs/examples'), join(project.folder, 'examples'), { recursive: true });
 });
 afterAll(() => project.remove());
