@@ -1,7 +1,7 @@
 /** The two guarantees of Waystate. Four clients act at once, on two real servers and in three rooms. fast-check chooses
  *  what they are like and do (guarantees/history.ts) and the order of all packets and store requests, and shrinks what
  *  fails. Only what clients read is judged, each time that everything has come to rest. Where less is demanded,
- *  `allow` counts the case under a name of support/allowances.ts. No client here filters or fetches its messages.
+ *  `allow` counts the case under a name of support/allowances.ts. No client here blocks or fetches its messages.
  *
  *      npm run guarantees                  # both hold
  *      npm run guarantees -- --openfire    # both fail, where a route lasts only as long as presence
@@ -14,13 +14,14 @@ import type { History } from './guarantees/history.ts';
 import { isOver, play } from './guarantees/play.ts';
 import type { Message, Rest, Session, Speech } from './guarantees/play.ts';
 import { contentOf, eventsOf, isDelayed, knows, messagesOf, presenceFrom, readersOf } from './guarantees/reading.ts';
+import { deferringOf } from './guarantees/reading.ts';
 import { receivedBefore, roomsOf, timesHeard, timesRequeued, usersWith, wasWithAnother } from './guarantees/reading.ts';
 import type { ServersOptions } from './guarantees/servers.ts';
 import { SILENT_ROOM } from './guarantees/silent-room.ts';
 import { withoutPresence } from './guarantees/without-presence.ts';
 
 const ofMessages = ['arrivals', 'unchanged', 'once', 'not again', 'in order', 'independent'] as const;
-export const delivery = new Obligations(...ofMessages, 'carbons', 'said in rooms', 'subscribed');
+export const delivery = new Obligations(...ofMessages, 'carbons', 'said in rooms', 'subscribed', 'at every client');
 
 /** A history is played with its presence and without. Both times all arrives, and the same users have the same. */
 export const first = (options?: ServersOptions) =>
@@ -33,30 +34,48 @@ export const first = (options?: ServersOptions) =>
       const subject = { id: message.id, to: message.user, taker: message.willing[0] };
       // Timing decides about a message that is not stored, if it races with a login, a logout or an opt-out.
       if (message.hasRaced && !isStored(message)) delivery.allow('raced', message.id);
+      else if (mayBeDeferred(message, one)) delivery.allow('deferred', message.id);
       else delivery.expect('independent', subject, usersWith(message, other)).toEqual(usersWith(message, one));
     }
     if (!delivery.hasAny) delivery.allow('empty-history');
     fc.pre(delivery.hasAny);
   });
 
-/** At the end, whoever is away or has opted out by a negative priority logs in again, and sends no presence. */
-const deliver = (history: History, options: ServersOptions): Promise<Rest> =>
-  play(history, {
-    ...options,
-    lastStep: ({ hasOptedOut }) => (hasOptedOut ? 'replace' : 'logIn'),
-    atRest(rest) {
-      for (const message of rest.messages) arrives(message, rest);
-      for (const speech of rest.speeches) reachesSubscribers(speech, rest);
-      for (const session of rest.sessions) readsWhatWasSent(session, rest);
-      for (const session of rest.sessions) readsCopies(session, rest);
-    },
+/** The guarantee at its plainest: each message to a user arrives. */
+const arrivals = (options?: ServersOptions) =>
+  fc.asyncProperty(histories('messages'), fc.scheduler(), async (history, scheduler) => {
+    await deliver(history, { ...options, scheduler }, allArrive);
   });
+
+/** At the end, whoever is away or has opted out by a negative priority logs in again, and sends no presence. */
+const deliver = (history: History, options: ServersOptions, atRest = isAllRead): Promise<Rest> =>
+  play(history, { ...options, lastStep: ({ hasOptedOut }) => (hasOptedOut ? 'replace' : 'logIn'), atRest });
+
+const allArrive = (rest: Rest): void => rest.messages.forEach((message) => arrives(message, rest));
+
+function isAllRead(rest: Rest): void {
+  allArrive(rest);
+  for (const session of rest.sessions) readsWhatWasSent(session, rest);
+  for (const session of rest.sessions) readsCopies(session, rest);
+  for (const speech of rest.speeches) reachesSubscribers(speech, rest);
+}
 
 const isReachable = ({ state }: Session): boolean => state !== 'detached' && state !== 'lost';
 
 /** Whether a message waits for a user who is away (RFC 6121 §8.5). */
 const isStored = ({ type, to, user, content }: Message): boolean =>
-  content !== 'no-store' && (type === 'chat' || (type === 'normal' && to === user));
+  content !== 'no-store'
+  && content !== 'typing'
+  && (type === 'chat' || (['normal', 'none'].includes(type) && to === user));
+
+/** Whether a chat state may have been for a client that holds such messages back. */
+function mayBeDeferred(message: Message, rest: Rest): boolean {
+  const { to, steady, willing, inactive } = message;
+  const deferring = deferringOf(message, rest);
+  if (deferring.length === 0 || steady.includes(to)) return deferring.includes(to);
+  // Beside a client that has lost its connection, another gets it.
+  return inactive.length > 0 || willing.every((client) => deferring.includes(client));
+}
 
 /** A message reaches the client that it names. Otherwise it reaches its user, as soon as a client can take it. */
 function arrives(message: Message, rest: Rest): void {
@@ -65,6 +84,7 @@ function arrives(message: Message, rest: Rest): void {
   const detached = sessions.filter(({ state }) => state === 'detached').map(({ client }) => client);
   const clients = readersOf(message, rest).map(({ client }) => client);
   const allow = (name: Allowance): void => (clients.length > 0 ? undefined : delivery.allow(name, id));
+  if (mayBeDeferred(message, rest)) return allow('deferred');
   if (detached.includes(to)) return allow('named-session');
   if (steady.includes(to)) return delivery.expect('arrivals', { id, to }, clients).toContain(to);
   if (type !== 'chat' && (to !== user || type === 'groupchat' || type === 'error')) return allow('no-recipient');
@@ -85,15 +105,20 @@ function absenceOf(sessions: readonly Session[]): Allowance {
   return sessions.some(({ state }) => state === 'detached') ? 'connection-lost' : 'no-recipient';
 }
 
-/** What is said in a room reaches each subscriber as soon as a client can take it. No session reads it twice. */
-function reachesSubscribers({ id, subscribers }: Speech, rest: Rest): void {
+/** What is said in a room reaches each client of a subscriber that is there, and otherwise the first that can take it.
+ *  No session reads it twice. */
+function reachesSubscribers({ id, subscribers, willingNicks, isStored }: Speech, rest: Rest): void {
   for (const user of subscribers) {
     const sessions = rest.sessions.filter((session) => session.user === user);
     const timesRead = (session: Session): number => timesHeard(session, id) + eventsOf(session, id).length;
     const readers = sessions.filter((session) => timesRead(session) > 0);
     const taker = sessions.find(({ state, hasOptedOut }) => state === 'connected' && !hasOptedOut)?.client;
-    if (taker) delivery.expect('subscribed', { id, to: user, taker }, readers.length).toBeGreaterThan(0);
-    else if (readers.length === 0) delivery.allow(absenceOf(sessions), id, user);
+    if (taker && isStored) delivery.expect('subscribed', { id, to: user, taker }, readers.length).toBeGreaterThan(0);
+    else if (readers.length === 0) delivery.allow(taker ? 'later-login' : absenceOf(sessions), id, user);
+    for (const session of sessions.filter((each) => willingNicks.includes(each.nick)))
+      if (isReachable(session))
+        delivery.expect('at every client', { id, to: session }, timesRead(session)).toBeGreaterThan(0);
+      else delivery.allow('connection-lost', session.nick);
     for (const session of readers) {
       const isRequeued = eventsOf(session, id).some(({ attrs }) => timesRequeued(String(attrs.id), rest) > 0);
       if (isRequeued) delivery.allow('requeued', id, session.nick);
@@ -136,14 +161,18 @@ function readsWhatWasSent(session: Session, rest: Rest): void {
 }
 
 /** A session reads what is said in its rooms. With carbons, it reads the chats of its user's other clients. */
-function readsCopies(session: Session, { messages, speeches }: Rest): void {
+function readsCopies(session: Session, rest: Rest): void {
+  const { messages, speeches } = rest;
   if (!isReachable(session)) return delivery.allow('connection-lost', session.nick);
   for (const { id } of speeches.filter(({ listeners }) => listeners.includes(session.nick)))
     delivery.expect('said in rooms', { id, to: session }, timesHeard(session, id)).toBe(1);
   const chats = messages.filter(({ type, withCarbons }) => type === 'chat' && withCarbons.includes(session.nick));
-  for (const { id, user, willing } of chats)
+  for (const chat of chats.filter(({ content }) => content !== 'off-the-record')) {
+    const { id, user, willing } = chat;
     if (user === session.user && willing.length === 0) delivery.allow('any-session', id, session.nick);
+    else if (deferringOf(chat, rest).includes(session.client)) delivery.allow('deferred', id, session.nick);
     else delivery.expect('carbons', { id, to: session }, knows(session, id)).toBe(true);
+  }
 }
 
 export const farewell = new Obligations('welcomes', 'goodbyes of rooms', 'echoes', 'own goodbyes', 'closing tags');
@@ -164,6 +193,7 @@ export const guarantees = [
   guarantee('Presence may choose which of your clients gets a message. It never decides whether you get it', {
     property: first,
     obligations: delivery,
+    plainer: arrivals,
   }),
   guarantee('A route closes only after the user has been told that they left', {
     property: second,

@@ -64,6 +64,8 @@ export interface SimulatedServers extends AsyncDisposable {
 export interface ClientHistory {
   /** By full JID. */
   readonly traits: Readonly<Record<string, readonly string[]>>;
+  /** Pairs of bare JIDs. The first user has a subscription to the presence of the second from the start. */
+  readonly contacts?: readonly (readonly [subscriber: string, user: string])[];
   /** The steps of one round race with each other. Between two rounds everything comes to rest. A step `does`
    *  `message`, `available`, `join` or `close`, for example. Later releases may add kinds. */
   readonly rounds: readonly (readonly { readonly by: string; readonly does: string }[])[];

@@ -6,7 +6,7 @@ import { listAllowances } from '../support/allowances.ts';
 import type { Allowance } from '../support/allowances.ts';
 import type { Ending } from '../random/story/narrator.ts';
 import type { Guarantee, GuaranteeOptions, SimulatedParts } from './api.ts';
-import { describe } from './history.ts';
+import { describe, describeContacts } from './history.ts';
 import type { History } from './history.ts';
 import { matchersOf } from './matchers.ts';
 import type { Matchers } from './matchers.ts';
@@ -104,6 +104,7 @@ export const tellHistory = (
     file,
     endingOf: (thrown) => obligations.endingOf(thrown),
     hasPart: (client, ending) => hasPart(values[0], client, ending),
+    premises: describeContacts(values[0]),
   });
 
 /** Checks a property, and shrinks one counterexample: that of its plainer part, if that has one. */

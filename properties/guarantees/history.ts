@@ -1,16 +1,20 @@
 /** The histories of the two guarantees: what four clients are like, and what they do. @module */
 import fc from 'fast-check';
+import { addressOf } from '../../src/core/traces/stanza-words.ts';
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Trait } from './client.ts';
+import { contents } from './contents.ts';
+import type { Content } from './contents.ts';
 import { SILENT_ROOM } from './silent-room.ts';
 
 const PHONE = 'juliet@verona.test/phone';
 export const CLIENTS = [PHONE, 'romeo@verona.test/phone', 'juliet@verona.test/desk', 'nurse@mantua.test/desk'];
 export const USERS = ['romeo@verona.test', 'juliet@verona.test', 'nurse@mantua.test'];
-export const ROOMS = ['hall@rooms.mantua.test', 'garden@rooms.verona.test', SILENT_ROOM];
+const GARDEN = 'garden@rooms.verona.test';
+export const ROOMS = ['hall@rooms.mantua.test', GARDEN, SILENT_ROOM];
 /** By room, the users who have subscribed to it. They get its messages, and may speak, without joining. */
 export const SUBSCRIBERS: Readonly<Record<string, readonly string[]>> = {
-  'garden@rooms.verona.test': ['romeo@verona.test', 'juliet@verona.test'],
+  [GARDEN]: ['romeo@verona.test', 'juliet@verona.test'],
 };
 
 /** The first client does most and gets most, so that its steps meet. */
@@ -25,9 +29,13 @@ const message = fc.record({
   by: fc.constantFrom(...CLIENTS),
   does: fc.constant('message'),
   to,
-  type: fc.constantFrom('chat', 'chat', 'chat', 'chat', 'normal', 'normal', 'headline', 'groupchat', 'error'),
-  // A `burst` is several long messages, more than the socket of a slow client takes.
-  content: fc.oneof({ weight: 3, arbitrary: fc.constant('text') }, fc.constantFrom('no-store', 'no-store', 'burst')),
+  // `none` is a message without a type, which counts as `normal` (RFC 6121 §5.2.2).
+  type: fc.constantFrom('chat', 'chat', 'chat', 'chat', 'normal', 'none', 'headline', 'groupchat', 'error'),
+  content: fc.oneof(
+    { withCrossShrink: true },
+    fc.constantFrom<Content>('text', 'text', 'text', 'no-store', 'no-store', 'typing', 'burst'),
+    fc.constantFrom(...(Object.keys(contents) as Content[])),
+  ),
 });
 const show = fc.constantFrom<{ show?: string }>({}, ...['away', 'xa', 'dnd', 'chat'].map((each) => ({ show: each })));
 const available = fc.record({ by, does: fc.constant('available'), priority: fc.constantFrom(0, 1, -1) });
@@ -38,11 +46,16 @@ const presence = fc.oneof(
   fc.record({ by, does: fc.constantFrom('unavailable', 'unavailable', 'invisible', 'hide', 'hide', 'reveal') }),
 );
 const visit = fc.record({ by, does: fc.constantFrom('join', 'join', 'leave'), room: fc.constantFrom(...ROOMS) });
-const speech = fc.record({
-  by,
-  does: fc.constant('speak'),
-  room: fc.constantFrom(...ROOMS.filter((room) => room !== SILENT_ROOM)),
-});
+/** Without `content` it is text. */
+const speech = fc.record(
+  {
+    by,
+    does: fc.constant('speak'),
+    room: fc.constantFrom(...ROOMS.filter((room) => room !== SILENT_ROOM)),
+    content: fc.constantFrom('reaction', 'encrypted', 'marker'),
+  },
+  { requiredKeys: ['by', 'does', 'room'] },
+);
 /** Each is a method of `Client`, or its argument. After `close` or `disconnect`, the next step connects again. */
 const connection = fc.record({
   by,
@@ -59,9 +72,17 @@ export type Step =
 export interface History {
   /** By full JID. */
   readonly traits: Readonly<Record<string, readonly Trait[]>>;
+  /** Each first user has a subscription to the presence of the second from the start. */
+  readonly contacts?: readonly Contact[];
   /** The steps of one round race with each other. Between two rounds everything comes to rest. */
   readonly rounds: readonly (readonly Step[])[];
 }
+
+export type Contact = readonly [subscriber: string, user: string];
+
+const contacts = fc.subarray(
+  USERS.flatMap((one) => USERS.flatMap((other): Contact[] => (one === other ? [] : [[one, other]]))),
+);
 
 const traits = fc
   .tuple(
@@ -93,7 +114,12 @@ const messageAfterPresence = fc
   ]);
 
 /** Only an occupant or a subscriber is heard. */
-const joinAndSpeak = speech.map((step): Step[] => [{ ...step, does: 'join' }, step]);
+const joinAndSpeak = speech.map((step): Step[] => [{ by: step.by, does: 'join', room: step.room }, step]);
+
+/** A subscriber's clients must all get a room's message, whichever of them presence would choose. */
+const speechAfterPresence = fc
+  .tuple(presence, speech)
+  .map(([change, spoken]): Step[] => [change, { ...spoken, by: 'romeo@verona.test/phone', room: GARDEN }]);
 
 /** Goodbyes must also reach a client whose socket is full. */
 const exitAfterBurst = fc
@@ -105,7 +131,11 @@ const exitAfterBurst = fc
 
 /** A message that is not stored must cross the loss of the connection that presence has chosen. */
 const alertAmidLoss = fc
-  .constantFrom({ type: 'headline', content: 'text' } as const, { type: 'chat', content: 'no-store' } as const)
+  .constantFrom<Pick<MessageStep, 'type' | 'content'>>(
+    { type: 'headline', content: 'text' },
+    { type: 'chat', content: 'no-store' },
+    { type: 'chat', content: 'typing' },
+  )
   .map((kind): Step[] => [
     { by: PHONE, does: 'available', priority: 1 },
     { by: PHONE, does: 'disconnect' },
@@ -131,6 +161,7 @@ export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> 
     { weight: mostly === 'visits' ? 1 : 0, arbitrary: separable(exitAfterBurst) },
     { weight: 1, arbitrary: separable(joinAndSpeak) },
     { weight: mostly === 'messages' ? 4 : 0, arbitrary: separable(messageAfterPresence) },
+    { weight: mostly === 'messages' ? 1 : 0, arbitrary: separable(speechAfterPresence) },
   );
   const round = fc.oneof(
     { weight: 7, arbitrary: fc.array(steps, { maxLength: 12 }).map((lists) => lists.flat()) },
@@ -141,6 +172,7 @@ export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> 
     .record({
       rounds: fc.array(round, { maxLength: 7 }),
       traits: fc.record(Object.fromEntries(CLIENTS.map((jid) => [jid, traits]))),
+      contacts,
     })
     .map((all) => ({
       ...all,
@@ -148,8 +180,12 @@ export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> 
     }));
 }
 
-/** A history in words: a line for each client with traits, and one for each round. */
-export const describe = ({ traits, rounds }: History): string[] => [
+export const describeContacts = ({ contacts = [] }: Pick<History, 'contacts'>): string[] =>
+  contacts.map(([subscriber, user]) => `${addressOf(subscriber)} may see the presence of ${addressOf(user)}`);
+
+/** A history in words: a line for each client with traits, each contact and each round. */
+export const describe = ({ traits, rounds, ...rest }: History): string[] => [
+  ...describeContacts(rest),
   ...Object.entries(traits).flatMap(([jid, list]) => (list.length > 0 ? `${jid}: ${list.join(', ')}` : [])),
   ...rounds.map((steps, number) => `round ${number}: ${steps.map((step) => Object.values(step).join(' ')).join('; ')}`),
 ];

@@ -65,6 +65,10 @@ const words = {
     ({ id }) => `the subscribed room’s message ${id}`,
     ({ id }) => `The room’s message ${id}`,
   ),
+  'at every client': never(
+    ({ id }) => `the subscribed room’s message ${id} at this client too`,
+    ({ id }) => `The room’s message ${id}`,
+  ),
   'in order': { sentence: ({ who, id }) => `${who} was owed messages in order, and read ${id} behind a later one.` },
   independent: {
     sentence: ({ who, id, actual }) =>

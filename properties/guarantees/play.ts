@@ -5,7 +5,7 @@ import { CLIENTS, SUBSCRIBERS, possibleFor } from './history.ts';
 import type { History, MessageStep, Step } from './history.ts';
 import { startServers } from './servers.ts';
 import type { ServersOptions } from './servers.ts';
-import { AT_LOGIN, ends, outcomesOf } from './status.ts';
+import { AT_LOGIN, ends, outcomesOf, statusOf } from './status.ts';
 import type { Outcome, Status } from './status.ts';
 import { perform, send } from './steps.ts';
 import type { Sent } from './steps.ts';
@@ -40,6 +40,9 @@ export interface Message extends MessageStep, Sent {
   readonly withCarbons: readonly string[];
   /** In that round a session of the user began, ended or was detached, or changed its opt-out. */
   readonly hasRaced: boolean;
+  /** The user's clients that were inactive, and those that were detached, at some time of that round. */
+  readonly inactive: readonly string[];
+  readonly cut: readonly string[];
 }
 
 /** What a client has said in a room. */
@@ -49,6 +52,10 @@ export interface Speech {
   readonly listeners: readonly string[];
   /** The users who have subscribed to the room; none unless the speaker has, or was surely in it. */
   readonly subscribers: readonly string[];
+  /** Their sessions that lasted throughout that round without an opt-out, by their nicks. */
+  readonly willingNicks: readonly string[];
+  /** Whether it waits for a subscriber who is away. */
+  readonly isStored: boolean;
 }
 
 /** All that has happened before a rest. */
@@ -85,7 +92,6 @@ function stateAfter(steps: readonly Outcome[]): Session['state'] {
 
 function sessionsOf(client: Client, done: readonly Step[]): Session[] {
   return stepsBySession(done, client.jid).map((steps, number) => {
-    const { hasOptedOut, isHidden, rooms } = steps.at(-1) ?? AT_LOGIN;
     return {
       ...(client.streams[number] as Stream),
       client: client.jid,
@@ -94,23 +100,26 @@ function sessionsOf(client: Client, done: readonly Step[]): Session[] {
       nick: nickOf(client.jid, number),
       steps,
       state: stateAfter(steps),
-      hasOptedOut,
-      isHidden,
-      rooms,
+      ...statusOf(steps.at(-1) ?? AT_LOGIN),
       hasBeenAvailable: steps.some(({ does }) => does === 'available' || does === 'invisible'),
       hasEverOptedOut: steps.some((step) => step.hasOptedOut),
     };
   });
 }
 
+const CUTS: readonly Step['does'][] = ['disconnect', 'reconnect'];
+
 /** What the sessions that a message concerns go through in its round. */
-function circumstancesOf({ by, to }: MessageStep, before: Rest, round: readonly Step[]) {
+function circumstancesOf({ by, to }: Pick<MessageStep, 'by'> & { to: string }, before: Rest, round: readonly Step[]) {
   const all = CLIENTS.map((jid) => {
     const session = latestOf(before, jid);
     const outcomes = outcomesOf(round, jid, session);
     const isSteady = !isOver(session) && !outcomes.some(({ isEnd }) => isEnd);
     const isSame = isSteady && outcomes.every(({ hasOptedOut }) => hasOptedOut === session.hasOptedOut);
-    return { ...session, isSteady, isSame, isAway: isOver(session) && round.every((step) => step.by !== jid) };
+    const isAway = isOver(session) && round.every((step) => step.by !== jid);
+    const isInactive = [session, ...outcomes].some((each) => each.isInactive);
+    const isCut = session.state === 'detached' || round.some((step) => step.by === jid && CUTS.includes(step.does));
+    return { ...session, isSteady, isSame, isAway, isInactive, isCut };
   });
   const own = all.filter(({ user }) => user === bareOf(to));
   const others = all.filter(({ client, user }) => client !== by && (user === bareOf(to) || user === bareOf(by)));
@@ -123,6 +132,8 @@ function circumstancesOf({ by, to }: MessageStep, before: Rest, round: readonly 
       .filter(({ isSteady, traits }) => isSteady && traits.includes('carbons'))
       .map(({ nick }) => nick),
     hasRaced: !own.every(({ isAway, isSame }) => isAway || isSame),
+    inactive: own.filter(({ isInactive }) => isInactive).map(({ client }) => client),
+    cut: own.filter(({ isCut }) => isCut).map(({ client }) => client),
   };
 }
 
@@ -157,11 +168,13 @@ export interface PlayOptions extends ServersOptions {
 
 /** @returns the last rest
  *  @throws (rejects) what `atRest` or `Servers.settle` throws */
-export async function play({ traits, rounds }: History, { lastStep, atRest, ...options }: PlayOptions): Promise<Rest> {
+export async function play(history: History, { lastStep, atRest, ...options }: PlayOptions): Promise<Rest> {
+  const { traits, contacts = [], rounds } = history;
   const rooms = [...new Set(rounds.flat().flatMap((step) => ('room' in step ? step.room : [])))];
   // Another server need not have subscriptions.
   const subscribers = options.start === undefined ? SUBSCRIBERS : {};
-  await using servers = await (options.start ?? startServers)(CLIENTS, { ...options, traits, rooms, subscribers });
+  const start = options.start ?? startServers;
+  await using servers = await start(CLIENTS, { ...options, traits, contacts, rooms, subscribers });
   const done: Step[] = [];
   let messages: Message[] = [];
   const speeches: Speech[] = [];
@@ -189,8 +202,9 @@ export async function play({ traits, rounds }: History, { lastStep, atRest, ...o
       if (step.does === 'speak') {
         const listeners = listenersOf(step.room, before, round, index).map(nickNow);
         const users = subscribers[step.room] ?? [];
-        const isHeard = listeners.length > 0 || users.includes(bareOf(step.by));
-        speeches.push({ id, listeners, subscribers: isHeard ? users : [] });
+        const owed = listeners.length > 0 || users.includes(bareOf(step.by)) ? users : [];
+        const willingNicks = owed.flatMap((to) => circumstancesOf({ by: step.by, to }, before, round).willingNicks);
+        speeches.push({ id, listeners, subscribers: owed, willingNicks, isStored: step.content !== 'marker' });
       }
       if (step.does === 'stop') messages = messages.map((message) => afterStop(message, step, before));
     }

@@ -30,7 +30,7 @@ export const timesHeard = ({ read }: Session, id: string): number =>
 
 /** The events in which a session has read what was said in a room. */
 export const eventsOf = ({ read }: Session, id: string): Element[] =>
-  read.filter((stanza) => publishedMessageIn(stanza)?.getChildText('body') === id);
+  read.filter((stanza) => publishedMessageIn(stanza)?.attrs.id === id);
 
 /** The ids of the messages that a session's client has received at its earlier logins. */
 export const receivedBefore = (session: Session, { sessions }: Rest): string[] =>
@@ -94,3 +94,13 @@ export function roomsOf({ read }: Session): string[] {
  *  inbox, whoever else has it (DESIGN D22). */
 export const timesRequeued = (id: string, { sessions }: Rest): number =>
   sessions.filter((each) => each.state !== 'connected' && each.unheard?.includes(id) && !has(each, id)).length;
+
+/** The clients that need not read a chat state: those that were inactive when it came, and those that were detached,
+ *  if a newer one has followed (XEP-0352 §5). None for any other message. */
+export function deferringOf(message: Message, { messages }: Rest): readonly string[] {
+  const { by, to, number, content, inactive, cut } = message;
+  if (content !== 'typing') return [];
+  const isNewer = (other: Message): boolean =>
+    other.content === 'typing' && other.number > number && other.by === by && other.to === to;
+  return messages.some(isNewer) ? [...inactive, ...cut] : inactive;
+}

@@ -11,9 +11,10 @@ import { startRecording } from '../simulator/recording.ts';
 import type { Recording } from '../simulator/recording.ts';
 import { World } from '../simulator/world.ts';
 import type { Narrator } from '../random/story/narrator.ts';
-import { writeRoom } from '../random/world/contents.ts';
+import { writeContact, writeRoom } from '../random/world/contents.ts';
 import type { SimulatedServers, SimulatedServersOptions } from './api.ts';
 import { Client } from './client.ts';
+import type { Contact } from './history.ts';
 import { extensionsOf, openStores } from './own-parts.ts';
 import { SILENT_ROOM, connectSilentRoom } from './silent-room.ts';
 
@@ -23,6 +24,8 @@ export { Client };
 export interface ServersOptions extends SimulatedServersOptions {
   /** By room, the bare JIDs of the users who are subscribed to its messages from the start. */
   readonly subscribers?: Readonly<Record<string, readonly string[]>>;
+  /** The subscriptions to presence that exist from the start. */
+  readonly contacts?: readonly Contact[];
   /** Starts another server for a history, in place of {@link startServers}. */
   readonly start?: (jids: readonly string[], options: ServersOptions) => Promise<Servers>;
 }
@@ -59,10 +62,28 @@ const tampered =
 
 const asOpenfire: CoreWrapper = (core) => rewire(core, openfireWires);
 
+/** Puts each subscription into the rosters of both users. */
+async function writeContacts(world: World, contacts: readonly Contact[]): Promise<void> {
+  for (const [subscriber, user] of contacts) {
+    const isMutual = contacts.some(([one, other]) => one === user && other === subscriber);
+    await world.siteOf(subscriber)?.disk.direct.perform(writeContact(subscriber, user, isMutual ? 'both' : 'to'));
+    if (!isMutual) await world.siteOf(user)?.disk.direct.perform(writeContact(user, subscriber, 'from'));
+  }
+}
+
 /** `startServers` of index.ts, with all that the clients and servers can do. */
 export async function startServers(
   jids: readonly string[],
-  { scheduler, tamper, traits = {}, rooms = [], subscribers = {}, extensions, store }: ServersOptions = {},
+  {
+    scheduler,
+    tamper,
+    traits = {},
+    rooms = [],
+    subscribers = {},
+    contacts = [],
+    extensions,
+    store,
+  }: ServersOptions = {},
 ): Promise<Servers> {
   const stray = jids.find((jid) => !/^[a-z\d]+@(verona|mantua)\.test\/\w+$/.test(jid));
   if (stray !== undefined) throw new Error(`${stray} is not like juliet@verona.test/phone or romeo@mantua.test/desk`);
@@ -78,6 +99,7 @@ export async function startServers(
   if (recording) recordings.getStore()?.push({ ...recording, logged: world.errors.log });
   world.hasDefaultRooms = true;
   for (const jid of jids) await world.siteOf(jid)?.addAccount(jid.replace(/\/.*/, ''));
+  await writeContacts(world, contacts);
   for (const room of rooms.filter((each) => each !== SILENT_ROOM))
     await world
       .siteOf(room)

@@ -1,4 +1,4 @@
-/** What the steps of a history make of a session: its opt-out, its invisibility and its rooms. @module */
+/** What the steps of a history make of a session: its opt-out, its invisibility, its state and its rooms. @module */
 import type { Step } from './history.ts';
 
 export interface Status {
@@ -6,11 +6,21 @@ export interface Status {
   readonly hasOptedOut: boolean;
   /** It is invisible by the command of XEP-0186. */
   readonly isHidden: boolean;
+  /** It has said that nobody looks at it (XEP-0352). */
+  readonly isInactive: boolean;
   /** Those that it has joined, and has not left. */
   readonly rooms: readonly string[];
 }
 
-export const AT_LOGIN: Status = { hasOptedOut: false, isHidden: false, rooms: [] };
+export const AT_LOGIN: Status = { hasOptedOut: false, isHidden: false, isInactive: false, rooms: [] };
+
+/** Only the status of something that has more. */
+export const statusOf = ({ hasOptedOut, isHidden, isInactive, rooms }: Status): Status => ({
+  hasOptedOut,
+  isHidden,
+  isInactive,
+  rooms,
+});
 
 /** Whether a step is a client's own, or the stop of its server. */
 const isOwn = ({ by, does }: Step, client: string): boolean =>
@@ -31,11 +41,14 @@ function statusAfter(status: Status, step: Step, client: string): Status {
       return { ...status, hasOptedOut: step.priority < 0 };
     case 'unavailable':
     case 'invisible':
-      return { ...AT_LOGIN, isHidden };
+      return { ...status, hasOptedOut: false, rooms: [] };
     case 'hide':
       return isHidden ? status : { ...status, isHidden: true, rooms: [] };
     case 'reveal':
-      return isHidden ? { ...AT_LOGIN, rooms } : status;
+      return isHidden ? { ...status, hasOptedOut: false, isHidden: false } : status;
+    case 'inactive':
+    case 'active':
+      return { ...status, isInactive: step.does === 'inactive' };
     case 'join':
       return { ...status, rooms: [...rooms, step.room] };
     case 'leave':
@@ -49,7 +62,7 @@ function statusAfter(status: Status, step: Step, client: string): Status {
 export type Outcome = Step & Status & { readonly isEnd: boolean };
 
 export function outcomesOf(steps: readonly Step[], client: string, start = AT_LOGIN): Outcome[] {
-  let status: Status = { hasOptedOut: start.hasOptedOut, isHidden: start.isHidden, rooms: start.rooms };
+  let status = statusOf(start);
   return steps.map((step) => {
     status = statusAfter(status, step, client);
     return { ...step, ...status, isEnd: ends(step, client) };

@@ -3,11 +3,10 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { actionOf, addressOf, roomOf } from '../../src/core/traces/stanza-words.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
+import { BURST, contents } from './contents.ts';
 import { CLIENTS } from './history.ts';
 import type { MessageStep, Step } from './history.ts';
 import type { Servers } from './servers.ts';
-
-const BURST = { messages: 5, characters: 20_000 };
 
 /** Hides presence from all but rooms (XEP-0126). */
 const INVISIBLE = ['rooms.verona.test', 'rooms.mantua.test', 'gateway.mantua.test']
@@ -16,11 +15,9 @@ const INVISIBLE = ['rooms.verona.test', 'rooms.mantua.test', 'gateway.mantua.tes
   .join('');
 
 function xmlOf({ type, content }: MessageStep, id: string, to: string): string {
-  const body = `<body>${id} &lt;è&gt; 🌹${content === 'burst' ? 'x'.repeat(BURST.characters) : ''}</body>`;
-  const hint = content === 'no-store' ? `<no-store xmlns="${NS.hints}"/>` : '';
   const error = type === 'error' ? `<error type="cancel"><gone xmlns="${NS.stanzas}"/></error>` : '';
-  const extension = '<seal xmlns="urn:example:seal" wax="red"/>';
-  return `<message to="${to}" type="${type}" id="${id}">${body}${extension}${hint}${error}</message>`;
+  const typed = type === 'none' ? '' : ` type="${type}"`;
+  return `<message to="${to}"${typed} id="${id}">${contents[content](id)}${error}</message>`;
 }
 
 /** @param nick that of the client's session
@@ -49,8 +46,9 @@ export function perform(servers: Servers, step: Exclude<Step, MessageStep>, nick
     case 'reveal':
       return client.send(command('visible'), 'sends the visible command');
     case 'speak': {
-      const xml = `<message to="${step.room}" type="groupchat" id="${id}"><body>${id}</body></message>`;
-      return client.send(xml, `says ${id} in ${roomOf(step.room)}`);
+      const { room, content } = step;
+      const xml = `<message to="${room}" type="groupchat" id="${id}">${contents[content ?? 'text'](id)}</message>`;
+      return client.send(xml, `says ${id} in ${roomOf(room)}${content === undefined ? '' : ` (${content})`}`);
     }
     case 'join':
       return client.send(`<presence to="${step.room}/${nick}"><x xmlns="${NS.muc}"/></presence>`);
@@ -66,7 +64,8 @@ export function perform(servers: Servers, step: Exclude<Step, MessageStep>, nick
 
 function wordsOf({ to, type, content }: MessageStep, number: number): string {
   const what = content === 'burst' ? `the long messages m${number} to m${number + BURST.messages - 1}` : `m${number}`;
-  const details = [...(type === 'chat' ? [] : [`type ${type}`]), ...(content === 'no-store' ? [content] : [])];
+  const ofType = type === 'chat' ? [] : [type === 'none' ? 'no type' : `type ${type}`];
+  const details = content === 'text' || content === 'burst' ? ofType : [...ofType, content];
   return `writes ${what} to ${addressOf(to)}${details.length > 0 ? ` (${details.join(', ')})` : ''}`;
 }
 

@@ -53,17 +53,16 @@ interface TellOptions {
   readonly file: string;
   readonly endingOf: (error: unknown) => Ending;
   readonly hasPart?: (client: string, ending: Ending) => boolean;
+  /** What else is so at the start, such as `Romeo sees the presence of Juliet`. */
+  readonly premises?: readonly string[];
 }
-
-const situation: Telling['situation'] = (names, count) =>
-  `${names} ${count === 1 ? 'is' : 'are'} logged in, without presence`;
 
 /** Plays a counterexample again, and saves its trace in `WAYSTATE_TRACES`, or else in `traces`.
  *  @returns the story and the command that opens it; undefined if the property starts no servers, or holds this time */
 export async function tell<Values>(
   property: fc.IAsyncProperty<Values>,
   counterexample: Values,
-  { name, file, endingOf, hasPart = () => true }: TellOptions,
+  { name, file, endingOf, hasPart = () => true, premises = [] }: TellOptions,
 ): Promise<string | undefined> {
   const values = (counterexample as unknown[]).map(fc.cloneIfNeeded) as Values;
   await property.runBeforeEach();
@@ -71,6 +70,8 @@ export async function tell<Values>(
   await property.runAfterEach();
   if (recording === undefined || result === null || !('error' in result)) return undefined;
   const ending = endingOf(result.error);
+  const situation: Telling['situation'] = (names, count) =>
+    [`${names} ${count === 1 ? 'is' : 'are'} logged in, without presence`, ...premises].join('; ');
   const story = recording.narrator.finish({ situation, ending, hasPart: (client) => hasPart(client, ending) });
   const theorem = { name, statement: name };
   const trace = recording.finish((counterexample as unknown[]).map(fc.stringify), {

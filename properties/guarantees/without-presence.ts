@@ -6,7 +6,7 @@ import { outcomesOf } from './status.ts';
 
 /** The same history, in which clients send presence only to opt out, and unavailable presence to opt in again.
  *  Nobody joins a room, so only subscribers speak. */
-export function withoutPresence({ traits, rounds }: History): History {
+export function withoutPresence(history: History): History {
   const done: Step[] = [];
   const hasOptedOut = (client: string): boolean => outcomesOf(done, client).at(-1)?.hasOptedOut === true;
   const erase = (step: Step): Step => {
@@ -18,5 +18,5 @@ export function withoutPresence({ traits, rounds }: History): History {
     if (!isPresence || (does === 'available' && hasOptedOut(by))) return step;
     return hadOptedOut && !hasOptedOut(by) ? { by, does: 'unavailable' } : { by, does: 'logIn' };
   };
-  return { traits, rounds: rounds.map((steps) => steps.map(erase)) };
+  return { ...history, rounds: history.rounds.map((steps) => steps.map(erase)) };
 }

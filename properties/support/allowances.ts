@@ -2,10 +2,11 @@
  *  names. Spec: DESIGN D23. Not here: the simulation's obligations that get no verdict (simulator/skips.ts), and what a
  *  failure excuses (simulator/excuses.ts). @module */
 
-/** The README's exceptions. Only the simulation has filters, and counts them as the skips `block` and `inactive`. */
+/** The README's exceptions. The simulation counts a client's filters as the skips `block` and `inactive`. */
 const exceptions = {
   'negative-priority': 'the clients that could get the message have opted out',
   'connection-lost': 'the client that is owed something has lost its connection, or has stopped reading',
+  deferred: 'a chat state waits for an inactive client, or a newer one replaces it at an inactive or detached one',
   fetching: 'a connected client has chosen to fetch the stored messages (XEP-0013)',
 } as const;
 

@@ -8,8 +8,10 @@ import { wires } from '../../machines/wires.ts';
 import { delivery, farewell, first, second } from '../../properties/guarantees.property.ts';
 import { Obligations, check } from '../../properties/guarantees/check.ts';
 import type { Property } from '../../properties/guarantees/check.ts';
+import { contents } from '../../properties/guarantees/contents.ts';
+import type { Content } from '../../properties/guarantees/contents.ts';
 import { CLIENTS, histories } from '../../properties/guarantees/history.ts';
-import type { History, Step } from '../../properties/guarantees/history.ts';
+import type { Contact, History, MessageStep, Step } from '../../properties/guarantees/history.ts';
 import type { ServersOptions } from '../../properties/guarantees/servers.ts';
 import '../../properties/guarantees/tests.ts';
 import { withoutPresence } from '../../properties/guarantees/without-presence.ts';
@@ -65,9 +67,14 @@ const visit: Step[][] = [
 ];
 
 /** The message with which a property fails for one history of plain clients. */
-async function faultOf(property: Property, rounds: Step[][], traits: History['traits'] = {}) {
+async function faultOf(
+  property: Property,
+  rounds: Step[][],
+  traits: History['traits'] = {},
+  contacts: readonly Contact[] = [],
+) {
   const [scheduler] = fc.sample(fc.scheduler(), { seed: 1, numRuns: 1 }) as [fc.Scheduler];
-  const examples: [History, fc.Scheduler][] = [[{ traits, rounds }, scheduler]];
+  const examples: [History, fc.Scheduler][] = [[{ traits, contacts, rounds }, scheduler]];
   const { errorInstance } = await fc.check(property, { examples, numRuns: 1, endOnFailure: true });
   return (errorInstance as Error | null)?.message;
 }
@@ -94,7 +101,7 @@ test.for<[string, typeof first, Tamper, RegExp]>([
 });
 
 const [desk, romeo, room] = ['juliet@verona.test/desk', 'romeo@verona.test/phone', 'garden@rooms.verona.test'];
-const order: Step = { by, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' };
+const order: MessageStep = { by, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' };
 const join: Step = { by, does: 'join', room };
 const stop: Step = { by: 'verona.test', does: 'stop' };
 
@@ -124,6 +131,66 @@ test.for<[string, typeof first, Step[][], Tamper]>([
   },
 );
 
+test('a server that gives a room’s message only to the client that presence would choose is refuted', async () => {
+  const rounds: Step[][] = [[{ by, does: 'available', priority: 0 }], [{ by: romeo, does: 'speak', room }]];
+  let copies = 0;
+  const once = where(
+    ({ from, to }) => from === room && to.startsWith('juliet'),
+    (xml) => ((copies += 1) === 1 ? [xml] : []),
+  );
+  expect(await faultOf(first(), rounds)).toBeUndefined();
+  expect(await faultOf(first({ tamper: once }), rounds)).toMatch(/^at every client: s1 at juliet/);
+});
+
+const kinds = (Object.keys(contents) as Content[]).filter((content) => content !== 'burst');
+
+test('each kind of message arrives, with and without a type, at once and after a login', async () => {
+  const all = kinds.flatMap((content) => (['chat', 'none'] as const).map((type) => ({ ...order, type, content })));
+  const rounds: Step[][] = [all, [{ by: romeo, does: 'close' }], all];
+  expect(await faultOf(first(), rounds, { [desk]: ['carbons'] })).toBeUndefined();
+});
+
+test.for(kinds)('a server that drops each %s message is refuted', async (content) => {
+  const tamper = where(isFromUser, never);
+  expect(await faultOf(first({ tamper }), [[{ ...order, content }]])).toMatch(/^arrivals: m1/);
+});
+
+test('the histories have each kind of message, messages without a type, and contacts', () => {
+  const drawn = fc.sample(histories('messages'), { seed: 1, numRuns: 30, unbiased: true });
+  const messages = drawn.flatMap(({ rounds }) => rounds.flat().filter((step) => step.does === 'message'));
+  expect(new Set(messages.map(({ content }) => content))).toEqual(new Set(Object.keys(contents)));
+  expect(messages.map(({ type }) => type)).toContain('none');
+  expect(new Set(drawn.map(({ contacts = [] }) => Math.sign(contacts.length)))).toEqual(new Set([0, 1]));
+});
+
+test('a server that drops messages to a contact who is seen to have gone is refuted only with contacts', async () => {
+  const rounds: Step[][] = [[by, romeo].map((each) => ({ by: each, does: 'available', priority: 0 }))];
+  rounds.push([{ by: romeo, does: 'unavailable' }], [order]);
+  const wrong = (): Tamper => {
+    let isSeenGone = false;
+    return (xml) => {
+      const { from, to, type } = parse(xml).attrs;
+      isSeenGone ||= from === romeo && type === 'unavailable' && to?.startsWith('juliet') === true;
+      return isSeenGone ? where(isFromUser, never)(xml) : [xml];
+    };
+  };
+  const contacts = [['juliet@verona.test', 'romeo@verona.test']] as const;
+  expect(await faultOf(first({ tamper: wrong() }), rounds)).toBeUndefined();
+  expect(await faultOf(first(), rounds, {}, contacts)).toBeUndefined();
+  expect(await faultOf(first({ tamper: wrong() }), rounds, {}, contacts)).toMatch(/^arrivals/);
+});
+
+test('a chat state may wait only for an inactive client, and may be replaced at a detached one', async () => {
+  const typing: Step = { ...order, content: 'typing' };
+  delivery.allowances.clear();
+  expect(await faultOf(first(), [[{ by: romeo, does: 'inactive' }], [typing]])).toBeUndefined();
+  expect(delivery.allowances.get('deferred')).toBeGreaterThan(0);
+  const toDesk: Step[][] = [[{ by, does: 'inactive' }], [{ ...typing, by: romeo, to: desk }]];
+  expect(await faultOf(first({ tamper: where(isFromUser, never) }), toDesk)).toMatch(/^arrivals/);
+  const detached: Step[][] = [[{ by: romeo, does: 'disconnect' }], [typing, typing]];
+  expect(await faultOf(first(), detached, { [romeo]: ['resumes'] })).toBeUndefined();
+});
+
 test.for(['unavailable', 'invisible', 'close'] as const)('Openfire loses a goodbye after %s', async (does) => {
   vi.stubEnv('WAYSTATE_OPENFIRE', '1');
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -140,9 +207,8 @@ test.for([
 ] as const)('the %s guarantee holds on docs/examples/xmpp-server.ts', async ([, property, obligations]) => {
   await check(property({ start: asServers(source) }), obligations, undefined, 15);
   // The example has no carbons, and no subscriptions to rooms.
-  expect(
-    [...obligations.counts].filter(([kind, count]) => count === 0 && kind !== 'carbons' && kind !== 'subscribed'),
-  ).toEqual([]);
+  const absent = ['carbons', 'subscribed', 'at every client'];
+  expect([...obligations.counts].filter(([kind, count]) => count === 0 && !absent.includes(kind))).toEqual([]);
 });
 
 const resending = variant('send: (event) =>', "send: (event) => event.type === 'messages.received' ||");
