@@ -44,7 +44,7 @@ export function linesOf(status, run) {
   if (pending.length > 0) return [...failures, ...hints, line('', 'Checking:', `${pending.join(', ')}…`)];
   if (failures.length > 0) return [...failures, ...hints];
   const commands = omitted.map((command) => h('code', {}, command));
-  const title = 'Exploration, types, scenarios, proofs and guarantees pass.';
+  const title = 'Passed: exploration, types, scenarios, proofs, guarantees.';
   return [line('good', title, 'Not run: ', ...listed(commands)), ...hints];
 }
 
