@@ -11,6 +11,7 @@ import { faultsOf } from '../../src/config/schema-check.ts';
 import ofFifthManual from './configuration/manual-b6b4fd04.json' with { type: 'json' };
 import ofSixthManual from './configuration/manual-bb8e8f81.json' with { type: 'json' };
 import ofSeventhManual from './configuration/manual-fe710d23.json' with { type: 'json' };
+import ofEighthManual from './configuration/manual-57bea4d0.json' with { type: 'json' };
 import { textAt, withHistory, type Commit } from './history.ts';
 
 interface Node {
@@ -152,3 +153,4 @@ function testLaterRelease(commit: Commit, ofManual: Readonly<Record<string, obje
 withHistory('configuration of 0.4.0', () => testLaterRelease('b6b4fd04', ofFifthManual));
 withHistory('configuration of 0.5.0', () => testLaterRelease('bb8e8f81', ofSixthManual));
 withHistory('configuration of 0.6.0', () => testLaterRelease('fe710d23', ofSeventhManual));
+withHistory('configuration of 0.7.0', () => testLaterRelease('57bea4d0', ofEighthManual));

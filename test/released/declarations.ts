@@ -60,7 +60,8 @@ function readReport(commit: Commit, unnamed = '', clarify = (report: string) => 
 const laterReleaseOf = (commit: Commit): Release =>
   readReport(
     commit,
-    `import type { Server } from 'node:http';
+    `import type { Scheduler } from 'fast-check';
+import type { Server } from 'node:http';
 import type { ActorOptions, ActorRefFrom, AnyActorLogic, AnyActorRef, EventObject } from 'xstate';
 import type { ActorLogic, ActorRef, ContextFrom, Snapshot, StateValueFrom } from 'xstate';
 interface SentByServer extends Omit<Fate, 'fate' | 'id'> {
@@ -204,6 +205,7 @@ const made: readonly string[] = [
 /** Types of what the package alone makes: these may have more than they had. */
 const given: readonly string[] = [
   'Accounts',
+  'AccountsHost',
   'ChatVerdict',
   'EmbeddedServer',
   'EmbeddedStore',
@@ -215,6 +217,7 @@ const given: readonly string[] = [
   'ServerRooms',
   'SharedInspector',
   'SqliteHubStore',
+  'StreamManagement',
   'TestClient',
   'TestClock',
   'TestLogins',
@@ -227,6 +230,7 @@ const instances: Readonly<Record<string, string>> = {
   Accounts: '<string>',
   AccountsEffect: '<string>',
   AccountsEvent: '<string>',
+  AccountsHost: '<string>',
   AccountsOptions: '<string>',
   AccountsStore: '<string>',
   Awaitable: '<string>',

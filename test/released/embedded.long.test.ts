@@ -1,7 +1,10 @@
-/** What programs have stored with 0.6.0 goes on today: hubs, the records of `createAccounts`, and a removal under way.
- *  That release's own code writes it. Not here: the hubs of earlier releases (hub-upgrade.long.test.ts). @module */
+/** What programs have stored from 0.6.0 on goes on today: hubs, the records and stores of `createAccounts`, and a
+ *  removal under way. Each release's own code writes it. Not here: the hubs of earlier releases
+ *  (hub-upgrade.long.test.ts). @module */
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { DatabaseSync } from 'node:sqlite';
+import pg from 'pg';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { SimulatedClock } from 'xstate';
 import * as machines from '../../machines/index.ts';
 import { SlowStore } from '../../properties/models/decisions/accounts-store.ts';
@@ -11,7 +14,9 @@ import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
 import { embedded, ports, temporaryFolder } from '../src/embedded/embedded.ts';
 import { KeptLog } from '../src/runtime/running.ts';
 import { withPostgres } from '../src/stores/postgres/suite.ts';
-import { ReleasedSources, withHistory } from './history.ts';
+import { isWhole } from '../support/effort.ts';
+import { checkAccountsUpgrade } from './accounts-upgrade.ts';
+import { commits, lastCommit, ReleasedSources, withHistory, type Commit } from './history.ts';
 import { defaultsOfHub } from './hub-defaults.ts';
 import { checkUpgrade } from './hub-upgrade.ts';
 import type { withOwners } from './hub.ts';
@@ -40,11 +45,12 @@ async function sessionOn({ createAccounts }: typeof machines, store: SlowStore, 
   return { send, effects, errors };
 }
 
-withHistory('0.6.0', () => {
+function testRelease(commit: Commit): void {
+  const hasAccountsStores = commit !== 'fe710d23';
   let sources: ReleasedSources;
   let release: Release;
   beforeAll(async () => {
-    sources = new ReleasedSources('fe710d23');
+    sources = new ReleasedSources(commit);
     release = Object.assign({}, ...(await Promise.all(modules.map((file) => sources.load<object>(file))))) as Release;
   });
   afterAll(() => sources.remove());
@@ -68,7 +74,22 @@ withHistory('0.6.0', () => {
       const [old, store] = [await release.postgresHubStore(url), await postgresHubStore(url)];
       await checkUpgrade(old, () => store, release).finally(() => Promise.all([old.close(), store.close()]));
     });
+
+    if (hasAccountsStores)
+      test('the tables of its `postgresAccountsStore` are handed over', async () => {
+        const pool = new pg.Pool({ connectionString: await cluster.database('accounts') });
+        // The server may stop before an ended pool has closed its sockets.
+        pool.on('error', () => {});
+        onTestFinished(() => pool.end());
+        await checkAccountsUpgrade(release, ({ postgresAccountsStore }) => postgresAccountsStore(pool));
+      });
   });
+
+  if (hasAccountsStores)
+    test('the tables of its `sqliteAccountsStore` are handed over', async () => {
+      using database = new DatabaseSync(':memory:');
+      await checkAccountsUpgrade(release, ({ sqliteAccountsStore }) => sqliteAccountsStore(database));
+    });
 
   test('after a crash of its `createAccounts`, goodbyes go out and unacknowledged messages arrive', async () => {
     const store = new SlowStore();
@@ -102,4 +123,7 @@ withHistory('0.6.0', () => {
     const { server } = await embedded({ data });
     await expect.poll(async () => (await server.admin.accounts.list({})).items).toEqual([]);
   });
-});
+}
+
+const releases = isWhole ? commits.slice(commits.indexOf('fe710d23')) : [lastCommit];
+withHistory('the data of programs', () => describe.each(releases)('%s', testRelease));

@@ -11,7 +11,16 @@ import { updateTypes } from '../../src/build/generated.js';
 export const root = join(import.meta.dirname, '../..');
 
 /** The oldest comes first. */
-export const commits = ['d809cb6', '86051ed', '46862e80', '741f7705', 'b6b4fd04', 'bb8e8f81', 'fe710d23'] as const;
+export const commits = [
+  'd809cb6',
+  '86051ed',
+  '46862e80',
+  '741f7705',
+  'b6b4fd04',
+  'bb8e8f81',
+  'fe710d23',
+  '57bea4d0',
+] as const;
 
 export type Commit = (typeof commits)[number];
 

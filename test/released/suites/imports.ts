@@ -18,6 +18,9 @@ export interface PublicName {
   readonly name: string;
 }
 
+/** An entry of `exports` in package.json. */
+type Conditions = Partial<Record<'default' | 'waystate-source', string>>;
+
 const statement = /^(import|export) (?:(\{[^}]*\}|\*(?: as \w+)?|\w+) from )?'(\.[^']*)'/gm;
 
 /** The files that belong to the tests, and not to the product. */
@@ -46,16 +49,17 @@ export class ImportGraph {
 
   /** The exports of the package, by `file#name` for each file that they pass through. */
   publicNames(): ReadonlyMap<string, PublicName> {
-    const { exports } = JSON.parse(this.textOf('package.json')) as { exports: Record<string, { default?: string }> };
+    const { exports } = JSON.parse(this.textOf('package.json')) as { exports: Record<string, Conditions> };
     const names = new Map<string, PublicName>();
     const follow = (file: string, name: string, found: PublicName): void => {
       names.set(`${file}#${name}`, found);
       for (const each of this.importsOf(file))
         if ((each.exportedAs ?? each.name) === name) follow(each.file, each.name, found);
     };
-    for (const [path, { default: built }] of Object.entries(exports)) {
+    for (const [path, { default: built, 'waystate-source': source }] of Object.entries(exports)) {
       if (built === undefined) continue;
-      const [entryPoint, entry] = [`waystate${path.slice(1)}`, built.replace(/^\.\/dist\/(.*)\.js$/, '$1.ts')];
+      const entryPoint = `waystate${path.slice(1)}`;
+      const entry = source?.slice('./'.length) ?? built.replace(/^\.\/dist\/(.*)\.js$/, '$1.ts');
       names.set(`${entry}#*`, { entryPoint, name: '*' });
       for (const name of this.#exportsOf(entry)) follow(entry, name, { entryPoint, name });
     }

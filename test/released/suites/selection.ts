@@ -7,7 +7,9 @@ import { root } from '../history.ts';
 import { ImportGraph } from './imports.ts';
 import type { ReleasedTree } from './tree.ts';
 
-const of = (...paths: readonly string[]): RegExp => new RegExp(`^test/(${paths.join('|')})`);
+/** From 0.7.0 on, most folders of tests are inside `src`, `src/server` or `system`. */
+const of = (...paths: readonly string[]): RegExp =>
+  new RegExp(`^test/(src/(server/(?=operations/))?|system/)?(${paths.join('|')})`);
 
 /** What programs call: the machines, the hub, `createServer`, the operations, the stores and `checkChat`. */
 const ofApi = of(
@@ -28,10 +30,16 @@ const ofServer = of('embedded/', 'operations/', 'backend/');
 const ofProtocol = of('core/', 'runtime/', 'scenarios/in-process', 'properties/(intercept|web-socket)');
 
 /** These play hundreds of histories, or wait for the locks of a file. */
-const costly = of('properties/chat/(check|socket-io)', 'stores/sqlite');
+const costly = of('properties/chat/(check|hub|socket-io)', 'stores/sqlite');
 
 /** The tests that run docs/examples. */
-const ofExamples = of('examples/(inside|xmpp-server)', 'package/(agents|check-hub|examples|hub|presence)\\.');
+const ofExamples = of('examples/(inside|xmpp-server)', 'package/(agents|check-hub|examples|hub|plugins|presence)\\.');
+
+/** Whether a test starts several processes, needs PostgreSQL or explores. Up to 0.6.0 only these were long tests. */
+const isHeavy = (test: string, hasTiers: boolean): boolean =>
+  hasTiers
+    ? /\.full\.|(nodes|workers|processes|surroundings|postgres|kill|explorer|lint).*\.long\./.test(test)
+    : test.includes('.long.');
 
 /** What no installed package can pass: tests that replace a module, or that load a source file by its path. */
 const needsSources = /\bvi\.(mock|doMock)\(|\/src\/(inspector\/page|runtime\/(tls\/)?authorities)|'\.\.\/inspector\//;
@@ -68,11 +76,12 @@ export class Selection {
 
   filesOf(tree: ReleasedTree): readonly string[] {
     const { graph } = tree;
+    const tests = globSync('test/**/*.test.ts', { cwd: graph.folder }).sort();
+    const hasTiers = tests.some((test) => test.includes('.full.'));
     const isWanted = (test: string): boolean =>
       ofExamples.test(test)
-      || (!test.includes('.long.') && (ofApi.test(test) || (this.#isWhole && ofProtocol.test(test))));
-    return globSync('test/**/*.test.ts', { cwd: graph.folder })
-      .sort()
+      || (!isHeavy(test, hasTiers) && (ofApi.test(test) || (this.#isWhole && ofProtocol.test(test))));
+    return tests
       .filter((test) => isWanted(test) && (ofServer.test(test) || tree.usesPublicApi(test)))
       .filter((test) => !graph.reachedFrom(test).files.some((file) => needsSources.test(graph.textOf(file))))
       .filter((test) => this.#isWhole || !(costly.test(test) || this.#runsToday(graph, test)))

@@ -12,7 +12,7 @@ import { ImportGraph, isOfTests, type Import, type PublicName } from './imports.
 const fixtures = new Set([
   ...['NS', 'operationNodePrefix', 'databaseFile', 'mostReports', 'statements', 'toNobody'],
   ...['tell', 'shardOf', 'verificationOf', 'signCertificate', 'scramKeys', 'createClock'],
-  ...['credentials', 'record', 'listing', 'roomRecord', 'faultsOf', 'operationsByName', 'allScopes'],
+  ...['credentials', 'record', 'listing', 'roomRecord', 'faultsOf', 'operationsByName', 'allScopes', 'SlowStore'],
 ]);
 
 /** The files with which tests get the built package. */

@@ -92,6 +92,11 @@ export const unpromised: readonly Difference[] = [
     tests: { 'stores/sqlite': ['the built store starts its built thread'] },
   },
   {
+    reason: 'The test imports a source file of the bundle, which the package has only as a built script.',
+    commits: ['57bea4d0'],
+    tests: { 'embedded/editions': ['the bundle refuses an unknown edition'] },
+  },
+  {
     reason: 'The test counts instances of `farewell` inside the core. Since 0.5.0, `visit` waits for these goodbyes.',
     commits: ['86051ed', '46862e80'],
     tests: { 'presence/long-sessions': ['one that never says so is spoken for'] },
