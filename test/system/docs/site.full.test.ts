@@ -210,6 +210,7 @@ describe.runIf(isInstalled)(isInstalled ? 'site: in a browser' : 'site: in a bro
         );
         expect(readFileSync(new URL(source), 'utf8')).toBe(picture);
         expect(FONT_SIZE * scale, address).toBeGreaterThanOrEqual(11);
+        expect(await page.evaluate('document.documentElement.scrollWidth'), address).toBe(390);
         await shoot(`${name}-${address.split('/')[1]}`);
       }
       for (const view of ['', '/page']) {
