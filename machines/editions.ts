@@ -5,44 +5,47 @@
 /** The name of a table of defaults. Give a new program the newest one. A key that you set wins over the edition, and a
  *  program without an edition keeps the defaults of 0.6.0.
  *  @example
- *  const edition: Edition = '0.7';
+ *  const edition: Edition = '0.8';
  *  initialAccount({ edition }).settings.window; // 100 */
-export type Edition = '0.7';
+export type Edition = '0.7' | '0.8';
 
 /** The edition of the server, the simulators and the inspector. */
-export const NEWEST_EDITION: Edition = '0.7';
+export const NEWEST_EDITION = '0.8' as const satisfies Edition;
+
+const edition07 = {
+  account: { storeRanges: true, window: 100, queueLimit: 10_000 },
+  accounts: { storeTimeout: 10_000, storeAttempts: 5, storeConcurrency: 64 },
+  hub: { roomLogs: true },
+  core: {
+    keepsStored: true,
+    postponesWait: true,
+    promptAcks: true,
+    pipelinesAcks: true,
+    padsShortCounts: true,
+    awaitsLogin: true,
+    keepsMissed: true,
+    keepsFollowed: true,
+    storesLastSeen: true,
+    storesRemovals: true,
+    roomSubscriptions: true,
+  },
+  /** Settings of a core that are on if its store has the named flag. */
+  store: {
+    offlineRanges: 'offlineRanges',
+    indexesRooms: 'indexesRooms',
+    indexesConversations: 'indexesConversations',
+    indexesOffline: 'indexesOffline',
+    pagesAccounts: 'pagesAccounts',
+    storesGroups: 'keepsNodes',
+    recordsRemovals: 'keepsNodes',
+  },
+  driver: { confirmsWrites: true },
+} as const;
 
 /** The defaults of each edition, by the part that reads them. */
 export const editions = {
-  '0.7': {
-    account: { storeRanges: true, window: 100, queueLimit: 10_000 },
-    accounts: { storeTimeout: 10_000, storeAttempts: 5, storeConcurrency: 64 },
-    hub: { roomLogs: true },
-    core: {
-      keepsStored: true,
-      postponesWait: true,
-      promptAcks: true,
-      pipelinesAcks: true,
-      padsShortCounts: true,
-      awaitsLogin: true,
-      keepsMissed: true,
-      keepsFollowed: true,
-      storesLastSeen: true,
-      storesRemovals: true,
-      roomSubscriptions: true,
-    },
-    /** Settings of a core that are on if its store has the named flag. */
-    store: {
-      offlineRanges: 'offlineRanges',
-      indexesRooms: 'indexesRooms',
-      indexesConversations: 'indexesConversations',
-      indexesOffline: 'indexesOffline',
-      pagesAccounts: 'pagesAccounts',
-      storesGroups: 'keepsNodes',
-      recordsRemovals: 'keepsNodes',
-    },
-    driver: { confirmsWrites: true },
-  },
+  '0.7': edition07,
+  '0.8': { ...edition07, store: { ...edition07.store, sharesEvents: 'sharesEvents' } },
 } as const satisfies Record<Edition, object>;
 
 /** The defaults of an edition; undefined for a program that names none.

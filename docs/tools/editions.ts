@@ -1,8 +1,8 @@
 /** The table of the switches that editions set, for docs/reference/compatibility.md. @module */
-import { NEWEST_EDITION, editions, type Edition } from '../../machines/editions.ts';
+import { NEWEST_EDITION, editions } from '../../machines/editions.ts';
 import { losses } from '../../src/core/store/capabilities.ts';
 
-type Table = (typeof editions)[Edition];
+type Table = (typeof editions)[typeof NEWEST_EDITION];
 type Switch = { [Part in keyof Table]: keyof Table[Part] }[keyof Table];
 
 const takenBy: Readonly<Record<keyof Table, string>> = {

@@ -79,7 +79,8 @@ export type RoomsCall =
   | { readonly type: 'rooms.count'; readonly address: string };
 
 /** The calls of the operation `messages.erase` about what waits for the account `address`, and is not in its archive.
- *  They mean the messages of `from` that have or correct one of `ids`, or that correct one of `corrected`. */
+ *  They mean the messages of `from` that have or correct one of `ids`, or that correct one of `corrected`. With the
+ *  `address` of a room, they mean the events that wait for its subscribers. */
 export type WaitingCall = {
   readonly address: BareJid;
   readonly from: BareJid;
@@ -95,6 +96,8 @@ export type WaitingCall = {
 export interface WaitingVersion {
   readonly at: number;
   readonly xml: string;
+  /** For a room's message, the id that the room has given it. */
+  readonly stanzaId?: string;
 }
 
 export type AnyCall = Call | Submission | ReadPosition | RoomsCall | WaitingCall;

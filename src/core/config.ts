@@ -117,7 +117,7 @@ export interface ResumptionLimits {
 /** The limits of lost sessions, unless they are told otherwise.
  *  @example
  *  const resumption = { sessions: 2 * defaultResumption.sessions };
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.7', resumption }, standardFeatures);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.8', resumption }, standardFeatures);
  *  resumption.sessions; // 20 */
 export const defaultResumption: ResumptionLimits = { longest: 3_600_000, sessions: 10, queue: 4_194_304, patience: 60_000, waiting: 268_435_456 };
 
@@ -258,8 +258,8 @@ export interface CoreConfig extends AccountLimits {
   /** Whether the store finds and replaces stored messages (`indexesOffline` of the package's own stores). Then erasing
    *  reaches those that no archive has, and the server's invitation ends with its membership. False unless given. */
   readonly indexesOffline?: boolean;
-  /** Whether the store keeps one text for all subscribers of a room (`sharesEvents` of the package's own stores). No
-   *  edition sets this; `createServer` takes it from its store. */
+  /** Whether the store has one text of an event for all subscribers of a room (`sharesEvents` of the package's own
+   *  stores). Otherwise each subscriber has a copy, and a request to the store. False unless given. */
   readonly sharesEvents?: boolean;
   /** Whether the store counts accounts and lists a part of them (`pagesAccounts` of the package's own stores). Then
    *  administrators' commands don't read all accounts. False unless given. */
@@ -298,7 +298,7 @@ export const pageLengthOf = (config: CoreConfig): number => {
  *  @example
  *  const federation: FederationConfig = { ...defaultFederation, deny: ['montague.lit'] };
  *  const secret = 'known to nobody else';
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.7', secret, federation }, standardFeatures);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.8', secret, federation }, standardFeatures);
  *  federation.tlsRequired; // true */
 export const defaultFederation: FederationConfig = { deny: [], tlsRequired: true, dialback: true, queueLimit: 1_000, linkLimit: 1_000 };
 
@@ -318,7 +318,7 @@ export const defaultDelays: Required<Delays> = {
 
 /** The defaults of everything but the domain.
  *  @example
- *  const config: CoreConfig = { domain: 'capulet.lit', ...defaultConfig, edition: '0.7', offlineLimit: 100 };
+ *  const config: CoreConfig = { domain: 'capulet.lit', ...defaultConfig, edition: '0.8', offlineLimit: 100 };
  *  config.delays.drainTimeout; // 5_000 */
 export const defaultConfig: Omit<CoreConfig, 'domain'> = {
   lang: 'en',

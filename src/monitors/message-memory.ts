@@ -63,11 +63,13 @@ export class Memory {
 export interface Storing {
   readonly op: string;
   readonly account?: string;
+  readonly accounts?: readonly string[];
   readonly entries?: readonly ArchiveEntry[];
 }
 
 /** The accounts for which a request has the store keep an offline message. */
-export function storedFor({ op, account = '', entries = [] }: Storing): readonly string[] {
+export function storedFor({ op, account = '', accounts = [], entries = [] }: Storing): readonly string[] {
+  if (op === 'offline.share') return accounts;
   if (op === 'offline.append') return [account];
   return op === 'archive.append' ? entries.flatMap(({ owner, offline }) => (offline === undefined ? [] : owner)) : [];
 }

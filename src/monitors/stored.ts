@@ -99,7 +99,7 @@ export class StoredArrive implements Watch {
     // While the account has sessions, the count includes the messages that are on their way to one.
     else if (operation.op === 'account.read' && this.#sessions.of(operation.account).length === 0)
       this.#counting.set(request, operation.account);
-    else if (operation.op !== 'offline.append' || operation.aside === undefined) {
+    else if (!('aside' in operation) || operation.aside === undefined) {
       for (const account of storedFor(operation)) {
         this.#isUnread.set(account, true);
         this.#due.add(account);

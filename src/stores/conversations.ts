@@ -31,7 +31,7 @@ export const oldestTimeSql = `
     UNION ALL SELECT min(accepted) FROM archive WHERE accepted IS NOT NULL
     UNION ALL SELECT ${Number.MAX_SAFE_INTEGER}) AS times`;
 
-/** How many of the messages that wait for an account don't count against its limit.
+/** How many of the messages that wait for an account with a text of their own don't count against its limit.
  *  @internal */
 export const exemptSql = (account: string): string =>
   `coalesce((SELECT total FROM offline_exempt WHERE account = ${account} ORDER BY sequence DESC LIMIT 1), 0)`;

@@ -6,6 +6,7 @@
  *  Not here: who carries a batch out (sqlite/batched-store.ts, postgres/store.ts). @module */
 import type { ArchiveEntry } from '../core/store/archive-operations.ts';
 import type { AnyRequest } from '../core/store/operations.ts';
+import { accountsIn } from '../core/store/shared-operations.ts';
 
 /** The owner of the list of rooms. It is first read amid the logins after a start; without an owner it would pull all
  *  their requests into one batch. */
@@ -16,6 +17,8 @@ const roomList = 'list of rooms';
  *  @internal */
 export function ownersOf(request: AnyRequest): readonly string[] | undefined {
   if ('listing' in request) return [request.record.room, roomList];
+  const sharing = ownersOfShared(request);
+  if (sharing !== undefined) return sharing;
   switch (request.op) {
     case 'archive.append':
       return ownersOfEntries(request.entries);
@@ -40,6 +43,15 @@ export function ownersOf(request: AnyRequest): readonly string[] | undefined {
   }
 }
 
+/** A room's texts are an owner of their own, or the room's next message would pull all its events into one batch. An
+ *  event for one account takes her turn, as any message does. */
+function ownersOfShared(request: { readonly op: string; readonly room?: string }): readonly string[] | undefined {
+  if (request.op === 'missed.writeAll') return accountsIn(request);
+  if (request.op !== 'offline.share' && request.op !== 'text.find' && request.op !== 'text.replace') return undefined;
+  const [texts, accounts] = [`texts of ${request.room}`, accountsIn(request) ?? []];
+  return accounts.length === 1 ? [...accounts, texts] : [texts].concat(accounts);
+}
+
 /** Of two entries the first is the sender's. A single one may be the recipient's or a room's, whose turn others could
  *  use up: it takes the turn of its conversation. */
 function ownersOfEntries(entries: readonly ArchiveEntry[]): readonly string[] {
@@ -58,6 +70,14 @@ export function activityOf({ op }: AnyRequest): Activity | undefined {
   if (op === 'credentials.read' || op === 'roster.read') return 'login';
   return op === 'archive.append' ? 'chat' : undefined;
 }
+
+/** A write for so many accounts takes about as long as an ordinary request. */
+const accountsPerRequest = 16;
+
+/** For how many ordinary requests one counts in a batch.
+ *  @internal */
+export const weightOf = (request: AnyRequest): number =>
+  Math.ceil((accountsIn(request)?.length || 1) / accountsPerRequest);
 
 /** The most accounts that are remembered to log in, since a stranger can try any number of names. */
 const mostLogins = 100_000;
@@ -87,6 +107,7 @@ export const batchLimits: BatchLimits = { batchSize, quietLength: 8, quietLimit:
 interface Entry<Item> {
   readonly item: Item;
   readonly number: number;
+  readonly weight: number;
   readonly owners: readonly string[];
   /** The entries that this one must not overtake; undefined once it is in a batch. */
   behind: (Entry<Item> | undefined)[] | undefined;
@@ -99,7 +120,13 @@ interface Entry<Item> {
 interface Line<Item> {
   first: Entry<Item> | undefined;
   last: Entry<Item> | undefined;
-  /** How many of them are in no batch yet. */
+  /** The weight of those that are in no batch yet. */
+  length: number;
+}
+
+/** The entries of a transaction, and their weight. */
+interface Batch<Item> {
+  readonly entries: Entry<Item>[];
   length: number;
 }
 
@@ -108,6 +135,7 @@ interface Line<Item> {
 export class FairBatches<Item> {
   readonly #ownersOf: (item: Item) => readonly string[] | undefined;
   readonly #activityOf: ((item: Item) => Activity | undefined) | undefined;
+  readonly #weightOf: (item: Item) => number;
   readonly #limits: BatchLimits;
   /** The accounts that have begun a login since the store fell behind, and have sent no message after that. */
   readonly #loggingIn = new Set<string>();
@@ -126,7 +154,9 @@ export class FairBatches<Item> {
     owners: (item: Item) => readonly string[] | undefined,
     limits = batchLimits,
     activity?: (item: Item) => Activity | undefined,
+    weight: (item: Item) => number = () => 1,
   ) {
+    this.#weightOf = weight;
     this.#activityOf = activity;
     this.#ownersOf = owners;
     this.#limits = limits;
@@ -145,13 +175,13 @@ export class FairBatches<Item> {
   take(size = this.#limits.batchSize): Item[] {
     const added = this.#added;
     this.#added = [];
-    if (this.#entries === 0 && added.length <= size) {
+    if (this.#entries === 0 && added.reduce((sum, item) => sum + this.#weightOf(item), 0) <= size) {
       if (this.#loggingIn.size > 0) this.#loggingIn.clear();
       return added;
     }
     for (const item of added) this.#enter(item);
     const { quietLength, quietLimit, turnLength } = this.#limits;
-    const batch: Entry<Item>[] = [];
+    const batch: Batch<Item> = { entries: [], length: 0 };
     let loginRoom = size / 2;
     for (const [account, line] of this.#lines) {
       if (batch.length >= quietLimit) break;
@@ -173,21 +203,24 @@ export class FairBatches<Item> {
       this.#lines.delete(account);
       if (line.length > 0) this.#lines.set(account, line);
     }
-    this.#entries -= batch.length;
+    this.#entries -= batch.entries.length;
     if (this.#entries === 0) this.#lines.clear();
-    return batch.sort((a, b) => a.number - b.number).map(({ item }) => item);
+    return batch.entries.sort((a, b) => a.number - b.number).map(({ item }) => item);
   }
 
   #enter(item: Item): void {
     const owners = this.#ownersOf(item) ?? [];
     // An array that is pushed to reserves room for 17, which the collector would copy for each waiting request.
-    const behind = owners.length === 0 ? [...this.#newest.values()] : owners.map((owner) => this.#newest.get(owner));
+    const ahead = owners.length === 0 ? [...this.#newest.values()] : owners.map((owner) => this.#newest.get(owner));
+    // The subscribers of a room are mostly behind one and the same request.
+    const behind = owners.length > accountsPerRequest ? [...new Set(ahead)] : ahead;
     const [account = ''] = owners;
     const activity = this.#activityOf?.(item);
     if (activity === 'chat') this.#loggingIn.delete(account);
     else if (activity === 'login' && this.#loggingIn.size < mostLogins) this.#loggingIn.add(account);
     const line = this.#lines.get(account) ?? { first: undefined, last: undefined, length: 0 };
-    const entry: Entry<Item> = { item, number: this.#numbers++, owners, behind, line, next: undefined };
+    const weight = this.#weightOf(item);
+    const entry: Entry<Item> = { item, number: this.#numbers++, weight, owners, behind, line, next: undefined };
     if (this.#barrier !== undefined) behind.push(this.#barrier);
     for (const owner of owners) this.#newest.set(owner, entry);
     if (owners.length === 0) {
@@ -198,25 +231,26 @@ export class FairBatches<Item> {
     else line.last.next = entry;
     line.first ??= entry;
     line.last = entry;
-    line.length += 1;
+    line.length += weight;
     this.#entries += 1;
   }
 
   /** Moves the entries of a line into a batch, until that has so many. */
-  #serve(line: Line<Item>, until: number, batch: Entry<Item>[]): void {
+  #serve(line: Line<Item>, until: number, batch: Batch<Item>): void {
     for (; line.first !== undefined && batch.length < until; line.first = line.first.next)
       this.#move(line.first, batch);
   }
 
   /** Moves an entry into a batch, and with it all that it must not overtake. */
-  #move(first: Entry<Item>, batch: Entry<Item>[]): void {
+  #move(first: Entry<Item>, batch: Batch<Item>): void {
     const due = [first];
     for (let entry = due.pop(); entry !== undefined; entry = due.pop()) {
       if (entry.behind === undefined) continue;
       for (const before of entry.behind) if (before?.behind !== undefined) due.push(before);
       entry.behind = undefined;
-      entry.line.length -= 1;
-      batch.push(entry);
+      entry.line.length -= entry.weight;
+      batch.length += entry.weight;
+      batch.entries.push(entry);
       for (const owner of entry.owners) if (this.#newest.get(owner) === entry) this.#newest.delete(owner);
       if (this.#barrier === entry) this.#barrier = undefined;
     }

@@ -12,13 +12,14 @@ import type { OfflineOperations } from '../core/store/offline-operations.ts';
 import type { AllOperations } from '../core/store/operations.ts';
 import type { OriginOperations } from '../core/store/origin.ts';
 import type { RoomOperations } from '../core/store/room-operations.ts';
+import type { SharedOperations } from '../core/store/shared-operations.ts';
 import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
 
 /** The operations of the stores of this package.
  *  @internal */
 export interface KnownOperations
   extends AllOperations, PagingOperations, SurveyOperations, NoteOperations, OriginOperations, EventOperations,
-    BackendOperations, ConversationOperations, OfflineOperations, RoomOperations {}
+    BackendOperations, ConversationOperations, OfflineOperations, RoomOperations, SharedOperations {}
 
 /** The name of an operation, those for archives and nodes included.
  *  @internal */
@@ -66,6 +67,9 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'offline.remove': true,
   'offline.find': false,
   'offline.replace': true,
+  'offline.share': true,
+  'text.find': false,
+  'text.replace': true,
   'document.read': false,
   'document.write': true,
   'privacy.read': false,
@@ -94,6 +98,7 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'conversation.save': true,
   'missed.read': false,
   'missed.write': true,
+  'missed.writeAll': true,
   'node.list': false,
   'node.write': true,
   'node.remove': true,

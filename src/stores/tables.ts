@@ -21,6 +21,7 @@ export const tables = [
   'owner',
   'peer',
   'archive',
+  'offline_text',
   'offline',
   'offline_exempt',
   'aside',

@@ -12,6 +12,7 @@ import type {
 import { memoryOperations } from '../../../src/stores/memory/memory.ts';
 import { carryOut } from '../../../src/stores/operations.ts';
 import type { KeptNode } from '../../conformance/store/node-model.ts';
+import { accountsIn } from '../../../src/core/store/shared-operations.ts';
 
 /** A write to a node or an account that is gone, which the core must expect: the promise of a real store rejects. */
 export class Refusal extends RangeError {
@@ -106,6 +107,8 @@ export function writeRoom(
 /** Among whose requests one has its turn: a store answers those of one account in their order. */
 export function accountsOf(request: ArchivingRequest): readonly string[] {
   if ('account' in request) return [request.account];
+  const many = accountsIn(request);
+  if (many !== undefined) return many;
   if (request.op === 'archive.append') return [...new Set(request.entries.map(({ owner }) => owner))];
   return ['owner' in request ? request.owner : ''];
 }

@@ -5,6 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import type { AnyCall, Call, CallResult, RoomsCall } from '../call.ts';
 import { eraseWaiting, findWaiting } from '../erasure/chat.ts';
+import { searchEvents } from '../rooms/subscriptions/search.ts';
 import { announce } from '../features/administration/announcements.ts';
 import { dismiss } from '../features/administration/accounts.ts';
 import { online, profileOf } from '../features/administration/overview.ts';
@@ -76,9 +77,9 @@ function valueOf(kernel: Kernel, call: AnyCall): Task<unknown> {
     case 'position.publish':
       return withAccount(kernel, call.address, () => publishPosition(kernel, addressOf(call), call));
     case 'waiting.find':
-      return findWaiting(kernel, call);
     case 'waiting.erase':
-      return eraseWaiting(kernel, call);
+      if (addressOf(call).domain === kernel.config.rooms?.domain) return searchEvents(kernel, call);
+      return call.type === 'waiting.find' ? findWaiting(kernel, call) : eraseWaiting(kernel, call);
     case 'room.request':
       return askRoom(kernel, call);
     case 'roster.set':

@@ -4,6 +4,7 @@ import { parse, type Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { askOfflineStore, type OfflineKey, type OfflineScope } from '../store/offline-operations.ts';
+import { askSharingStore } from '../store/shared-operations.ts';
 import type { OfflineMessage } from '../store/store.ts';
 import { ask, type Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
@@ -21,13 +22,17 @@ export function visitInInbox(kernel: Kernel, account: BareJid, part: string, vis
     // A held message is delivered from its parsed form, so that must change too.
     const message = entry.pending?.message ?? parse(entry.xml);
     const children = visit(message, entry.at);
-    if (children !== undefined) entry.xml = serialize(Object.assign(message, { children }));
+    if (children === undefined) continue;
+    entry.xml = serialize(Object.assign(message, { children }));
+    delete entry.event?.sharedText;
   }
 }
 
 /** Visits the stored messages whose XML contains `part`, if the store can find them.
  *  @throws StoreFailure */
 export function* visitInStore(kernel: Kernel, scope: OfflineScope, part: string, visit: Visitor): Task {
+  const isOfAll = scope.room !== undefined && scope.account === undefined;
+  if (isOfAll && kernel.config.sharesEvents === true) yield* visitTexts(scope.room, part, visit);
   if (kernel.config.indexesOffline !== true) return;
   const keys = yield* askOfflineStore({ op: 'offline.find', ...scope, part });
   function* visitOne(key: OfflineKey): Task {
@@ -39,6 +44,16 @@ export function* visitInStore(kernel: Kernel, scope: OfflineScope, part: string,
     yield* askOfflineStore({ op: 'offline.replace', ...key, xml: serialize(Object.assign(message, { children })) });
   }
   for (let from = 0; from < keys.length; from += BATCH) yield* kernel.all(keys.slice(from, from + BATCH).map(visitOne));
+}
+
+/** Visits the texts that the subscribers of a room share. */
+function* visitTexts(room: BareJid, part: string, visit: Visitor): Task {
+  for (const { name, at, xml } of yield* askSharingStore({ op: 'text.find', room, part })) {
+    const event = parse(xml);
+    const children = visit(event, at);
+    if (children === undefined) continue;
+    yield* askSharingStore({ op: 'text.replace', room, name, xml: serialize(Object.assign(event, { children })) });
+  }
 }
 
 /** @returns undefined if a client has received the message meanwhile */

@@ -50,6 +50,7 @@ import { motdOf, tellAll } from '../features/administration/announcements.ts';
 import { fence, isBeingRemoved, liftFence } from '../accounts/removal-fence.ts';
 import { withPredecessors } from '../kernel/predecessor-count.ts';
 import { recordRemoval } from '../accounts/predecessors.ts';
+import { searchInboxes } from '../rooms/subscriptions/search.ts';
 import { eventCopier } from './room-events.ts';
 
 type Result<R> = [R] extends [null] ? Task | void : Task<R> | R;
@@ -116,6 +117,7 @@ export const handlers: {
   },
   'room.returned': (kernel, { key }) => takeRoomMessage(kernel, key),
   'events.recover': (kernel, { to, note }) => roomsOf(kernel)?.events.recovery.recover(to, note),
+  'events.search': searchInboxes,
   'members.wake': ({ missed }, message) => missed.groups.take(message),
   'visit.connection'(kernel, { to, session, isDetached }) {
     const visit = roomsOf(kernel)?.loaded.get(to)?.sessions.get(session)?.sessions.get(session);

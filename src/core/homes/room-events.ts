@@ -4,19 +4,21 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { Notes } from '../kernel/notes.ts';
 import type { RoomEventsNote, ShardRequest } from '../kernel/shard-request.ts';
 import { roomsOf } from '../rooms/service.ts';
-import type { EventCopier } from '../rooms/subscriptions/delivery.ts';
 import { publicationOf } from '../rooms/subscriptions/publication.ts';
 import type { Note } from '../shards.ts';
+import type { Jid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
 import { unpack } from '../xml/packed.ts';
 
 /** The room's home removes its note upon the answer, so that waits for the subscriber's own note. */
-export function eventCopier(kernel: Kernel, { room, id, author, stanza }: ShardRequest<'event.copy'>): EventCopier {
+export function eventCopier(kernel: Kernel, { room, id, author, stanza }: ShardRequest<'event.copy'>) {
   const events = roomsOf(kernel)?.events;
   const copy = events?.copier(publicationOf(room, id, unpack(stanza)), author);
-  return (addresses) => {
-    const isNoted = addresses.some(({ bare }) => events?.unreceived.has(bare, room));
-    return copy?.(addresses) ?? (isNoted ? undefined : kernel.untilStored());
+  return ([to, ...inRoom]: readonly Jid[]): Task | undefined => {
+    if (to === undefined) return undefined;
+    const isNoted = events?.unreceived.has(to.bare, room);
+    const [task] = copy?.([[to, ...inRoom]]) ?? [];
+    return task ?? (isNoted ? undefined : kernel.untilStored());
   };
 }
 

@@ -4,7 +4,7 @@
  *  key `errand`. Not here: how a request is sent (home.ts), how it is carried out
  *  (homes/request-handlers.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Call, CallResult } from '../call.ts';
+import type { Call, CallResult, WaitingCall, WaitingVersion } from '../call.ts';
 import type { Channel, Input, StreamId } from '../input.ts';
 import type { NoteOperations } from '../shards.ts';
 import type { Packed } from '../xml/packed.ts';
@@ -239,6 +239,11 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   };
   /** Makes a subscriber's events anew from the room's archive. */
   'events.recover': { request: { readonly to: BareJid; readonly note: RoomEventsNote }; reply: null };
+  /** Finds or erases a room's events in all inboxes of a home. `occupantIds` are those that the author may have had. */
+  'events.search': {
+    request: { readonly call: WaitingCall; readonly occupantIds: readonly string[] };
+    reply: readonly WaitingVersion[];
+  };
   /** A resource's presence, for several recipients. */
   'presence.copy': { request: Copies & { readonly manner: Manner }; reply: null };
   /** A resource probes the presence of these accounts or resources. */

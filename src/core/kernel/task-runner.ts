@@ -63,6 +63,11 @@ export class TaskRunner {
     return this.#lastRequest;
   }
 
+  /** Whether a request is the last that was made, and has not left the core, since this step has made it. */
+  isLastOfStep(request: object): boolean {
+    return this.#lastRequest > this.#lastBeforeStep && this.#pending.get(this.#lastRequest)?.operation === request;
+  }
+
   beginStep(): void {
     this.effects = [];
     this.#lastBeforeStep = this.#lastRequest;

@@ -20,7 +20,7 @@ import { createReceivedCarbons } from './carbons.ts';
 import { noStoreRuleOf, unstorableKindOf } from './content.ts';
 import { isConnected } from './events.ts';
 import { aboutOf, bounceOverLimit, bounceUnstored, refuse, refuseUnknown, settle } from './fate.ts';
-import { keep, noteCopied, stamp } from './offline.ts';
+import { keep, noteCopied, stamp, type Kept } from './offline.ts';
 import { isArchivedError, isRefusal, reachOf } from './reach.ts';
 import type { Refusing, Verdict } from './reach.ts';
 import { createCopy, tracked } from './receipts.ts';
@@ -179,10 +179,20 @@ export function* store(
     return noteMessage(host, entry, 'message.refused');
   }
   noteMessage(host, entry, 'store.asked');
-  const outcome = yield* keep(host, to.bare, message);
+  const outcome = yield* keep(host, to.bare, message, entry?.event?.sharedText?.());
   if (outcome === 'stored') return hasBeenStored(host, message, to, entry);
   noteMessage(host, entry, 'store.refused');
-  if (outcome === 'guarded' && whenGuarded !== undefined) return yield* whenGuarded();
+  yield* outcome === 'guarded' && whenGuarded ? whenGuarded() : refuseUnstored(host, message, to, entry, outcome);
+}
+
+/** Ends a message that the store has not taken. */
+export function* refuseUnstored(
+  host: InboxHost,
+  message: Element,
+  to: Jid,
+  entry: Entry | undefined,
+  outcome: Exclude<Kept, 'stored'>,
+): Task {
   const isEvent = outcome !== 'no-account' && publishedIn(host.config, message) !== undefined;
   if (outcome === 'full') bounceOverLimit(host, message, to);
   else if (outcome === 'no-account') refuseUnknown(host, message, to);

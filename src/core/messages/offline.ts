@@ -21,6 +21,8 @@ import { ask, unlessFailed } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { publishedIn } from '../stanzas/room-event.ts';
+import { askSharingStore, type SharedText } from '../store/shared-operations.ts';
+import { sharedTextOf } from './shared-text.ts';
 
 /** How much may be on its way to the store of what was delivered to an account; more is not kept. */
 const COPYING_LENGTH = 8_388_608;
@@ -57,7 +59,7 @@ const roomOfEntry = (host: InboxHost, { senders, xml }: Entry): ReturnType<typeo
 /** Keeps a message, stamped with the time (XEP-0160 §2, XEP-0203).
  *  @returns `guarded` when the account has privacy lists that nobody has asked; `failed` when the store does: the
  *   message has a fate then too (DESIGN D7) */
-export function* keep(host: InboxHost, account: BareJid, message: Element): Task<Kept> {
+export function* keep(host: InboxHost, account: BareJid, message: Element, shared?: SharedText): Task<Kept> {
   const archived = numberIn(host, message, account);
   // Whoever decides about a message for an account that is at hand has asked its lists.
   const screened = host.accounts.get(account)?.exists !== undefined;
@@ -67,7 +69,14 @@ export function* keep(host: InboxHost, account: BareJid, message: Element): Task
   // A replay compares requests as text, so recorded traces depend on the order of these fields.
   const entryOf = (xml: string) => ({ account, at, xml, limit, ...(screened && { screened }), ...exemption });
   const ofEvent = publishedIn(host.config, message) && eventLimitOf(host);
-  if (archived === undefined) return yield* append(host, { ...entryOf(stamped(host, message)), ...ofEvent });
+  if (archived === undefined) {
+    const xml = shared?.xml ?? stamped(host, message);
+    const text = shared ?? sharedTextOf(host.config, message, xml);
+    if (text === undefined) return yield* append(host, { ...entryOf(xml), ...ofEvent });
+    noteKept(host, account);
+    const request = { ...text, accounts: [account], at, limit: eventLimitOf(host).limit, screened };
+    return (yield* unlessFailed(askSharingStore({ op: 'offline.share', ...request })))?.[0] ?? 'failed';
+  }
   const outcome = yield* append(host, { ...entryOf(''), archived });
   // A session can hold a message for longer than the archive does, and the store refuses a reference to that.
   if (outcome !== 'failed' || !(yield* hasExpired(account, archived))) return outcome;
@@ -78,7 +87,7 @@ export function* keep(host: InboxHost, account: BareJid, message: Element): Task
 
 /** A room's event waits only while less than half of the limit does, and leaves the whole limit to direct messages. A
  *  store that can't count it apart leaves them the other half. */
-function eventLimitOf({ config }: InboxHost) {
+export function eventLimitOf({ config }: InboxHost) {
   const limit = Math.ceil(config.offlineLimit / 2);
   const countsApart = config.indexesConversations === true && config.indexesOffline === true;
   return countsApart ? ({ limit, isExempt: true, countsExempt: true } as const) : { limit };
@@ -96,7 +105,7 @@ export function* keepNotice(host: InboxHost, account: BareJid, notice: Element):
   return outcome;
 }
 
-type Kept = StoreReply<'offline.append'> | 'failed';
+export type Kept = StoreReply<'offline.append'> | 'failed';
 
 function* append(host: InboxHost, entry: StoreOperations['offline.append']['request']): Task<Kept> {
   noteKept(host, entry.account);
@@ -121,7 +130,7 @@ export function offerStored(host: InboxHost, account: BareJid): void {
     noteSession(host, resource, { type: 'messages.stored' });
 }
 
-function stamped(host: InboxHost, message: Element, at = host.at): string {
+export function stamped(host: InboxHost, message: Element, at = host.at): string {
   const copy = new Element(message.name, message.attrs);
   copy.children = [...message.children];
   stamp(host, copy, at, OFFLINE_STORAGE);
@@ -160,17 +169,23 @@ export function setAside(host: InboxHost, entry: Entry, had: readonly string[]):
   const { account, archived, xml: sent, at: accepted, mayBeDelayed } = entry;
   const { jid, inbox } = account;
   // The end of a session may set a thousand aside in one step, and mostly nothing below depends on their content.
-  const needsContent = archived === undefined || mayBeDelayed;
+  const shared = entry.event?.sharedText?.();
+  const needsContent = shared === undefined && (archived === undefined || mayBeDelayed);
   const message = needsContent ? parse(sent) : new Element('message');
-  const xml = archived === undefined ? stamped(host, message, accepted) : '';
+  const xml = shared?.xml ?? (archived === undefined ? stamped(host, message, accepted) : '');
   const isGone = host.accounts.get(jid) !== account || account.isLeaving;
   if (isGone || inbox.asideLength + xml.length > COPYING_LENGTH) return false;
-  const more = { ...(archived !== undefined && { archived }), ...roomOfEntry(host, entry) };
   const aside = asideOf(host, had);
   inbox.asideLength += xml.length;
   const done = (): void => void (inbox.asideLength -= xml.length);
-  const stored = { account: jid, at: sinceOf(host, message, accepted), xml, limit: aside.limit, screened: true };
-  host.ask({ op: 'offline.append', ...stored, aside, ...more }, done, done);
+  const [at, text] = [sinceOf(host, message, accepted), shared ?? sharedTextOf(host.config, message, xml)];
+  const terms = { limit: aside.limit, screened: true, aside };
+  if (text !== undefined) {
+    host.run(askSharingStore({ op: 'offline.share', ...text, accounts: [jid], at, ...terms }), done, done);
+  } else {
+    const more = { ...(archived !== undefined && { archived }), ...roomOfEntry(host, entry) };
+    host.ask({ op: 'offline.append', account: jid, at, xml, ...terms, ...more }, done, done);
+  }
   return true;
 }
 

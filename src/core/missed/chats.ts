@@ -81,7 +81,9 @@ export class Chats {
     // A room's messages come here only as events, and then a receipt ends the conversation as it ends a chat.
     conversation.isGroup = false;
     const isNew = all.add(conversation, unread);
-    all.isChanged ||= isNew;
+    // A write for each subscriber would cost more than a room's event itself. Without a device, nobody is shown the
+    // count, and one that a restart has lowered can only repeat a report. A change of the phase is written anyway.
+    all.isChanged ||= isNew && (unread.type === 'chat' || this.#kernel.push?.mayHave(all.account) === true);
     all.advance(conversation, { type }, unread);
     return isNew;
   }

@@ -7,7 +7,7 @@ import { isReported } from '../kernel/missed.ts';
 import { Recent } from '../recent.ts';
 import type { Task } from '../store/task.ts';
 import { Conversations } from './conversations.ts';
-import { load, save } from './storage.ts';
+import { load, rowWriterOf, save, type RowWriter } from './storage.ts';
 
 /** Accounts whose documents are remembered. */
 const MOST_ACCOUNTS = 50_000;
@@ -21,9 +21,11 @@ export class Documents {
   /** What is to be done for accounts whose documents are being read. */
   readonly #waiting = new Map<BareJid, Use[]>();
   readonly #writing = new WeakSet<Conversations>();
+  readonly #writeRows: RowWriter;
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
+    this.#writeRows = rowWriterOf(kernel);
   }
 
   /** An account's conversations, if they are in memory. */
@@ -107,6 +109,6 @@ export class Documents {
       this.#writing.delete(conversations);
       this.#save(conversations);
     };
-    kernel.run(save(kernel, conversations), done, done);
+    kernel.run(save(kernel, conversations, this.#writeRows), done, done);
   }
 }

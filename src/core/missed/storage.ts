@@ -2,9 +2,11 @@
  *  such rows. Not here: when that happens (documents.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { BatchedRequests } from '../kernel/batched-requests.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { askConversationStore, missedDocument } from '../store/conversation-operations.ts';
-import { ask, type Task } from '../store/task.ts';
+import { askConversationStore, missedDocument, type ConversationOperations } from '../store/conversation-operations.ts';
+import type { SharedRequest } from '../store/shared-operations.ts';
+import { ask, StoreFailure, type Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { Conversation, type StoredConversation } from './conversation.ts';
 import { Conversations, MOST_IN_DOCUMENT } from './conversations.ts';
@@ -38,19 +40,38 @@ function inDocument(account: BareJid, xml: string | null): readonly Conversation
   return (JSON.parse(document.getText()) as StoredConversation[]).map((each) => Conversation.restore(each));
 }
 
+type Write = ConversationOperations['missed.write']['request'];
+
+/** Writes the rows of one account; false if the store doesn't take rows yet.
+ *  @throws StoreFailure */
+export type RowWriter = (write: Write) => Task<boolean>;
+
+/** A room's event changes a conversation of each absent subscriber, so these writes share a request if they can. */
+export function rowWriterOf(kernel: Kernel): RowWriter {
+  const batches = new BatchedRequests<Write, boolean, boolean>(kernel, {
+    requestOf: (writes): SharedRequest => ({ op: 'missed.writeAll', writes }),
+    settle(_, isWritten) {
+      if (isWritten === undefined) throw new StoreFailure();
+      return isWritten;
+    },
+  });
+  return (write) =>
+    kernel.config.sharesEvents === true ? batches.ask([write]) : askConversationStore({ op: 'missed.write', ...write });
+}
+
 /** Writes a batch of changes. What the store doesn't take goes with the next change.
  *  @throws StoreFailure */
-export function* save(kernel: Kernel, conversations: Conversations): Task {
+export function* save(kernel: Kernel, conversations: Conversations, writeRows: RowWriter): Task {
   const { account } = conversations;
   conversations.isChanged = false;
-  if (kernel.config.indexesConversations === true && (yield* saveRows(conversations))) return;
+  if (kernel.config.indexesConversations === true && (yield* saveRows(conversations, writeRows))) return;
   const all = JSON.stringify(conversations.all.slice(-MOST_IN_DOCUMENT));
   const xml = serialize(new Element('missed', { xmlns: missedDocument.space, account }).t(all));
   yield* ask({ op: 'document.write', account, ...missedDocument, xml });
 }
 
 /** @returns false if the store doesn't take rows yet */
-function* saveRows(conversations: Conversations): Task<boolean> {
+function* saveRows(conversations: Conversations, writeRows: RowWriter): Task<boolean> {
   const { account, unsaved } = conversations;
   const rows: [string, string | null][] = [];
   for (const key of unsaved) {
@@ -61,7 +82,7 @@ function* saveRows(conversations: Conversations): Task<boolean> {
   const hasMore = unsaved.size > 0;
   let isWritten = false;
   try {
-    isWritten = yield* askConversationStore({ op: 'missed.write', account, rows });
+    isWritten = yield* writeRows({ account, rows });
     conversations.isChanged ||= isWritten && hasMore;
     return isWritten;
   } finally {

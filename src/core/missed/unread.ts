@@ -22,15 +22,22 @@ const LONGEST_ID = 128;
 export const keptId = (id: string | undefined): string | undefined =>
   id === undefined || id.length > LONGEST_ID ? undefined : detached(id);
 
+/** By the children of a room's message, which its events share, so that it is read once for all subscribers. */
+const ofEvents = new WeakMap<Element['children'], Unread>();
+
 /** What is kept of a message for an account; undefined if it gives her nothing to read later. */
 export function unreadOf({ config, roomEvents }: Kernel, message: Element, account: BareJid): Unread | undefined {
   const published = publishedIn(config, message);
-  const unread = unreadIn(config, published ?? message, account);
-  if (published === undefined || unread === undefined) return unread;
-  const from = roomEvents?.authorOf(message);
-  // A room without an archive gives ids too, and these have no number.
-  const archiveId = numberOf(unread) === undefined ? undefined : unread.archiveId;
-  return from === account ? undefined : { ...unread, from, archiveId };
+  if (published === undefined) return unreadIn(config, message, account);
+  let unread = ofEvents.get(published.children);
+  if (unread === undefined) {
+    const own = unreadIn(config, published, account);
+    if (own === undefined) return undefined;
+    // A room without an archive gives ids too, and these have no number.
+    const archiveId = numberOf(own) === undefined ? undefined : own.archiveId;
+    ofEvents.set(published.children, (unread = { ...own, from: roomEvents?.authorOf(message), archiveId }));
+  }
+  return unread.from === account ? undefined : unread;
 }
 
 function unreadIn({ rooms }: CoreConfig, message: Element, account: BareJid): Unread | undefined {

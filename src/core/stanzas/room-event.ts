@@ -59,3 +59,9 @@ export function publishedIn(
   if (event?.attrs.xmlns !== NS.pubsubEvent || from.includes('/')) return undefined;
   return from.slice(from.indexOf('@') + 1) === rooms?.domain ? firstIn(firstIn(firstIn(event))) : undefined;
 }
+
+/** Whether a stanza is the event of a {@link Publication}, and not a notice for one subscriber. */
+export function isPublication(config: Parameters<typeof publishedIn>[0], stanza: Element): boolean {
+  const node = publishedIn(config, stanza) && firstIn(firstIn(stanza))?.attrs['node'];
+  return roomNodes.some((each) => nodeUrnOf(each) === node);
+}

@@ -4,6 +4,7 @@ import type { Element } from 'ltx';
 import type { CopyOf, EntryOf, Recipient } from '../../../machines/messages/entry.ts';
 import { invariant } from '../invariant.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import type { SharedText } from '../store/shared-operations.ts';
 import type { About, Notice, Parcel } from './parcel.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 
@@ -23,6 +24,8 @@ interface EventOrigin<R> {
   readonly number: number | undefined;
   /** The sessions that were in the room. Their copy is the message itself, which `write` writes for a full JID. */
   occupants?: { readonly sessions: readonly R[]; readonly write: (to: string) => string };
+  /** Its stored form, made once for all subscribers. Without it, the entry's own text is used. */
+  sharedText?: () => SharedText | undefined;
 }
 
 export interface PendingMessage {

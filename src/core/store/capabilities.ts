@@ -23,6 +23,7 @@ export const optInCapabilities = {
   indexesConversations: true,
   indexesOffline: true,
   offlineRanges: true,
+  sharesEvents: true,
 } as const satisfies Flags;
 
 /** The name of such a capability. */
@@ -56,10 +57,13 @@ export const capabilitiesOf = (store: Performer): Partial<typeof optInCapabiliti
 export const hasFlag = (store: Performer, flag: string): boolean =>
   Object.hasOwn(optInCapabilities, flag) ? hasCapability(store, flag as Capability) : flag in store;
 
-/** Gives a wrapper that passes all requests on the flags of its store. A copy of that wrapper has to name them anew. */
-export function withFlagsOf(store: Performer, wrapper: Performer): Performer {
+/** Gives a wrapper that passes all requests on the flags of its store. A copy of that wrapper has to name them anew.
+ *  @param known the capabilities that the wrapper's author knows of */
+export function withFlagsOf(store: Performer, wrapper: Performer, known: readonly string[] = optInNames): Performer {
   const names = (Object.keys(inherited) as (keyof Flags)[]).filter((name) => name in store);
-  const capabilities = capabilitiesOf(store);
+  const capabilities = Object.fromEntries(
+    Object.entries(capabilitiesOf(store)).filter(([name]) => known.includes(name)),
+  );
   Object.assign(wrapper, Object.fromEntries(names.map((name) => [name, store[name]])), capabilities);
   markBuiltIn(wrapper, { perform: wrapper.perform }, Object.keys(capabilities) as Capability[]);
   return wrapper;
@@ -67,10 +71,11 @@ export function withFlagsOf(store: Performer, wrapper: Performer): Performer {
 
 /** What happens without each capability. */
 export const losses: Readonly<Record<Capability, string>> = {
-  offlineRanges: 'a client without presence gets kept messages again under each new name',
+  offlineRanges: 'a client without presence gets set-aside messages again under each new name',
   indexesRooms: 'the list of rooms and every loaded room stay in memory',
   indexesConversations: 'an account has unread counts for at most 100 conversations',
   indexesOffline: "a stored message that the archive lacks can't be erased, and invitations outlive their rooms",
+  sharesEvents: "a room's event is stored for each subscriber, and outlives its room",
   pagesAccounts: 'each page of accounts reads all accounts',
 };
 
@@ -79,7 +84,8 @@ export const lossesOf = (store: Performer): readonly (readonly [flag: string, lo
   Object.entries(losses).filter(([flag]) => !hasFlag(store, flag));
 
 /** The remedy for a missing capability. */
-export const HOW_TO_ADD = 'Wrap a built-in store with wrapStore(store, middleware), or see docs/guides/store.md.';
+export const HOW_TO_ADD =
+  'Wrap a built-in store with wrapStore(store, middleware) and the newest edition, or see docs/guides/store.md.';
 
 /** Refuses a store on which an edition would repeat messages.
  *  @throws TypeError, which says what to add */

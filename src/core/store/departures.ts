@@ -2,6 +2,7 @@
  *  here: the removal (sessions/removal.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { AnyRequest } from './operations.ts';
+import { sharingIn } from './shared-operations.ts';
 
 const changes: ReadonlySet<AnyRequest['op']> = new Set([
   'account.remove',
@@ -44,6 +45,8 @@ export class Departures {
     if (this.#last.size === 0) return false;
     const hasGone = (account: BareJid): boolean => (this.#last.get(account) ?? 0) > since;
     if (request.op === 'archive.append') return request.entries.some(({ owner }) => hasGone(owner));
+    const sharing = sharingIn(request);
+    if (sharing !== undefined) return sharing.accounts.some(hasGone);
     return (
       changes.has(request.op)
       && (('account' in request && hasGone(request.account)) || ('owner' in request && hasGone(request.owner)))

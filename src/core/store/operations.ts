@@ -28,6 +28,9 @@ export interface FullStore extends ArchivingStore, NodeStore {
   /** True if the store also finds and replaces stored messages, and follows the `room` of `offline.append`. A wrapper
    *  doesn't inherit this: it sets the flag itself. */
   readonly indexesOffline?: true;
+  /** True if the store also has one text of a room's event for all its subscribers, and writes for many of them in one
+   *  request. A wrapper doesn't inherit this: it sets the flag itself. */
+  readonly sharesEvents?: true;
   /** True if the store follows the `ranges` of `offline.remove`. */
   readonly offlineRanges?: true;
   /** True if the store also answers `origin.read`, which tells the defaults that it was created with. */

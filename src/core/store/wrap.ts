@@ -1,5 +1,6 @@
 /** Wraps a store without the loss of a capability. Not here: wrappers that a program makes itself (capabilities.ts).
  *  @module */
+import { defaultsOf, editions, type Edition } from '../../../machines/editions.ts';
 import { withFlagsOf } from './capabilities.ts';
 import type { FullStore } from './operations.ts';
 import type { Store } from './store.ts';
@@ -16,18 +17,23 @@ export type StoreMiddleware = (
 /** Makes a store that has the capabilities of another, and whose every operation passes through your function. Its
  *  `close` closes the other store. Several operations can reach the same data, so a function that changes data must
  *  cover them all (docs/guides/store.md).
+ *  @param options `edition` names the release whose operations your function covers. The wrapper lacks the
+ *   capabilities of later ones, so that no new operation passes it unseen; '0.7' unless given
+ *  @throws RangeError for an unknown edition
  *  @throws TypeError if `store` is not a store, or `middleware` is not a function
  *  @example
  *  const seen: string[] = [];
- *  const store = wrapStore(memoryStore(), (request, next) => {
+ *  const logging: StoreMiddleware = (request, next) => {
  *    seen.push(request.op);
  *    return next(request);
- *  });
+ *  };
+ *  const store = wrapStore(memoryStore(), logging, { edition: '0.8' });
  *  await store.perform({ op: 'room.list', domain: 'rooms.capulet.lit' });
  *  seen; // ['room.list'] */
 export function wrapStore<Inner extends Store>(
   store: Inner,
   middleware: StoreMiddleware,
+  options: { readonly edition?: Edition | undefined } = {},
 ): Pick<Inner, keyof Store | (keyof FullStore & keyof Inner)> {
   if (typeof store?.perform !== 'function' || typeof middleware !== 'function')
     throw new TypeError('wrapStore takes a store, and a function (request, next) that returns the reply.');
@@ -38,5 +44,6 @@ export function wrapStore<Inner extends Store>(
     // A server stops when this settles.
     ...('failure' in store && { failure: store.failure }),
   };
-  return withFlagsOf(store, wrapper) as Inner;
+  const known = (defaultsOf(options.edition) ?? editions['0.7']).store;
+  return withFlagsOf(store, wrapper, Object.values(known)) as Inner;
 }

@@ -15,6 +15,7 @@ import type { Account, Entry, Resource } from '../state/resources.ts';
 import { isCopy } from '../state/resources.ts';
 import type { AnyRequest } from '../store/operations.ts';
 import { unpack } from '../xml/packed.ts';
+import { sharingIn } from '../store/shared-operations.ts';
 
 /** A request to the store, or to the node of a home. */
 type Request = AnyRequest | { readonly op: 'home.ask'; readonly errand: ShardRequest };
@@ -124,4 +125,8 @@ function* carriedBy(request: Request): Generator<WaitingMessage> {
   } else if (request.op === 'offline.append' && request.aside === undefined && request.xml !== '') {
     yield { ...messageNameOf(request.xml, request.account), since: request.at, wait: { code: 'store' } };
   }
+  const sharing = sharingIn(request);
+  if (sharing === undefined || sharing.aside !== undefined) return;
+  const name = messageNameOf(sharing.xml, '');
+  for (const to of sharing.accounts) yield { ...name, to, since: sharing.at, wait: { code: 'store' } };
 }

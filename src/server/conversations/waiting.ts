@@ -1,5 +1,5 @@
-/** Finds the versions of a message that wait for its recipient, and that her archive lacks. Not here: the search at her
- *  home (src/core/erasure/chat.ts), archived versions (versions.ts). @module */
+/** Finds the versions of a message that wait for its recipients, and that no archive of theirs has. Not here: the
+ *  search at their homes (src/core/erasure), archived versions (versions.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { WaitingCall, WaitingVersion } from '../../core/call.ts';
 import { correctedBy } from '../../core/erasure/chat.ts';
@@ -16,6 +16,8 @@ export interface Waiting {
   readonly selection: Pick<WaitingCall, 'address' | 'from' | 'ids' | 'corrected'>;
   /** They have no number in an archive. */
   readonly versions: readonly Unchecked[];
+  /** For a room's message, the id that the room has given each version. */
+  readonly stanzaIds: readonly string[];
 }
 
 /** The ids by which a version is linked to the others. */
@@ -45,6 +47,7 @@ export async function waitingOf(
     const found = await inTime(calls.make<readonly WaitingVersion[]>({ type: 'waiting.find', ...selection }));
     const versions = found.map((version) => entryOf({ ...version, id: 0, peer: from }, to));
     follow(versions);
-    if (ids.size === selection.ids.length || searches === mostSearches) return { selection, versions };
+    const stanzaIds = found.flatMap(({ stanzaId }) => stanzaId ?? []);
+    if (ids.size === selection.ids.length || searches === mostSearches) return { selection, versions, stanzaIds };
   }
 }

@@ -1,6 +1,7 @@
 /** The operation that erases a message wherever this server keeps it. Spec: XEP-0424 §4, XEP-0425 §3. Not here: how it
  *  is found (edits.ts, ../conversations/waiting.ts). @module */
 import { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { scopesOf } from '../../console/scopes.ts';
 import { isSameAccount } from '../../core/accounts/predecessors.ts';
 import { correctedBy } from '../../core/erasure/chat.ts';
@@ -9,10 +10,11 @@ import { stampOf } from '../../core/stanzas/time.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { succeeds } from '../calls/calls.ts';
+import { succeeds, type Calls } from '../calls/calls.ts';
 import { inTime } from '../calls/deadline.ts';
 import { boolean, integer, object, text } from '../calls/schema.ts';
 import { isErased, isOfRoom, removalsIn, type Unchecked } from '../conversations/archived.ts';
+import { isRoom } from '../conversations/list.ts';
 import type { Copy } from '../conversations/versions.ts';
 import { waitingOf, type Waiting } from '../conversations/waiting.ts';
 import { unarchivedName } from '../engine/engine.ts';
@@ -45,7 +47,9 @@ const findArchived = (context: Context, between: Parties, name: string): Promise
 /** @throws (rejects) BackendError */
 async function targetOf(context: Context, between: Parties, name: string): Promise<Target> {
   const waitingBeside = async (copies: readonly Copy[]) =>
-    isAccount(context, between.to) ? waitingOf(context.calls, between, name, copies) : undefined;
+    isAccount(context, between.to) || (isRoom(context.config(), between.to) && copies.length === 0)
+      ? waitingOf(context.calls, between, name, copies)
+      : undefined;
   const found = await findArchived(context, between, name);
   if (!(found instanceof BackendError)) return { ...between, found, name, waiting: await waitingBeside(found.copies) };
   const waiting = await waitingBeside([]);
@@ -68,11 +72,16 @@ const unerasedOf = ({ original, corrections }: Copy): readonly Unchecked[] =>
 /** The room does it, since it has its latest messages in memory too. */
 async function eraseInRoom({ calls }: Context, { archives, copy, to }: Found): Promise<void> {
   if (copy.retraction !== undefined && unerasedOf(copy).length === 0) return;
+  const versions = [copy.original, ...unerasedOf(copy).filter((each) => each !== copy.original)];
+  await askRoomToErase(calls, to, ...versions.map((each) => archiveIdOf(archives, copy, each)));
+}
+
+/** @param ids the stanza ids of a message, and then of its corrections */
+async function askRoomToErase(calls: Calls, room: BareJid, ...[id, ...versions]: readonly string[]): Promise<void> {
   const iq = new Element('iq', { type: 'set' });
-  const request = iq.c('erase', { xmlns: NS.roomsBackend, id: archiveIdOf(archives, copy, copy.original) });
-  for (const each of unerasedOf(copy))
-    if (each !== copy.original) request.c('version', { id: archiveIdOf(archives, copy, each) });
-  await inTime(calls.make({ type: 'room.request', address: to, xml: serialize(iq) }));
+  const request = iq.c('erase', { xmlns: NS.roomsBackend, id });
+  for (const each of versions) request.c('version', { id: each });
+  await inTime(calls.make({ type: 'room.request', address: room, xml: serialize(iq) }));
 }
 
 /** A message that waits for an account refers to the archive for its text. */
@@ -109,11 +118,14 @@ async function eraseInChat(context: Context, found: Found, name: string): Promis
 async function eraseWaiting(context: Context, { from, to, found, name, waiting }: Target): Promise<void> {
   if (waiting === undefined) return;
   const first = firstOf(waiting);
+  // A room that still has the message in its history erases that, and tells its clients.
+  const inRoom = first && !isErased(first) ? waiting.stanzaIds[waiting.versions.indexOf(first)] : undefined;
+  if (inRoom !== undefined) await succeeds(askRoomToErase(context.calls, to, inRoom), 'gone', ...refusals);
   const target = first?.names[0] ?? name;
   const own = found ? retractionIdOf(found) : digestOf(from, to, target, first?.archived.at).slice(0, 32);
   const number = found?.copies.find(({ conversation }) => conversation.owner === to)?.original.archived.id;
   await inTime(context.calls.make({ type: 'waiting.erase', ...waiting.selection, retraction: own, number }));
-  if (found !== undefined || first === undefined || !isAccount(context, from)) return;
+  if (found !== undefined || first === undefined || !isAccount(context, from) || !isAccount(context, to)) return;
   if (!isSameAccount(await removalsIn(context, from), first.archived.at)) return;
   // A client without presence, or a session that has not acknowledged it, may show the message.
   const children = [new Element('retract', { xmlns: NS.retraction, id: target })];
@@ -134,7 +146,9 @@ async function eraseEvents({ engine, config }: Context, { from, to, found, waiti
     archiveId: unarchivedName({ from, to, id: stanza.attrs.id }),
     at,
   }));
-  const messages = [...(archived ?? []), ...(unarchived ?? [])];
+  // The archive that had these ids has gone with its room, or has let them expire.
+  const former = waiting?.stanzaIds.map((archiveId, index) => ({ archiveId, at: unarchived?.[index]?.at ?? 0 }));
+  const messages = [...(archived ?? []), ...(unarchived ?? []), ...(former ?? [])];
   return (await engine.eraseEvents?.(messages)) !== false || config().webhooks?.text !== true;
 }
 

@@ -111,14 +111,17 @@ export function conversationOperations(memory: Memory): OperationsOf<'conversati
       const rows = [...(own?.missed ?? [])].filter(([key]) => key > after).sort(([a], [b]) => (a < b ? -1 : 1));
       return { rows: rows.slice(0, limit), document: own?.documents.get(document) ?? null };
     },
-    'missed.write': ({ account, rows }) => {
-      const own = accounts.get(account);
-      own?.documents.delete(document);
-      for (const [key, state] of rows) {
-        if (state === null) own?.missed?.delete(key);
-        else if (own !== undefined) (own.missed ??= new Map()).set(key, state);
-      }
-      return true;
-    },
+    'missed.write': (request) => writeMissed(memory, request),
+    'missed.writeAll': ({ writes }) => writes.every((each) => writeMissed(memory, each)),
   };
+}
+
+function writeMissed({ accounts }: Memory, { account, rows }: Parameters<Operations['missed.write']>[0]): boolean {
+  const own = accounts.get(account);
+  own?.documents.delete(documentName(missedDocument.space, missedDocument.key));
+  for (const [key, state] of rows) {
+    if (state === null) own?.missed?.delete(key);
+    else if (own !== undefined) (own.missed ??= new Map()).set(key, state);
+  }
+  return true;
 }

@@ -24,6 +24,12 @@ export class Rooms {
     return this.#kept.has(room);
   }
 
+  /** Whether a room is stored, and is no tombstone. */
+  isOpen(room: BareJid): boolean {
+    const kept = this.#kept.get(room);
+    return kept !== undefined && kept.listing.destroyed === undefined;
+  }
+
   recordOf(room: BareJid): RoomRecord | undefined {
     return this.#kept.get(room)?.record;
   }

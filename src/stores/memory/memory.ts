@@ -15,6 +15,8 @@ import { memoryOutbox } from './memory-events.ts';
 import type { EventOutbox } from '../events.ts';
 import { Nodes } from './memory-nodes.ts';
 import { Rooms } from './memory-rooms.ts';
+import { Texts, type Text } from './memory-texts.ts';
+import { addressed } from '../../core/store/shared-operations.ts';
 import { groupsOf } from '../key-survey.ts';
 import { noteOperations } from './memory-notes.ts';
 import { carryOut, isAccount, namesOf, noAccount, notArchived, pageOf, storeClosed } from '../operations.ts';
@@ -26,9 +28,12 @@ interface Waiting extends Omit<OfflineMessage, 'archived'> {
   readonly kept?: Kept | undefined;
   readonly isExempt?: true;
   readonly room?: BareJid | undefined;
+  readonly shared?: Text;
 }
 
 interface Account extends ConversationRows {
+  readonly jid: BareJid;
+  readonly texts: Texts;
   credentials: Credentials;
   rosterVersion: number;
   readonly roster: Map<BareJid, RosterRecord>;
@@ -49,6 +54,7 @@ interface Memory {
   readonly rooms: Rooms;
   readonly archives: Archives;
   readonly nodes: Nodes;
+  readonly texts: Texts;
   retiredVersion: number;
   retiredSequence: number;
 }
@@ -79,7 +85,10 @@ export function memoryStore(): FullStore {
 /** The operations on new, empty maps.
  *  @internal */
 export function memoryOperations(): Operations {
-  const memory: Memory = { accounts: new Map(), rooms: new Rooms(), archives: new Archives(), nodes: new Nodes(), retiredVersion: 0, retiredSequence: 0 };
+  const memory: Memory = {
+    accounts: new Map(), rooms: new Rooms(), archives: new Archives(), nodes: new Nodes(), texts: new Texts(),
+    retiredVersion: 0, retiredSequence: 0,
+  };
   const outbox = memoryOutbox();
   return {
     ...accountOperations(memory),
@@ -89,7 +98,11 @@ export function memoryOperations(): Operations {
     ...privacyOperations(memory),
     ...idempotencyOperations(memory),
     ...conversationOperations(memory),
-    ...memory.rooms.operations((room) => memory.accounts.has(room) || memory.archives.remove(room)),
+    ...memory.texts.operations,
+    ...memory.rooms.operations((room) => {
+      if (!memory.accounts.has(room)) memory.archives.remove(room);
+      endTexts(memory, memory.texts.of(room));
+    }),
     ...archiveOperations(memory, outbox),
     ...outbox.operations,
     ...nodeOperations(memory),
@@ -116,6 +129,8 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
     'account.create': ({ account, credentials }) => {
       if (accounts.has(account)) return false;
       accounts.set(account, {
+        jid: account,
+        texts: memory.texts,
         credentials,
         rosterVersion: memory.retiredVersion,
         roster: new Map(),
@@ -136,6 +151,7 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
       memory.retiredSequence = Math.max(memory.retiredSequence, removed.offlineSequence);
       memory.archives.remove(account);
       memory.nodes.removeAll(account);
+      retain(removed, () => false);
       return accounts.delete(account);
     },
     'account.read': ({ account }) => {
@@ -182,27 +198,35 @@ function offlineOperations(memory: Memory): OperationsOf<'offline'> {
       if (archived !== undefined && kept === undefined) throw notArchived(account, archived);
       return append(memory.accounts.get(account), message, kept);
     },
+    'offline.share': (request) => {
+      const { accounts, room, at, limit, screened = false, aside } = request;
+      const terms = aside === undefined ? ({ isExempt: true, countsExempt: true } as const) : { aside };
+      const message = { at, xml: '', room, limit, screened, ...terms };
+      const hasEnded = !memory.rooms.isOpen(room);
+      return accounts.map((account) =>
+        append(memory.accounts.get(account), message, undefined, () => memory.texts.hold(account, request, hasEnded)),
+      );
+    },
     'offline.read': ({ account, maxBytes, after, resource }) => {
       const { offline } = memory.accounts.get(account) ?? { offline: [] };
       const all = offline.filter(({ sequence, aside }) => (after === undefined ? !aside : sequence > after));
       const skipped = resource === undefined ? {} : skippedIn(all, resource);
       const rest = all.filter(({ sequence }) => sequence > (skipped.start ?? 0));
-      return { ...pageOf(rest.map(read), maxBytes), ...skipped };
+      return { ...pageOf(readEach(rest, account), maxBytes), ...skipped };
     },
     'offline.remove': ({ account, upTo, ranges = prefix(upTo), aside }) => {
       const found = memory.accounts.get(account);
       if (found === undefined) return null;
       const meant = union(ranges);
-      found.offline = aside === undefined
-        ? found.offline.filter(({ sequence }) => !includes(meant, sequence))
-        : found.offline.map((message) => (includes(meant, message.sequence) ? setAside(message, aside) : message));
+      if (aside === undefined) retain(found, ({ sequence }) => !includes(meant, sequence));
+      else found.offline = found.offline.map((each) => (includes(meant, each.sequence) ? setAside(each, aside) : each));
       tidy(found, aside);
       return null;
     },
     'offline.find': ({ account: only, room, part }) =>
       (only === undefined ? [...memory.accounts.keys()] : [only]).flatMap((account) =>
         (memory.accounts.get(account)?.offline ?? [])
-          .filter((message) => message.room === room)
+          .filter((message) => message.room === room && message.shared === undefined)
           .map(read)
           .filter(({ xml, archived }) => (room !== undefined || archived === undefined) && xml.includes(part))
           .map(({ sequence }) => ({ account, sequence })),
@@ -210,7 +234,7 @@ function offlineOperations(memory: Memory): OperationsOf<'offline'> {
     'offline.replace': ({ account, sequence, xml }) => {
       const offline = memory.accounts.get(account)?.offline ?? [];
       const message = offline.find((each) => each.sequence === sequence);
-      if (message === undefined || read(message).archived !== undefined) return false;
+      if (message === undefined || message.shared !== undefined || read(message).archived !== undefined) return false;
       offline[offline.indexOf(message)] = { ...message, xml, kept: undefined };
       return true;
     },
@@ -226,14 +250,21 @@ function skippedIn(messages: readonly Waiting[], resource: string): { start?: nu
 
 type Appended = Omit<Parameters<Operations['offline.append']>[0], 'account' | 'archived'>;
 
-function append(account: Account | undefined, given: Appended, kept?: Kept): ReturnType<Operations['offline.append']> {
+/** @param share gives the shared text of the message, once it is taken */
+function append(
+  account: Account | undefined,
+  given: Appended,
+  kept?: Kept,
+  share?: () => Text,
+): ReturnType<Operations['offline.append']> {
   const { at, xml, limit, screened, aside, isExempt, room } = given;
   if (account === undefined) return 'no-account';
   if (account.privacy !== null && screened !== true) return 'guarded';
   const most = given.countsExempt ? limit - account.exempt : limit;
   if (isFull(account, { limit: most, ...(aside && { aside }) })) return 'full';
   const sequence = ++account.offlineSequence;
-  const message = { sequence, at, xml, room, ...(kept && { kept }), ...(isExempt && { isExempt }) };
+  const rare = { ...(kept && { kept }), ...(isExempt && { isExempt }), ...(share && { shared: share() }) };
+  const message = { sequence, at, xml, room, ...rare };
   if (isExempt) account.exempt += 1;
   account.offline.push(aside === undefined ? message : setAside(message, aside));
   if (aside !== undefined) tidy(account, aside);
@@ -250,15 +281,37 @@ const read = ({ kept, sequence, at, xml: own, aside }: Waiting): OfflineMessage 
   return { ...message, xml, ...(!isExpired && { archived, ...(formerId !== undefined && { formerId }) }) };
 };
 
+/** Messages one by one, so that no more shared texts are copied than a page has room for. */
+function* readEach(messages: readonly Waiting[], account: BareJid): Generator<OfflineMessage> {
+  for (const each of messages)
+    yield each.shared ? { ...read(each), xml: addressed(each.shared.xml)(account) } : read(each);
+}
+
+/** Removes the messages of an account that fail a test. */
+function retain(account: Account, stays: (message: Waiting) => boolean): void {
+  account.offline = account.offline.filter((message) => {
+    if (stays(message)) return true;
+    if (message.shared !== undefined) account.texts.release(account.jid, message.shared);
+    return false;
+  });
+}
+
+/** Forgets the messages that are set aside with some texts, whose rooms have gone or that have expired. */
+function endTexts({ accounts }: Memory, texts: readonly Text[]): void {
+  const holders = new Set(texts.flatMap((text) => (text.hasEnded ? [] : [...text.holders.keys()])));
+  for (const text of texts) text.hasEnded = true;
+  for (const holder of holders) tidy(accounts.get(holder) as Account);
+}
+
 const setAside = (message: Waiting, { had, at }: Aside): Waiting =>
   ({ ...message, aside: { had: namesOf(message.aside?.had ?? [], had), at: message.aside?.at ?? at } });
 
 /** Counts what is set aside, and forgets of it what is too old or too much. */
 function tidy(account: Account, { since, limit }: Pick<Aside, 'since' | 'limit'> = { since: -Infinity, limit: Infinity }): void {
-  const young = account.offline.filter(({ aside }) => aside !== undefined && aside.at >= since);
+  const young = account.offline.filter(({ aside, shared }) => aside && aside.at >= since && shared?.hasEnded !== true);
   const kinds = [young.filter(({ room }) => room === undefined), young.filter(({ room }) => room !== undefined)];
   const kept = new Set(kinds.flatMap((all) => all.slice(Math.max(0, all.length - limit))));
-  account.offline = account.offline.filter((message) => message.aside === undefined || kept.has(message));
+  retain(account, (message) => message.aside === undefined || kept.has(message));
   account.aside = kept.size;
   account.exempt &&= account.offline.filter(({ isExempt, aside }) => isExempt && aside === undefined).length;
 }
@@ -284,7 +337,8 @@ function privacyOperations(memory: Memory): OperationsOf<'privacy'> {
   };
 }
 
-function archiveOperations({ accounts, rooms, archives }: Memory, outbox: EventOutbox): OperationsOf<'archive'> {
+function archiveOperations(memory: Memory, outbox: EventOutbox): OperationsOf<'archive'> {
+  const { accounts, rooms, archives, texts } = memory;
   const archive: Archives['append'] = (entry) => {
     const kept = archives.append(entry);
     if (entry.eventJson !== undefined) outbox.append(entry.owner, entry.at, entry.eventJson, kept.id);
@@ -305,6 +359,7 @@ function archiveOperations({ accounts, rooms, archives }: Memory, outbox: EventO
     'archive.replace': ({ owner, id, xml }) => archives.replace(owner, id, xml),
     'archive.expire': ({ before, limit }) => {
       const count = archives.expire(before, limit);
+      endTexts(memory, texts.of().filter(({ at }) => at < before));
       return count + outbox.expire(before, limit - count);
     },
   };

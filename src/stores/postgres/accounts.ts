@@ -32,7 +32,7 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
   'account.read': {
     sql: one(`
       SELECT ARRAY[offline_waiting, (SELECT count(*) FROM aside WHERE aside.account = account.id), guarded,
-        CASE WHEN offline_waiting > 0 THEN exempt_of(id) ELSE 0 END]
+        CASE WHEN offline_waiting > 0 THEN offline_shared + exempt_of(id) ELSE 0 END]
       FROM account WHERE jid = r->>'account'`),
     reply: (row: readonly number[] | null) => {
       const [offline = 0, aside = 0, guarded, exempt = 0] = row ?? [];
@@ -96,13 +96,13 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
   },
   'account.remove': {
     sql: `
-      DECLARE _gone account;
+      DECLARE _gone account; _texts bigint[] := ARRAY(SELECT shared FROM offline WHERE account = ${accountId});
       BEGIN
         DELETE FROM account WHERE jid = r->>'account' RETURNING * INTO _gone;
         IF NOT FOUND THEN RETURN 'false'; END IF;
         -- An empty roster is another than the last one of the same name.
         UPDATE retired SET roster_version = greatest(roster_version, _gone.roster_version + 1), offline_sequence = greatest(offline_sequence, _gone.offline_sequence);
-        PERFORM leave_archive(r->>'account'), leave_nodes(r->>'account');
+        PERFORM leave_archive(r->>'account'), leave_nodes(r->>'account'), release_texts(_texts);
         RETURN 'true';
       END`,
   },

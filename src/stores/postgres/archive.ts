@@ -212,6 +212,7 @@ export const archiveProcedures: ProceduresOf<'archive'> = {
           SELECT id FROM archive WHERE id < (r->'before')::bigint ORDER BY id LIMIT _limit - _count));
         _count := _count + remove_messages(ARRAY(
           SELECT id FROM archive WHERE accepted < (r->'time')::bigint ORDER BY accepted LIMIT _limit - _count));
+        _count := _count + expire_texts((r->'time')::bigint, _limit - _count);
         RETURN to_jsonb(_count + expire_events((r->'time')::bigint, _limit - _count));
       END`,
   },

@@ -143,6 +143,9 @@ export const conversationProcedures: ProceduresOf<'conversation' | 'missed'> = {
           ORDER BY hashed(key) LIMIT (r->'limit')::bigint));
       END`,
   },
+  'missed.writeAll': {
+    sql: one(`SELECT coalesce(bool_and("missed.write"(value)::boolean), true) FROM jsonb_array_elements(r->'writes')`),
+  },
   'missed.write': {
     sql: `
       DECLARE _account bigint; _key text; _state text;

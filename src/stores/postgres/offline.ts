@@ -6,12 +6,13 @@ import { notArchived, pageOf } from '../operations.ts';
 import type { Reply } from '../operations.ts';
 import { accountId, define, found, paging, planning, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
+import { hasNodeWithoutTexts } from './schema-offline.ts';
 
 /** @param order that of the index which is to be used */
 const finding = (scope: string, order: string): string => `
   RETURN to_jsonb(ARRAY(
     SELECT jsonb_build_object('account', (SELECT jid FROM account WHERE id = offline.account), 'sequence', sequence)
-    FROM offline WHERE ${scope}
+    FROM offline WHERE ${scope} AND shared IS NULL
       AND strpos(coalesce((SELECT archive.xml FROM archive WHERE id = archived), xml), r->>'part') > 0
     ORDER BY ${order}));`;
 
@@ -45,15 +46,19 @@ export const offlineFunctions = [
     `
     DECLARE
       _young bigint[] := ARRAY(SELECT sequence FROM aside WHERE account = _account AND at >= (r->'since')::bigint);
-      _limit bigint := (r->'limit')::bigint; _of_rooms bigint[]; _excess bigint[];
+      _limit bigint := (r->'limit')::bigint; _of_rooms bigint[]; _excess bigint[]; _texts bigint[];
     BEGIN
       IF cardinality(_young) > _limit THEN
         _of_rooms := ARRAY(SELECT sequence FROM offline WHERE account = _account AND room LIKE '%@%');
         _excess := ARRAY(SELECT unnest(_young) EXCEPT SELECT unnest(_of_rooms) ORDER BY 1 DESC OFFSET _limit)
           || ARRAY(SELECT unnest(_young) INTERSECT SELECT unnest(_of_rooms) ORDER BY 1 DESC OFFSET _limit);
       END IF;
-      DELETE FROM offline WHERE account = _account AND sequence = ANY (
-        _excess || ARRAY(SELECT sequence FROM aside WHERE account = _account AND at < (r->'since')::bigint));
+      WITH gone AS (
+        DELETE FROM offline WHERE account = _account AND sequence = ANY (
+          _excess || ARRAY(SELECT sequence FROM aside WHERE account = _account AND at < (r->'since')::bigint))
+        RETURNING shared)
+      SELECT array_agg(shared) INTO _texts FROM gone WHERE shared IS NOT NULL;
+      IF _texts IS NOT NULL THEN PERFORM release_texts(_texts); END IF;
     END`,
   ),
   define(`exempt_of(_account bigint) RETURNS bigint ${planning}`, `BEGIN RETURN ${exemptSql('_account')}; END`),
@@ -82,23 +87,26 @@ export const offlineFunctions = [
       END IF;
     END`,
   ),
-  // Answers as `offline.append` does; `r` has its `limit`, `screened` and `aside`.
+  // Answers as `offline.append` does; `r` has its `limit`, `screened` and `aside`, and the number of a `shared` text.
   define(
     'enqueue(_jid text, _at bigint, _xml text, _archived bigint, r jsonb) RETURNS text',
     `
     DECLARE _account bigint; _sequence bigint; _screened integer := coalesce((r->'screened')::boolean, false)::integer; _aside boolean := r ? 'aside';
     BEGIN
-      UPDATE account SET offline_sequence = offline_sequence + 1, offline_waiting = offline_waiting + (NOT _aside)::integer
+      UPDATE account SET offline_sequence = offline_sequence + 1,
+        offline_waiting = offline_waiting + (NOT _aside)::integer,
+        offline_shared = offline_shared + (r ? 'shared' AND NOT _aside)::integer
       WHERE jid = _jid AND guarded <= _screened AND (_aside OR offline_waiting < (r->'limit')::bigint
-        OR NOT r ? 'countsExempt' AND offline_waiting - exempt_of(id) < (r->'limit')::bigint)
+        OR NOT r ? 'countsExempt' AND offline_waiting - offline_shared - exempt_of(id) < (r->'limit')::bigint)
       RETURNING id, offline_sequence INTO _account, _sequence;
       IF NOT FOUND THEN
         RETURN coalesce((SELECT CASE WHEN guarded > _screened THEN 'guarded' ELSE 'full' END FROM account WHERE jid = _jid), 'no-account');
       END IF;
-      INSERT INTO offline (account, sequence, at, xml, archived, room)
-      VALUES (_account, _sequence, _at, _xml, _archived, r->>'room');
+      INSERT INTO offline (account, sequence, at, xml, archived, room, shared)
+      VALUES (_account, _sequence, _at, _xml, _archived, r->>'room', (r->'shared')::bigint);
       IF r ? 'isExempt' THEN INSERT INTO offline_exempt VALUES (_account, _sequence, exempt_of(_account) + 1); END IF;
       IF _aside THEN
+        IF r ? 'shared' THEN PERFORM set_aside_shared(_account, _sequence, _sequence); END IF;
         PERFORM set_aside(_account, _sequence, _sequence, r->'aside');
         PERFORM expire_aside(_account, r->'aside');
       END IF;
@@ -106,6 +114,10 @@ export const offlineFunctions = [
     END`,
   ),
 ];
+
+const itsText = `coalesce(
+  (SELECT archive.xml FROM archive WHERE id = archived),
+  (SELECT addressed(offline_text.xml, r->>'account') FROM offline_text WHERE id = shared), xml)`;
 
 const itsAside =
   "(SELECT jsonb_build_object('had', had::jsonb, 'at', "
@@ -123,6 +135,29 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
       END`,
     reply: (outcome: Reply<'offline.append'> | null, { account, archived = 0 }) =>
       outcome ?? refuse(notArchived(account, archived)),
+  },
+  'offline.share': {
+    sql: `
+      DECLARE _terms jsonb := r - 'accounts' - 'xml' || '{"countsExempt": true}'; _text bigint; _jid text;
+        _outcomes text[] := '{}'; _at bigint := (r->'at')::bigint; _xml text := '';
+      BEGIN
+        IF NOT ${hasNodeWithoutTexts} THEN
+          _text := hold_text(r);
+          _terms := _terms - 'room' || jsonb_build_object('shared', _text);
+        ELSIF NOT r ? 'aside' THEN _terms := _terms || '{"isExempt": true}';
+        END IF;
+        FOR _jid IN SELECT jsonb_array_elements_text(r->'accounts') LOOP
+          -- A message that is set aside may be forgotten at once, and its text with it.
+          IF _text IS NOT NULL AND r ? 'aside' AND cardinality(_outcomes) > 0 THEN
+            _text := hold_text(r);
+            _terms := _terms || jsonb_build_object('shared', _text);
+          END IF;
+          IF _text IS NULL THEN _xml := addressed(r->>'xml', _jid); END IF;
+          _outcomes := array_append(_outcomes, enqueue(_jid, _at, _xml, NULL, _terms));
+        END LOOP;
+        IF _outcomes[cardinality(_outcomes)] IS DISTINCT FROM 'stored' THEN PERFORM release_texts(ARRAY[_text]); END IF;
+        RETURN to_jsonb(_outcomes);
+      END`,
   },
   'offline.read': {
     send: ({ maxBytes }) => ({ limit: Infinity, maxLength: maxBytes }),
@@ -142,9 +177,10 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
             AND sequence <= least(_had, _waiting, ${Number.MAX_SAFE_INTEGER});
         END IF;
         ${paging(`
-          SELECT sequence, at, coalesce((SELECT archive.xml FROM archive WHERE id = archived), xml) AS xml, archived,
+          SELECT sequence, at, ${itsText} AS xml, archived,
             (SELECT former_id FROM archive WHERE id = archived) AS "formerId", ${itsAside} AS aside FROM offline
           WHERE account = _account AND sequence > coalesce(_start, _after)
+            AND (shared IS NULL OR room IS NULL OR (SELECT expiry_at >= 0 FROM offline_text WHERE id = shared))
             AND (r ? 'after' OR ${itsAside} IS NULL) ORDER BY sequence`)}
         RETURN jsonb_build_object('messages', to_jsonb(_page))
           || jsonb_strip_nulls(jsonb_build_object('start', _start, 'lastHad', _had));
@@ -154,22 +190,34 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
   'offline.remove': {
     send: ({ upTo, ranges = [{ after: 0, upTo }] }) => ({ ranges }),
     sql: `
-      DECLARE _account bigint := ${accountId}; _from bigint; _to bigint; _waited bigint := 0;
+      DECLARE _account bigint; _from bigint; _to bigint; _waited bigint := 0; _shared bigint; _released bigint := 0;
+        _texts bigint[];
       BEGIN
+        SELECT id, offline_shared INTO _account, _shared FROM account WHERE jid = r->>'account';
         FOR _from, _to IN
           SELECT (value->'after')::bigint + 1, (value->'upTo')::bigint FROM jsonb_array_elements(r->'ranges')
         LOOP
           PERFORM release_exempt(_account, _from, _to);
+          IF _shared > 0 THEN
+            SELECT _released + count(shared) INTO _released FROM offline
+            WHERE account = _account AND sequence BETWEEN _from AND _to AND room IS NULL;
+            IF r ? 'aside' THEN _waited := _waited + set_aside_shared(_account, _from, _to); END IF;
+          END IF;
           IF r ? 'aside' THEN _waited := _waited + set_aside(_account, _from, _to, r->'aside');
           ELSE
-            WITH gone AS (DELETE FROM offline WHERE account = _account AND sequence BETWEEN _from AND _to RETURNING 1)
-            SELECT _waited + count(*)
-              - (SELECT count(*) FROM aside WHERE account = _account AND sequence BETWEEN _from AND _to)
-            INTO _waited FROM gone;
+            WITH gone AS (
+              DELETE FROM offline WHERE account = _account AND sequence BETWEEN _from AND _to
+              RETURNING sequence, shared)
+            SELECT _waited + count(*) FILTER (
+                WHERE (SELECT 1 FROM aside WHERE account = _account AND sequence = gone.sequence) IS NULL),
+              _texts || array_agg(shared) FILTER (WHERE shared IS NOT NULL)
+            INTO _waited, _texts FROM gone;
           END IF;
         END LOOP;
         IF r ? 'aside' THEN PERFORM expire_aside(_account, r->'aside'); END IF;
-        UPDATE account SET offline_waiting = offline_waiting - _waited WHERE id = _account AND _waited > 0;
+        IF _texts IS NOT NULL THEN PERFORM release_texts(_texts); END IF;
+        UPDATE account SET offline_waiting = offline_waiting - _waited, offline_shared = offline_shared - _released
+        WHERE id = _account AND _waited > 0;
         RETURN NULL;
       END`,
   },
@@ -177,6 +225,6 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
   'offline.replace': {
     sql: found(`
       UPDATE offline SET xml = r->>'xml'
-      WHERE account = ${accountId} AND sequence = (r->'sequence')::bigint AND archived IS NULL`),
+      WHERE account = ${accountId} AND sequence = (r->'sequence')::bigint AND archived IS NULL AND shared IS NULL`),
   },
 };

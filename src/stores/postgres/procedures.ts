@@ -16,6 +16,7 @@ import { all, define, one } from './procedure.ts';
 import type { Procedure, Use } from './procedure.ts';
 import { roomFunctions, roomProcedures } from './rooms.ts';
 import { staleFunctions } from './stale.ts';
+import { textFunctions, textProcedures } from './texts.ts';
 
 /** All procedures, the most frequent first, because the database tries them in this order. */
 const procedures: { readonly [O in Operation]: Procedure<O> } = {
@@ -28,6 +29,7 @@ const procedures: { readonly [O in Operation]: Procedure<O> } = {
   ...eventProcedures,
   ...idempotencyProcedures,
   ...conversationProcedures,
+  ...textProcedures,
   'origin.read': { sql: one(`SELECT recorded FROM (${originQuery()}) AS recorded`) },
 };
 
@@ -40,7 +42,11 @@ const adminQueries = {
       ) AS kept (domain, accounts, rooms)
       GROUP BY domain HAVING sum(accounts + rooms) > 0 ORDER BY domain`),
   },
-  leftovers: { sql: one("EXISTS (SELECT FROM owner WHERE jid IS NULL) OR EXISTS (SELECT FROM node WHERE owner = '')") },
+  leftovers: {
+    sql: one(`
+      EXISTS (SELECT FROM owner WHERE jid IS NULL) OR EXISTS (SELECT FROM node WHERE owner = '')
+      OR EXISTS (SELECT FROM offline_text WHERE expiry_at < 0)`),
+  },
 };
 
 /** An admin query: an operation that the core never asks for.
@@ -55,6 +61,7 @@ export function functionsOf(use: Use, more: Readonly<Record<string, { readonly s
   const blocks = Object.entries({ 'archive.rows': rows, ...more, ...procedures, ...adminQueries });
   return [
     ...offlineFunctions,
+    ...textFunctions,
     ...archiveFunctions(use),
     appendFunction(use),
     ...nodeFunctions,

@@ -9,6 +9,7 @@ export interface Pending extends Sendable {
   /** Whose data the request is about (../fair-batches.ts); without them it keeps its place among all requests. */
   readonly owners?: readonly string[] | undefined;
   readonly activity?: Activity | undefined;
+  readonly weight?: number | undefined;
   readonly writes: boolean;
   /** When the request was made, by `performance.now()`. */
   readonly at: number;
@@ -32,6 +33,7 @@ export class Queue {
     ({ owners }) => owners,
     batchLimits,
     ({ activity }) => activity,
+    ({ weight = 1 }) => weight,
   );
   #length = 0;
 

@@ -172,6 +172,7 @@ export const roomProcedures: ProceduresOf<'room'> = {
         DELETE FROM room WHERE jid = r->>'room';
         IF NOT FOUND THEN RETURN NULL; END IF;
         DELETE FROM room_affiliation WHERE room = r->>'room';
+        UPDATE offline_text SET expiry_at = -1 WHERE room = r->>'room' AND expiry_at + 0 >= 0;
         PERFORM remove_conversations(r->>'room'), leave_archive(r->>'room');
         RETURN NULL;
       END`,

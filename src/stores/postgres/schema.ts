@@ -4,7 +4,7 @@
 import { conversationRows } from './schema-conversations.ts';
 import { accountCounts } from './schema-accounts.ts';
 import { nodePeople } from './schema-nodes.ts';
-import { offlineRooms } from './schema-offline.ts';
+import { offlineRooms, offlineTexts } from './schema-offline.ts';
 import { roomIndexes } from './schema-rooms.ts';
 
 /** The scripts that lead from an empty schema to the present one. Names compare by their bytes, as in SQLite, so no
@@ -206,6 +206,7 @@ export const migrations: readonly string[] = [
   `,
   conversationRows,
   offlineRooms,
+  offlineTexts,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

@@ -5,7 +5,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { builtIn } from '../../core/store/capabilities.ts';
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
 import type { KeptDomain } from '../sqlite/domains.ts';
-import { activityOf, ownersOf } from '../fair-batches.ts';
+import { activityOf, ownersOf, weightOf } from '../fair-batches.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { clearingPauseMs } from '../pace.ts';
@@ -112,8 +112,9 @@ export class GroupedStore implements FullStore {
     this.#wake();
     const owners = request && ownersOf(request);
     const activity = request && activityOf(request);
+    const [weight, at] = [request && weightOf(request), performance.now()];
     return new Promise((resolve, reject) =>
-      this.#queue.add({ writes, owners, activity, at: performance.now(), resolve, reject, text, rows, isApart }),
+      this.#queue.add({ writes, owners, activity, weight, at, resolve, reject, text, rows, isApart }),
     );
   }
 

@@ -17,6 +17,7 @@ const countOn = Object.entries({
   item: 'number',
   event: 'number',
   room_affiliation: 'number',
+  offline_text: 'id',
 })
   .map(
     ([table, column]) =>

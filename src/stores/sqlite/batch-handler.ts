@@ -19,7 +19,9 @@ interface Timers<Timeout> {
 /** Whether a database has messages or items of owners that were removed.
  *  @internal */
 export function hasRemains(database: DatabaseSync): boolean {
-  const remains = "SELECT 1 FROM owner WHERE jid IS NULL UNION ALL SELECT 1 FROM node WHERE owner = ''";
+  const remains = `
+    SELECT 1 FROM owner WHERE jid IS NULL UNION ALL SELECT 1 FROM node WHERE owner = ''
+    UNION ALL SELECT 1 FROM offline_text WHERE expiry_at < 0`;
   return database.prepare(remains).get() !== undefined;
 }
 

@@ -3,7 +3,7 @@
  *  Not here: which requests go first (../fair-batches.ts), what the thread does with a batch (batch-handler.ts). @module */
 import { builtIn } from '../../core/store/capabilities.ts';
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
-import { activityOf, batchLimits, FairBatches, ownersOf } from '../fair-batches.ts';
+import { activityOf, batchLimits, FairBatches, ownersOf, weightOf } from '../fair-batches.ts';
 import type { BatchLimits } from '../fair-batches.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
@@ -85,7 +85,12 @@ export class BatchedStore implements FullStore {
     this.#worker = worker;
     this.#clock = clock;
     this.#repliesPerTurn = limits.repliesPerTurn;
-    this.#waiting = new FairBatches(({ request }) => ownersOf(request), limits, ({ request }) => activityOf(request));
+    this.#waiting = new FairBatches(
+      ({ request }) => ownersOf(request),
+      limits,
+      ({ request }) => activityOf(request),
+      ({ request }) => weightOf(request),
+    );
     this.opened = this.#opening.promise;
     this.failure = this.#failed.promise;
     let cause: unknown;

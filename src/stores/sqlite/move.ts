@@ -89,7 +89,10 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
     UPDATE roster SET record = without_subscription(record)
     WHERE account IN (SELECT id FROM account WHERE is_new(jid)) AND NOT is_new(jid) AND record ->> 'subscription' <> 'none'`);
   const messages =
-    change('UPDATE offline SET xml = new_xml(xml) WHERE xml <> new_xml(xml)') + waitingInArchives(database);
+    change('UPDATE offline SET xml = new_xml(xml) WHERE xml <> new_xml(xml)')
+    + waitingInArchives(database)
+    + sharingTexts(database);
+  change('UPDATE offline_text SET room = new_jid(room), xml = new_xml(xml)');
   change('UPDATE offline SET room = new_jid(room) WHERE room IS NOT NULL');
   moveArchives(change);
   moveNotes(change);
@@ -107,6 +110,14 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
     SET room = new_jid(room), jid = new_jid(jid), record = new_affiliation(record)`);
   moveConversations(change);
   return { accounts, rooms, contacts, messages, strangers };
+}
+
+/** How many offline messages have a shared text that the move changes. */
+function sharingTexts(database: DatabaseSync): number {
+  const changed = 'SELECT id FROM offline_text WHERE xml <> new_xml(xml)';
+  return Number(
+    database.prepare(`SELECT count(*) AS count FROM offline WHERE shared IN (${changed})`).get()?.['count'],
+  );
 }
 
 /** Merges a list that the server has begun under both domains, so that it does not prevent the move. */

@@ -1,4 +1,4 @@
-/** The migration that lets a room find the stored messages that it has sent. @module */
+/** The migrations for the stored messages that rooms have sent. @module */
 
 /** @internal */
 export const offlineRooms = `
@@ -12,4 +12,29 @@ export const offlineRooms = `
   WHERE (account, sequence) IN (SELECT account, sequence FROM offline_exempt);
   CREATE INDEX offline_room ON offline (room, account, sequence) WHERE room IS NOT NULL;
   CREATE INDEX offline_of_rooms ON offline (account, sequence) WHERE room IS NOT NULL;
+  `;
+
+/** @internal */
+export const offlineTexts = `
+  -- The text of an event for all subscribers (core/store/shared-operations.ts). While its messages may be set aside,
+  -- expiry_at is the time by which it expires. It is -1 once its room has gone, and NULL once those messages have.
+  CREATE TABLE offline_text (
+    id INTEGER PRIMARY KEY,
+    room TEXT NOT NULL,
+    name TEXT NOT NULL,
+    at INTEGER NOT NULL,
+    expiry_at INTEGER,
+    xml TEXT NOT NULL
+  ) STRICT;
+  CREATE INDEX offline_text_name ON offline_text (room, name);
+  CREATE INDEX offline_text_expiry ON offline_text (expiry_at) WHERE expiry_at IS NOT NULL;
+
+  -- A message with such a text has an empty one here. To keep its row small, it has a room only once it is set aside,
+  -- and no row in offline_exempt: account.offline_shared counts those that wait.
+  ALTER TABLE offline ADD COLUMN shared INTEGER REFERENCES offline_text;
+  ALTER TABLE account ADD COLUMN offline_shared INTEGER NOT NULL DEFAULT 0;
+  CREATE INDEX offline_shared ON offline (shared, room) WHERE shared IS NOT NULL;
+  CREATE TRIGGER release_text AFTER DELETE ON offline WHEN old.shared IS NOT NULL BEGIN
+    DELETE FROM offline_text WHERE id = old.shared AND NOT EXISTS (SELECT 1 FROM offline WHERE shared = old.shared);
+  END;
   `;

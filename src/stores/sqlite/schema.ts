@@ -5,7 +5,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { conversationRows } from './schema-conversations.ts';
 import { accountCounts } from './schema-accounts.ts';
 import { nodePeople } from './schema-nodes.ts';
-import { offlineRooms } from './schema-offline.ts';
+import { offlineRooms, offlineTexts } from './schema-offline.ts';
 import { roomIndexes } from './schema-rooms.ts';
 import { undo } from './transaction.ts';
 
@@ -237,6 +237,7 @@ export const migrations: readonly string[] = [
   `,
   conversationRows,
   offlineRooms,
+  offlineTexts,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

@@ -12,6 +12,7 @@ import { lastNumber } from './sqlite-known.ts';
 import type { IdCache } from './sqlite-known.ts';
 import { nodeClearing } from './sqlite-nodes.ts';
 import type { OfflineQueue } from './sqlite-offline.ts';
+import { textExpiry } from './sqlite-texts.ts';
 
 /** Prepares the statements.
  *  @internal */
@@ -218,6 +219,7 @@ function expiring(
   const clear = clearing(database, known);
   // The items of deleted accounts are cleared in the same batches.
   const clearNodes = nodeClearing(database);
+  const expireTexts = textExpiry(database);
   const remove = removing(database, known, 'SELECT id FROM archive WHERE id < ? ORDER BY id LIMIT ?');
   const removeByTime = removing(database, known, 'SELECT id FROM archive WHERE accepted < ? ORDER BY accepted LIMIT ?');
   return ({ before, limit }) => {
@@ -225,7 +227,8 @@ function expiring(
     const cleared = messages + clearNodes(limit - messages);
     const count = cleared + remove(firstAt(before), limit - cleared);
     const removed = count + removeByTime(before, limit - count);
-    return removed + outbox.expire(before, limit - removed);
+    const expired = removed + expireTexts(before, limit - removed);
+    return expired + outbox.expire(before, limit - expired);
   };
 }
 

@@ -130,18 +130,20 @@ export function missedOperations(database: DatabaseSync): OperationsOf<'missed'>
   const write = database.prepare(`
     INSERT INTO missed (account, key, state) SELECT id, :key, :state FROM account WHERE jid = :account
     ON CONFLICT DO UPDATE SET state = excluded.state`);
+  const writeRows: OperationsOf<'missed'>['missed.write'] = ({ account, rows }) => {
+    for (const [key, state] of rows) {
+      if (state === null) remove.run({ account, key });
+      else write.run({ account, key, state });
+    }
+    removeDocument.run({ account });
+    return true;
+  };
   return {
     'missed.read': ({ account, after = '', limit }) => ({
       rows: read.all({ account, after, limit }).map(({ key, state }) => [key as string, state as string]),
       document: (readDocument.get({ account })?.['xml'] ?? null) as string | null,
     }),
-    'missed.write': ({ account, rows }) => {
-      for (const [key, state] of rows) {
-        if (state === null) remove.run({ account, key });
-        else write.run({ account, key, state });
-      }
-      removeDocument.run({ account });
-      return true;
-    },
+    'missed.write': writeRows,
+    'missed.writeAll': ({ writes }) => writes.every(writeRows),
   };
 }

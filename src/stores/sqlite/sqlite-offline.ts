@@ -4,9 +4,11 @@ import type { DatabaseSync } from 'node:sqlite';
 import { exemptSql } from '../conversations.ts';
 import type { Ranges } from '../../../machines/messages/ranges.ts';
 import type { OfflineKey } from '../../core/store/offline-operations.ts';
+import { addressed } from '../../core/store/shared-operations.ts';
 import type { Aside, OfflineMessage, OfflinePage } from '../../core/store/store.ts';
 import { namesOf, notArchived, pageOf } from '../operations.ts';
 import type { Operations, OperationsOf } from '../operations.ts';
+import { textWriter } from './sqlite-texts.ts';
 
 type Message = Parameters<Operations['offline.append']>[0];
 
@@ -14,9 +16,13 @@ type Message = Parameters<Operations['offline.append']>[0];
  *  archived in between.
  *  @internal */
 export interface OfflineQueue {
-  reserve(message: Omit<Message, 'at' | 'xml'>): Place | Exclude<ReturnType<Operations['offline.append']>, 'stored'>;
-  fill(place: Place, message: Pick<Message, 'at' | 'xml' | 'aside' | 'archived' | 'isExempt' | 'room'>): void;
+  reserve(message: Omit<Message, 'at' | 'xml'>): Place | Refusal;
+  /** @param shared the number of a shared text, for a message that is set aside */
+  fill(place: Place, message: Content, shared?: number): void;
 }
+
+type Refusal = Exclude<ReturnType<Operations['offline.append']>, 'stored'>;
+type Content = Pick<Message, 'at' | 'xml' | 'aside' | 'archived' | 'isExempt' | 'room'>;
 
 interface Place {
   readonly id: number;
@@ -27,55 +33,57 @@ interface Place {
  *  @internal */
 export function offlineQueue(database: DatabaseSync): OfflineQueue {
   // Two statements cost less than one with RETURNING, for which SQLite makes a table each time.
-  const find = database.prepare(
-    'SELECT id, guarded, offline_sequence + 1 AS sequence, offline_waiting AS waiting FROM account WHERE jid = ?',
-  );
+  const find = database.prepare(`
+    SELECT id, guarded, offline_sequence + 1 AS sequence, offline_waiting AS waiting, offline_shared AS shared
+    FROM account WHERE jid = ?`);
   const count = database.prepare('UPDATE account SET offline_sequence = ?, offline_waiting = ? WHERE id = ?');
   const append = database.prepare(
-    'INSERT INTO offline (account, sequence, at, xml, archived, room) VALUES (?, ?, ?, ?, ?, ?)',
+    'INSERT INTO offline (account, sequence, at, xml, archived, room, shared) VALUES (?, ?, ?, ?, ?, ?, ?)',
   );
   const setAside = asideOperation(database);
   const countExempt = exemptCounter(database);
   const exempt = database.prepare('INSERT INTO offline_exempt (account, sequence, total) VALUES (?, ?, ?)');
   return {
     reserve: ({ account, limit, screened = false, aside, countsExempt }) => {
-      const place = find.get(account) as (Place & { guarded: number; waiting: number }) | undefined;
+      const place = find.get(account) as (Place & Record<'guarded' | 'waiting' | 'shared', number>) | undefined;
       if (place === undefined) return 'no-account';
       if (place.guarded > Number(screened)) return 'guarded';
       if (
         aside === undefined
         && place.waiting >= limit
-        && (countsExempt || place.waiting - countExempt(place.id) >= limit)
+        && (countsExempt || place.waiting - place.shared - countExempt(place.id) >= limit)
       )
         return 'full';
       count.run(place.sequence, place.waiting + (aside === undefined ? 1 : 0), place.id);
       return place;
     },
-    fill: ({ id, sequence }, { at, xml, aside, archived, isExempt, room }) => {
-      append.run(id, sequence, at, xml, archived ?? null, room ?? null);
+    fill: ({ id, sequence }, { at, xml, aside, archived, isExempt, room }, shared) => {
+      append.run(id, sequence, at, xml, archived ?? null, room ?? null, shared ?? null);
       if (isExempt) exempt.run(id, sequence, countExempt(id) + 1);
       if (aside !== undefined) setAside(id, [{ after: sequence - 1, upTo: sequence }], aside);
     },
   };
 }
 
+const textsSql = 'LEFT JOIN archive ON archive.id = archived LEFT JOIN offline_text ON offline_text.id = shared';
+const contentSql = 'coalesce(archive.xml, offline_text.xml, offline.xml) AS xml, archived, former_id, shared';
+
 /** Prepares the statements.
  *  @internal */
 export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): OperationsOf<'offline'> {
-  const find = database.prepare('SELECT id FROM account WHERE jid = ?');
+  const find = database.prepare('SELECT id, offline_shared AS shared FROM account WHERE jid = ?');
   const findArchived = database.prepare(
     'SELECT 1 FROM archive WHERE id = ? AND owner = (SELECT id FROM owner WHERE jid = ?)',
   );
   const read = database.prepare(`
-    SELECT sequence, at, coalesce(archive.xml, offline.xml) AS xml, archived, former_id
-    FROM offline LEFT JOIN archive ON archive.id = archived
+    SELECT sequence, offline.at, ${contentSql} FROM offline ${textsSql}
     WHERE account = (SELECT id FROM account WHERE jid = ?) AND NOT EXISTS (SELECT 1 FROM aside WHERE account = offline.account AND sequence = offline.sequence)
     ORDER BY sequence`);
   const readAll = database.prepare(`
-    SELECT sequence, offline.at, coalesce(archive.xml, offline.xml) AS xml, archived, former_id,
-      aside.at AS since, had
-    FROM offline LEFT JOIN aside USING (account, sequence) LEFT JOIN archive ON archive.id = archived
-    WHERE account = (SELECT id FROM account WHERE jid = ?) AND sequence > ? ORDER BY sequence`);
+    SELECT sequence, offline.at, ${contentSql}, aside.at AS since, had
+    FROM offline LEFT JOIN aside USING (account, sequence) ${textsSql}
+    WHERE account = (SELECT id FROM account WHERE jid = ?) AND sequence > ?
+      AND (shared IS NULL OR had IS NULL OR expiry_at >= 0) ORDER BY sequence`);
   const countAside = database.prepare(
     'SELECT count(*) AS count FROM aside WHERE account = ? AND sequence > ? AND sequence <= ?',
   );
@@ -84,7 +92,13 @@ export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): 
   const setAside = asideOperation(database);
   const replace = database.prepare(`
     UPDATE offline SET xml = ?
-    WHERE account = (SELECT id FROM account WHERE jid = ?) AND sequence = ? AND archived IS NULL`);
+    WHERE account = (SELECT id FROM account WHERE jid = ?) AND sequence = ? AND archived IS NULL AND shared IS NULL`);
+  const releaseShared = database.prepare(`
+    UPDATE account SET offline_shared = offline_shared - (
+      SELECT count(DISTINCT sequence) FROM json_each(:ranges) CROSS JOIN offline
+      WHERE account = :id AND sequence > value ->> 'after' AND sequence <= value ->> 'upTo'
+        AND +shared IS NOT NULL AND room IS NULL)
+    WHERE id = :id`);
   const releaseExempt = exemptRelease(database);
   const skippedFor = skipOperation(database);
   /** @returns how many of the messages had waited */
@@ -104,21 +118,58 @@ export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): 
       return 'stored';
     },
     'offline.read': ({ account, maxBytes, after, resource }) => {
-      if (after === undefined) return pageOf(rowsOf(read.iterate(account)), maxBytes);
+      if (after === undefined) return pageOf(rowsOf(read.iterate(account), account), maxBytes);
       const { id } = ((resource !== undefined && find.get(account)) || {}) as { id?: number };
       const skipped = id === undefined || resource === undefined ? {} : skippedFor(id, after, resource);
-      return { ...pageOf(rowsOf(readAll.iterate(account, skipped.start ?? after)), maxBytes), ...skipped };
+      return { ...pageOf(rowsOf(readAll.iterate(account, skipped.start ?? after), account), maxBytes), ...skipped };
     },
     'offline.remove': ({ account, upTo, ranges = [{ after: 0, upTo }], aside }) => {
-      const { id } = (find.get(account) ?? {}) as { id?: number };
+      const { id, shared = 0 } = (find.get(account) ?? {}) as { id?: number; shared?: number };
       if (id === undefined) return null;
+      if (shared > 0) releaseShared.run({ id, ranges: JSON.stringify(ranges) });
       const waiting = aside === undefined ? forget(id, ranges) : setAside(id, ranges, aside);
       if (waiting !== 0) release.run(waiting, id);
       releaseExempt(id, ranges);
       return null;
     },
+    'offline.share': shareOperation(database, queue),
     'offline.find': findOperation(database),
     'offline.replace': ({ account, sequence, xml }) => replace.run(xml, account, sequence).changes === 1,
+  };
+}
+
+/** The messages that wait take three statements for all accounts, which costs less than a call for each. */
+function shareOperation(database: DatabaseSync, queue: OfflineQueue): Operations['offline.share'] {
+  const writeText = textWriter(database);
+  const named = 'json_each(:accounts) AS named';
+  const takes = 'guarded <= :screened AND offline_waiting < :limit';
+  const findRefusals = database.prepare(`
+    SELECT named.key,
+      CASE WHEN jid IS NULL THEN 'no-account' WHEN guarded > :screened THEN 'guarded' ELSE 'full' END AS why
+    FROM ${named} LEFT JOIN account ON jid = value WHERE jid IS NULL OR NOT (${takes})`);
+  const append = database.prepare(`
+    INSERT INTO offline (account, sequence, at, xml, shared) SELECT account.id, offline_sequence + 1, :at, '', :text
+    FROM ${named} CROSS JOIN account ON jid = value WHERE ${takes}`);
+  const count = database.prepare(`
+    UPDATE account SET offline_sequence = offline_sequence + 1, offline_waiting = offline_waiting + 1,
+      offline_shared = offline_shared + 1
+    WHERE jid IN (SELECT value FROM ${named}) AND ${takes}`);
+  return (request) => {
+    const { accounts, at, limit, screened = false, aside } = request;
+    if (aside !== undefined)
+      return accounts.map((account) => {
+        const place = queue.reserve({ account, limit, screened, aside });
+        // The message before may have been forgotten at once, and the text with it.
+        if (typeof place !== 'string') queue.fill(place, { at, xml: '', aside }, writeText(request));
+        return typeof place === 'string' ? place : 'stored';
+      });
+    const terms = { accounts: JSON.stringify(accounts), screened: Number(screened), limit };
+    const [outcomes, refusals] = [accounts.map((): Refusal | 'stored' => 'stored'), findRefusals.all(terms)];
+    for (const { key, why } of refusals) outcomes[key as number] = why as Refusal;
+    if (refusals.length === accounts.length) return outcomes;
+    append.run({ ...terms, at, text: writeText(request) });
+    count.run(terms);
+    return outcomes;
   };
 }
 
@@ -126,6 +177,7 @@ function findOperation(database: DatabaseSync): Operations['offline.find'] {
   const finding = (scope: string) =>
     database.prepare(`
       SELECT (SELECT jid FROM account WHERE id = offline.account) AS jid, sequence FROM offline ${scope}
+      AND shared IS NULL
       AND instr(coalesce((SELECT xml FROM archive WHERE id = archived), xml), ?) ORDER BY account, sequence`);
   const ofAccount = 'account = (SELECT id FROM account WHERE jid = ?)';
   const byRoom = finding('INDEXED BY offline_room WHERE room = ?');
@@ -181,8 +233,12 @@ function skipOperation(database: DatabaseSync) {
 /** Sets messages aside, and forgets what is too old or too much of it; answers how many of them had waited. */
 function asideOperation(database: DatabaseSync): (account: number, ranges: Ranges, aside: Aside) => number {
   const read = database.prepare(`
-    SELECT sequence, aside.at, had FROM offline LEFT JOIN aside USING (account, sequence)
-    WHERE account = ? AND sequence > ? AND sequence <= ?`);
+    SELECT sequence, aside.at, had, shared, (SELECT expiry_at >= 0 FROM offline_text WHERE id = shared) AS lasts
+    FROM offline LEFT JOIN aside USING (account, sequence) WHERE account = ? AND sequence > ? AND sequence <= ?`);
+  const forget = database.prepare('DELETE FROM offline WHERE account = ? AND sequence = ?');
+  const nameRoom = database.prepare(
+    'UPDATE offline SET room = (SELECT room FROM offline_text WHERE id = shared) WHERE account = ? AND sequence = ?',
+  );
   const write = database.prepare(
     'INSERT INTO aside (account, sequence, at, had) VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET had = excluded.had',
   );
@@ -192,8 +248,15 @@ function asideOperation(database: DatabaseSync): (account: number, ranges: Range
       readonly sequence: number;
       readonly at: number | null;
       readonly had: string | null;
+      readonly shared: number | null;
+      readonly lasts: number | null;
     }[];
     for (const row of rows) {
+      if (row.shared !== null && row.lasts !== 1) {
+        forget.run(account, row.sequence);
+        continue;
+      }
+      if (row.shared !== null && row.had === null) nameRoom.run(account, row.sequence);
       const before = row.had === null ? [] : (JSON.parse(row.had) as string[]);
       if (row.had === null || had.some((name) => !before.includes(name)))
         write.run(account, row.sequence, row.at ?? at, JSON.stringify(namesOf(before, had)));
@@ -230,12 +293,12 @@ function tidyOperation(database: DatabaseSync): (account: number, since: number,
 }
 
 /** Rows one by one, so that no more is read than is asked for. */
-function* rowsOf(rows: Iterable<Record<string, unknown>>): Generator<OfflineMessage> {
-  for (const { sequence, at, xml, since, had, archived, former_id: formerId } of rows) {
+function* rowsOf(rows: Iterable<Record<string, unknown>>, account: string): Generator<OfflineMessage> {
+  for (const { sequence, at, xml, since, had, archived, former_id: formerId, shared } of rows) {
     yield {
       sequence,
       at,
-      xml,
+      xml: shared === null ? xml : addressed(xml as string)(account),
       ...(archived !== null && { archived }),
       ...(formerId !== null && { formerId }),
       ...(typeof had === 'string' && { aside: { had: JSON.parse(had) as string[], at: since as number } }),

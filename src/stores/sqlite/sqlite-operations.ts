@@ -19,6 +19,7 @@ import { noteOperations } from './sqlite-notes.ts';
 import { offlineOperations, offlineQueue } from './sqlite-offline.ts';
 import { originIn } from './sqlite-origin.ts';
 import { beyondAsciiIn, roomOperations } from './sqlite-rooms.ts';
+import { textOperations } from './sqlite-texts.ts';
 
 /** The operations, and what they know by heart: it is to be forgotten when somebody else has written, and when what they did is undone.
  *  @internal */
@@ -41,6 +42,7 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...credentialsOperations(database),
     ...rosterOperations(database),
     ...offlineOperations(database, queue),
+    ...textOperations(database),
     ...documentOperations(database),
     ...privacyOperations(database),
     ...idempotencyOperations(database),
@@ -91,7 +93,7 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
   const removeNodes = nodeRemoval(database, removalBatchSize);
   const read = database.prepare(`
     SELECT offline_waiting AS waiting, (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded,
-      ${exemptSql('account.id')} AS exempt
+      offline_shared + ${exemptSql('account.id')} AS exempt
     FROM account WHERE jid = ?`);
   return {
     'account.list': ({ domain, contact, beyondAscii, among }) => {

@@ -7,6 +7,7 @@ import { mostCountedBefore, mostInRecord } from '../../core/store/room-operation
 import type { RoomListing, RoomRecord } from '../../core/store/store.ts';
 import type { OperationsOf } from '../operations.ts';
 import { beforeOf, listingSql, pagedRooms, recordWith, withoutAffiliations } from '../rooms.ts';
+import { textEnding } from './sqlite-texts.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 type Removal = (room: BareJid) => void;
@@ -56,6 +57,7 @@ function writingOperations(database: DatabaseSync, removeArchive: Removal, stale
     INSERT INTO room (jid, record, listing) VALUES (?, ?, ?)
     ON CONFLICT (jid) DO UPDATE SET record = excluded.record, listing = excluded.listing`);
   const removeRoom = database.prepare('DELETE FROM room WHERE jid = ?');
+  const endTexts = textEnding(database);
   const hasRows = database.prepare('SELECT 1 FROM room_affiliation WHERE room = ? LIMIT 1');
   const writeRow = database.prepare(`
     INSERT INTO room_affiliation (room, jid, record) VALUES (?, ?, ?)
@@ -95,6 +97,7 @@ function writingOperations(database: DatabaseSync, removeArchive: Removal, stale
       removeRows.run(room);
       stale.roomRemoved(room);
       removeArchive(room);
+      endTexts(room);
       return null;
     },
   };

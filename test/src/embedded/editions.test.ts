@@ -11,7 +11,7 @@ import { Connection } from '../../support/world/connection.ts';
 import { chat, embedded, until } from './embedded.ts';
 
 const { createCore, createHub, deriveCredentials, initialAccount, memoryStore, startTestServer, wrapStore } = waystate;
-const edition = '0.7';
+const edition = '0.8';
 const released = { domain: 'localhost', ...waystate.defaultConfig };
 const config = { ...released, edition } as const;
 
@@ -35,7 +35,7 @@ test.each<[string, (edition: Edition) => unknown]>([
   ['createServer', (edition) => embedded({ edition })],
   ['startTestServer', (edition) => startTestServer({ edition })],
 ])('%s refuses an unknown edition, and names the known ones', async (_, make) => {
-  for (const unknown of ['0.8', 0.7, 'toString', null])
+  for (const unknown of ['0.6', 0.7, 'toString', null])
     await expect(Promise.resolve(unknown as Edition).then(make)).rejects.toThrow(/editions.*'0\.7'/);
 });
 
@@ -95,12 +95,18 @@ describe('a store that lacks a capability', () => {
 });
 
 test('the log recommends the edition to a core that would repeat messages', async () => {
-  expect(await start(createCore(released, []), memoryStore())).toContain("set edition: '0.7'");
+  expect(await start(createCore(released, []), memoryStore())).toContain("set edition: '0.8'");
   expect(await start(createCore(config, []), memoryStore())).toBe('');
 });
 
 describe('wrapStore', () => {
-  const passing = (store: Store) => wrapStore(store, (request, next) => next(request));
+  const passing = (store: Store) => wrapStore(store, (request, next) => next(request), { edition });
+
+  test.for([undefined, '0.7'] as const)('with the edition %s, lacks what its function has never seen', (earlier) => {
+    const store = wrapStore(memoryStore(), (request, next) => next(request), { edition: earlier });
+    expect(capabilitiesOf(store)).toEqual({ ...optInCapabilities, sharesEvents: undefined });
+    expect(() => wrapStore(store, () => {}, { edition: '8' as never })).toThrow(RangeError);
+  });
 
   test('keeps the flags of its store, adds none, and leaves none to a copy', () => {
     expect(capabilitiesOf(passing(passing(memoryStore())))).toEqual(optInCapabilities);

@@ -13,6 +13,7 @@ import { itemContract, nodeContract } from './contract-nodes.ts';
 import { eventContract } from './contract-events.ts';
 import { noteContract } from './contract-notes.ts';
 import { roomIndexContract } from './contract-rooms.ts';
+import { sharedContract } from './contract-shared.ts';
 import { asideContract, offlineContract, privacyContract, roomContract, rosterContract } from './contract-lists.ts';
 import { contentOf, create, fill, jid, juliet, listing, nothing, record, romeo, roomRecord, verona } from './fixtures.ts';
 import type { Perform } from './fixtures.ts';
@@ -49,6 +50,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     retentionContract(perform);
     backendContract(perform as never);
     conversationContract(perform as never);
+    sharedContract(perform as never);
     clockContract(perform);
     formerIdContract(perform);
     nodeContract(perform);

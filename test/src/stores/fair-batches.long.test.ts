@@ -2,7 +2,14 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../properties/random/world/random.ts';
 import type { AnyRequest } from '../../../src/core/store/operations.ts';
-import { activityOf, batchLimits, batchSize, FairBatches, ownersOf } from '../../../src/stores/fair-batches.ts';
+import {
+  activityOf,
+  batchLimits,
+  batchSize,
+  FairBatches,
+  ownersOf,
+  weightOf,
+} from '../../../src/stores/fair-batches.ts';
 import { jid } from './fixtures.ts';
 
 const entry = (owner: string, peer: string) => ({ owner: jid(`${owner}@d`), peer: `${peer}@d`, at: 1, xml: '' });
@@ -119,6 +126,18 @@ test('fair batches: an expiry pulls no flood in front of a quiet user', () => {
   for (const request of [{ op: 'archive.expire', before: 1, limit: 250 } as const, quiet]) batches.add(request);
   const batch = batches.take();
   expect([batch.length, batch.at(-1)]).toEqual([batchSize, quiet]);
+});
+
+test("fair batches: a large room's events fill a batch by their accounts, and keep their order with each", () => {
+  const batches = new FairBatches(ownersOf, batchLimits, activityOf, weightOf);
+  const [room, accounts] = ['team@rooms.d', Array.from({ length: 1_000 }, (_, n) => `member${n}@d`)];
+  const events = Array.from({ length: 20 }, () => ({ op: 'offline.share', room, accounts }) as unknown as AnyRequest);
+  const others = [chat('quiet', 'friend'), { op: 'room.read', room } as AnyRequest];
+  for (const request of [...events, ...others]) batches.add(request);
+  expect(batches.take()).toEqual([...events.slice(0, 5), ...others]);
+  const erasure = { op: 'text.find', room } as unknown as AnyRequest;
+  for (const request of [erasure, read('member7')]) batches.add(request);
+  expect(batches.take()).toEqual([...events.slice(5), erasure, read('member7')]);
 });
 
 test('fair batches: each request comes once, and behind all earlier ones that may be about the same data', () => {

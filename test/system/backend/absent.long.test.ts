@@ -7,20 +7,27 @@ import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { ownerOf } from '../../../src/stores/sqlite/owner.ts';
 import { Served } from '../../src/cluster/workers/serving.ts';
 import { Client } from '../../src/console/client.ts';
-import { temporaryFolder, until } from '../../src/embedded/embedded.ts';
+import { joining, temporaryFolder, until } from '../../src/embedded/embedded.ts';
 import { eventually, Receiver } from '../../src/server/webhooks/receiver.ts';
 import { jid } from '../../src/stores/fixtures.ts';
 import { withPostgres } from '../../src/stores/postgres/suite.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { eraseWaitingEvents, eraseWhatWaits, hideRoomsOfBlocked, keepBesideInvitations, mailAgain } from './absent.ts';
-import { offline, unarchived, type Site } from './absent.ts';
+import { eraseWithoutRoom, offline, unarchived, type Site } from './absent.ts';
 import { backendOf, say, scopes, upload, withBackend, withWebhooks } from './backend.ts';
 
 const everything = { name: 'all', scopes: ['admin', ...scopes] } as const;
 const juliet = 'juliet@localhost';
 const insult = { from: 'romeo', to: juliet, id: 'a' };
 
-const scenarios = [eraseWhatWaits, eraseWaitingEvents, keepBesideInvitations, mailAgain, hideRoomsOfBlocked];
+const scenarios = [
+  eraseWhatWaits,
+  eraseWaitingEvents,
+  eraseWithoutRoom,
+  keepBesideInvitations,
+  mailAgain,
+  hideRoomsOfBlocked,
+];
 const play = (site: Site) => Promise.all(scenarios.map((scenario) => scenario(site)));
 
 async function playEmbedded(options: EmbeddedServerOptions): Promise<void> {
@@ -73,6 +80,22 @@ test('a server without archives erases a waiting message, and its file', async (
   expect(await call('messages.erase', { ...insult, deleteFiles: true })).toEqual({ erased: 1, deletedFiles: 1 });
   expect(await get()).toBe(404);
   expect(String(await until(await online('juliet'), 'id="a"'))).not.toContain('<url');
+});
+
+test('a room without an archive loses a message in its history and in the events that wait', async () => {
+  const { online, call } = await withBackend({ archive: { accounts: true, rooms: false } });
+  const conversation = { id: 'plain', members: ['romeo', 'juliet'], subscribe: true };
+  const { room: to } = (await call('conversations.create', conversation)) as unknown as { room: string };
+  const romeo = await online('romeo');
+  romeo.send(`<message to="${to}" type="groupchat" id="a"><body>insult</body></message>`);
+  await until(romeo, 'insult');
+  expect(await call('messages.erase', { ...insult, to })).toEqual({ erased: 1 });
+  const reader = await online('juliet');
+  reader.send(joining(to.replace(/@.*/, ''), 'Juliet'));
+  let read = '';
+  while (!read.includes('<subject')) read += await reader.element();
+  expect(read).toMatch(/<item [^>]*><message [^>]*id="a"[^>]*>(?:(?!<\/message>).)*<retracted /);
+  expect(read).not.toContain('insult');
 });
 
 test('the waiting event of an unarchived message loses its text too', async () => {

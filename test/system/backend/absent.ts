@@ -111,6 +111,33 @@ export async function eraseWaitingEvents(site: Site): Promise<void> {
   expect((await storedFor(site, account, from)).match(/insult|harmless|Hello/g)).toEqual(['harmless', 'Hello']);
 }
 
+/** The agent's page has read the texts, the courier is away, and the clerk's phone has not acknowledged them. */
+export async function eraseWithoutRoom(site: Site): Promise<void> {
+  const { call } = site;
+  const from = await addUser(site, 'customer', 0);
+  const members = [await addUser(site, 'agent'), await addUser(site, 'courier'), await addUser(site, 'clerk')];
+  const [agent = '', courier = '', clerk = ''] = members;
+  const conversation = { id: farId('ticket'), members, subscribe: true };
+  const { room } = (await call('conversations.create', conversation)) as unknown as { room: string };
+  const [page, phone] = [await logIn(site, agent, 'page'), await logIn(site, clerk, 'phone')];
+  phone.send(`<enable xmlns="${NS.streamManagement}"/>`);
+  await until(phone, '<enabled');
+  const secret = { from, to: room, id: (await site.send({ from, to: room, body: 'secret' })).id };
+  await call('messages.correct', { ...secret, body: 'secret again' });
+  await site.send({ from, to: room, body: 'harmless' });
+  await Promise.all([until(page, 'harmless'), until(phone, 'harmless')]);
+  await drain(page);
+  await call('rooms.destroy', { room });
+  await expect(call('messages.erase', { ...secret, from: agent })).rejects.toThrow(/^404/);
+  expect([await call('messages.erase', secret), await call('messages.erase', secret)]).toEqual([
+    { erased: 2 },
+    { erased: 0 },
+  ]);
+  phone.drop();
+  const texts = async (account: string) => (await storedFor(site, account, from)).match(/secret|harmless/g);
+  expect([await texts(agent), await texts(courier), await texts(clerk)]).toEqual([null, ['harmless'], ['harmless']]);
+}
+
 export async function mailAgain(site: Site): Promise<void> {
   const { call } = site;
   const [from, seller] = [await addUser(site, 'buyer', 0), await addUser(site, 'seller')];

@@ -14,6 +14,7 @@ import { nameAt, Served, until } from '../../src/cluster/workers/serving.ts';
 import { subscribe, subscriptions } from '../../src/core/rooms/venue.ts';
 import { drain, temporaryFolder } from '../../src/embedded/embedded.ts';
 import type { Connection } from '../../support/world/connection.ts';
+import { codeBlocks } from '../docs/pages.ts';
 import { say, withBackend } from './backend.ts';
 
 const members = [nameAt(0, 'buyer'), nameAt(1, 'seller')];
@@ -43,6 +44,28 @@ test('members are subscribed only on request, under pseudonyms, and an erasure r
   await call('messages.erase', { from: 'juliet', to: room, id: archiveId });
   await say(juliet, room, '<body>last</body>');
   expect(await eventsUntil(await online('romeo'), 'last')).toEqual(['last']);
+});
+
+test("the guide's app lists her rooms, and reads from their archives what her desk has received", async () => {
+  const guide = codeBlocks.filter(({ page, language }) => page === 'docs/guides/backend.md' && language === 'xml');
+  const [list = '', query = ''] = guide.map(({ code }) => code);
+  const { server, online, send, connect } = await withBackend();
+  const { room } = await server.admin.conversations.create(order);
+  const desk = await online('juliet');
+  const { archiveId = '' } = await send({ from: 'romeo', to: room, body: 'known' });
+  await send({ from: 'romeo', to: room, body: 'missed' });
+  expect(await eventsUntil(desk, 'missed')).toEqual(['known', 'missed']);
+  const app = await connect();
+  await app.logIn('juliet', 'secret', 'app');
+  app.send(list);
+  const rooms = (await until(app, '<subscriptions')).at(-1)?.getChild('subscriptions')?.getChildren('subscription');
+  expect(rooms?.map(({ attrs }) => attrs.jid)).toEqual([room]);
+  async function textsOf(request: string) {
+    app.send(request.replace('ROOM', room));
+    return String(await until(app, 'complete="true"')).match(/(?<=<body>)\w+/g);
+  }
+  expect(await textsOf(query.replace('LAST', archiveId))).toEqual(['missed']);
+  expect(await textsOf(query.replace('<after>LAST</after>', '<before/>'))).toEqual(['known', 'missed']);
 });
 
 test('a new account inherits neither the subscription nor the occupant id of its name in a large room', async () => {

@@ -2,6 +2,7 @@
 import { groupNodes } from '../../../../src/core/accounts/group-entries.ts';
 import { shardOf } from '../../../../src/core/shards.ts';
 import { requestText, nameOf } from '../event.ts';
+import { accountsIn } from '../../../../src/core/store/shared-operations.ts';
 import type { Asked, Request } from '../event.ts';
 import type { ClusterTheorem } from './theorem.ts';
 
@@ -11,6 +12,8 @@ function ownersOf(request: Request): readonly string[] {
   if (request.op === 'item.remove' && request.node === groupNodes.entries && request.ids !== undefined)
     return request.ids.map((id) => `${id.slice(0, id.indexOf(' '))}@${request.owner}`);
   if ('listing' in request) return [request.record.room];
+  const accounts = accountsIn(request);
+  if (accounts !== undefined) return accounts;
   return 'account' in request
     ? [request.account]
     : 'owner' in request

@@ -49,7 +49,7 @@ export class Publisher {
     deliverCopies(kernel, stanza, occupants);
     for (const to of remote) deliver(kernel, eventFor(publication, to.bare), to);
     const copy = this.#delivery.copier(publication, author);
-    const tasks = accounts.flatMap((addresses) => (isLocal(kernel, addresses[0]) && copy(addresses)) || []);
+    const tasks = copy(accounts.filter(([to]) => isLocal(kernel, to)));
     for (const [shard, recipients] of kernel.home?.byShard(accounts.flat()) ?? [])
       tasks.push(this.#ask(shard, publication, author, recipients));
     const noted = kernel.untilStored();

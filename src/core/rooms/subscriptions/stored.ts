@@ -5,7 +5,7 @@ import type { Kernel } from '../../kernel/kernel.ts';
 import { messageNameOf } from '../../messages/report.ts';
 import { ask, type Task } from '../../store/task.ts';
 
-interface Stored {
+export interface Stored {
   readonly room: string;
   readonly id: string;
   /** No client has received it. */

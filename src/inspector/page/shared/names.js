@@ -49,6 +49,7 @@ export const ruleNames = {
   D22: 'a library may be deaf during its login',
   D23: 'every exception has a name',
   D24: 'released defaults never change',
+  D25: "a room's event is stored once, and goes to every session",
 };
 
 /** The number of the theorem that a statement is a part of: `T3` for `T3 queue`.

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { publishedMessageIn } from '../../../../properties/random/world/copies.ts';
 import type { CoreConfig } from '../../../../src/core/config.ts';
 import type { Feature } from '../../../../src/core/kernel/feature.ts';
+import { accountsIn, sharingIn } from '../../../../src/core/store/shared-operations.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import * as to from './venue.ts';
 import { affiliate, configure, enter, outcomeOf, room, subscribe, subscriptions, unsubscribe, Venue } from './venue.ts';
@@ -352,6 +353,80 @@ describe('an event', () => {
   );
 });
 
+describe('the text of an event', () => {
+  const names = ['nurse', 'paris', 'tybalt'];
+  const requestsOf = (venue: Venue, from: number) =>
+    venue.world.effects.slice(from).flatMap((effect) => (effect.type === 'store' ? effect.operation : []));
+
+  /** Romeo and three others are away, and Tybalt has a block list. */
+  async function away(config: Partial<CoreConfig> = {}) {
+    const opened = await open({}, config);
+    const { venue } = opened;
+    for (const name of names) await venue.send(name, subscribe(name));
+    await venue.send('tybalt', own(`<block xmlns="${NS.blocking}"><item jid="mercutio@localhost"/></block>`));
+    for (const name of ['romeo', ...names]) await venue.logOut(name);
+    venue.restart();
+    await venue.send('juliet', enter('juliet'));
+    return opened;
+  }
+
+  test.for([
+    [{}, [4, 1]],
+    [{ sizes: { requestAccounts: 3 } }, [3, 1, 1]],
+    [{ sharesEvents: false }, []],
+  ] as const)('goes to the store once for all who are away, with %j', async ([config, sizes]) => {
+    const { venue, tell, comeBack } = await away(config);
+    const from = venue.world.effects.length;
+    await tell('one');
+    const sharing = requestsOf(venue, from).flatMap((request) => sharingIn(request) ?? []);
+    expect(sharing.map(({ accounts }) => accounts.length)).toEqual(sizes);
+    await venue.send('juliet', chat('direct'), say('two'));
+    expect(await comeBack()).toEqual(['[one]', 'direct', '[two]']);
+    for (const name of names) {
+      const events = (await venue.send(name, AVAILABLE)).filter(publishedMessageIn);
+      const addresses = events.flatMap((event) => [event.attrs.to, publishedMessageIn(event)?.attrs.to]);
+      expect([textsIn(events), addresses]).toEqual([['[one]', '[two]'], Array(4).fill(`${name}@localhost`)]);
+    }
+  });
+
+  test('is missed by all with one write, and a further one with none', async () => {
+    const { venue, tell } = await away({ events: { types: [], text: false, missed: true } });
+    const writes = async (text: string) => {
+      const from = venue.world.effects.length;
+      await tell(text);
+      return requestsOf(venue, from).flatMap((each) => (/^missed.write/.test(each.op) ? accountsIn(each) : []));
+    };
+    expect([(await writes('one')).length, await writes('two')]).toEqual([4, []]);
+  });
+
+  test('that only her page has read ends with the room, and one that nobody has read waits', async () => {
+    const { venue, tell, read, comeBack } = await open();
+    await venue.send('nurse', subscribe('Nurse'));
+    await venue.logOut('nurse');
+    await tell('one');
+    expect(await read()).toEqual(['[one]']);
+    await venue.send('juliet', chat('direct'), to.owner('set', '<destroy/>'));
+    expect([await comeBack(DESK), await comeBack('nurse')]).toEqual([['direct'], ['[one]']]);
+  });
+
+  test('that only her page has read ends with the time of the archive', async () => {
+    const { venue, tell, comeBack } = await open({}, { archive: { time: 3_600_000 } });
+    await tell('old');
+    venue.world.now += 3_600_001;
+    await tell('new');
+    expect(await comeBack(DESK)).toEqual(['[new]']);
+  });
+
+  test('is not that of a notice, which differs for each subscriber', async () => {
+    const { venue } = await open();
+    for (const name of names) await venue.send(name, subscribe(name, '', ['subscribers']));
+    for (const name of names) await venue.logOut(name);
+    await venue.send('juliet', allow(0));
+    for (const name of names)
+      expect(to.noticesIn(await venue.send(name, AVAILABLE)).at(-1)).toBe(`subscribers: unsubscribe ${name}`);
+  });
+});
+
 describe('after a failure', () => {
   const recovery = { epoch: 1 };
 
@@ -372,7 +447,7 @@ describe('after a failure', () => {
     expect(await comeBack()).toEqual(is ? ['[two]', '[three]'] : []);
   });
 
-  test.for(['archive.append', 'offline.append'])('an event comes once, where the last write was %s', async (last) => {
+  test.for(['archive.append', 'offline.share'])('an event comes once, where the last write was %s', async (last) => {
     const { venue, comeBack } = await open({}, { recovery });
     await venue.logOut('romeo');
     const { store } = venue.world;
@@ -395,7 +470,7 @@ describe('after a failure', () => {
     const { store } = venue.world;
     const perform = store.perform.bind(store);
     store.perform = (request) =>
-      request.op === 'offline.append' ? Promise.reject(new Error('full')) : perform(request);
+      String(request.op) === 'offline.share' ? Promise.reject(new Error('full')) : perform(request);
     await tell('one', 'two');
     await fire(/retry events/);
     store.perform = perform;

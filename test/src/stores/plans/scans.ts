@@ -40,6 +40,7 @@ const allowed: readonly Allowed[] = [
     isRange: true,
     reason: batch,
   },
+  { table: 'offline_text', ...both('FROM offline_text WHERE expiry_at < '), isRange: true, reason: batch },
   { table: 'event', ...both('SELECT number FROM event ORDER BY'), reason: batch },
   { table: 'event_batch', ...both('SELECT id FROM event_batch WHERE at < '), isRange: true, reason: batch },
   { table: 'idempotency', ...both('FROM idempotency WHERE at < '), isRange: true, reason: batch },

@@ -1,0 +1,101 @@
+/** The shared texts in PostgreSQL, where two nodes work on one text. Not here: one node (../contract-shared.ts).
+ *  @module */
+import { expect, onTestFinished, test } from 'vitest';
+import type { NodeStore } from '../../../../src/cluster/network/store.ts';
+import { Connection } from '../../../../src/stores/postgres/connection.ts';
+import { replyOf, sendableOf } from '../../../../src/stores/postgres/procedures.ts';
+import { sharingOn } from '../contract-shared.ts';
+import { juliet, romeo, verona as room, withAllOperations } from '../fixtures.ts';
+import { withPostgres } from './suite.ts';
+
+const aside = { had: ['page'], at: 1, since: 0, limit: 9 };
+
+withPostgres('postgres, shared texts', (cluster, open) => {
+  async function start() {
+    const store = withAllOperations(await open());
+    const perform: NodeStore['perform'] = (request) => store.perform(request);
+    await sharingOn(perform).open();
+    return { perform, ...sharingOn(perform) };
+  }
+
+  /** Another node, within a transaction. */
+  async function begin() {
+    const connection = await Connection.openPlain({ url: cluster.url() }, 'other node');
+    onTestFinished(() => connection.close());
+    await connection.run('SET search_path = waystate; BEGIN');
+    const perform: NodeStore['perform'] = async (request) => {
+      const sql = 'SELECT carry_out($1) AS answer';
+      return replyOf(request, (await connection.row<{ answer: unknown }>(sql, sendableOf(request).text)).answer);
+    };
+    return { perform, ...sharingOn(perform), commit: () => connection.run('COMMIT') };
+  }
+
+  const untilBlocked = () =>
+    expect.poll(() => cluster.sql('SELECT 1 FROM pg_locks WHERE NOT granted')).not.toHaveLength(0);
+
+  test.for(['append', 'removal'])('an append keeps its text beside the last removal (first: %s)', async (first) => {
+    const [own, other] = [await start(), await begin()];
+    await own.share('text', { accounts: [juliet] });
+    const [appender, remover] = first === 'append' ? [other, own] : [own, other];
+    const steps = [() => appender.share('text', { accounts: [romeo] }), () => remover.remove(juliet)];
+    for (const step of first === 'append' ? steps : steps.toReversed()) await step();
+    await other.commit();
+    expect([await own.stored(romeo), await own.texts()]).toEqual([['text'], ['text']]);
+  });
+
+  test('two nodes that write a text at once wait for nobody, and one erasure reaches both', async () => {
+    const [own, other] = [await start(), await begin()];
+    await other.share('text', { accounts: [romeo] });
+    await own.share('text', { accounts: [juliet] });
+    await other.commit();
+    await own.perform({ op: 'text.replace', room, name: 'text', xml: own.xmlOf('-') });
+    expect([await own.stored(), await own.stored(romeo)]).toEqual([['-'], ['-']]);
+  });
+
+  test('a text whose last two messages go at once goes when it expires', async () => {
+    const [own, other] = [await start(), await begin()];
+    await own.share('text');
+    await other.remove(romeo);
+    await own.remove(juliet);
+    const expiry = own.perform({ op: 'archive.expire', before: 6, limit: 9 });
+    await untilBlocked();
+    await Promise.all([other.commit(), expiry]);
+    expect(await own.texts()).toEqual([]);
+  });
+
+  test('a text that has ended goes with its last two messages', async () => {
+    const [own, other] = [await start(), await begin()];
+    await own.perform({ op: 'room.remove', room });
+    await own.share('text');
+    await other.remove(romeo);
+    const removal = own.remove(juliet);
+    await untilBlocked();
+    await Promise.all([other.commit(), removal]);
+    expect(await own.texts()).toEqual([]);
+  });
+
+  test('the removal of a room reaches a message that is being set aside', async () => {
+    const [own, other] = [await start(), await begin()];
+    await other.share('text', { aside });
+    const removal = own.perform({ op: 'room.remove', room });
+    await untilBlocked();
+    await Promise.all([other.commit(), removal]);
+    expect(await own.stored()).toEqual([]);
+    await expect.poll(own.texts).toEqual([]);
+  });
+
+  test('beside a node of 0.7.0, each subscriber has a copy that this node can erase', async () => {
+    const own = await start();
+    await cluster.sql(`
+      INSERT INTO life (id, node, run, holder, terms, functions, born, renewed, lease)
+      VALUES ('a', 'a', '', '', '{"schema": {"written": 14}}', '', 0, 0, 0)`);
+    await Promise.all([own.share('copy'), own.share('seen', { aside })]);
+    await cluster.sql('DELETE FROM life');
+    await own.share('shared');
+    expect(await own.perform({ op: 'offline.find', room, part: '' })).toHaveLength(4);
+    expect((await own.read(romeo)).map(({ xml }) => xml)).toEqual(
+      ['copy', 'seen', 'shared'].map((text) => own.xmlOf(text, romeo)),
+    );
+    expect(await own.perform({ op: 'account.read', account: romeo })).toMatchObject({ offline: 2, exempt: 2 });
+  });
+});
