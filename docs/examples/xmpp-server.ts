@@ -62,7 +62,7 @@ function sessionsAt(jid: string): Session[] {
 
 function start(store: AccountsStore<Message>): Promise<void> {
   const observerOf = (user: string, id: string) => users.get(user)?.get(id)?.observer;
-  accounts = createAccounts({ edition: '0.7', store, perform, observerOf });
+  accounts = createAccounts({ edition: '0.8', store, perform, observerOf });
   return accounts.start();
 }
 

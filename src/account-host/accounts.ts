@@ -29,7 +29,7 @@ const methods = ['append', 'load', 'delete', 'setAside', 'save', 'restore'] as c
  *  @example
  *  const written: string[] = [];
  *  const accounts = createAccounts<string>({
- *    edition: '0.7',
+ *    edition: '0.8',
  *    store: memoryAccountsStore(),
  *    perform: (_user, effect) => effect.type === 'write' && written.push(effect.message),
  *  });

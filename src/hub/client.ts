@@ -203,7 +203,7 @@ function webSocket(url: string, { opened, receive, closed }: HubLink & { readonl
 
 /** Creates a client, which connects at once.
  *  @example
- *  const hub = createHub<string>({ edition: '0.7' });
+ *  const hub = createHub<string>({ edition: '0.8' });
  *  const heard: string[] = [];
  *  const romeo = createHubClient<string>({
  *    // In a browser: connect: 'wss://example.org/hub'
@@ -686,7 +686,7 @@ export type HubCaller<Calls> = <Name extends keyof Calls & string>(
  *  @example
  *  interface Calls { length(text: string): number }
  *  const hub = createHub<string, string, Calls>({
- *    edition: '0.7',
+ *    edition: '0.8',
  *    handlers: { length: (text) => String(text).length },
  *  });
  *  const romeo = createHubClient<string>({

@@ -25,7 +25,7 @@ const slow: Feature = {
 
 describe.each([silent, slow])('an extension that lets everything go on, $name', (feature) => {
   const makeCore = () =>
-    createCore({ domain: 'localhost', ...defaultConfig, edition: '0.7' }, [...standardFeatures, feature]);
+    createCore({ domain: 'localhost', ...defaultConfig, edition: '0.8' }, [...standardFeatures, feature]);
 
   test.each(theorems)('$name', (theorem) => {
     const { failure, premises } = check(theorem, { runs: runs(100), seed: 19, makeCore });

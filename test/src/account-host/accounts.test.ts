@@ -9,7 +9,7 @@ async function started(store = new SlowStore(), options: Partial<AccountsOptions
   const [effects, errors, safe]: [AccountsEffect<string>[], string[], string[]] = [[], [], []];
   const clock = new SimulatedClock();
   const accounts = createAccounts<string>({
-    edition: '0.7',
+    edition: '0.8',
     store,
     clock,
     perform: (_, effect) => effects.push(effect),

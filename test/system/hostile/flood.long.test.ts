@@ -140,7 +140,7 @@ function plainServer(): Promise<RunningServer> {
   const pass = (): void => {};
   return startServer({
     confirmsWrites: true,
-    core: createCore({ ...defaultConfig, edition: '0.7', domain: 'localhost' }, standardFeatures),
+    core: createCore({ ...defaultConfig, edition: '0.8', domain: 'localhost' }, standardFeatures),
     store, authenticator: saslAuthenticator({ store }), deriveCredentials,
     log: { debug: pass, info: pass, warn: pass, error: pass }, domain: 'localhost', listeners: [{ kind: 'c2s', host: '127.0.0.1', port: 0 }], limits: { closeTimeoutMs: 20 },
   });

@@ -4,7 +4,7 @@
 export const anywhere = `
 import { stepPresence } from 'waystate/machines';
 import { createCore, defaultConfig, standardFeatures } from 'waystate/core';
-const core = createCore({ domain: 'localhost', ...defaultConfig, edition: '0.7' }, standardFeatures);
+const core = createCore({ domain: 'localhost', ...defaultConfig, edition: '0.8' }, standardFeatures);
 const channel = { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] };
 core.step({ type: 'stream.opened', stream: 's1', channel }, 0);
 const header = { wellNamed: true, xmlns: 'jabber:client', to: 'localhost', version: '1.0' };
