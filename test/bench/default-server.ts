@@ -12,19 +12,24 @@ export const THIS_CHECKOUT = join(import.meta.dirname, '../..');
 
 export interface DefaultServer {
   readonly pid: number;
+  /** Its data directory. */
+  readonly data: string;
   readonly register: (name: string) => Promise<void>;
   /** Binds a resource, which the server names unless it is given. */
   readonly logIn: (name: string, resource?: string) => Promise<StreamClient>;
 }
 
 /** Runs a new server for the time of some work, and removes its data.
- *  @param env further configuration, as environment variables */
+ *  @param env further configuration, as environment variables
+ *  @param fill writes to the data directory before the start */
 export async function withServer<T>(
   checkout: string,
   work: (server: DefaultServer) => Promise<T>,
   env: Readonly<Record<string, string>> = {},
+  fill?: (data: string) => Promise<void>,
 ): Promise<T> {
   const data = mkdtempSync(join(tmpdir(), 'waystate-bench-'));
+  await fill?.(data);
   const ports = ['c2s', 'c2s-tls', 'http', 'https'].flatMap((kind) => [`--${kind}-port`, '0']);
   const program = resolve(checkout, 'src/cli/main.ts');
   const server = spawnServer(['--data', data, '--open-registration', ...ports], { program, env });
@@ -36,6 +41,7 @@ export async function withServer<T>(
       throw new Error(`The build of ${checkout} is missing or old. Run "npm run build" there.`);
     return await work({
       pid: server.pid,
+      data,
       register: (name) => register(port, name),
       async logIn(name, resource) {
         const client = await connectSecurely(port);

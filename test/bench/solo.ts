@@ -28,6 +28,7 @@ const solo: Readonly<Record<string, string>> = {
   save: '[--saves N]',
   soak: '[--minutes N] [--sessions N] [--rate N] [--seed N]',
   stores: '[MESSAGES]',
+  team: '[--before DIR] [--members N] [--messages N] [--cases LIST]',
   unacknowledged: '[--before DIR] [--messages LIST] [--cases LIST] [--checkout DIR] [--resume] [--desktop]',
 };
 
