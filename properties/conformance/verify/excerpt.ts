@@ -1,9 +1,9 @@
 /** The part of a transcript that a bug report shows: all that reproduces a fault, and of the answers only those that
  *  bear on it. @module */
-import { bareOf } from '../../../src/judges/presence.ts';
 import type { Discrepancy } from '../server/discrepancy.ts';
 import type { Entry, Transcript } from './transcript.ts';
 
+const bareOf = (jid: string): string => jid.split('/', 1)[0] ?? jid;
 const kindOf = (xml = ''): string | undefined => /^<(message|presence|iq)\b/.exec(xml)?.[1];
 const attributeOf = (xml: string, name: string): string | undefined =>
   new RegExp(`^<[^>]* ${name}="([^"]*)"`).exec(xml)?.[1];
