@@ -90,6 +90,8 @@ type LinkCauseCode =
           /^ {4}on(<T .*\)): \(\) => void;\n {4}on(<E .*\)): \(\) => void;/m,
           '    on: ($1 => () => void) & ($2 => () => void);',
         )
+        // A later release adds its edition (DESIGN D24), which a program meets only if it names that one.
+        .replace(/^type Edition = (.*);$/m, "type Edition = $1 | import('waystate').Edition;")
         // A view holds snapshots of today's machines, which may have learnt events (`statementsOfMachine`).
         .replaceAll(/typeof (step\w+\.initial)/g, "typeof import('waystate/machines').$1"),
   );

@@ -97,6 +97,18 @@ export const unpromised: readonly Difference[] = [
     tests: { 'embedded/editions': ['the bundle refuses an unknown edition'] },
   },
   {
+    reason: "The test takes '0.8' for an unknown edition, or expects the log to recommend 0.7.",
+    commits: ['57bea4d0'],
+    tests: {
+      'embedded/editions': [
+        ...['initialAccount', 'createHub', 'createCore', 'createServer', 'startTestServer'].map(
+          (name) => `${name} refuses an unknown edition`,
+        ),
+        'the log recommends the edition',
+      ],
+    },
+  },
+  {
     reason: 'The test counts instances of `farewell` inside the core. Since 0.5.0, `visit` waits for these goodbyes.',
     commits: ['86051ed', '46862e80'],
     tests: { 'presence/long-sessions': ['one that never says so is spoken for'] },
