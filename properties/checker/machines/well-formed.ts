@@ -129,7 +129,8 @@ function leavingRows({ rows }: StepTable): ReadonlySet<number> {
 /** A table in which timers go by their delays. XState names them after their states, which would tell any two apart. */
 function withTimersByDelay({ initially, rows }: StepTable, alphabet: Alphabet): StepTable {
   const byDelay = (text: string): string => text.replaceAll(/(xstate\.after\.\w+)[^"]*/g, '$1');
-  const columns = [...Map.groupBy(alphabet.keys(), (index) => byDelay(JSON.stringify(alphabet[index]))).values()];
+  const names = alphabet.map((event) => byDelay(JSON.stringify(event)));
+  const columns = [...new Set(names)].map((name) => names.flatMap((each, index) => (each === name ? index : [])));
   const merged = ({ cells }: Row): Row['cells'] => columns.flatMap((indexes) => {
     const cell = cells[indexes.find((index) => cells[index]?.shown !== 'ignored') ?? indexes[0] ?? 0];
     return cell === undefined ? [] : { next: cell.next, shown: byDelay(cell.shown) };

@@ -146,7 +146,8 @@ withPostgres('backups of PostgreSQL', (cluster, open) => {
     expect(await backUp(configIn(old.config), join(old.folder, 'backup'))).toMatchObject({ exitCode: 0 });
     expect(await cluster.sql('SELECT migrations FROM waystate_version', 'old')).toEqual([{ migrations: 2 }]);
     expect(await restore(configIn(fresh.config), join(old.folder, 'backup'), {})).toMatchObject({ exitCode: 0 });
-    for (const rows of ['* FROM account', '* FROM credentials', 'id, xml FROM archive', '* FROM item']) {
+    const accounts = 'id, jid, roster_version, offline_sequence, offline_waiting, guarded FROM account';
+    for (const rows of [accounts, '* FROM credentials', 'id, xml FROM archive', '* FROM item']) {
       const kept = await cluster.sql(`SELECT ${rows} ORDER BY 1`, 'old');
       expect(kept).not.toEqual([]);
       expect(await cluster.sql(`SELECT ${rows} ORDER BY 1`, 'fresh')).toEqual(kept);

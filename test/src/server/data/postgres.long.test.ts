@@ -163,6 +163,7 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
       { op: 'conversation.save', account: juliet, rows: [], list: { terms: 't', upTo: 1 } },
       { op: 'missed.write', account: juliet, rows: [['k', '{}']] },
       { op: 'offline.append', account: juliet, xml: '<message/>', at: 1, limit: 9, isExempt: true },
+      { op: 'offline.share', room: room.room, name: 'n', xml: '<message/>', accounts: [juliet], at: 1, limit: 9 },
       { op: 'event.append', owner: juliet, at: 1, json: '{}' },
       { op: 'batch.replace', events: [], batches: [], by: [batch] },
       { op: 'idempotency.claim', account: juliet, key: 'k', digest: 'd', id: 'm', at: 1, since: 0 },
@@ -171,7 +172,7 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
     await source.close();
     const { stdout } = await waystate(['store', 'copy', data, overTcp], { env: { PGPASSWORD: password } });
     expect(stdout).toContain(
-      'Copied 2 accounts, 2 roster entries, 5 offline messages, '
+      'Copied 2 accounts, 2 roster entries, 6 offline messages, '
         + '604 archived messages, 2 documents, 2 rooms, 2 nodes and 2 items from',
     );
     expect(stdout).toContain(`they stay in ${data}.`);
