@@ -158,7 +158,7 @@ export const slices: Model = {
     let isPaused = false;
     const judge = async (due: readonly string[]): Promise<void> => {
       await run.rest();
-      run.expect('the desk reads', stage.messages(desk), [...due]);
+      run.expectReads('the desk reads', stage.messages(desk), due);
       run.expect('held back', stage.census.held, left.length);
       const pong = stage.request(romeo, ['get', ping]);
       await run.rest();

@@ -82,9 +82,10 @@ function passOn(kernel: Kernel, message: Element, to: Jid, position?: number): T
   return untilErrorKept(kernel);
 }
 
-/** Archives an error that returns a message to its sender (returned.ts). */
-function* acceptError(kernel: Kernel, error: Element, to: Jid): Task {
-  const isReturn = isSigned(kernel, error) || (yield* hasSent(kernel, error, to));
+/** Archives an error that returns a message to its sender (returned.ts).
+ *  @param isKnown it has been found to return one, which for a room's message can be asked only once */
+function* acceptError(kernel: Kernel, error: Element, to: Jid, isKnown = false): Task {
+  const isReturn = isKnown || isSigned(kernel, error) || (yield* hasSent(kernel, error, to));
   const reach = reachOf(kernel, error, to, true);
   // Decided about as any other error, it would be dropped for its address, and nobody would learn of the list.
   if (isReturn && isRefusal(reach) && reach.reason.code === 'blocked-by-recipient')
@@ -204,7 +205,9 @@ type Result = ArchiveOutcome | 'overtaken' | undefined;
 /** Sends on what the archive of its recipient has, or has not taken. */
 function hasArrived(kernel: Kernel, message: Element, to: Jid, text: string, entry: Entry | undefined, result: Result) {
   if (result === 'guarded' && entry === undefined)
-    return whenScreenable(kernel, message, to, () => accept(kernel, message, to));
+    return whenScreenable(kernel, message, to, () =>
+      message.attrs.type === 'error' ? acceptError(kernel, message, to, true) : accept(kernel, message, to),
+    );
   const id = typeof result === 'object' ? result.id : undefined;
   const xml = id ? mark(kernel, message, text, to.bare, id) : text;
   // A store that has archived it without letting it wait has not stored it (DESIGN D15), unless it need not wait.

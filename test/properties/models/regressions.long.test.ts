@@ -10,6 +10,7 @@ import type { Model } from '../../../properties/models/model.ts';
 import { contactsElsewhere } from '../../../properties/models/presence/contacts.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
 import { deadSocket } from '../../../properties/models/slow-readers/dead-socket.ts';
+import { slices } from '../../../properties/models/slow-readers/limits.ts';
 
 // A failure prints its variations, which go behind the seed.
 test.each<[string, Model, number, RunOptions['variations']?]>([
@@ -34,6 +35,8 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['a chat state that was held for a detached session comes late', accountKeepsMessages, 6584],
   ['a held message is stored in order while its route waits for a room', accountKeepsMessages, 1488778095],
   ['a carbon without presence leaves its message to the others', decidedAgain, 1703456792, { contacts: 'both' }],
+  ['a far room returns a message to an absent user with lists', followsTheTables, 1583159414],
+  ['a message that has waited long for a full socket has its time', slices, 1583066364],
 ])('%s', async (_what, model, seed, variations = {}) => {
   expect(await checkModel(model, seed, { variations })).toBeUndefined();
 });
