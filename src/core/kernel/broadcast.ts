@@ -8,8 +8,7 @@ import { publishedIn } from '../stanzas/room-event.ts';
 import { NS } from '../xml/namespaces.ts';
 
 /** A message that a room of this server sends to everybody. Each home reports what it knows of it, before the fates of
- *  its copies and perhaps more than once.
- *  @internal */
+ *  its copies and perhaps more than once. */
 export interface Broadcast {
   readonly room: string;
   /** The room's id of it, which no other message of the room has. */
@@ -25,8 +24,7 @@ export interface Broadcast {
   readonly sent?: { readonly to: readonly Jid[]; readonly node: string } | undefined;
 }
 
-/** Who has to do with a room at one moment.
- *  @internal */
+/** Who has to do with a room at one moment. */
 export interface Audience {
   readonly isMembersOnly: boolean;
   readonly isArchiving: boolean;
@@ -40,7 +38,6 @@ export interface Audience {
   readonly affiliations: ReadonlyMap<string, Membership>;
 }
 
-/** @internal */
 export interface Membership {
   readonly affiliation: Affiliation;
   /** Why a member is not in a members-only room, where the room has noted that. */

@@ -1,4 +1,4 @@
-/** The delay stamp of a message that has waited in a session's queues. Spec: XEP-0203 §3, XEP-0297 §3.2. Not here: the
+/** The delay stamp of a message that has waited in a session's queues. Spec: XEP-0203 §3. Not here: the
  *  stamp of a stored or redelivered message (../messages/offline.ts). @module */
 import { Element, parse } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
