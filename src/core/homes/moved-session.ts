@@ -52,6 +52,8 @@ export interface MovedSession extends Plain, SavedCursor, SavedMachines {
   readonly roster: MovedState;
   readonly outbox: MovedOutbox;
   readonly deferred: readonly string[];
+  /** When each of them was queued, in milliseconds since the epoch; absent without any, and up to 0.7.0. */
+  readonly deferredAt?: readonly (number | null)[];
   /** Where its device has a push service. */
   readonly push?: { readonly isOverflowed: boolean } | undefined;
   readonly retrieval?: Pick<Retrieval, 'listed' | 'shown' | 'lastHad'> | undefined;
@@ -136,6 +138,7 @@ export function packSession(resource: Resource, stanzas: StanzaPacker): MovedSes
       detachedAt,
     },
     deferred: deferred.map(({ xml }) => xml),
+    ...(deferred.length > 0 && { deferredAt: deferred.map(({ at }) => at ?? null) }),
     push: resource.push?.state.context,
     ...(retrieval && { retrieval: { listed: retrieval.listed, shown: retrieval.shown, lastHad: retrieval.lastHad } }),
     requests: [...resource.requests.keys()],
@@ -208,8 +211,10 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
   } satisfies Partial<Resource>);
   resource.cursor.restore(account.inbox, moved, kernel.config.offlineLimit);
   resource.deferred = new DeferredStanzas();
-  for (const xml of moved.deferred)
-    resource.deferred.defer(parcelAs(kindOf(parse(xml)), xml), resource.jid, kernel.sizes.deferredLength);
+  for (const [index, xml] of moved.deferred.entries()) {
+    const parcel = { ...parcelAs(kindOf(parse(xml)), xml), at: moved.deferredAt?.[index] ?? undefined };
+    resource.deferred.defer(parcel, resource.jid, kernel.sizes.deferredLength);
+  }
   for (const id of moved.requests) resource.requests.set(id, stepIq.initial);
   return resource;
 }
