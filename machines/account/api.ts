@@ -103,6 +103,8 @@ export type AccountEvent<Message = unknown> =
       readonly isStorable?: boolean | undefined;
       /** It is the error that you have made for a `return`. It is kept for a sender who has left. */
       readonly isReturned?: boolean | undefined;
+      /** Presence doesn't choose: each session that has not opted out gets it, as it does the event of a room. */
+      readonly isForEverySession?: boolean | undefined;
     }
   /** A client has sent an `iq` of the type `get` or `set`, other than a ping. It may still be logging in, so its wait
    *  for stored messages starts anew, up to ten times `offlineWait` in all. */

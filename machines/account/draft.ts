@@ -188,7 +188,8 @@ export function traitsOf(event: EventOf<'message.accepted'>): MessageEntry['trai
   const isReturned = type === 'error' && event.isReturned === true;
   const routingType = isReturned ? 'chat' : type;
   const isStorable = isLasting && (routingType === 'chat' || routingType === 'normal');
-  return { isStorable, isForTheMoment: !isStorable, routingType, ...(isReturned && { isReturned }) };
+  const traits = { isStorable, isForTheMoment: !isStorable, routingType, ...(isReturned && { isReturned }) };
+  return event.isForEverySession === true ? { ...traits, isForEverySession: true } : traits;
 }
 
 function pageOf(event: EventOf<`store.${string}`>) {

@@ -235,8 +235,8 @@ const isAsEmbedded = ({ account, position, isArchived, traits }: Entry): boolean
   position === account.inbox.lastPosition && (!isArchived || (traits.isStorable && traits.routingType === 'chat'));
 
 function acceptanceOf({ position, senders: [from = ''], traits, resourcepart: resource }: Entry): AccountEvent<number> {
-  const { routingType: messageType, isStorable } = traits;
-  return { type: 'message.accepted', message: position, from, messageType, resource, isStorable };
+  const { routingType: messageType, isStorable, isForEverySession } = traits;
+  return { type: 'message.accepted', message: position, from, messageType, resource, isStorable, isForEverySession };
 }
 
 /** The event as an embedder sends it. The account gets the timer or the request that it answers.
