@@ -40,6 +40,8 @@ export function absentStorer(
     for (const account of accounts) {
       kernel.onDecision?.(decisionOf(kernel, eventFor(publication, account), jidOf(account), { reach: 'store' }));
       noteKept(kernel, account);
+      // Read later, her devices would wait behind a whole burst of events, each of which would stay in memory for them.
+      if (accounts.length > 1 && kernel.push?.mayHave(account) === true) kernel.push.devicesOf(account, () => {});
     }
     yield* batches.ask(accounts);
   };
