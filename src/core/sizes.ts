@@ -32,7 +32,7 @@ export const defaultSizes = {
   groupPushes: 500,
   /** Members of a room whose devices are woken at a time. */
   wakeBatch: 25,
-  /** Accounts that one request to the store writes for: SQLite needs some 10 ms for them, and others wait. */
+  /** Accounts that one request to the store writes for: SQLite needs tens of ms for them, and others wait. */
   requestAccounts: 1_000,
   /** Contacts or rooms that an account leaves at a time during its removal. A stop waits for one such batch. */
   removalBatch: 50,
