@@ -43,7 +43,7 @@ const exceptions = [
   'test/src/machine-formats/scxml.long.test.ts',
   'test/system/hostile/flood.long.test.ts',
   'test/src/inspector/record/actors.long.test.ts',
-  'test/properties/counterexample.long.test.ts',
+  'test/properties/checker/counterexample.long.test.ts',
   'test/src/runtime/driver/driver.test.ts',
   'test/src/runtime/connection/tcp.long.test.ts',
 ];

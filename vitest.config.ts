@@ -38,7 +38,7 @@ export default defineConfig(({ mode }) => {
   const project = (name: string, options = {}) => ({
     test: { ...common, name, include: files.filter((file) => projectOf(file) === name), ...options },
   });
-  // Unless a command names them, the two properties run in test/properties/guarantees.test.ts.
+  // Unless a command names them, the two properties run in test/properties/guarantees/guarantees.test.ts.
   const guarantees = process.argv.join().includes('guarantees') ? ['properties/guarantees/tests.ts'] : [];
   // `npm run check` and the inspector run these before their long checks, since they find most edits in seconds.
   const early = process.argv.includes('--project=early')

@@ -16,14 +16,16 @@ export const assumed = {
   tables: {
     words: 'The expressions that are derived from the source of guards and updates do what that source does.',
     check:
-      '`test/src/machine-formats/expressions.long.test.ts` and `test/properties/prove.long.test.ts`, in sample states',
+      '`test/src/machine-formats/expressions.long.test.ts` and `test/properties/prove/prove.long.test.ts`, '
+      + 'in sample states',
   },
   core: {
     words:
       'The core, which runs the same `dispatch`, gives the machines the events that stanzas and timers stand for, '
       + 'one at a time, and carries out the effects that leave them. '
       + 'An effect reaches a machine only by a wire or an expansion.',
-    check: '`test/properties/ways.long.test.ts` and `ways-sockets.full.test.ts`, over recorded runs of the core',
+    check:
+      '`test/properties/checker/ways.long.test.ts` and `ways-sockets.full.test.ts`, over recorded runs of the core',
   },
   users: {
     words: 'Each resource has machines of its own. Others reach them only by the events that the proof lists.',

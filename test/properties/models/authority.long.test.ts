@@ -4,7 +4,7 @@ import { tokensEnd } from '../../../properties/models/authority/logins.ts';
 import { nothingInherited } from '../../../properties/models/authority/removal.ts';
 import { rightsOfHolders } from '../../../properties/models/authority/rights.ts';
 import { checkModel } from '../../../properties/models/check.ts';
-import { rewritten, without, wrongStore } from '../wrong-servers.ts';
+import { rewritten, without, wrongStore } from '../simulator/wrong-servers.ts';
 
 const lenient = rewritten(/^<iq type="error"(.*forbidden.*)/, (_, rest) => `<iq type="result"${rest}`);
 

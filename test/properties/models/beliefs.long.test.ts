@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { nobodyLeftBelieving } from '../../../properties/models/beliefs/told.ts';
 import { checkModel } from '../../../properties/models/check.ts';
-import { deafTo, without, wrongStore } from '../wrong-servers.ts';
+import { deafTo, without, wrongStore } from '../simulator/wrong-servers.ts';
 
 const withoutNotes = (pattern: RegExp) =>
   wrongStore('note.write', (request, perform) => (pattern.test(request['text']) ? null : perform(request)));

@@ -8,7 +8,7 @@ import { archivedOnce } from '../../../properties/models/delivery/rooms.ts';
 import { Scene } from '../../../properties/models/delivery/scene.ts';
 import { followsTheTables } from '../../../properties/models/delivery/tables.ts';
 import type { ModelRun } from '../../../properties/models/run.ts';
-import { backwards, rewritten, without } from '../wrong-servers.ts';
+import { backwards, rewritten, without } from '../simulator/wrong-servers.ts';
 
 describe.each([
   { model: followsTheTables, wrong: without(/<received xmlns="urn:xmpp:carbons:2"/), fault: /"received / },

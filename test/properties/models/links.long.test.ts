@@ -7,7 +7,7 @@ import { lostStreams } from '../../../properties/models/links/losses.ts';
 import { linkSetup } from '../../../properties/models/links/setup.ts';
 import { idleLinks, silentLinks } from '../../../properties/models/links/time.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
-import { without } from '../wrong-servers.ts';
+import { without } from '../simulator/wrong-servers.ts';
 
 const seeds = [1, 2, 3];
 

@@ -12,7 +12,7 @@ import { sleeping } from '../../../properties/models/push/sleeping.ts';
 import { timely } from '../../../properties/models/push/timing.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
 import type { Input } from '../../../src/core/input.ts';
-import { withDelay, without, wrongStore } from '../wrong-servers.ts';
+import { withDelay, without, wrongStore } from '../simulator/wrong-servers.ts';
 
 const ignoring = (isIgnored: (input: Input) => boolean): RunOptions => ({
   wrapCore: (core) => ({ ...core, step: (input, at) => (isIgnored(input) ? [] : core.step(input, at)) }),

@@ -8,7 +8,7 @@ import { rememberedCounts } from '../../../properties/models/sessions/remembered
 import { replacedInOrder } from '../../../properties/models/sessions/replacement.ts';
 import { resumedOnce } from '../../../properties/models/sessions/resumption.ts';
 import { waitingInAll } from '../../../properties/models/sessions/waiting.ts';
-import { without, wrongStore } from '../wrong-servers.ts';
+import { without, wrongStore } from '../simulator/wrong-servers.ts';
 
 describe.each([
   { model: placesOfResources, wrong: without(/<ping /), fault: /"asked"/ },

@@ -7,7 +7,7 @@ import { reportedFates } from '../../../properties/models/slow-readers/fates.ts'
 import { firstPresence } from '../../../properties/models/slow-readers/first-presence.ts';
 import { fullSocket } from '../../../properties/models/slow-readers/full-socket.ts';
 import { accountLimit, serverLimit, slices } from '../../../properties/models/slow-readers/limits.ts';
-import { backwards, forgetsUnsent, without } from '../wrong-servers.ts';
+import { backwards, forgetsUnsent, without } from '../simulator/wrong-servers.ts';
 
 const ignoring = (inputs: RegExp): RunOptions => ({
   wrapCore: (core) => ({

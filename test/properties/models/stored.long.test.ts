@@ -10,7 +10,7 @@ import { fetchedMessages } from '../../../properties/models/stored/retrieval.ts'
 import { returnedErrors } from '../../../properties/models/stored/returned.ts';
 import { shortCounts } from '../../../properties/models/stored/short-counts.ts';
 import { unreceivedMessages } from '../../../properties/models/stored/unreceived.ts';
-import { wrongStore } from '../wrong-servers.ts';
+import { wrongStore } from '../simulator/wrong-servers.ts';
 
 const changing = (op: string, change: object): RunOptions =>
   wrongStore(op, (request: object, perform) => perform({ ...request, ...change } as never));

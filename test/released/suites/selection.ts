@@ -20,17 +20,17 @@ const ofApi = of(
   'operations/',
   'backend/',
   'stores/',
-  'properties/chat/',
+  'properties/(conformance/)?chat/',
 );
 
 /** Here a file runs although some of its tests use internal names. Those are left out as they fail. */
 const ofServer = of('embedded/', 'operations/', 'backend/');
 
 /** What peers of `createCore`, `startServer` and the test server see. */
-const ofProtocol = of('core/', 'runtime/', 'scenarios/in-process', 'properties/(intercept|web-socket)');
+const ofProtocol = of('core/', 'runtime/', 'scenarios/in-process', 'properties/(.*/)?(intercept|web-socket)');
 
 /** These play hundreds of histories, or wait for the locks of a file. */
-const costly = of('properties/chat/(check|hub|socket-io)', 'stores/sqlite');
+const costly = of('properties/(conformance/)?chat/(check|hub|socket-io)', 'stores/sqlite');
 
 /** The tests that run docs/examples. */
 const ofExamples = of('examples/(inside|xmpp-server)', 'package/(agents|check-hub|examples|hub|plugins|presence)\\.');

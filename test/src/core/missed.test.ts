@@ -1,5 +1,5 @@
 /** Who is told that a user has missed something, how often, and with which count. Spec: XEP-0357 §7, THEOREMS T16.
- *  Not here: who is a member (rooms/waking.test.ts), crashes (test/properties/absent-members.long.test.ts). @module */
+ *  Not here: who is a member (rooms/waking.test.ts), crashes (test/properties/simulator). @module */
 import { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import { jid as bare, withAllOperations } from '../stores/fixtures.ts';

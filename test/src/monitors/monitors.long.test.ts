@@ -1,5 +1,5 @@
 /** Theorems held against a running core: ours breaks none, and wrong ones light the right lamp. Spec: THEOREMS T1 to
- *  T8. Not here: the same over all histories (test/properties/theorems.long.test.ts). @module */
+ *  T8. Not here: the same over all histories (test/properties/random/theorems.long.test.ts). @module */
 import { expect, test } from 'vitest';
 import { wrongWires } from '../../../properties/checker/ways/wrong-wires.ts';
 import type { Effect } from '../../../src/core/effect.ts';

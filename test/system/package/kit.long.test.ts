@@ -1,5 +1,5 @@
 /** `waystate/guarantees` in a project that has only what the guide installs: the test files of the guide, and the
- *  first of them with a wrong extension. Not here: stores and options (test/properties/kit.long.test.ts). @module */
+ *  first of them with a wrong extension. Not here: stores and options (test/properties/guarantees). @module */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';

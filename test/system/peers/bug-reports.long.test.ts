@@ -16,15 +16,15 @@ import { startEjabberd } from './ejabberd.ts';
 import { installedPeers } from './installed.ts';
 import { hosts, loopback } from './loopback.ts';
 import { startProsody } from './prosody.ts';
-import { startWrongProxy } from '../../properties/verify/wrong-proxy.ts';
-import type { Tamper } from '../../properties/verify/wrong-proxy.ts';
+import { startWrongProxy } from '../../properties/conformance/verify/wrong-proxy.ts';
+import type { Tamper } from '../../properties/conformance/verify/wrong-proxy.ts';
 import {
   deafAfterResumption,
   deafWithoutPresence,
   usingUp,
   withoutEchoes,
   wrongServers,
-} from '../../properties/verify/wrong-servers.ts';
+} from '../../properties/conformance/verify/wrong-servers.ts';
 
 const password = 'open-sesame';
 const ourTerms = /\b(fates?|collector|DESIGN|theorems?|histor(y|ies)|goodbyes?|hears?|marks?|undefined)\b/i;

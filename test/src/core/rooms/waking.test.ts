@@ -1,5 +1,5 @@
 /** Which devices a group's message wakes, how often, and what their service learns. Spec: XEP-0357 §7, THEOREMS T16.
- *  Not here: crashes and homes (test/properties/absent-members.long.test.ts). @module */
+ *  Not here: crashes and homes (test/properties/simulator/absent-members.long.test.ts). @module */
 import { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import type { CoreConfig } from '../../../../src/core/config.ts';

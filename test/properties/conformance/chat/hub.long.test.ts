@@ -1,0 +1,109 @@
+/** `checkChat` on the hub with its real client: it holds, and wrong hubs and that of 0.3.0 are refuted. @module */
+import { describe, expect, test } from 'vitest';
+import * as example from '../../../../docs/examples/check-hub-adapter.ts';
+import { createHubClient } from '../../../../src/hub/client.ts';
+import { createHub, createMemoryHubStore } from '../../../../machines/index.ts';
+import type { HubStore } from '../../../../machines/index.ts';
+import { checkChat } from '../../../../properties/index.ts';
+import type { ChatHost, TestedChat } from '../../../../properties/index.ts';
+import { released } from '../../../released/hub.ts';
+
+type Tested = Partial<example.Tested>;
+
+const adapter = (host: ChatHost, tested: Tested) =>
+  example.adapter(host, { createHub, createHubClient, createMemoryHubStore, ...tested });
+const withOptions = (more: object): Tested => ({
+  createHub: ((options = {}) => createHub({ ...options, ...more })) as typeof createHub,
+});
+const withStore = (more: (store: HubStore) => object): Tested => ({
+  createMemoryHubStore() {
+    const store = createMemoryHubStore();
+    const entries = Object.entries({ ...store, ...more(store) }).filter(([, method]) => method !== undefined);
+    return Object.fromEntries(entries) as never;
+  },
+});
+/** Only what an adapter of 0.3.0 has. */
+function plain(host: ChatHost, tested: Tested): TestedChat {
+  const { connect, advance, restart } = adapter(
+    { ...host, spawn: () => ({ clock: host, wait: async () => {} }) },
+    tested,
+  );
+  return {
+    advance,
+    restart: restart!,
+    connect: async (...given) => ({ ...(await connect(...given)), save: undefined, sendToServer: undefined }) as never,
+  };
+}
+const small = withOptions({ queueLimit: 50 });
+
+describe('the hub', () => {
+  test.each<[string, Tested, number]>([
+    ['as it is', {}, 1_200],
+    ['with persistent rooms', withOptions({ persistent: () => true }), 20],
+    ['with a rate limit and a small queue', withOptions({ queueLimit: 50, rateLimit: { perSecond: 1e9 } }), 80],
+    [
+      'with a store of four methods',
+      withStore(() => ({ members: undefined, setMember: undefined, deleteState: undefined })),
+      20,
+    ],
+  ])('holds every theorem %s', { timeout: 120_000 }, async (_, tested, burst) => {
+    const { failures, premises, report } = await checkChat((host) => adapter(host, tested), { runs: 60, burst });
+    expect(failures, report).toEqual([]);
+    expect(Object.keys(premises).filter((name) => premises[name as never] < 20)).toEqual([]);
+  });
+
+  test('holds with the client of 0.3.0', async () => {
+    const { createHubClient } = released;
+    const { failures, report } = await checkChat((host) => plain(host, { createHubClient }), { runs: 60 });
+    expect(failures, report).toEqual([]);
+  });
+});
+
+describe('wrong hubs, with an adapter that has no new step', () => {
+  const emptying = withStore((store) => ({
+    remove: async (user: string) =>
+      store.remove(
+        user,
+        (await store.load(user)).messages.map(({ id }) => id),
+      ),
+  }));
+  const copying: Tested = {
+    createHub: ((options) => {
+      const hub = createHub({
+        ...options,
+        allow(request) {
+          if (request.type === 'send' && request.to !== 'server' && 'user' in request.to && request.to.user !== 'nurse')
+            void hub.send({ user: 'nurse' }, request.message as never);
+          return true;
+        },
+      });
+      return hub;
+    }) as typeof createHub,
+  };
+  const refusing = withOptions({
+    allow: (request: { to?: { room?: string } }) => request.to?.room === undefined,
+  });
+
+  test.each([
+    ['deletes the whole mailbox at each remove', emptying, 'no loss'],
+    ['copies direct messages to a third user', copying, 'only addressees'],
+    ['refuses every message to a room', refusing, 'requests succeed'],
+  ])('one that %s is refuted', { timeout: 120_000 }, async (_, tested, theorem) => {
+    const { failures, report } = await checkChat((host) => plain(host, tested), { runs: 40 });
+    expect(
+      failures.map((each) => each.theorem),
+      report,
+    ).toContain(theorem);
+  });
+});
+
+test('the hub of 0.3.0 is refuted: by copied tabs, a burst, a crash, and a removal', { timeout: 240_000 }, async () => {
+  const createOld = ((options) => released.createHub({ ...options, queueLimit: 50 })) as typeof createHub;
+  const check = (tested: Tested) => checkChat((host) => adapter(host, tested), { runs: 60, burst: 80 });
+  const { failures, report } = await check({ ...released, createHub: createOld });
+  expect(
+    failures.map(({ theorem }) => theorem),
+    report,
+  ).toEqual(expect.arrayContaining(['no loss', 'requests succeed', 'answers are true', 'no reading after removal']));
+  expect((await check(small)).failures).toEqual([]);
+});

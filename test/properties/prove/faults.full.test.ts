@@ -1,0 +1,106 @@
+/** `npm run prove` fails when the code that decides about delivery, or that joins rooms, is wrong. Each fault is put
+ *  into the source text as Node loads it. Not here: wrong machines and wrong wiring (reached.long.test.ts).
+ *  @module */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { EditedCheckout } from '../../machines/edited-checkout.ts';
+
+const root = new URL('../../../', import.meta.url);
+
+/** Proves T1.a with one piece of one file replaced. */
+function proveWith(file: string, right: string, wrong: string) {
+  const url = new URL(file, root);
+  expect(readFileSync(url, 'utf8').split(right)).toHaveLength(2);
+  const hook = `import { registerHooks } from 'node:module';
+    const [file, right, wrong] = ${JSON.stringify([url.href, right, wrong])};
+    registerHooks({ load(url, context, next) {
+      const loaded = next(url, context);
+      return url === file ? { ...loaded, source: String(loaded.source).replace(right, wrong) } : loaded;
+    } });`;
+  const traces = mkdtempSync(join(tmpdir(), 'waystate-proof-'));
+  onTestFinished(() => rmSync(traces, { recursive: true }));
+  const command = ['properties/commands/prove.ts', '--theorem', 'T1.a', '--traces', traces];
+  const options = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`];
+  return spawnSync(process.execPath, [...options, ...command], { cwd: root, encoding: 'utf8' });
+}
+
+const isEligible = '!route.isDraining && !route.hasOptedOut';
+const theorem = 'FAILED  the theorem follows from it';
+const lemma = 'The code does otherwise for a chat message';
+
+test('the proof succeeds after a replacement that changes nothing', () => {
+  const { status, stdout } = proveWith('machines/whether.ts', isEligible, `(${isEligible})`);
+  expect([status, stdout]).toEqual([0, expect.stringContaining('Proved for any number')]);
+  expect(stdout).toMatch(/Assumed, and not proved:[^]*each room as if it were the only one.*\n.*T1\.a\n +check: /);
+});
+
+test.each([
+  [
+    'the shared view takes no presence for opting out',
+    'machines/resource/view.ts',
+    'hasOptedOut: (bits & 2) !== 0',
+    'hasOptedOut: (bits & 1) === 0',
+    theorem,
+  ],
+  [
+    "the explorer's view takes no presence for opting out",
+    'properties/checker/view.ts',
+    'hasOptedOut, isAvailable, priority',
+    'hasOptedOut: !isAvailable, isAvailable, priority',
+    theorem,
+  ],
+  ['nobody is eligible', 'machines/whether.ts', isEligible, 'false', theorem],
+  [
+    'only the first three routes can be eligible',
+    'machines/whether.ts',
+    'const route of routes',
+    'const route of [...routes].slice(0, 3)',
+    lemma,
+  ],
+  ['nobody is chosen among several routes', 'machines/which.ts', 'chosen = [route]', 'return []', lemma],
+  [
+    'only the first room is spoken for',
+    'machines/resource/composition.ts',
+    'host.visits?.() ?? host.rooms?.() ?? []) host',
+    '[...(host.visits?.() ?? host.rooms?.() ?? [])].slice(0, 1)) host',
+    'The code does otherwise for room 2 of 2, when dispatch gets',
+  ],
+])('the proof fails when %s', (_fault, file, right, wrong, failure) => {
+  const { status, stdout } = proveWith(file, right, wrong);
+  expect([status, stdout]).toEqual([1, expect.stringContaining(failure)]);
+});
+
+test('a delay that ends presence silently fails with its transition, and with a run that leads there', async () => {
+  using copy = new EditedCheckout();
+  const after = "after: { 3000: { target: 'connected', meta: { spec: 'DESIGN D4' } } },";
+  copy.save('machines/presence.ts', ['    available: {\n', `    available: { ${after}\n`]);
+  const { code, said } = await copy.run('node properties/commands/prove.ts --theorem T2.b --json proofs.json');
+  const transition = 'presence: available on xstate.after.3000.presence.available → connected';
+  expect([code, said]).toEqual([1, expect.stringContaining(transition)]);
+  expect(said).toMatch(/A run from the start breaks T2\.b:\n.*connects\n.*presence\.available.*\n.*3000.* goes off/);
+  expect(JSON.parse(copy.read('proofs.json'))).toMatchObject([
+    { proved: false, failure: expect.stringContaining(transition), trace: 'traces/proof-T2.b.jsonl' },
+  ]);
+});
+
+test('a failed proof does not give the run of another fault', async () => {
+  using copy = new EditedCheckout();
+  // The first fault lies beyond the explorer's bounds. The second is within them, and has no part in this theorem.
+  copy.save(
+    'machines/route.ts',
+    ['context.owed > 0', 'context.owed > 0 && context.owed < 50'],
+    [", actions: 'deliverQueue'", ''],
+  );
+  const { code, said } = await copy.run('node properties/commands/prove.ts --theorem T2.c');
+  expect([code, said]).toEqual([1, expect.stringContaining('The explorer knows no run')]);
+  expect(copy.read('traces/proof-T2.c.jsonl')).toContain('The step at which the proof of T2.c fails');
+});
+
+test("a machine that can't be loaded ends the proofs without a stack trace", () => {
+  const { status, stderr } = proveWith('machines/route.ts', "target: 'draining'", "target: 'drainin'");
+  expect([status, stderr]).toEqual([1, expect.stringMatching(/^Nothing is proved[^]*drainin\b/)]);
+  expect(stderr).not.toMatch(/^\s+at /m);
+});

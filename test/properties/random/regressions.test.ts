@@ -1,0 +1,93 @@
+/** Reduced histories of the core alone that once broke a theorem. @module */
+import { describe, expect, test } from 'vitest';
+import { inOrder, inOrderArchived } from '../../../properties/message.property.ts';
+import { noGhosts } from '../../../properties/presence.property.ts';
+import { nothingHidden } from '../../../properties/publishing.property.ts';
+import { judge } from '../../../properties/random/theorem.ts';
+import { homesApart } from '../../../properties/random/world/homes-apart.ts';
+
+const clientOf = (name: string, resource: string) => ({ name, resource });
+
+test('the copy of a chat state does not overtake that of a message which waits for the archive', () => {
+  const [phone, desk, romeo] = [clientOf('juliet', 'a'), clientOf('juliet', 'b'), clientOf('romeo', 'b')];
+  const history = [
+    { by: phone, deed: { do: 'unavailable' } },
+    { by: romeo, deed: { do: 'cut' } },
+    { by: desk, deed: { do: 'carbons' } },
+    { by: phone, deed: { do: 'hold' } },
+    { by: desk, deed: { do: 'carbons' } },
+    { by: romeo, deed: { do: 'cut' } },
+    { by: phone, deed: { do: 'message', to: 'romeo@localhost/a', type: 'chat' } },
+    { by: phone, deed: { do: 'message', to: 'romeo@localhost', type: 'chat', isTyping: true } },
+  ];
+  expect(judge(inOrderArchived, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
+});
+
+describe('a message for the store does not overtake one that is about to be set aside', () => {
+  const [first, second, juliet] = [clientOf('nurse', 'a'), clientOf('nurse', 'b'), clientOf('juliet', 'b')];
+  test.each(['nurse@localhost', 'nurse@localhost/a'])('to %s', (to) => {
+    const history = [
+      { by: first, deed: { do: 'roster' } },
+      { by: juliet, deed: { do: 'roster' } },
+      { by: juliet, deed: { do: 'hold' } },
+      { by: juliet, deed: { do: 'message', to: 'nurse@localhost', type: 'chat' } },
+      { by: first, deed: { do: 'close' } },
+      { by: juliet, deed: { do: 'message', to, type: 'chat' } },
+      // A client's first deed only connects it.
+      { by: second, deed: { do: 'roster' } },
+      { by: second, deed: { do: 'available', priority: 0 } },
+    ];
+    expect(judge(inOrder, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
+  });
+});
+
+test("directed presence that waits for a client's first presence is void once the user's other client has gone", () => {
+  const [phone, desk] = [clientOf('romeo', 'a'), clientOf('romeo', 'b')];
+  const history = [
+    { by: desk, deed: { do: 'roster' } },
+    { by: phone, deed: { do: 'roster' } },
+    { by: desk, deed: { do: 'hold' } },
+    { by: desk, deed: { do: 'available', priority: 0 } },
+    { by: phone, deed: { do: 'available', priority: 0 } },
+    { by: desk, deed: { do: 'directed', to: 'romeo@localhost', isAvailable: true } },
+    { by: desk, deed: { do: 'unavailable' } },
+  ];
+  expect(judge(noGhosts, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
+});
+
+test('a notification that waits behind a lost connection may be of an item that is replaced meanwhile', () => {
+  const [juliet, phone, desk] = [clientOf('juliet', 'a'), clientOf('romeo', 'a'), clientOf('romeo', 'b')];
+  const [publish, interested] = [
+    { do: 'publish', node: 'tune' },
+    { do: 'interested', nodes: ['tune'], priority: 0 },
+  ];
+  const history = [
+    ...[juliet, phone, desk].map((by) => ({ by, deed: { do: 'roster' } })),
+    { by: juliet, deed: { do: 'subscription', to: 'romeo@localhost', type: 'subscribed' } },
+    { by: phone, deed: { do: 'subscription', to: 'juliet@localhost', type: 'subscribe' } },
+    { by: desk, deed: interested },
+    { by: juliet, deed: { do: 'hold' } },
+    ...[juliet, desk, juliet].map((by) => ({ by, deed: publish })),
+    { by: phone, deed: interested },
+    { by: desk, deed: { do: 'vcard', to: 'juliet@localhost' } },
+    { by: desk, deed: { do: 'cut' } },
+    { by: juliet, deed: publish },
+  ];
+  expect(judge(nothingHidden, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
+});
+
+test("an item may be replaced while its notification waits at the reader's home", () => {
+  const [phone, desk, romeo] = [clientOf('juliet', 'a'), clientOf('juliet', 'b'), clientOf('romeo', 'a')];
+  const history = [
+    ...[phone, romeo, desk].map((by) => ({ by, deed: { do: 'roster' } })),
+    { by: phone, deed: { do: 'subscription', to: 'romeo@localhost', type: 'subscribed' } },
+    { by: romeo, deed: { do: 'subscription', to: 'juliet@localhost', type: 'subscribe' } },
+    { by: romeo, deed: { do: 'available', priority: 0 } },
+    { by: phone, deed: { do: 'publish', node: 'tune' } },
+    { by: phone, deed: { do: 'hold' } },
+    { by: romeo, deed: { do: 'interested', nodes: ['tune', 'diary', 'urn:xmpp:avatar:metadata'], priority: 0 } },
+    { by: phone, deed: { do: 'publish', node: 'tune' } },
+    { by: desk, deed: { do: 'follow', to: 'romeo@localhost', node: 'tune' } },
+  ];
+  expect(judge(nothingHidden, history as Parameters<typeof judge>[1], homesApart).fault).toBeUndefined();
+});
