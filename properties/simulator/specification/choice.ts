@@ -56,6 +56,16 @@ function hindranceOf({ sessions }: Context, { message }: Tracked, session: Sessi
   });
 }
 
+/** Whether a session was chosen without presence, and has opted out with its first one. A copy that the server had
+ *  held for its login then goes to the other sessions. */
+function hasOptedOut({ sessions }: Context, { message, account }: Tracked, session: Session, last: Knowledge): boolean {
+  const priorities = sessions
+    .knowledgeOf(account, last.step, sessions.deadlineOf(session, last))
+    .map(({ routes }) => routes.find((each) => each.session === session)?.priority);
+  const first = priorities.find((priority) => priority !== undefined) ?? 0;
+  return message.to !== session.jid && first < 0;
+}
+
 const mayPart = ({ premises }: Context, { message: { from, sentAt }, account }: Tracked): boolean =>
   premises.mayBlock(account, from, sentAt) || premises.mayBlock(from, account, sentAt);
 
@@ -83,8 +93,12 @@ export function judgeChoice(context: Context, tracked: Tracked): void {
   // A new block also holds for what waits for a detached session (XEP-0191 §3.3).
   const mayBeScreened = (session: Session): boolean =>
     mayPart(context, tracked) && session.statesIn(last.step, Infinity).some(({ route }) => route === 'detached');
+  const isWithdrawn = (session: Session): boolean =>
+    !itself.copies.some((copy) => copy.session === session) && hasOptedOut(context, tracked, session, last);
   const hindrances = missing.map(
-    (session) => hindranceOf(context, tracked, session, last) ?? firstOf({ block: mayBeScreened(session) }),
+    (session) =>
+      hindranceOf(context, tracked, session, last)
+      ?? firstOf({ block: mayBeScreened(session), 'opt-out': isWithdrawn(session) }),
   );
   const passed = missing[hindrances.indexOf(undefined)];
   if (passed === undefined && hindrances[0] !== undefined) ledgers.choice.skip(hindrances[0]);

@@ -464,3 +464,25 @@ test('a client that has used another name takes no messages while its room says 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a session that opts out with its first presence does not read what was held for its login', async () => {
+  const fault = await faultOf(
+    { seed: 1384958589, servers: 1, storeLatencyMs: 2, latencyMs: 30, isLastPresenceLate: true },
+    {
+      [JULIET]: { login: 'scram', management: 'acks', presence: -1 },
+      [JULIET_DESK]: { login: 'sasl2' },
+      [ROMEO]: { management: 'acks', roster: true },
+    },
+    [
+      { do: 'read', by: JULIET, speed: 'crawling', then: 'rest' },
+      { do: 'cut', by: JULIET, how: 'reset', step: 12, isAtStore: true, then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 20, then: 'rest' },
+      { do: 'close', by: JULIET, how: 'unavailable first', then: 'rest' },
+      { do: 'unavailable', by: JULIET, then: 'moment' },
+      { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'none' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'relogin', by: JULIET, resume: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
