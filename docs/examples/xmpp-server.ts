@@ -5,8 +5,8 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { Element, parse } from 'ltx';
 import { createAccounts, createStreamManagement, sqliteAccountsStore } from 'waystate/accounts';
-import { hearsPresence, inspectResource } from 'waystate/accounts';
-import type { Accounts, AccountsEffect, AccountsStore, ResourceObserver, StreamManagement } from 'waystate/accounts';
+import { hearsPresence, inspectResource, type StreamManagementHost } from 'waystate/accounts';
+import type { Accounts, AccountsEffect, AccountsStore, ResourceObserver } from 'waystate/accounts';
 import { WebSocketServer, type WebSocket } from 'ws';
 
 const NS = 'urn:ietf:params:xml:ns:xmpp';
@@ -26,7 +26,7 @@ interface Session {
   readonly id: string;
   readonly jid: string;
   readonly user: string;
-  readonly stream: StreamManagement;
+  readonly stream: StreamManagementHost;
   readonly observer: ResourceObserver | undefined;
   /** Its address in each room, and the users to whom it has sent presence. */
   readonly occupants: Map<string, string>;

@@ -14,7 +14,7 @@ export type { AccountSession, AccountStoredMessage } from '../../machines/accoun
 export type { Edition } from '../../machines/editions.ts';
 
 export { createStreamManagement } from './stream-management.ts';
-export type { StreamManagement, StreamManagementOptions } from './stream-management.ts';
+export type { StreamManagement, StreamManagementHost, StreamManagementOptions } from './stream-management.ts';
 
 export { memoryAccountsStore } from './stores/memory.ts';
 export { postgresAccountsStore } from './stores/postgres.ts';

@@ -67,6 +67,10 @@ export interface StreamManagement {
   resume(h: string | undefined, attach: () => unknown): boolean;
   /** Carries out these two effects. */
   perform(effect: 'requestAck' | 'deliverQueue'): void;
+}
+
+/** What `createStreamManagement` returns. It is a type of its own, since a program may implement `StreamManagement`. */
+export interface StreamManagementHost extends StreamManagement {
   /** Takes the `id` of each iq result or error that the client sends to the server. A client whose count falls short
    *  is pinged, and gets further messages when it has answered. */
   receiveAnswer(id: string | undefined): void;
@@ -88,7 +92,7 @@ export interface StreamManagement {
  *  stream.write('<message/>', 1);
  *  stream.receive('a', { h: '2' });
  *  events.at(-1); // { type: 'messages.received', session: 's1', upTo: 1 } */
-export function createStreamManagement(options: StreamManagementOptions): StreamManagement {
+export function createStreamManagement(options: StreamManagementOptions): StreamManagementHost {
   if (typeof options?.session !== 'string') throw new TypeError('createStreamManagement needs the id of a `session`.');
   for (const name of ['write', 'send', 'onOverflow'] as const)
     if (typeof options[name] !== 'function')
@@ -131,7 +135,7 @@ class Outbox extends OutboxOf<Stanza> {
   }
 }
 
-class ManagedStream implements StreamManagement {
+class ManagedStream implements StreamManagementHost {
   readonly #options: StreamManagementOptions;
   readonly #limit: number;
   readonly #silenceMs: number;

@@ -207,7 +207,6 @@ const made: readonly string[] = [
 /** Types of what the package alone makes: these may have more than they had. */
 const given: readonly string[] = [
   'Accounts',
-  'AccountsHost',
   'ChatVerdict',
   'EmbeddedServer',
   'EmbeddedStore',
@@ -219,7 +218,6 @@ const given: readonly string[] = [
   'ServerRooms',
   'SharedInspector',
   'SqliteHubStore',
-  'StreamManagement',
   'TestClient',
   'TestClock',
   'TestLogins',
