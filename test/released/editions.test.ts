@@ -7,8 +7,8 @@ import { withEdition } from '../../src/core/edition.ts';
 import { InProcess } from '../support/world/in-process.ts';
 import type { Client } from '../support/world/world.ts';
 
-test('edition 0.7 is as it was released', async () => {
-  await expect(`${JSON.stringify(editions['0.7'], null, 2)}\n`).toMatchFileSnapshot('defaults/edition-0.7.json');
+test.each(['0.7', '0.8'] as const)('edition %s is as it was released', async (name) => {
+  await expect(`${JSON.stringify(editions[name], null, 2)}\n`).toMatchFileSnapshot(`defaults/edition-${name}.json`);
 });
 
 test('a configuration without an edition gains no key', () => {
