@@ -1,5 +1,5 @@
-/** The archives of the store in memory. Not here: whose they may be, and what waits for an account (memory.ts).
- *  @module */
+/** The archives of the store in memory. Not here: whose they may be (memory.ts), what waits for an account
+ *  (memory-offline.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry, ArchivePage, ArchiveQuery } from '../../core/store/archive-operations.ts';
 import { numberAt, numbersIn, ownTime, partsOf, timeOf } from '../archive.ts';

@@ -1,5 +1,5 @@
-/** The texts that the subscribers of a room share, in memory. Not here: their messages (memory.ts), what the operations
- *  mean (core/store/shared-operations.ts). @module */
+/** The texts that the subscribers of a room share, in memory. Not here: their messages (memory-offline.ts), what the
+ *  operations mean (core/store/shared-operations.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { SharedText } from '../../core/store/shared-operations.ts';
 import type { OperationsOf } from '../operations.ts';

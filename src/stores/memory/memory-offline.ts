@@ -1,0 +1,174 @@
+/** The stored messages of the store in memory: those that wait, and those that are set aside. Not here: the texts that
+ *  subscribers share (memory-texts.ts). @module */
+import { includes, prefix, union } from '../../../machines/messages/ranges.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { addressed } from '../../core/store/shared-operations.ts';
+import type { Aside, OfflineMessage } from '../../core/store/store.ts';
+import { namesOf, notArchived, pageOf, type Operations, type OperationsOf } from '../operations.ts';
+import type { Archives, Kept } from './memory-archive.ts';
+import type { Rooms } from './memory-rooms.ts';
+import type { Text, Texts } from './memory-texts.ts';
+
+/** A message that waits; where an archive has it too, its text is there. */
+interface Waiting extends Omit<OfflineMessage, 'archived'> {
+  readonly kept?: Kept | undefined;
+  readonly isExempt?: true;
+  readonly room?: BareJid | undefined;
+  readonly shared?: Text;
+}
+
+/** What an account has for its stored messages.
+ *  @internal */
+export interface Queue {
+  readonly jid: BareJid;
+  readonly texts: Texts;
+  offlineSequence: number;
+  offline: Waiting[];
+  /** How many of them are set aside. */
+  aside: number;
+  /** How many of the others don't count against the limit. */
+  exempt: number;
+  privacy: string | null;
+}
+
+interface Queues {
+  readonly accounts: ReadonlyMap<BareJid, Queue>;
+  readonly rooms: Rooms;
+  readonly archives: Archives;
+  readonly texts: Texts;
+}
+
+/** @internal */
+export function offlineOperations(memory: Queues): OperationsOf<'offline'> {
+  return {
+    'offline.append': ({ account, archived, ...message }) => {
+      const kept = archived === undefined ? undefined : memory.archives.find(account, archived);
+      if (archived !== undefined && kept === undefined) throw notArchived(account, archived);
+      return append(memory.accounts.get(account), message, kept);
+    },
+    'offline.share': (request) => {
+      const { accounts, room, at, limit, screened = false, aside } = request;
+      const terms = aside === undefined ? ({ isExempt: true, countsExempt: true } as const) : { aside };
+      const message = { at, xml: '', room, limit, screened, ...terms };
+      const hasEnded = !memory.rooms.isOpen(room);
+      return accounts.map((account) =>
+        append(memory.accounts.get(account), message, undefined, () => memory.texts.hold(account, request, hasEnded)),
+      );
+    },
+    'offline.read': ({ account, maxBytes, after, resource }) => {
+      const { offline } = memory.accounts.get(account) ?? { offline: [] };
+      const all = offline.filter(({ sequence, aside }) => (after === undefined ? !aside : sequence > after));
+      const skipped = resource === undefined ? {} : skippedIn(all, resource);
+      const rest = all.filter(({ sequence }) => sequence > (skipped.start ?? 0));
+      return { ...pageOf(readEach(rest, account), maxBytes), ...skipped };
+    },
+    'offline.remove': ({ account, upTo, ranges = prefix(upTo), aside }) => {
+      const found = memory.accounts.get(account);
+      if (found === undefined) return null;
+      const meant = union(ranges);
+      if (aside === undefined) retain(found, ({ sequence }) => !includes(meant, sequence));
+      else found.offline = found.offline.map((each) => (includes(meant, each.sequence) ? setAside(each, aside) : each));
+      tidy(found, aside);
+      return null;
+    },
+    'offline.find': ({ account: only, room, part }) =>
+      (only === undefined ? [...memory.accounts.keys()] : [only]).flatMap((account) =>
+        (memory.accounts.get(account)?.offline ?? [])
+          .filter((message) => message.room === room && message.shared === undefined)
+          .map(read)
+          .filter(({ xml, archived }) => (room !== undefined || archived === undefined) && xml.includes(part))
+          .map(({ sequence }) => ({ account, sequence })),
+      ),
+    'offline.replace': ({ account, sequence, xml }) => {
+      const offline = memory.accounts.get(account)?.offline ?? [];
+      const message = offline.find((each) => each.sequence === sequence);
+      if (message === undefined || message.shared !== undefined || read(message).archived !== undefined) return false;
+      offline[offline.indexOf(message)] = { ...message, xml, kept: undefined };
+      return true;
+    },
+  };
+}
+
+function skippedIn(messages: readonly Waiting[], resource: string): { start?: number; lastHad?: number } {
+  const lastHad = messages.findLast(({ aside }) => aside?.had.includes(resource))?.sequence;
+  const first = messages.findIndex(({ sequence, aside }) => aside === undefined || sequence > (lastHad ?? Infinity));
+  const start = messages[(first === -1 ? messages.length : first) - 1]?.sequence;
+  return { ...(start !== undefined && { start }), ...(lastHad !== undefined && { lastHad }) };
+}
+
+type Appended = Omit<Parameters<Operations['offline.append']>[0], 'account' | 'archived'>;
+
+/** @param share gives the shared text of the message, once it is taken
+ *  @internal */
+export function append(
+  account: Queue | undefined,
+  given: Appended,
+  kept?: Kept,
+  share?: () => Text,
+): ReturnType<Operations['offline.append']> {
+  const { at, xml, limit, screened, aside, isExempt, room } = given;
+  if (account === undefined) return 'no-account';
+  if (account.privacy !== null && screened !== true) return 'guarded';
+  const most = given.countsExempt ? limit - account.exempt : limit;
+  if (isFull(account, { limit: most, ...(aside && { aside }) })) return 'full';
+  const sequence = ++account.offlineSequence;
+  const rare = { ...(kept && { kept }), ...(isExempt && { isExempt }), ...(share && { shared: share() }) };
+  const message = { sequence, at, xml, room, ...rare };
+  if (isExempt) account.exempt += 1;
+  account.offline.push(aside === undefined ? message : setAside(message, aside));
+  if (aside !== undefined) tidy(account, aside);
+  return 'stored';
+}
+
+/** @internal */
+export const isFull = (account: Queue, { limit, aside }: Pick<Appended, 'limit' | 'aside'>): boolean =>
+  aside === undefined && account.offline.length - account.aside - account.exempt >= limit;
+
+const read = ({ kept, sequence, at, xml: own, aside }: Waiting): OfflineMessage => {
+  const message = { sequence, at, xml: own, ...(aside && { aside }) };
+  if (kept === undefined) return message;
+  const { id: archived, xml, formerId, isExpired } = kept;
+  return { ...message, xml, ...(!isExpired && { archived, ...(formerId !== undefined && { formerId }) }) };
+};
+
+/** Messages one by one, so that no more shared texts are copied than a page has room for. */
+function* readEach(messages: readonly Waiting[], account: BareJid): Generator<OfflineMessage> {
+  for (const each of messages)
+    yield each.shared ? { ...read(each), xml: addressed(each.shared.xml)(account) } : read(each);
+}
+
+/** Removes the messages of an account that fail a test.
+ *  @internal */
+export function retain(account: Queue, stays: (message: Waiting) => boolean): void {
+  account.offline = account.offline.filter((message) => {
+    if (stays(message)) return true;
+    if (message.shared !== undefined) account.texts.release(account.jid, message.shared);
+    return false;
+  });
+}
+
+/** Forgets the messages that are set aside with some texts, whose rooms have gone or that have expired.
+ *  @internal */
+export function endTexts({ accounts }: Queues, texts: readonly Text[]): void {
+  const holders = new Set(texts.flatMap((text) => (text.hasEnded ? [] : [...text.holders.keys()])));
+  for (const text of texts) text.hasEnded = true;
+  for (const holder of holders) tidy(accounts.get(holder) as Queue);
+}
+
+const setAside = (message: Waiting, { had, at }: Aside): Waiting => ({
+  ...message,
+  aside: { had: namesOf(message.aside?.had ?? [], had), at: message.aside?.at ?? at },
+});
+
+/** Counts what is set aside, and forgets of it what is too old or too much. */
+function tidy(
+  account: Queue,
+  { since, limit }: Pick<Aside, 'since' | 'limit'> = { since: -Infinity, limit: Infinity },
+): void {
+  const young = account.offline.filter(({ aside, shared }) => aside && aside.at >= since && shared?.hasEnded !== true);
+  const kinds = [young.filter(({ room }) => room === undefined), young.filter(({ room }) => room !== undefined)];
+  const kept = new Set(kinds.flatMap((all) => all.slice(Math.max(0, all.length - limit))));
+  retain(account, (message) => message.aside === undefined || kept.has(message));
+  account.aside = kept.size;
+  account.exempt &&= account.offline.filter(({ isExempt, aside }) => isExempt && aside === undefined).length;
+}
