@@ -365,3 +365,19 @@ test('removeUser says her goodbyes and leaves nothing, and can be repeated after
   write('for a new user of that name');
   expect(store.load('juliet', 0, 9)).toHaveLength(1);
 });
+
+test('a message for every session passes over only the one that has opted out', async () => {
+  const { store, effects, tell, write } = await started();
+  for (const [session, priority] of [['desk', 5], ['phone', 0], ['page'], ['pager', -1]] as const) {
+    tell('resource.bound', { session, resource: session });
+    if (priority !== undefined) tell('presence.available', { session, priority });
+  }
+  await store.settle();
+  write('chat', { messageType: 'chat' });
+  write('event', { isForEverySession: true });
+  await store.settle();
+  const readersOf = (text: string) =>
+    effects.flatMap((each) => (each.type === 'write' && each.message === text ? each.session : [])).sort();
+  expect(readersOf('chat')).toEqual(['desk']);
+  expect(readersOf('event')).toEqual(['desk', 'page', 'phone']);
+});
