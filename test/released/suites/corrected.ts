@@ -78,6 +78,16 @@ const ofDelivery: readonly Difference[] = [
     tests: { 'sessions/resumption': ['a client that miscounts, and answers what it is asked'] },
   },
   {
+    reason: 'An answered ping passed for a receipt, so a client that withheld its count lost the message.',
+    commits: ['46862e80', '741f7705', 'fe710d23'],
+    tests: { 'sessions/resumption': ['a client that miscounts, and answers what it is asked'] },
+  },
+  {
+    reason: 'An answered ping passed for a receipt. This client is now cured by padding, which needs the edition.',
+    commits: ['fe710d23'],
+    tests: { 'sessions/resumption': ['a client whose first count includes the result of binding'] },
+  },
+  {
     reason: 'A device was not woken when its session ended unread, and a burst sent one notification for each message.',
     commits: ['86051ed'],
     tests: { 'features/push': ['lost with something unread wakes at once', 'a service that answers with'] },
