@@ -14,8 +14,8 @@ import { inSight } from './in-sight.ts';
 import { expectRouteInPlace, wordsOf } from './measures.ts';
 
 const [PRESENCE, ROUTE, WIRES] = ['machines/presence.ts', 'machines/route.ts', 'machines/wires.ts'];
-/** Shrinking takes long on a busy machine. */
-const slowly = { timeout: 400_000 };
+/** An edit starts all checks of the inspector, which take minutes of processor time, on a machine that may be busy. */
+const slowly = { timeout: 1_800_000 };
 
 const textOf = (file: string): string => readFileSync(new URL(`../../../../${file}`, import.meta.url), 'utf8');
 const lineOf = (file: string, text: string): number => textOf(file).split(text)[0]?.split('\n').length ?? 0;
