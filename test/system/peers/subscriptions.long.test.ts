@@ -135,8 +135,9 @@ function wordsOf(stanza: Element): string | undefined {
   return payload === undefined ? 'ok' : subscriptionOf(payload);
 }
 
-/** @returns what the users read in each step */
-async function play(home: Home): Promise<Record<string, string>> {
+/** @param lossyStep the step in which this server may leave a request for the room's features unanswered
+ *  @returns what the users read in each step */
+async function play(home: Home, lossyStep?: string): Promise<Record<string, string>> {
   const clients = new Map<string, Connection>();
   for (const name of users) {
     await home.addAccount(name, 'secret');
@@ -146,24 +147,31 @@ async function play(home: Home): Promise<Record<string, string>> {
     clients.set(name, client);
   }
   const send = (name: string, xml: string) => clients.get(name)!.send(xml.replaceAll('localhost', home.domain));
-  /** Reads up to an answer. The room answers a request for its features behind all that it has sent before. */
-  async function readBy(name: string, last = 'end'): Promise<string[]> {
+  async function readUntil(name: string, id: string): Promise<string[]> {
     const read: string[] = [];
-    if (last === 'end') send(name, to.readInfo.replace('id="q"', 'id="end"'));
     for (;;) {
       const stanza = await clients.get(name)!.element();
-      const words = stanza.attrs.id === 'end' ? undefined : wordsOf(stanza);
+      const words = stanza.attrs.id?.startsWith('barrier-') ? undefined : wordsOf(stanza);
       if (words !== undefined) read.push(`${name}: ${words}`);
-      if (stanza.attrs.id === last) return read;
+      if (stanza.attrs.id === id) return read;
     }
+  }
+  let barriers = 0;
+  /** The room answers a request for its features behind all that it has sent before. */
+  function readAll(name: string, retries: boolean): Promise<string[]> {
+    const id = `barrier-${++barriers}`;
+    const ask = () => send(name, to.readInfo.replace('id="q"', `id="${id}"`));
+    const timer = retries ? setInterval(ask, 500) : undefined;
+    ask();
+    return readUntil(name, id).finally(() => clearInterval(timer));
   }
   const steps: Record<string, string> = {};
   for (const [title, [sender, ...stanzas]] of Object.entries(script)) {
     const read: string[] = [];
     for (const xml of stanzas) {
       send(sender, xml);
-      if (xml.startsWith('<iq')) read.push(...(await readBy(sender, 'q')));
-      for (const name of [sender, ...users]) read.push(...(await readBy(name)));
+      if (xml.startsWith('<iq')) read.push(...(await readUntil(sender, 'q')));
+      for (const name of [sender, ...users]) read.push(...(await readAll(name, title === lossyStep)));
     }
     steps[title] = read.join('; ');
   }
@@ -178,7 +186,8 @@ test.runIf(installedPeers().ejabberd === undefined || process.env['WAYSTATE_REQU
     onTestFinished(() => waystate.stop());
     const ejabberd = await startEjabberd({ ...options, address: loopback.ejabberd, modules: ['mod_offline'] });
     onTestFinished(() => ejabberd.stop());
-    const [ours, theirs] = [await play(waystate), await play(ejabberd)];
+    // ejabberd confirms a destruction before the room's process ends, and drops a request that reaches it in between.
+    const [ours, theirs] = [await play(waystate), await play(ejabberd, 'the destruction')];
     expect(ours['a message']).toBe(`juliet: two; ${event('two')}`);
     const differing = Object.keys(script).filter((title) => ours[title] !== theirs[title]);
     expect(Object.fromEntries(differing.map((title) => [title, [ours[title], theirs[title]]]))).toEqual(differences);
