@@ -138,6 +138,7 @@ describe('what an account knows', () => {
   const [toPhone, toDesk] = [told(phone, chat.item), told(desk, chat.item)];
   const carbon = told(desk, { ...chat.item, form: 'carbon' });
   const [first, withCarbons] = [knows({ priority: 1 }), knows({ priority: 1 }, { hasCarbons: true })];
+  const optedOut = knows({ priority: -1 });
 
   test.each<[keyof typeof statements, string, (Event | Event[])[], string]>([
     ['causes', 'a presence that has come', [consumed(phone, presence(1)), first], 'judged'],
@@ -154,6 +155,12 @@ describe('what an account knows', () => {
     ['choice', 'a reading after the next rest', [first, decided, rest(), toPhone], 'violated'],
     ['choice', 'only for one that is away', [knows({ priority: 1, isStalled: true }), decided, toPhone], 'violated'],
     ['choice', 'no decision', [], 'violated'],
+    ['choice', 'a first presence that opts out before the write', [decided, optedOut, toDesk], 'opt-out'],
+    ['choice', 'the same, and the other session reads nothing', [decided, optedOut], 'violated'],
+    ['choice', 'an opt-out after the write', [decided, written(phone, chat.item), optedOut, toDesk], 'violated'],
+    ['choice', 'an opt-out after the next rest', [decided, toDesk, rest(), optedOut], 'violated'],
+    ['choice', 'an opt-out by a second presence', [decided, toDesk, first, optedOut], 'violated'],
+    ['choice', 'an opt-out of a session that was chosen by its presence', [first, decided, optedOut], 'violated'],
     ['carbons', 'one copy', [withCarbons, decided, toPhone, carbon], 'judged'],
     ['carbons', 'none', [withCarbons, decided, first, toPhone], 'violated'],
     ['carbons', 'two', [withCarbons, decided, toPhone, carbon, carbon], 'violated'],
@@ -161,6 +168,12 @@ describe('what an account knows', () => {
   ])('%s: %s', (statement, _what, log, verdict) => {
     const verdicts = verdictsOf(statement, [login, knows({}), chat.sent, ...log]);
     expect(verdicts.find((each) => each !== 'judged') ?? verdicts[0]).toBe(verdict);
+  });
+
+  test('choice: an opt-out does not excuse a message for the full JID', () => {
+    const { item, sent } = messageOf(true, { to: plain.jid });
+    const log = [login, knows({}), sent, { ...decided, message: item.message }, optedOut];
+    expect(verdictsOf('choice', log)).toEqual(['violated']);
   });
 
   test('a session that a limit ends has its stream closed in time', () => {
