@@ -24,6 +24,8 @@ export function sequenceView({ label = 'Sequence diagram' } = {}) {
   let { places, width } = placesOf([], 0);
   let current = -1;
   let isFollowing = true;
+  /** The position to which the diagram has last scrolled itself, in pixels. */
+  let followedTop = 0;
   let unseen = 0;
   /** To which width. */
   let fitted = 0;
@@ -41,7 +43,7 @@ export function sequenceView({ label = 'Sequence diagram' } = {}) {
   const element = h('div.sequence-frame', {}, box, newest, detail);
   const sizing = new ResizeObserver(() => {
     if (fitted !== box.clientWidth) fit();
-    if (isFollowing) box.scrollTop = box.scrollHeight;
+    if (isFollowing) scrollToEnd();
     draw();
   });
   sizing.observe(box);
@@ -54,6 +56,7 @@ export function sequenceView({ label = 'Sequence diagram' } = {}) {
     rows = [];
     current = -1;
     isFollowing = true;
+    followedTop = 0;
     unseen = 0;
     detail.hidden = newest.hidden = true;
     box.classList.remove('has-detail');
@@ -61,6 +64,8 @@ export function sequenceView({ label = 'Sequence diagram' } = {}) {
 
   /** @param {Diagram} diagram */
   function show(diagram) {
+    // A scroll's event comes only with the next frame, and following before then would undo the scroll.
+    if (isFollowing && box.scrollTop < followedTop) onScroll();
     const kept = rows[current]?.arrow.n;
     const last = rows.reduce((highest, { arrow }) => Math.max(highest, arrow.n), -1);
     rows = rowsOf(diagram.arrows);
@@ -77,7 +82,7 @@ export function sequenceView({ label = 'Sequence diagram' } = {}) {
       drawn.delete(n);
     }
     lanes.style.height = `${(rows.at(-1)?.bottom ?? 0) + 2 * sizes.pad}px`;
-    if (isFollowing) box.scrollTop = box.scrollHeight;
+    if (isFollowing) scrollToEnd();
     draw();
   }
 
@@ -141,10 +146,15 @@ export function sequenceView({ label = 'Sequence diagram' } = {}) {
     draw();
   }
 
+  function scrollToEnd() {
+    box.scrollTop = box.scrollHeight;
+    followedTop = box.scrollTop;
+  }
+
   function toEnd() {
     isFollowing = true;
     unseen = 0;
-    box.scrollTop = box.scrollHeight;
+    scrollToEnd();
     draw();
   }
 

@@ -122,6 +122,24 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
     expect(complaints).toEqual([]);
   });
 
+  test('a step that arrives between a scroll and its event does not undo the scroll', async () => {
+    await opened();
+    const box = page.locator('.sequence');
+    const top = () => box.evaluate((element) => element.scrollTop);
+    juliet.send('<presence/>'.repeat(16));
+    await expect.poll(top).toBeGreaterThan(200);
+    const height = await box.evaluate((element) => {
+      // The event would come with the next frame. Without it, the step is always first.
+      element.ownerDocument.addEventListener('scroll', (event) => event.stopPropagation(), { capture: true });
+      element.scrollTop = 100;
+      return element.scrollHeight;
+    });
+    juliet.send('<presence/>');
+    await expect.poll(() => box.evaluate((element) => element.scrollHeight)).toBeGreaterThan(height);
+    expect(await top()).toBe(100);
+    expect(await page.locator('.newest').innerText()).toMatch(/\d new/);
+  });
+
   test('a list again, unfolded by keyboard; what is left out is left out of both; the choice stays', async () => {
     await opened();
     juliet.send('<presence><priority>-3</priority></presence>');
