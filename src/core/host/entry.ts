@@ -17,6 +17,7 @@ export class CoreEntry extends EntryOf<Copy> implements Entry {
   archived: number | undefined;
   event: Entry['event'];
   isDisplaced = false;
+  hadRecipient = false;
   isMissed = false;
   onSettled: Entry['onSettled'];
 

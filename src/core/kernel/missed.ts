@@ -5,7 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig } from '../config.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Position, Unread } from '../state/parcel.ts';
-import type { Entry, Resource } from '../state/resources.ts';
+import type { Account, Entry, Resource } from '../state/resources.ts';
 import type { Task } from '../store/task.ts';
 import type { MissedMessage } from './shard-request.ts';
 
@@ -19,7 +19,6 @@ export interface Missed {
     recover(account: BareJid, messages: readonly Element[]): Task<readonly (string | undefined)[]>;
     retracted(account: BareJid, conversation: string, position: Position): void;
     left(entry: Entry): void;
-    receivedStored(account: BareJid): void;
     unacknowledged(account: BareJid, device: string, messages: readonly Unread[], wake: () => void): void;
     acknowledged(account: BareJid, device: string, unread: Unread): void;
   };
@@ -44,6 +43,10 @@ export interface Missed {
   isToldAfterCrash(account: BareJid): boolean;
   /** A client sends an iq elsewhere, which may ask a room for its messages (missed/followed.ts). */
   requesting(account: BareJid, iq: Element, to: Jid): void;
+  /** The store has taken a message that no client has received. */
+  stored(account: BareJid, message: Element, entry: Entry | undefined): void;
+  /** A client has received stored messages. */
+  receivedStored(account: Account): void;
   /** A session has begun. */
   bound(session: Resource): void;
   /** A session, or its connection, is about to give up the copies that it has. */

@@ -95,7 +95,8 @@ export function createCopies(
   isForAnySession: boolean,
 ): readonly Copy[] {
   const message = takePending(entry);
-  if (!isConnected(host, entry.to)) host.missed.chats.miss(entry.account.jid, message, entry);
+  if (isConnected(host, entry.to)) entry.hadRecipient = true;
+  else host.missed.chats.miss(entry.account.jid, message, entry);
   entry.notice = host.push?.reached(entry.account.jid, message, {
     routes: recipients,
     isForAll: isForAll(message, isForAnySession),
@@ -157,7 +158,8 @@ export function onHeld(host: InboxHost, entry: Entry): (() => void) | undefined 
   const held = parse(entry.xml);
   const copies = host.copied.get(message);
   if (copies !== undefined) host.copied.set(held, copies);
-  if (!isConnected(host, entry.to) && isForSleeper(entry)) host.missed.chats.miss(entry.account.jid, held, entry);
+  if (isConnected(host, entry.to)) entry.hadRecipient = true;
+  else if (isForSleeper(entry)) host.missed.chats.miss(entry.account.jid, held, entry);
   entry.pending = { message: held };
   return host.push?.held(message, held, entry.to);
 }
@@ -218,7 +220,7 @@ export function hasBeenStored(host: InboxHost, message: Element, to: Jid, entry:
   // Observers learn the fate before its follow-ups.
   settle(host, message, to, { fate: 'stored', reason: { code: 'offline', optedOut } });
   if (host.push === undefined) followUp(host, message, to.bare, { code: 'push-skipped', why: 'off' });
-  host.missed.chats.miss(to.bare, message, entry);
+  host.missed.stored(to.bare, message, entry);
   const copied = copies.map((copy) => copy.session);
   const notice = host.push?.reached(to.bare, message, { routes: [], isForAll: true, copies: copied });
   for (const copy of copies) {

@@ -108,7 +108,7 @@ export function removeStored(host: InboxHost, session: Resource, removal: Remova
     host.advance(session, { type: 'store.removed', removal, isDone }),
   );
   const { upTo, ranges, isAside = false, isPartial = false } = removal;
-  if (!isPartial) host.missed.chats.receivedStored(account.jid);
+  if (!isPartial) host.missed.receivedStored(account);
   host.roomEvents?.overflow.forget(account.jid);
   const aside = isAside && asideOfStored(host, session);
   const request = {

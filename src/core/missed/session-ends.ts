@@ -1,12 +1,14 @@
 /** Reports the end of a session once it is known whether the user has missed messages with it. Their own events have
  *  not named her as absent, since the session seemed to be connected. Spec: THEOREMS T16. Not here: the ends that a
  *  crash has caused (homes/recovery.ts). @module */
+import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { withMissed } from '../kernel/events.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import type { Entry, Resource } from '../state/resources.ts';
+import type { Account, Entry, Resource } from '../state/resources.ts';
 import type { Chats } from './chats.ts';
 import type { GroupReceipts } from './group-receipts.ts';
+import { unreadOf } from './unread.ts';
 
 /** What a session takes with it. */
 interface End {
@@ -24,6 +26,10 @@ const isOpen = ({ traits, state, isMissed, copies }: Entry): boolean =>
   && !isMissed
   && !state.hasTag('seen')
   && !copies.some(({ session, sequence }) => sequence !== undefined && session.presumesReceipt);
+
+/** The account's other sessions that take messages, now or when they are resumed. */
+const othersOf = (session: Resource): Resource[] =>
+  [...session.account.resources.values()].filter((each) => each !== session && !each.isDraining && !each.hasOptedOut);
 
 type OnSettled = NonNullable<Entry['onSettled']>;
 
@@ -44,6 +50,8 @@ export class SessionEnds {
   readonly #ends = new WeakMap<Resource, End>();
   /** By account, what reports each end that waits. */
   readonly #waiting = new Map<BareJid, Set<() => void>>();
+  /** The conversations with a stored message for which no event has named the user yet. */
+  readonly #unreported = new WeakMap<Account, Set<string>>();
 
   constructor(kernel: Kernel, chats: Chats, receipts: GroupReceipts) {
     this.#kernel = kernel;
@@ -53,8 +61,8 @@ export class SessionEnds {
 
   /** A session is about to give up its copies. */
   losing(session: Resource): void {
-    const { inbox, resources } = session.account;
-    const others = [...resources.values()].filter((each) => each !== session && !each.isDraining && !each.hasOptedOut);
+    const { inbox } = session.account;
+    const others = othersOf(session);
     // A connected client gets what this session has not received.
     const isLast = others.every(({ isDetached }) => isDetached);
     const isReported = this.#kernel.events.wants('session.ended');
@@ -64,18 +72,32 @@ export class SessionEnds {
     if (others.length > 0) this.#chats.missHeld(entries);
   }
 
+  /** A message that a connected client was to get has been stored. That client may have opted out, or a new login may
+   *  have flushed its end, and then only a later end can name the user. */
+  stored({ account, hadRecipient, isMissed, onSettled }: Entry, message: Element): void {
+    if (isMissed || (!hadRecipient && onSettled === undefined) || !this.#kernel.events.wants('session.ended')) return;
+    const unread = unreadOf(this.#kernel, message, account.jid);
+    if (unread === undefined) return;
+    this.#unreported.set(account, (this.#unreported.get(account) ?? new Set<string>()).add(unread.conversation));
+  }
+
+  /** A client has received stored messages. Any that remain follow at once. */
+  receivedStored(account: Account): void {
+    this.#unreported.delete(account);
+  }
+
   /** A session has left the routing table. */
   ended(session: Resource): void {
     const { events, at } = this.#kernel;
     const { jid: user } = session.account;
     const data = { user, session: session.jid };
     const end = this.#ends.get(session);
-    if (end === undefined) return events.reportEnd(session, data);
+    if (end === undefined) return events.reportEnd(session, withMissed(data, this.#takeMissed(session)));
     const waiting = this.#waiting.get(user) ?? new Set<() => void>();
     const report = (): void => {
       if (!waiting.delete(report)) return;
       if (waiting.size === 0) this.#waiting.delete(user);
-      events.reportEnd(session, withMissed(data, end.missed), at);
+      events.reportEnd(session, withMissed(data, this.#takeMissed(session, end.missed)), at);
     };
     this.#waiting.set(user, waiting.add((end.report = report)));
     if (end.open === 0) report();
@@ -84,6 +106,15 @@ export class SessionEnds {
   /** Reports the ends of an account that wait: the next session has begun, or the account is gone. */
   flush(account: BareJid): void {
     for (const report of this.#waiting.get(account) ?? []) report();
+  }
+
+  /** The conversations that a session's end lists: its own, and the unreported ones if no other client is connected. */
+  #takeMissed(session: Resource, own: ReadonlySet<string> = new Set()): ReadonlySet<string> {
+    const unreported = this.#unreported.get(session.account);
+    if (unreported === undefined) return own;
+    const missed = othersOf(session).every(({ isDetached }) => isDetached) ? new Set([...own, ...unreported]) : own;
+    for (const conversation of missed) unreported.delete(conversation);
+    return missed;
   }
 
   /** @returns takes the outcome of each of `count` more messages */

@@ -59,6 +59,8 @@ export interface StanzaEntry<R extends Owned> extends EntryOf<StanzaCopy<R>> {
   event: EventOrigin<R> | undefined;
   /** So many are set aside behind it in the same step that the store would forget it at once. */
   isDisplaced: boolean;
+  /** A connected client was to get it, so its `message.sent` may not have named the user as absent. */
+  hadRecipient: boolean;
   /** No client was connected to get it, and its conversation has been told. */
   isMissed: boolean;
   /** Told once: of its conversation when it is missed, or else when it leaves the inbox. */

@@ -220,6 +220,63 @@ describe.each([ROMEO, room])('a tab is closed with a message for %s on its way',
   });
 });
 
+describe.each(['a login replaces its session', 'its session opts out'])('a held message is stored as %s', (cause) => {
+  const optOut = '<presence><priority>-1</priority></presence>';
+  const endOf = (name: string) => ({ event: 'session.ended', session: `${ROMEO}/${name}`, missed: [JULIET] });
+  async function store() {
+    const { venue, say, told } = await open(['session.ended'], { push: false });
+    const { world } = venue;
+    await venue.send('romeo/tab', '<presence/>');
+    let tab = await venue.client('romeo/tab');
+    const { stream } = world.core.standing().find(({ jid }) => jid === tab.jid)!;
+    world.feed({ type: 'stream.congested', stream });
+    await say(ROMEO);
+    if (cause.includes('login')) {
+      tab = await world.logIn('romeo');
+      tab.send(own(`<bind xmlns="${NS.bind}"><resource>tab</resource></bind>`));
+    }
+    tab.send(optOut);
+    await world.settle();
+    world.feed({ type: 'stream.relieved', stream });
+    expect(await told()).toEqual(nothing);
+    return { venue, tab, told };
+  }
+
+  test('the next end names him, and no later one', async () => {
+    const { venue, tab, told } = await store();
+    await venue.send(DESK, optOut);
+    tab.close();
+    expect((await told()).events).toMatchObject([endOf('tab')]);
+    await venue.logOut(DESK);
+    expect(await told()).toEqual(nothing);
+  });
+
+  test('an end does not name him while another client may get it', async () => {
+    const { venue, tab, told } = await store();
+    await venue.send(DESK, acks, '<presence/>');
+    tab.close();
+    expect(await told()).toEqual(nothing);
+    (await venue.client(DESK)).drop();
+    expect((await told()).events).toMatchObject([endOf('desk')]);
+  });
+
+  test('nobody is told once a client has received it', async () => {
+    const { venue, tab, told } = await store();
+    expect(String(await venue.send(DESK, '<presence/>'))).toContain('Dinner');
+    await venue.logOut(DESK);
+    tab.close();
+    expect(await told()).toEqual(nothing);
+  });
+});
+
+test('an end does not list a message that came after its session had opted out', async () => {
+  const { venue, say, told } = await open(['session.ended'], { push: false });
+  await venue.send(DESK, '<presence><priority>-1</priority></presence>');
+  await say(ROMEO);
+  await venue.logOut(DESK);
+  expect(await told()).toEqual(nothing);
+});
+
 test.each<[string, string[]]>([
   ['leaves', [leave]],
   ['removes the bookmark', [item('retract', NS.bookmarks, room)]],

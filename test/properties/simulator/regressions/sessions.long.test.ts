@@ -569,3 +569,23 @@ test('a read marker counts right after a resumption has failed (XEP-0333 §4)', 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('the application is told of what a replaced session leaves to one that opts out', async () => {
+  const fault = await faultOf(
+    { seed: 1410005160, bufferBytes: 16384, webhooks: { trouble: 'slow', asksForMissed: false } },
+    {
+      [JULIET]: { presence: -1, bindPauseMs: 150, asksForSession: true },
+      [NURSE]: { bindPauseMs: 150, asksForSession: true },
+    },
+    [
+      { do: 'presence', by: NURSE, priority: 127, content: 'capabilities', then: 'moment' },
+      { do: 'presence', by: JULIET, priority: 0, content: 'picture', then: 'none' },
+      { do: 'burst', by: NURSE, to: JULIET, isFull: true, count: 20, then: 'moment' },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'moment' },
+      { do: 'relogin', by: JULIET, resume: false, then: 'rest' },
+      { do: 'relogin', by: JULIET, resume: false, then: 'none' },
+      { do: 'burst', by: NURSE, to: JULIET, isFull: true, count: 8, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
