@@ -106,5 +106,5 @@ export function* remove(kernel: Kernel, resource: Resource, ranges: Ranges): Tas
   const aside = asideOfFetched(kernel, resource);
   kernel.roomEvents?.overflow.forget(account);
   yield* ask({ op: 'offline.remove', account, upTo, ranges, ...(aside && { aside }) });
-  kernel.missed.chats.receivedStored(account);
+  kernel.missed.receivedStored(resource.account);
 }
