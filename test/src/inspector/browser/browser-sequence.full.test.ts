@@ -130,7 +130,7 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
     await expect.poll(top).toBeGreaterThan(200);
     const height = await box.evaluate((element) => {
       // The event would come with the next frame. Without it, the step is always first.
-      element.ownerDocument.addEventListener('scroll', (event) => event.stopPropagation(), { capture: true });
+      element.ownerDocument.addEventListener('scroll', (event: Event) => event.stopPropagation(), { capture: true });
       element.scrollTop = 100;
       return element.scrollHeight;
     });
