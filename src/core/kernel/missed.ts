@@ -15,7 +15,6 @@ export const isReported = ({ config }: { readonly config: CoreConfig }): boolean
 export interface Missed {
   /** The messages of an account's inbox (missed/chats.ts). */
   readonly chats: {
-    miss(account: BareJid, message: Element, entry: Entry | undefined): void;
     recover(account: BareJid, messages: readonly Element[]): Task<readonly (string | undefined)[]>;
     retracted(account: BareJid, conversation: string, position: Position): void;
     left(entry: Entry): void;
@@ -43,8 +42,9 @@ export interface Missed {
   isToldAfterCrash(account: BareJid): boolean;
   /** A client sends an iq elsewhere, which may ask a room for its messages (missed/followed.ts). */
   requesting(account: BareJid, iq: Element, to: Jid): void;
-  /** The store has taken a message that no client has received. */
-  stored(account: BareJid, message: Element, entry: Entry | undefined): void;
+  /** No client is connected to get a message.
+   *  @param entry undefined while the account is not in memory */
+  miss(account: BareJid, message: Element, entry: Entry | undefined): void;
   /** A client has received stored messages. */
   receivedStored(account: Account): void;
   /** A session has begun. */

@@ -96,7 +96,7 @@ export function createCopies(
 ): readonly Copy[] {
   const message = takePending(entry);
   if (isConnected(host, entry.to)) entry.hadRecipient = true;
-  else host.missed.chats.miss(entry.account.jid, message, entry);
+  else host.missed.miss(entry.account.jid, message, entry);
   entry.notice = host.push?.reached(entry.account.jid, message, {
     routes: recipients,
     isForAll: isForAll(message, isForAnySession),
@@ -159,7 +159,7 @@ export function onHeld(host: InboxHost, entry: Entry): (() => void) | undefined 
   const copies = host.copied.get(message);
   if (copies !== undefined) host.copied.set(held, copies);
   if (isConnected(host, entry.to)) entry.hadRecipient = true;
-  else if (isForSleeper(entry)) host.missed.chats.miss(entry.account.jid, held, entry);
+  else if (isForSleeper(entry)) host.missed.miss(entry.account.jid, held, entry);
   entry.pending = { message: held };
   return host.push?.held(message, held, entry.to);
 }
@@ -201,7 +201,7 @@ export function* refuseUnstored(
   else bounceUnstored(host, message, to);
   if (isEvent && outcome === 'full') {
     // She has missed it all the same, and finds it in the room's archive.
-    host.missed.chats.miss(to.bare, message, entry);
+    host.missed.miss(to.bare, message, entry);
     host.push?.reached(to.bare, message, { routes: [], isForAll: true });
   } else if (isEvent) host.roomEvents?.retry(to.bare, message);
   noteMessage(host, entry, 'message.refused');
@@ -220,7 +220,7 @@ export function hasBeenStored(host: InboxHost, message: Element, to: Jid, entry:
   // Observers learn the fate before its follow-ups.
   settle(host, message, to, { fate: 'stored', reason: { code: 'offline', optedOut } });
   if (host.push === undefined) followUp(host, message, to.bare, { code: 'push-skipped', why: 'off' });
-  host.missed.stored(to.bare, message, entry);
+  host.missed.miss(to.bare, message, entry);
   const copied = copies.map((copy) => copy.session);
   const notice = host.push?.reached(to.bare, message, { routes: [], isForAll: true, copies: copied });
   for (const copy of copies) {

@@ -26,8 +26,8 @@ export function missedOf(kernel: Kernel): Missed {
     unreadOf: (message, account) => unreadOf(kernel, message, account),
     isToldAfterCrash: (account) => kernel.config.keepsMissed === true && documents.mayMatter(account),
     requesting: (account, iq, to) => followed.requesting(account, iq, to),
-    stored(account, message, entry) {
-      if (entry !== undefined) ends.stored(entry, message);
+    miss(account, message, entry) {
+      if (entry !== undefined) ends.miss(entry, message);
       chats.miss(account, message, entry);
     },
     receivedStored(account) {

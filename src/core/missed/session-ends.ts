@@ -6,6 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { withMissed } from '../kernel/events.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Account, Entry, Resource } from '../state/resources.ts';
+import { isReceived } from './chats.ts';
 import type { Chats } from './chats.ts';
 import type { GroupReceipts } from './group-receipts.ts';
 import { unreadOf } from './unread.ts';
@@ -50,8 +51,8 @@ export class SessionEnds {
   readonly #ends = new WeakMap<Resource, End>();
   /** By account, what reports each end that waits. */
   readonly #waiting = new Map<BareJid, Set<() => void>>();
-  /** The conversations with a stored message for which no event has named the user yet. */
-  readonly #unreported = new WeakMap<Account, Set<string>>();
+  /** By conversation, the last missed message for which no event has named the user yet. */
+  readonly #unreported = new WeakMap<Account, Map<string, Entry>>();
 
   constructor(kernel: Kernel, chats: Chats, receipts: GroupReceipts) {
     this.#kernel = kernel;
@@ -72,13 +73,16 @@ export class SessionEnds {
     if (others.length > 0) this.#chats.missHeld(entries);
   }
 
-  /** A message that a connected client was to get has been stored. That client may have opted out, or a new login may
-   *  have flushed its end, and then only a later end can name the user. */
-  stored({ account, hadRecipient, isMissed, onSettled }: Entry, message: Element): void {
-    if (isMissed || (!hadRecipient && onSettled === undefined) || !this.#kernel.events.wants('session.ended')) return;
+  /** A message is stored, or waits for a detached session. If a connected client was to get it, that client may have
+   *  opted out, or a new login may have flushed its end, and then only a later end can name the user. */
+  miss(entry: Entry, message: Element): void {
+    const { account, traits, hadRecipient, isMissed, onSettled } = entry;
+    if (isMissed || (!hadRecipient && onSettled === undefined)) return;
+    if (!traits.isStorable || !this.#kernel.events.wants('session.ended')) return;
     const unread = unreadOf(this.#kernel, message, account.jid);
     if (unread === undefined) return;
-    this.#unreported.set(account, (this.#unreported.get(account) ?? new Set<string>()).add(unread.conversation));
+    const unreported = this.#unreported.get(account) ?? new Map<string, Entry>();
+    this.#unreported.set(account, unreported.set(unread.conversation, entry));
   }
 
   /** A client has received stored messages. Any that remain follow at once. */
@@ -112,7 +116,11 @@ export class SessionEnds {
   #takeMissed(session: Resource, own: ReadonlySet<string> = new Set()): ReadonlySet<string> {
     const unreported = this.#unreported.get(session.account);
     if (unreported === undefined) return own;
-    const missed = othersOf(session).every(({ isDetached }) => isDetached) ? new Set([...own, ...unreported]) : own;
+    // A detached session may have been resumed since, or another client may have got the message in its place.
+    for (const [conversation, entry] of unreported)
+      if (isReceived(entry) || entry.state.hasTag('seen')) unreported.delete(conversation);
+    const isLast = othersOf(session).every(({ isDetached }) => isDetached);
+    const missed = isLast ? new Set([...own, ...unreported.keys()]) : own;
     for (const conversation of missed) unreported.delete(conversation);
     return missed;
   }

@@ -6,6 +6,7 @@ import { jid as bare, withAllOperations } from '../stores/fixtures.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
 import type { Feature } from '../../../src/core/kernel/feature.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { all } from '../../support/world/all.ts';
 import { affiliate, configure, enter, leave, privateGroup, room, Venue } from './rooms/venue.ts';
 
 const [PHONE, DESK, ROMEO, JULIET] = ['romeo/phone', 'romeo/desk', 'romeo@localhost', 'juliet@localhost'];
@@ -266,6 +267,46 @@ describe.each(['a login replaces its session', 'its session opts out'])('a held 
     await venue.logOut(DESK);
     tab.close();
     expect(await told()).toEqual(nothing);
+  });
+});
+
+describe.each(['is detached', 'opts out'])('only a detached session can take a message, as its own %s', (cause) => {
+  async function hold() {
+    const { venue, say, told } = await open(['session.ended'], { push: false });
+    const { world } = venue;
+    const [enabled] = await venue.send(DESK, sleepy);
+    const desk = await venue.client(DESK);
+    const isOptOut = cause.includes('opts out');
+    if (isOptOut) desk.drop();
+    const slow = isOptOut ? await venue.client('romeo/tab') : desk;
+    slow.send('<presence/>');
+    await world.settle();
+    const { stream } = world.core.standing().find(({ jid }) => jid === slow.jid)!;
+    world.feed({ type: 'stream.congested', stream });
+    await say(ROMEO);
+    if (isOptOut) slow.send('<presence><priority>-1</priority></presence>');
+    else slow.drop();
+    expect(await told()).toEqual(nothing);
+    return { world, told, id: enabled!.attrs.id };
+  }
+
+  test('the end of that session names him', async () => {
+    const { world, told } = await hold();
+    world.fire([...world.timers.keys()].find((name) => name.startsWith('session '))!);
+    const ended = { event: 'session.ended', session: `${ROMEO}/desk`, missed: [JULIET] };
+    expect((await told()).events).toMatchObject([ended]);
+  });
+
+  test('nobody is told once it has been resumed, and has acknowledged the message', async () => {
+    const { world, told, id } = await hold();
+    const desk = await world.logIn('romeo');
+    desk.send(`<resume xmlns="urn:xmpp:sm:3" previd="${id}" h="0"/>`);
+    const stanzas = (await all(desk)).filter(({ name }) => ['message', 'presence', 'iq'].includes(name));
+    expect(String(stanzas)).toContain('Dinner');
+    desk.send(`<a xmlns="urn:xmpp:sm:3" h="${stanzas.length}"/>`);
+    desk.close();
+    expect(await told()).toEqual(nothing);
+    expect(world.core.standing().map(({ jid }) => jid)).not.toContain(`${ROMEO}/desk`);
   });
 });
 
