@@ -87,9 +87,14 @@ class Program {
       ],
       [clients.length && 2, () => this.#acknowledge(random.pick(clients))],
       [store.calls.length && 10, answer],
-      [1.5, () => this.#clock.increment(5_000)],
+      [1.5, () => this.#wait()],
       [1, () => this.start()],
     ])();
+  }
+
+  #wait(): void {
+    this.#run.say('five seconds pass');
+    this.#clock.increment(5_000);
   }
 
   #send(user: string, event: AccountsEvent<string>, onSafe?: () => void): void {
