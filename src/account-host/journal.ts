@@ -42,7 +42,7 @@ export function savedIn({ text }: AccountsRecord): Saved {
 }
 
 interface Change {
-  /** Asked when the store's turn has come, so that many changes take one text. */
+  /** The record as it is now. Asked when the store's turn has come, so that many changes take one text. */
   readonly text: () => string | undefined;
   readonly onSaved?: () => void;
 }
@@ -108,12 +108,14 @@ export class Journal {
   /** @param take gives the changes when the call begins */
   #enqueue(take: () => readonly [string, Change][], onDone?: () => void): void {
     let changes: readonly [string, Change][] = [];
+    let texts: readonly (string | undefined)[] = [];
     this.#queue.add({
       method: 'save',
       begin: () => {
         changes = take();
+        texts = changes.map(([, { text }]) => text());
         const records = changes
-          .map(([key, { text }]) => ({ key, text: text() }))
+          .map(([key], index) => ({ key, text: texts[index] }))
           .filter(({ key, text }) => (text === undefined ? this.keys.delete(key) : this.keys.add(key)));
         return records.length === 0 ? undefined : this.#save(records);
       },
@@ -127,6 +129,13 @@ export class Journal {
           if (this.#changes?.has(key) !== true) this.#failed.set(key, change);
         }
         this.#queue.retryLater(this);
+      },
+      // It may have undone a later change, so each record that has changed since is written again.
+      endedLate: () => {
+        for (const [key, change] of changes.filter(([, { text }], index) => text() !== texts[index])) {
+          this.keys.add(key);
+          this.set(key, change);
+        }
       },
     });
   }

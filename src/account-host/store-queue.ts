@@ -14,6 +14,8 @@ export interface StoreCall<Result = unknown> {
   /** If it throws, the result was malformed, and the call has failed. */
   done(result: Result): void;
   failed(error: unknown): void;
+  /** The call has ended after its timeout, so the store may have carried it out behind later ones. */
+  endedLate?(): void;
 }
 
 export interface Surroundings {
@@ -35,6 +37,8 @@ export class StoreQueue {
   readonly #onEmpty: () => void;
   #isBusy = false;
   #awaitsLimit = false;
+  /** How many calls with `endedLate` have timed out, and not ended. A list would retain those that never do. */
+  #overdue = 0;
   #pauseMs = FIRST_PAUSE_MS;
   #pause: { readonly timer: unknown; readonly owners: Set<{ retry(): void }> } | undefined;
 
@@ -47,8 +51,9 @@ export class StoreQueue {
     return this.#calls.length === 0;
   }
 
+  /** Whether a call will be made again after a pause, or may have to be corrected when it ends. */
   get hasRetries(): boolean {
-    return this.#pause !== undefined;
+    return this.#pause !== undefined || this.#overdue > 0;
   }
 
   /** Whether a client waits for this queue: its live messages come behind the stored ones. */
@@ -98,7 +103,7 @@ export class StoreQueue {
       }
       this.#isBusy = false;
     }
-    if (!this.hasRetries) this.#pauseMs = FIRST_PAUSE_MS;
+    if (this.#pause === undefined) this.#pauseMs = FIRST_PAUSE_MS;
     this.#onEmpty();
   }
 
@@ -115,7 +120,7 @@ export class StoreQueue {
     const { clock, calls, storeTimeout } = this.#surroundings;
     let isOpen = true;
     const end = (conclude: () => void): void => {
-      if (!isOpen) return;
+      if (!isOpen) return this.#endLate(call);
       isOpen = false;
       clock.clearTimeout(timer);
       conclude();
@@ -127,11 +132,19 @@ export class StoreQueue {
     const delayMs = storeTimeout === Infinity ? OVERDUE_MS : storeTimeout;
     const timer = clock.setTimeout(() => {
       const error = new Error(`The store's \`${call.method}\` has not answered within ${delayMs} ms.`);
-      if (storeTimeout === Infinity) this.#surroundings.report(error);
-      else fail(error);
+      if (storeTimeout === Infinity) return this.#surroundings.report(error);
+      if (call.endedLate !== undefined) this.#overdue += 1;
+      fail(error);
     }, delayMs);
     calls.begin();
     Promise.resolve(answer).then((result) => end(() => this.#succeed(call, result)), fail);
+  }
+
+  #endLate(call: StoreCall): void {
+    if (call.endedLate === undefined || this.#surroundings.isClosed) return;
+    this.#overdue -= 1;
+    call.endedLate();
+    this.proceed();
   }
 
   #succeed(call: StoreCall, result: unknown): void {

@@ -241,7 +241,8 @@ export class User extends AccountDraft {
 
   #save(tracked: Tracked): void {
     const { key, text } = tracked;
-    this.journal.set(key, { text: () => text, onSaved: () => this.#noteSafe(tracked) });
+    const textNow = (): string | undefined => (tracked.users > 0 ? text : undefined);
+    this.journal.set(key, { text: textNow, onSaved: () => this.#noteSafe(tracked) });
   }
 
   /** After `close` nothing more is written to a client, whose socket may be gone. */

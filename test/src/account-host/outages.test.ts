@@ -70,6 +70,73 @@ test('removeUser fails while a write may still succeed, and later leaves nothing
   expect([await storedIn(store), returned]).toEqual([[], []]);
 });
 
+/** A store that carries out one `save` only at `release`, as a pool does whose connection is stuck.
+ *  @param isLate chooses that call by one of its records */
+function withLateSave(isLate: (record: { key: string; text: string | undefined }) => boolean, isInDoubt = false) {
+  const inner = memoryAccountsStore<string>();
+  const { promise, resolve: release } = Promise.withResolvers<void>();
+  let isStuck = false;
+  const save: Store['save'] = (user, records) => {
+    if (isStuck || !records.some(isLate)) return inner.save(user, records);
+    isStuck = true;
+    return promise.then(() => inner.save(user, records)).then(() => isInDoubt && Promise.reject(new Error('reset')));
+  };
+  return { inner, store: { ...inner, save }, release };
+}
+
+test.for([
+  ['succeeds', false],
+  ['reports a failure', true],
+] as const)('a received message is not restored if its save %s after the timeout', async ([, isInDoubt]) => {
+  const { inner, store, release } = withLateSave(({ key }) => key.startsWith('message'), isInDoubt);
+  const { write, wait, logIn, logOut, acknowledge, written } = await startProcess(store);
+  logIn('phone');
+  write('1');
+  await wait(20);
+  acknowledge('phone');
+  logOut('phone');
+  await wait(60);
+  release();
+  await wait(1);
+  expect([written, [...(await inner.restore())]]).toEqual([['1'], []]);
+});
+
+test('a save that ends after removeUser leaves nothing', async () => {
+  const { inner, store, release } = withLateSave(({ key }) => key.startsWith('message'));
+  const { accounts, write, wait, logIn } = await startProcess(store);
+  logIn('phone');
+  write('1');
+  await Promise.all([accounts.removeUser('juliet'), wait(30)]);
+  release();
+  await wait(1);
+  expect([await storedIn(inner), [...(await inner.restore())]]).toEqual([[], []]);
+});
+
+test('a deletion that ends after its timeout does not cost an available session its goodbye', async () => {
+  const { inner, store, release } = withLateSave(({ text }) => text === undefined);
+  const { accounts, wait, logIn } = await startProcess(store);
+  logIn('phone');
+  accounts.send('juliet', { type: 'presence.unavailable', session: 'phone' });
+  await wait(20);
+  accounts.send('juliet', { type: 'presence.available', session: 'phone' });
+  release();
+  await wait(1);
+  expect((await startProcess(inner)).types).toContain('broadcastUnavailable');
+});
+
+test('closed accounts make no call when a save ends after its timeout', async () => {
+  const { inner, store, release } = withLateSave(({ key }) => key.startsWith('message'));
+  const { accounts, write, wait, logIn, acknowledge } = await startProcess(store);
+  logIn('phone');
+  write('1');
+  await wait(20);
+  acknowledge('phone');
+  await accounts.stop();
+  release();
+  await wait(1);
+  expect([...(await inner.restore())]).toMatchObject([{ key: expect.stringMatching(/^message/) }]);
+});
+
 test('messages wait while SQLite is full, and are stored in order when it has room', async () => {
   const { database, open } = sqlite();
   const { write, wait, logIn, logOut, safe, returned, errors } = await startProcess(open());
