@@ -130,7 +130,7 @@ export class Journal {
         }
         this.#queue.retryLater(this);
       },
-      // It may have undone a later change, so each record that has changed since is written again.
+      // The late call may have undone a later change, so each record that has changed since is written again.
       endedLate: () => {
         for (const [key, change] of changes.filter(([, { text }], index) => text() !== texts[index])) {
           this.keys.add(key);
