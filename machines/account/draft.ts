@@ -74,14 +74,14 @@ export class AccountDraft extends EffectCollector {
       case 'room.entered':
       case 'room.refused':
       case 'room.left':
-        return this.#advance(this.#latest(event.resource), event);
+        return this.#advance(this.latest(event.resource), event);
       default:
         return this.#advance(account.sessions.get(event.session), event);
     }
   }
 
   /** The session that has a resourcepart, or had it last. */
-  #latest(resource: string): SessionRecord | undefined {
+  protected latest(resource: string): SessionRecord | undefined {
     return [...this.account.sessions.values()].findLast(({ resourcepart }) => resourcepart === resource);
   }
 
@@ -89,7 +89,7 @@ export class AccountDraft extends EffectCollector {
     const { account } = this;
     if (account.sessions.has(id))
       throw new TypeError(`The user has a session '${id}' already. Give each login its own id.`);
-    const former = this.#latest(resource);
+    const former = this.latest(resource);
     const session = new SessionRecord(account, id, resource);
     account.sessions.set(id, session);
     return this.#advance(session, { type: 'resource.bound', former, roundTripMs });

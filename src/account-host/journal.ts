@@ -2,8 +2,8 @@
  *  others know of. A message is saved once. A later release reads these records too. @module */
 import type { AccountEvent } from '../../machines/account/api.ts';
 import type { SessionRecord } from '../../machines/account/records.ts';
-import { directedAt } from '../../machines/resource/record.ts';
 import type { AccountsRecord, AccountsStore } from './api.ts';
+import { isSeenIn, nickOf } from './nicks.ts';
 import type { StoreQueue } from './store-queue.ts';
 
 const VERSION = 1;
@@ -15,6 +15,7 @@ export interface Seen {
   readonly session: string;
   readonly resource: string;
   readonly room?: string;
+  readonly nick?: string | undefined;
 }
 
 export interface SavedMessage {
@@ -63,15 +64,16 @@ export class Journal {
     this.#save = (records) => store.save(user, records);
   }
 
-  /** Has the store follow whether contacts see a session, or else whether one room does. */
-  noteSession(record: SessionRecord, room?: string): void {
+  /** Has the store follow whether contacts see a session, or else whether one room does.
+   *  @param isRenamed its nick in that room has changed */
+  noteSession(record: SessionRecord, room?: string, isRenamed = false): void {
     const saved = { session: record.id, resource: record.resourcepart, ...(room !== undefined && { room }) };
     const isSeen = (): boolean =>
-      room === undefined
-        ? record.isAvailable && !record.presence.hasTag('invisible')
-        : directedAt(record, room).hasTag('told');
+      room === undefined ? record.isAvailable && !record.presence.hasTag('invisible') : isSeenIn(record, room);
+    const text = (): string | undefined =>
+      isSeen() ? textOf({ ...saved, nick: room === undefined ? undefined : nickOf(record, room) }) : undefined;
     const key = keyOf(saved);
-    if (this.keys.has(key) !== isSeen()) this.set(key, { text: () => (isSeen() ? textOf(saved) : undefined) });
+    if (this.keys.has(key) !== isSeen() || (isRenamed && isSeen())) this.set(key, { text });
   }
 
   delete(key: string): void {

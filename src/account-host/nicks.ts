@@ -1,0 +1,22 @@
+/** The nick of each session in each room. The machines need none, but a room may ignore a goodbye that
+ *  is not sent to the occupant's address. Spec: XEP-0045 §7.14. @module */
+import type { SessionRecord } from '../../machines/account/records.ts';
+import { directedAt } from '../../machines/resource/record.ts';
+import { isOwing } from '../../machines/resource/visit.ts';
+
+const nicks = new WeakMap<SessionRecord, Map<string, string>>();
+
+/** Whether a room takes the session for present. */
+export const isSeenIn = (session: SessionRecord, room: string): boolean => directedAt(session, room).hasTag('told');
+
+export const nickOf = (session: SessionRecord, room: string): string | undefined => nicks.get(session)?.get(room);
+
+export function setNick(session: SessionRecord, room: string, nick: string): void {
+  nicks.set(session, (nicks.get(session) ?? new Map<string, string>()).set(room, nick));
+}
+
+/** Forgets a nick once neither the session nor the room owes a goodbye. */
+export function pruneNick(session: SessionRecord, room: string): void {
+  const visit = session.visits?.get(room);
+  if (!isSeenIn(session, room) && (visit === undefined || !isOwing(visit.state))) nicks.get(session)?.delete(room);
+}
