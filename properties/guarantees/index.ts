@@ -4,6 +4,8 @@
 import * as fastCheck from 'fast-check';
 import { needNode } from '../../src/support/node-version.ts';
 import { guarantees as both } from '../guarantees.property.ts';
+import { portable } from '../support/portable-arbitrary.ts';
+import type { AnyArbitrary, PortableArbitrary } from '../support/portable-arbitrary.ts';
 import type { ClientHistory, Guarantee, PlayedHistory, PlayHistoryOptions } from './api.ts';
 import type { SimulatedServers, SimulatedServersOptions } from './api.ts';
 import { histories } from './history.ts';
@@ -12,12 +14,13 @@ import { play } from './play.ts';
 import { startServers as start } from './servers.ts';
 
 export type * from './api.ts';
-export { assertProperty } from './story.ts';
+export type { AnyArbitrary, PortableArbitrary };
+export { assertProperty } from './assert-property.ts';
+export type { FastCheck5Parameters, FastCheck5Property } from './assert-property.ts';
 
 needNode('waystate/guarantees');
 
-/** The [fast-check](https://fast-check.dev) that this package runs. Make your properties with it: those of another
- *  major version can't use the package's histories, and {@link assertProperty} refuses them.
+/** The [fast-check](https://fast-check.dev) 4 that this package runs, for a project that has none of its own.
  *  @example
  *  fc.sample(fc.constant('Ay me!'), 1); // ['Ay me!'] */
 export const fc: typeof fastCheck = fastCheck;
@@ -47,8 +50,8 @@ export function startServers(jids: readonly string[], options?: SimulatedServers
  *  @example
  *  const [history] = fc.sample(clientHistories('visits'), { seed: 1, numRuns: 1 });
  *  Object.keys(history!.traits).length; // 4 */
-export function clientHistories(mostly: 'messages' | 'visits' = 'messages'): fastCheck.Arbitrary<ClientHistory> {
-  return histories(mostly);
+export function clientHistories(mostly: 'messages' | 'visits' = 'messages'): PortableArbitrary<ClientHistory> {
+  return portable<ClientHistory>(histories(mostly));
 }
 
 /** Plays a history on new servers, and ends them. In a last round, each client that is away logs in again.

@@ -6,46 +6,12 @@ import type { Ending, Telling } from '../random/story/narrator.ts';
 import { storyText } from '../random/story/text.ts';
 import { recordLast } from './servers.ts';
 
-/** `fc.assert` for a property that calls `startServers`, inside a test. A failure is told as a story, and saved in
- *  `traces/` under the name of vitest's test.
- *  @param parameters those of fast-check; the `seed` and `path` of a failure go straight to it
- *  @throws (rejects) Error with the story of the shrunk counterexample, the command that opens it, and the parameters
- *    that play it again; TypeError for a property that was not made with {@link fc}, or with its major version
- *  @example
- *  const isEchoed = fc.asyncProperty(fc.scheduler(), async (scheduler) => {
- *    await using servers = await startServers(['juliet@verona.test/phone'], { scheduler });
- *    servers.client('juliet@verona.test/phone').send('<presence/>');
- *    await servers.settle();
- *    return servers.client('juliet@verona.test/phone').read.some(({ name }) => name === 'presence');
- *  });
- *  await assertProperty(isEchoed, { seed: 1, numRuns: 2 }); // undefined */
-export async function assertProperty<Values>(
-  property: fc.IAsyncProperty<Values>,
-  parameters: fc.Parameters<Values> = {},
-): Promise<void> {
-  if (typeof property?.isAsync !== 'function')
-    throw new TypeError(`This is no property of fast-check ${fc.__version}. Import fc from 'waystate/guarantees'.`);
-  const details = await fc.check(property, parameters);
-  if (!details.failed) return;
-  const { counterexample, counterexamplePath: path, errorInstance: cause, seed } = details;
-  const name = (await testName()) ?? 'a property';
-  const file = `${name.toLowerCase().replaceAll(/\W+/g, '-').slice(0, 80)}-${seed}`;
-  const story = counterexample && (await tell(property, counterexample, { name, file, endingOf: endingOfAssertion }));
-  const again = `  again: { seed: ${seed}, path: '${path}', endOnFailure: true }`;
-  const title = parameters.path ? `The history of seed ${seed} at the given path fails:` : titleOf(details);
-  throw new Error(story ? `${title}\n${story}\n${again}` : fc.defaultReportMessage(details), { cause });
-}
-
-/** The package doesn't depend on vitest, so it may be missing even where it runs the tests. */
-async function testName(): Promise<string | undefined> {
-  const vitest = process.env['VITEST'] ? await import('vitest').catch(() => undefined) : undefined;
-  return vitest?.expect.getState().currentTestName;
-}
-
 type Counts = Readonly<Record<'numRuns' | 'seed' | 'numShrinks', number>>;
 
 export const titleOf = ({ numRuns, seed, numShrinks }: Counts): string =>
   `History ${numRuns} of seed ${seed} fails. Shrunk ${numShrinks} times:`;
+
+export type Replayable<Values> = Pick<fc.IAsyncProperty<Values>, 'runBeforeEach' | 'run' | 'runAfterEach'>;
 
 interface TellOptions {
   /** Of the property, and of its trace file without the ending. */
@@ -60,7 +26,7 @@ interface TellOptions {
 /** Plays a counterexample again, and saves its trace in `WAYSTATE_TRACES`, or else in `traces`.
  *  @returns the story and the command that opens it; undefined if the property starts no servers, or holds this time */
 export async function tell<Values>(
-  property: fc.IAsyncProperty<Values>,
+  property: Replayable<Values>,
   counterexample: Values,
   { name, file, endingOf, hasPart = () => true, premises = [] }: TellOptions,
 ): Promise<string | undefined> {

@@ -4,13 +4,15 @@
 import fc from 'fast-check';
 import { dialogueOf } from './arbitrary/history.ts';
 import type { History } from './arbitrary/history.ts';
+import type { AnyArbitrary } from '../support/portable-arbitrary.ts';
 import { list, shrink } from '../support/shrink.ts';
 import type { Run } from './world/run.ts';
 import { play } from './world/world.ts';
 import type { CoreMaker, Wanted } from './world/world.ts';
 
-/** Something that must hold of every history. */
-export interface Theorem {
+/** Something that must hold of every history.
+ *  @typeParam Given `fc.Arbitrary<History>` of your fast-check, if that is version 5 and has made `given` */
+export interface Theorem<Given = fc.Arbitrary<History>> {
   /** Stable: replays and pages refer to it. */
   readonly name: string;
   readonly statement: string;
@@ -19,7 +21,7 @@ export interface Theorem {
   readonly bounds: string;
   /** What the core is told beside the usual, for a theorem about something that is not always there. */
   readonly wanted?: Wanted;
-  readonly given: fc.Arbitrary<History>;
+  readonly given: Given;
   /** Histories that are played beside, for a theorem that speaks of more than one. */
   readonly beside?: (history: History) => readonly History[];
   /** What is wrong with a run; undefined when nothing is.
@@ -70,7 +72,9 @@ export interface CheckOptions {
  *  const { runs, failure } = check(oneFate, { runs: 10, seed: 1 });
  *  runs; // 10
  *  failure; // undefined */
-export function check(theorem: Theorem, { runs, seed, path, makeCore, progress }: CheckOptions): Verdict {
+export function check(stated: Theorem<AnyArbitrary<History>>, options: CheckOptions): Verdict {
+  const { runs, seed, path, makeCore, progress } = options;
+  const theorem = stated as Theorem;
   let premises = 0;
   let played = 0;
   /** Shrinking comes to the same history again and again. Empty until it begins. */

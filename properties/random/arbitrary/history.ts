@@ -1,6 +1,8 @@
 /** Histories: what the clients of a few users do, and when the store answers. A history is a list of
  *  small plain things, so that it shrinks to what matters and reads as a dialogue. @module */
 import fc from 'fast-check';
+import { portable } from '../../support/portable-arbitrary.ts';
+import type { PortableArbitrary } from '../../support/portable-arbitrary.ts';
 import { wordsAtNodes } from './deeds-at-nodes.ts';
 import type { DeedAtNodes } from './deeds-at-nodes.ts';
 import type { DeedOfPresence } from './deeds-of-presence.ts';
@@ -143,7 +145,7 @@ export const slowness = [{ weight: 3, arbitrary: fc.oneof(fc.constant<Deed>({ do
  *  import fc from 'fast-check';
  *  const [history = []] = fc.sample(histories({ steps: 5, slow: false }), { numRuns: 1, seed: 1 });
  *  history.length <= 5; // true */
-export function histories({ steps, negative = true, slow = true, privacy }: HistoryOptions): fc.Arbitrary<History> {
+export function histories({ steps, negative = true, slow = true, privacy }: HistoryOptions): PortableArbitrary<History> {
   const deed: fc.Arbitrary<Deed> = fc.oneof(
     { weight: 2, arbitrary: fc.constantFrom<Deed>({ do: 'close' }, { do: 'cut' }) },
     { weight: 5, arbitrary: fc.record({ do: fc.constant('available' as const), priority: fc.integer({ min: negative ? -1 : 0, max: 1 }) }) },
@@ -156,7 +158,7 @@ export function histories({ steps, negative = true, slow = true, privacy }: Hist
     ...(privacy === undefined ? [] : privacyDeeds(privacy)),
     ...(slow ? slowness : []),
   );
-  return actsOf(actor, deed, steps);
+  return portable(actsOf(actor, deed, steps));
 }
 
 /** Two who see each other, which chance alone seldom brings about; it goes on as it may. */

@@ -91,9 +91,11 @@ test.for<[string, object, string]>([
   await expect(guarantees[0].check(options as GuaranteeOptions)).rejects.toThrow(new RegExp(`^${complaint}`));
 });
 
-test('a property of another fast-check is refused with the cure', async () => {
+test('an arbitrary in place of a property is refused with the cure', async () => {
+  await expect(assertProperty(fc.nat() as never)).rejects.toThrow('Make one with fc.asyncProperty');
+});
+
+test('a property of a later fast-check that the project lacks is refused with the cause', async () => {
   const { generate, shrink, run } = fc.asyncProperty(fc.nat(), async () => {});
-  await expect(assertProperty({ generate, shrink, run } as never)).rejects.toThrow(
-    /no property of fast-check 4\..* Import fc from 'waystate\/guarantees'/,
-  );
+  await expect(assertProperty({ generate, shrink, run } as never)).rejects.toThrow('no later one is installed in');
 });

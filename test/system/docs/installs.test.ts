@@ -4,15 +4,14 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { commandsIn } from './commands.ts';
-import { installedBy, installs, installsIn } from './installs.ts';
+import { folderOf, installedBy, installs, installsIn } from './installs.ts';
 import { codeBlocks, root } from './pages.ts';
 
 const read = (...path: string[]): string => readFileSync(join(root, ...path), 'utf8');
 
 /** The part of this checkout's version of a package whose change may break a program. */
 function testedVersionOf(name: string): string | undefined {
-  // The examples are compiled with the native compiler; the other one is for TypeDoc and ESLint.
-  const folder = name === 'typescript' ? 'typescript-native' : name;
+  const folder = folderOf(name);
   const { version } = JSON.parse(read('node_modules', folder, 'package.json')) as { version: string };
   return /^(0\.)?\d+/.exec(version)?.[0];
 }

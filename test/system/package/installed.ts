@@ -42,8 +42,13 @@ export class Project {
     this.write('package.json', '{ "type": "module" }');
   }
 
-  #link(name: string, folder: string): void {
-    const target = join(folder, 'node_modules', name);
+  /** Gives the project a package of this checkout under another name, such as a second version of one. */
+  alias(name: string, alias: string): void {
+    this.#link(name, this.folder, alias);
+  }
+
+  #link(name: string, folder: string, alias = name): void {
+    const target = join(folder, 'node_modules', alias);
     mkdirSync(dirname(target), { recursive: true });
     symlinkSync(join(root, 'node_modules', name), target);
   }

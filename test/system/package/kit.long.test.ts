@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { installedBy } from '../docs/installs.ts';
+import { folderOf, installedBy } from '../docs/installs.ts';
 import { codeBlocks } from '../docs/pages.ts';
 import { Project } from './installed.ts';
 
@@ -12,7 +12,10 @@ const [ofGuarantees = '', ofProperty = ''] = codeBlocks
   .map(({ code }) => code.replace('{ extensions, store }', '{ extensions, store, runs: 4 }'));
 
 let project: Project;
-beforeAll(() => void (project = new Project(installedBy('docs/guides/write-a-property.md'), { isHoisted: false })));
+beforeAll(() => {
+  project = new Project([], { isHoisted: false });
+  for (const name of installedBy('docs/guides/write-a-property.md')) project.alias(folderOf(name), name);
+});
 afterAll(() => project.remove());
 
 const vitest = (...args: string[]) =>
