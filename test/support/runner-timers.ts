@@ -7,6 +7,6 @@ createHook({
   init(_id, type, _trigger, resource) {
     if (type !== 'Timeout') return;
     const [, caller] = getCallSites().filter(({ scriptName }) => !scriptName.startsWith('node:'));
-    if (caller?.scriptName.includes('/@vitest/runner/')) (resource as NodeJS.Timeout).unref();
+    if (caller?.scriptName.includes('/vitest/dist/chunks/run.')) (resource as NodeJS.Timeout).unref();
   },
 }).enable();
