@@ -1,7 +1,6 @@
 /** The PEP nodes of a core's accounts: loading them, and notifying those who are interested. Spec: XEP-0163 §4. Not
  *  here: what is asked of nodes (pubsub/requests.ts), what clients find (pep.ts). @module */
 import { Element } from 'ltx';
-import { availableEventOf } from '../../stanzas/presence-event.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
 import { hearsOfPresence, isSubscriber, subscribersOf, subscriptionsOf } from '../../accounts/contacts.ts';
@@ -10,6 +9,7 @@ import { isOfDomain } from '../../kernel/destination.ts';
 import type { Host, Meeting, PassedPresence } from '../../kernel/feature.ts';
 import type { PubsubLimits } from '../../config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { repeatPresence } from '../../presence/broadcast.ts';
 import { isAllowed } from '../../privacy/filter.ts';
 import { readingRefusal } from '../../pubsub/access.ts';
 import { audienceOf } from '../../pubsub/audience.ts';
@@ -116,8 +116,7 @@ export class AccountNodes {
 
   /** Sends a client's presence once more, with something else in it. */
   showAgain(resource: Resource, presence: Element): void {
-    const event = availableEventOf(presence);
-    if (event !== undefined) this.#kernel.advance(resource, event, { stanza: presence });
+    repeatPresence(this.#kernel, resource, presence);
   }
 
   /** Handles presence: a client that becomes available gets the last items of the nodes that it asks for (§4.3.2). */

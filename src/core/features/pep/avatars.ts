@@ -76,13 +76,29 @@ export function showPhoto(presence: Element, photo: string): void {
 /** The hash that a presence has in it. */
 const hashIn = (presence: Element): string => childIn(presence, 'x', NS.vcardUpdate)?.getChildText('photo') ?? '';
 
+function withoutPicture({ attrs, children }: Element): Element {
+  const vcard = new Element('vCard', attrs);
+  vcard.children = children.filter((child) => typeof child === 'string' || child.name !== 'PHOTO');
+  return vcard;
+}
+
+/** Removes the picture from a stored vCard if the node has an item in its place, or that picture would be shown again
+ *  once the item has gone. */
+export function* dropReplacedPicture(account: Account['jid']): Task {
+  if ((yield* newestOf(account)) === undefined) return;
+  const document = { account, space: NS.vcardTemp, key: '' };
+  const stored = yield* ask({ op: 'document.read', ...document });
+  const vcard = stored === null ? undefined : parse(stored);
+  if (vcard?.getChild('PHOTO') === undefined) return;
+  yield* ask({ op: 'document.write', ...document, xml: serialize(withoutPicture(vcard)) });
+}
+
 /** Puts the picture of the node into a vCard, as far as its reader may see it (XEP-0398 §7). */
 export function* withPicture({ account, collection }: Owned, vcard: Element, reader: Jid): Task<Element> {
   const node = collection.nodes.get(NS.avatarMetadata);
   const item = node === undefined ? undefined : (yield* newestOf(account.jid))?.item;
   if (node === undefined || item === undefined) return vcard;
-  const shown = new Element('vCard', vcard.attrs);
-  shown.children = vcard.children.filter((child) => typeof child === 'string' || child.name !== 'PHOTO');
+  const shown = withoutPicture(vcard);
   const picture = pictureIn(item);
   const isHidden = (): boolean =>
     [NS.avatarMetadata, NS.avatarData].some(
@@ -119,7 +135,8 @@ export function* publishPicture(nodes: AccountNodes, owned: Owned, vcard: Elemen
     const data = new Element('data', { xmlns: NS.avatarData }).t(photo.binary);
     yield* put(nodes, owned, NS.avatarData, { id, publisher: account.jid, at, xml: serialize(data) });
     metadata.c('info', { bytes: String(photo.size), id, type: photo.type });
-  }
+  } else if (collection.nodes.has(NS.avatarData))
+    yield* ask({ op: 'item.remove', owner: account.jid, node: NS.avatarData });
   yield* put(nodes, owned, NS.avatarMetadata, {
     id: id === '' ? 'none' : id,
     publisher: account.jid,

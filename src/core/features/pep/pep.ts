@@ -17,7 +17,15 @@ import { isTask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { nodesOf } from './account-nodes.ts';
-import { changePhoto, photoFor, photoOf, publishPicture, showPhoto, withPicture } from './avatars.ts';
+import {
+  changePhoto,
+  dropReplacedPicture,
+  photoFor,
+  photoOf,
+  publishPicture,
+  showPhoto,
+  withPicture,
+} from './avatars.ts';
 import { PubsubService } from './service.ts';
 import { answerAsList, answerDocument, emptyNode, hasBookmarks, mergeBookmarks, tellList } from './bookmarks.ts';
 
@@ -79,6 +87,9 @@ const publicFeatures = [...nodeFeatures, feature('access-authorize')].filter(
   (name) => !/presence|roster|filtered|auto-subscribe/.test(name),
 );
 
+/** The requests that remove items. */
+const removals = ['retract', 'purge', 'delete'];
+
 const nobody: Relation = { isOwner: false, isSubscriber: false, groups: [] };
 
 /** The PEP extension; a core has it when its configuration has `pubsub`. */
@@ -120,9 +131,13 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
         return yield* answerAsList(nodes, owned, { ...asked, element });
       if (type === 'get' && isOwn && node === NS.bookmarks && element?.name === 'items' && !collection.nodes.has(node))
         return emptyNode();
+      const changesAvatar = convertsAvatars && type === 'set' && isOwn && node === NS.avatarMetadata;
+      if (changesAvatar && removals.includes(element?.name ?? '')) yield* dropReplacedPicture(owner);
       const given = answerPubsub(kernelOf(host), type, asked);
       const answered = isTask(given) ? yield* given : given;
-      if (convertsAvatars && type === 'set' && isOwn && node === NS.avatarMetadata) yield* changePhoto(nodes, account);
+      if (changesAvatar) yield* changePhoto(nodes, account);
+      if (changesAvatar && element?.name === 'publish' && !(answered instanceof StanzaError))
+        yield* dropReplacedPicture(owner);
       if (convertsBookmarks && type === 'set' && node === NS.bookmarks && !(answered instanceof StanzaError))
         yield* tellList(nodes, owned);
       return answered;

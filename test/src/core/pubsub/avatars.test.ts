@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import type { InProcess } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';
-import { all, ask, eventsIn, meet, options, pubsub, show } from './asking.ts';
+import { all, approve, ask, eventsIn, meet, options, pubsub, reading, show } from './asking.ts';
 
 let world: InProcess;
 let juliet: Client;
@@ -123,3 +123,52 @@ test('presence says nothing of a picture to who may not see it, and takes it bac
   );
   expect([configured.errors, hashesIn(configured.others)]).toEqual([[], [undefined]]);
 });
+
+const former = btoa('at school');
+const formerCard = `<vCard xmlns="vcard-temp"><FN>Juliet</FN><PHOTO><BINVAL>${former}</BINVAL></PHOTO></vCard>`;
+const stored = { account: 'juliet@localhost' as never, space: NS.vcardTemp, key: '' };
+
+test.each([
+  ['deleted', `<pubsub xmlns="${NS.pubsubOwner}"><delete node="${NS.avatarMetadata}"/></pubsub>`],
+  ['purged', `<pubsub xmlns="${NS.pubsubOwner}"><purge node="${NS.avatarMetadata}"/></pubsub>`],
+  ['retracted', pubsub(`<retract node="${NS.avatarMetadata}"><item id="${hash}"/></retract>`)],
+])('a picture that is %s brings back no earlier one (§3)', async (_, removal) => {
+  await ask(juliet, 'set', formerCard);
+  await publish();
+  expect(await world.store.perform({ op: 'document.read', ...stored })).not.toContain(former);
+  // Releases up to 0.8.0 have kept the earlier picture.
+  await world.store.perform({ op: 'document.write', ...stored, xml: formerCard });
+  expect((await ask(juliet, 'set', removal)).errors).toEqual([]);
+  const { answer } = await ask(romeo, 'get', card, 'juliet@localhost');
+  expect([photoIn(answer), answer.getChild('vCard')?.getChildText('FN')]).toEqual([undefined, 'Juliet']);
+});
+
+test('a picture that only a vCard has outlasts the deletion of a node that is not there', async () => {
+  await world.store.perform({ op: 'document.write', ...stored, xml: formerCard });
+  await ask(juliet, 'set', `<pubsub xmlns="${NS.pubsubOwner}"><delete node="${NS.avatarMetadata}"/></pubsub>`);
+  expect(photoIn((await ask(romeo, 'get', card, 'juliet@localhost')).answer)).toBe(former);
+});
+
+test('a picture that is removed from a vCard leaves the node of its data too', async () => {
+  const read = async () => String((await ask(romeo, 'get', reading(NS.avatarData), 'juliet@localhost')).answer);
+  await ask(juliet, 'set', formerCard);
+  expect(await read()).toContain(former);
+  await ask(juliet, 'set', card);
+  expect(await read()).not.toContain(former);
+});
+
+test.each(['romeo@localhost', 'romeo@localhost/orchard'])(
+  'a new picture does not show her to %s, from whom she has withdrawn (RFC 6121 §4.6.3)',
+  async (to) => {
+    await approve({ world, juliet, romeo });
+    for (const client of [romeo, juliet]) client.send('<presence/>');
+    await world.settle();
+    juliet.send(`<presence to="${to}" type="unavailable"/>`);
+    await Promise.all([all(juliet), all(romeo)]);
+    await publish();
+    expect(hashesIn(await all(romeo))).toEqual([]);
+    juliet.send('<presence/>');
+    await world.settle();
+    expect(hashesIn(await all(romeo))).toEqual([hash]);
+  },
+);
