@@ -41,7 +41,8 @@ export const textFunctions: readonly string[] = [
     END`,
   ),
   // Removes those of some texts that have no message. Two nodes that remove the last two messages each see the other's.
-  // Such a text goes when it ends, and from then on they take turns.
+  // Such a text goes when it ends, and from then on they take turns. One that has ended, and is held by a transaction
+  // that may add no message after all, is left to the next expiry.
   define(
     'release_texts(_ids bigint[]) RETURNS void SET enable_sort = off SET jit = off',
     `
@@ -52,7 +53,9 @@ export const textFunctions: readonly string[] = [
         CONTINUE WHEN (${firstOf('_id')}) IS NOT NULL;
         PERFORM FROM offline_text WHERE id = _id FOR UPDATE SKIP LOCKED;
         -- A message that was added before the lock is seen by the next statement.
-        IF FOUND THEN DELETE FROM offline_text WHERE id = _id AND (${firstOf('_id')}) IS NULL; END IF;
+        IF FOUND THEN DELETE FROM offline_text WHERE id = _id AND (${firstOf('_id')}) IS NULL;
+        ELSE UPDATE offline_text SET expiry_at = -1 WHERE id = _id AND expiry_at IS NULL;
+        END IF;
       END LOOP;
     END`,
   ),
@@ -83,11 +86,13 @@ export const textFunctions: readonly string[] = [
   define(
     'expire_texts(_before bigint, _limit bigint) RETURNS bigint SET enable_sort = off SET jit = off',
     `
-    DECLARE _id bigint; _count bigint := 0; _removed bigint;
+    DECLARE _id bigint; _count bigint := 0; _removed bigint; _passed bigint[] := '{}';
     BEGIN
       WHILE _count < _limit LOOP
-        SELECT id INTO _id FROM offline_text WHERE expiry_at < _before ORDER BY expiry_at LIMIT 1 FOR NO KEY UPDATE;
+        SELECT id INTO _id FROM offline_text WHERE expiry_at < _before AND id <> ALL (_passed)
+        ORDER BY expiry_at LIMIT 1 FOR NO KEY UPDATE;
         EXIT WHEN NOT FOUND;
+        _passed := _passed || _id;
         DELETE FROM offline WHERE ctid = ANY (ARRAY(
           SELECT ctid FROM offline WHERE shared = _id AND room IS NOT NULL
           ORDER BY shared, room LIMIT _limit - _count));

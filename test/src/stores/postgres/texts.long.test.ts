@@ -74,6 +74,19 @@ withPostgres('postgres, shared texts', (cluster, open) => {
     expect(await own.texts()).toEqual([]);
   });
 
+  test.for(['removal', 'expiry'])('a text that a refused append holds goes later (first: %s)', async (first) => {
+    const [own, other] = [await start(), await begin()];
+    const expire = () => own.perform({ op: 'archive.expire', before: 6, limit: 9 });
+    await own.share('text', { accounts: [juliet] });
+    await other.share('text', { accounts: [romeo], limit: 0 });
+    const steps = [() => own.remove(juliet), expire];
+    for (const step of first === 'removal' ? steps : steps.toReversed()) await step();
+    expect(await expire()).toBeLessThan(9);
+    await other.commit();
+    await expire();
+    expect(await own.texts()).toEqual([]);
+  });
+
   test('the removal of a room reaches a message that is being set aside', async () => {
     const [own, other] = [await start(), await begin()];
     await other.share('text', { aside });
