@@ -169,7 +169,7 @@ class Host implements Shared {
     checkEvent(given, embedderTable);
     if (/^(store|timer|server)\./.test(given.type))
       throw new TypeError(`The accounts send '${given.type}' themselves.`);
-    if ('nick' in given && given.nick !== undefined && typeof given.nick !== 'string')
+    if (given.nick !== undefined && typeof given.nick !== 'string')
       throw new TypeError(`The event '${given.type}' needs a string or nothing as its \`nick\`.`);
     const accepted = given.type === 'message.accepted' ? this.#accept(given, onSafe) : undefined;
     const event = accepted ?? given;

@@ -57,9 +57,10 @@ export interface AccountsRecord {
 
 /** What your server tells the accounts: the events of `stepAccount`, but for those of store, timers and restart.
  *  `directed.available` and `room.entered` may have the `nick` that the client asks for, or that the room has given. */
-export type AccountsEvent<Message> =
-  | Exclude<AccountEvent<Message>, { type: `store.${string}` | 'timer.expired' | 'server.restarted' }>
-  | (Extract<AccountEvent, { type: 'directed.available' | 'room.entered' }> & { readonly nick: string | undefined });
+export type AccountsEvent<Message> = Exclude<
+  AccountEvent<Message>,
+  { type: `store.${string}` | 'timer.expired' | 'server.restarted' }
+> & { readonly nick?: string | undefined };
 
 /** What your server writes: the effects of `stepAccount`, but for those of store and timers. After a restart, an effect
  *  may name a session of the last process; its `resource` tells you whose goodbye to send. One that names a `room`

@@ -1,11 +1,13 @@
 /** The nick that `createAccounts` gives with each effect for a room. @module */
 import { expect, test } from 'vitest';
 import { memoryAccountsStore } from '../../../machines/index.ts';
+import type { AccountsEffect } from '../../../machines/index.ts';
 import { startProcess } from './process.ts';
 
 async function started(store = memoryAccountsStore<string>()) {
   const told: string[] = [];
-  const perform = (_: string, effect: object) => 'room' in effect && told.push(`${effect.type} ${effect.nick}`);
+  const perform = (_: string, effect: AccountsEffect<string>) =>
+    'room' in effect && told.push(`${effect.type} ${effect.nick}`);
   const process = await startProcess(store, { perform });
   const tell = (type: string, nick?: unknown) =>
     process.accounts.send('juliet', { type, session: 'phone', resource: 'phone', room: 'garden', nick } as never);
