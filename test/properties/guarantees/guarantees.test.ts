@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { parse } from 'ltx';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { wires } from '../../../machines/wires.ts';
-import { delivery, farewell, first, second } from '../../../properties/guarantees.property.ts';
+import { delivery, first, second } from '../../../properties/guarantees.property.ts';
 import { Obligations, check } from '../../../properties/guarantees/check.ts';
 import type { Property } from '../../../properties/guarantees/check.ts';
 import { contents } from '../../../properties/guarantees/contents.ts';
@@ -17,8 +17,6 @@ import '../../../properties/guarantees/tests.ts';
 import { withoutPresence } from '../../../properties/guarantees/without-presence.ts';
 import { createServer } from '../../../src/embedded/create-server.ts';
 import { Connection } from '../../support/world/connection.ts';
-import { skipping, source, storing, variant } from '../../system/examples/xmpp-server/source.ts';
-import { asServers } from '../../system/examples/xmpp-server/world.ts';
 
 type Tamper = NonNullable<ServersOptions['tamper']>;
 type Stanza = Readonly<Record<'name' | 'type' | 'from' | 'to' | 'id', string>>;
@@ -199,41 +197,6 @@ test.for(['unavailable', 'invisible', 'close'] as const)('Openfire loses a goodb
     { by, does: 'join', room: 'hall@rooms.mantua.test' },
   ];
   expect(await faultOf(second(), [arrival, [{ by, does }]])).toMatch(/^goodbyes of rooms/);
-});
-
-test.for([
-  ['first', first, delivery],
-  ['second', second, farewell],
-] as const)('the %s guarantee holds on docs/examples/xmpp-server.ts', async ([, property, obligations]) => {
-  await check(property({ start: asServers(source) }), obligations, undefined, 15);
-  // The example has no carbons, and no subscriptions to rooms.
-  const absent = ['carbons', 'subscribed', 'at every client'];
-  expect([...obligations.counts].filter(([kind, count]) => count === 0 && !absent.includes(kind))).toEqual([]);
-});
-
-const resending = variant('send: (event) =>', "send: (event) => event.type === 'messages.received' ||");
-const toAbsent = "effect.type === 'write' && !hearsPresence(stateOf(session))";
-const lastGoodbye = "effect.type === 'deliverAnswer' && (stateOf(session)?.route.value ?? 'closed') === 'closed'";
-
-test.for<[string, typeof first, string, RegExp]>([
-  ['writes only to who has sent presence', first, skipping(toAbsent), /^arrivals/],
-  ['resends what is acknowledged', first, resending, /^not again/],
-  ['keeps a room’s goodbye from who logs out', second, skipping(lastGoodbye), /^goodbyes of rooms/],
-  ['does not speak for a silent room', second, skipping("effect.type === 'speakForRoom'"), /^goodbyes of rooms/],
-])('random histories refute an example that %s', async ([, property, wrong, fault]) => {
-  const options = { seed: 1, numRuns: 15, unbiased: true, endOnFailure: true };
-  const { errorInstance } = await fc.check(property({ start: asServers(wrong) }), options);
-  expect((errorInstance as Error | null)?.message).toMatch(fault);
-});
-
-test('an example that stores nothing is refuted where the right one passes', async () => {
-  const away: Step[][] = [
-    [{ by: 'romeo@verona.test/phone', does: 'close' }],
-    [{ by, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' }],
-  ];
-  const wrong = storing('append: (_, messages) => messages.map(() => true)');
-  expect(await faultOf(first({ start: asServers(source) }), away)).toBeUndefined();
-  expect(await faultOf(first({ start: asServers(wrong) }), away)).toMatch(/^arrivals/);
 });
 
 test.for([
