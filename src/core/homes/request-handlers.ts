@@ -147,8 +147,8 @@ export const handlers: {
   'account.fence': (kernel, { account }) => fence(kernel, account),
   'account.unfence': (kernel, { account }) => liftFence(kernel, account),
   'account.leaving': (kernel, { account }) => isBeingRemoved(kernel, account),
-  *'account.forget'(kernel, { account, removedAt, after }) {
-    if (removedAt === undefined) return yield* forgetNeighbour(kernel, account, after);
+  *'account.forget'(kernel, { account, removedAt, ...scope }) {
+    if (removedAt === undefined) return yield* forgetNeighbour(kernel, account, scope);
     yield* recordRemoval(kernel, account, removedAt);
     return null;
   },

@@ -20,7 +20,8 @@ export function transferStream(
 ): void {
   if (!stream.state.hasTag('authenticating') || successFault(kernel, stream, success.account) !== undefined)
     return receiveSuccess(kernel, stream, success);
-  const { id, confirms, channel, origin, entropy, lang, peer, version, queue } = stream;
+  const { id, confirms, channel, origin, entropy, lang, peer, version, queue, isAnonymous } = stream;
+  const opening = { confirms, channel, origin, entropy, ...(isAnonymous && { isAnonymous }) };
   const request = stream.login?.request;
   if (request !== undefined)
     request.children = request.children.filter(
@@ -34,7 +35,7 @@ export function transferStream(
     op: 'home.pass',
     stream: id,
     queue,
-    newcomer: { confirms, channel, origin, entropy, lang, peer, version, success, login: request && pack(request) },
+    newcomer: { ...opening, lang, peer, version, success, login: request && pack(request) },
   });
 }
 
@@ -42,7 +43,7 @@ export function transferStream(
 export function admitStream(
   kernel: Kernel,
   id: StreamId,
-  { channel, lang, peer, version, login, success, ...opening }: AuthenticatedStream,
+  { channel, lang, peer, version, login, success, isAnonymous = false, ...opening }: AuthenticatedStream,
 ): void {
   const stream = new Stream(id, channel, opening);
   stream.openedAt = kernel.at;
@@ -61,6 +62,7 @@ export function admitStream(
     peer,
     version,
     isOpen: true,
+    isAnonymous,
     login: login && { request: unpack(login), steps: [], results: [] },
   } satisfies Partial<Stream>);
   // A second attempt could be for an account of another home.

@@ -33,8 +33,9 @@ export interface Service {
   forget?(account: BareJid): Task;
   /** The same for one batch of rooms, which the store has when the task ends.
    *  @param after where the batch begins; empty for the first
+   *  @param isAnonymous it is an anonymous user, whose own rooms end
    *  @internal */
-  forgetBatch?(account: BareJid, after: string): Task<RoomBatch>;
+  forgetBatch?(account: BareJid, after: string, isAnonymous?: boolean): Task<RoomBatch>;
   /** The server is about to stop. */
   stop?(): void;
 }

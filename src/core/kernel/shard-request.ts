@@ -26,6 +26,8 @@ export interface AuthenticatedStream {
   readonly version: string | undefined;
   /** The client's SASL2 request, without its credentials (XEP-0388 §2.3). */
   readonly login: Packed | undefined;
+  /** The mechanism was ANONYMOUS. */
+  readonly isAnonymous?: boolean;
   readonly success: Omit<Extract<Input, { type: 'sasl.succeeded' }>, 'stream'>;
 }
 
@@ -152,9 +154,15 @@ interface AccountRequests {
   'account.leaving': { request: { readonly account: BareJid }; reply: boolean };
   /** An account of another home is being removed: groups, rooms and services forget it. With `removedAt`, the domain's
    *  home records that time instead. A home of an earlier release would fail a new request, and so the removal.
-   *  With `after`, only one batch of rooms is meant; such a home does them all, and answers null. */
+   *  With `after`, only one batch of rooms is meant; such a home does them all, and answers null. With
+   *  `isAnonymous`, the session of an anonymous user has ended. */
   'account.forget': {
-    request: { readonly account: BareJid; readonly removedAt?: number; readonly after?: string };
+    request: {
+      readonly account: BareJid;
+      readonly removedAt?: number;
+      readonly after?: string;
+      readonly isAnonymous?: true;
+    };
     reply: RoomBatch | null;
   };
   /** The account has been removed from the store. */

@@ -27,7 +27,7 @@ import { tellErased, tellFormerMembers } from './account-updates.ts';
 import { Archiving } from './archiving.ts';
 import { creatorRefusal, isCounted, limitRefusal, nameRefusal } from './creation.ts';
 import { RoomDirectory } from './directory.ts';
-import { endVisits, forgetUser } from './forget.ts';
+import { endVisits, forgetAnonymous, forgetUser, knows } from './forget.ts';
 import { packRoom, type MovedRoom } from './moved-room.ts';
 import { noteOccupants } from './occupant-notes.ts';
 import { RoomInbox } from './inbox.ts';
@@ -211,7 +211,7 @@ class Rooms implements Service, RoomsAtHome {
   }
 
   /** The name must not become free before the store has forgotten it too, or a restart would bring its rights back. */
-  *forgetBatch(account: BareJid, from: string): Task<RoomBatch> {
+  *forgetBatch(account: BareJid, from: string, isAnonymous = false): Task<RoomBatch> {
     const directory = this.#directory;
     yield* this.readList();
     if (from === '') {
@@ -221,7 +221,8 @@ class Rooms implements Service, RoomsAtHome {
     }
     let count = 0;
     const forget = (room: Room): void => {
-      const sent = forgetUser(room, account);
+      if (isAnonymous && !knows(room, account)) return;
+      const sent = isAnonymous ? forgetAnonymous(room, account) : forgetUser(room, account);
       if (room.unkept !== undefined) count += 1;
       // An empty room that doesn't know the account is not to stay in memory longer for this.
       const isUnused = directory.isIndexed && room.unkept === undefined && room.occupants.size === 0;

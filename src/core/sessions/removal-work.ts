@@ -10,6 +10,7 @@ import { fenceAtOthers, liftFence } from '../accounts/removal-fence.ts';
 import { ensureRemoval, removingNoteOf, storedRemovalOf, writeRemoval } from '../accounts/stored-removal.ts';
 import { askNode } from '../kernel/home.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { ShardRequest } from '../kernel/shard-request.ts';
 import { leaveGroups, regroupLater } from '../presence/groups.ts';
 import { leaveContacts } from '../presence/subscriptions.ts';
 import { forgetPerson } from '../pubsub/nodes.ts';
@@ -109,9 +110,12 @@ export function leaveNodes(kernel: Kernel, account: BareJid): void {
 }
 
 /** Forgets an account that another home is about to remove, so that a later write of a node doesn't store its name
- *  again.
- *  @param after where the batch of rooms begins. A home of an earlier release gives none, and waits for all rooms. */
-export function* forgetNeighbour(kernel: Kernel, account: BareJid, after?: string): Task<RoomBatch | null> {
+ *  again; or an anonymous user of any home. `after` is where the batch of rooms begins; without it, all are meant. */
+export function* forgetNeighbour(
+  kernel: Kernel,
+  account: BareJid,
+  { after, isAnonymous }: Pick<ShardRequest<'account.forget'>, 'after' | 'isAnonymous'>,
+): Task<RoomBatch | null> {
   if ((after ?? '') === '') {
     leaveGroups(kernel, account);
     leaveNodes(kernel, account);
@@ -121,7 +125,7 @@ export function* forgetNeighbour(kernel: Kernel, account: BareJid, after?: strin
   if (rooms?.forgetBatch === undefined) return null;
   if (after !== undefined) return yield* rooms.forgetBatch(account, after);
   let next: string | undefined = '';
-  while (next !== undefined) next = (yield* rooms.forgetBatch(account, next)).after;
+  while (next !== undefined) next = (yield* rooms.forgetBatch(account, next, isAnonymous)).after;
   return null;
 }
 

@@ -5,6 +5,7 @@ import type { Element } from 'ltx';
 import { availableEventOf } from '../stanzas/presence-event.ts';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import { exists, release, rosterOf } from '../accounts/account.ts';
+import { forbiddenRecipientOf, isAnonymous, noteAddressed } from '../sessions/anonymous.ts';
 import { bindRequestOf } from '../sessions/binding.ts';
 import { receiveDuringLogin } from '../sessions/login.ts';
 import { proceed } from '../sessions/resumption.ts';
@@ -145,6 +146,14 @@ function receiveStanza(kernel: Kernel, stream: Stream, resource: Resource, stanz
     if (refusal !== undefined) {
       return refuse(kernel, resource, stanza, refusal, item && { code: 'blocked-by-sender', item });
     }
+  }
+  if (to !== undefined && isAnonymous(resource)) {
+    const { domain } = forbiddenRecipientOf(kernel, stanza, to) ?? {};
+    if (domain !== undefined) {
+      const error = new StanzaError('not-allowed', 'Anonymous users may not write to other servers.');
+      return refuse(kernel, resource, stanza, error, { code: 'anonymous-sender', domain });
+    }
+    noteAddressed(kernel, resource.account, to);
   }
   switch (stanza.name) {
     case 'message':

@@ -70,6 +70,7 @@ export function beginSasl(
   const from = stream.channel.secure ? accountInHeader(stream) : undefined;
   const facts = { ...(agent && { agent }), ...upgrades, ...(from !== undefined && { from }) };
   stream.barred = undefined;
+  stream.isAnonymous = exchange.mechanism === 'ANONYMOUS';
   if (agent === null)
     kernel.wiring.stream(stream, {
       type: 'sasl.failed',

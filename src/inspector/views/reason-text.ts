@@ -140,6 +140,11 @@ const reasons: Table<FateReason, string> = {
     `${domain} is not a domain of this server, and federation is off (the key s2s.enabled).`,
     'RFC 6120 §10.4.3',
   ],
+  'anonymous-sender': ({ domain }) => [
+    'sender is anonymous',
+    `An anonymous user may not write to ${domain} without the key s2s.allowAnonymous.`,
+    'XEP-0175 §3',
+  ],
   'server-denied': ({ domain }) => [
     'server is not allowed',
     `The key s2s.allow or s2s.deny excludes ${domain}.`,

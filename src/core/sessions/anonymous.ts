@@ -1,0 +1,54 @@
+/** Anonymous users: they write to no other server, and what they have gained in rooms and services ends with their
+ *  session. Spec: XEP-0175 §3. Not here: the login (src/runtime/sasl), what becomes of a room (../rooms/forget.ts).
+ *  @module */
+import type { Element } from 'ltx';
+import { STORE_RETRY_MS } from '../../../machines/resource/clock.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { isOfDomain, isRemote, mayFederate } from '../kernel/destination.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { parseJid, type Jid } from '../stanzas/jid.ts';
+import { childIn, ownChildren } from '../stanzas/stanza.ts';
+import type { Account, Resource } from '../state/resources.ts';
+import { NS } from '../xml/namespaces.ts';
+import { forgetNeighbour } from './removal-work.ts';
+
+/** The anonymous users who have addressed a service. The end of any other costs no search. */
+const knownToServices = new WeakSet<Account>();
+
+/** A program's authenticator may admit named users whom the store doesn't know, so the mechanism counts too. */
+export const isAnonymous = ({ stream, account }: Resource): boolean => stream.isAnonymous && account.exists === false;
+
+/** The address on another server that an anonymous user's stanza must not reach, if it names one. She may answer a
+ *  request. A room would pass her invitation on, with its text. */
+export function forbiddenRecipientOf(kernel: Kernel, stanza: Element, to: Jid): Jid | undefined {
+  const { name, attrs } = stanza;
+  const isAnswer = name === 'iq' && (attrs.type === 'result' || attrs.type === 'error');
+  if (isAnswer || kernel.config.federation?.allowAnonymous === true) return undefined;
+  const x = to.domain === kernel.config.rooms?.domain ? childIn(stanza, 'x', NS.mucUser) : undefined;
+  const invitees =
+    x === undefined ? [] : ownChildren(x, 'invite').flatMap((each) => parseJid(each.attrs.to ?? '') ?? []);
+  return [to, ...invitees].find((jid) => isRemote(kernel, jid) && mayFederate(kernel, jid.domain));
+}
+
+/** To be called before a stanza of an anonymous user is routed. */
+export function noteAddressed(kernel: Kernel, account: Account, to: Jid): void {
+  if (isOfDomain(kernel, to) || isRemote(kernel, to)) return;
+  knownToServices.add(account);
+}
+
+/** To be called when the last route of an account has closed. */
+export function endAnonymous(kernel: Kernel, account: Account): void {
+  if (knownToServices.delete(account)) kernel.steps.defer(() => forgetAnonymous(kernel, account.jid, account));
+}
+
+/** Removes an anonymous user from the rooms and services of all homes, and tries again until that succeeds. */
+export function forgetAnonymous(kernel: Kernel, account: BareJid, debtor: object = {}): void {
+  const { home } = kernel;
+  const request = { type: 'account.forget', account, isAnonymous: true } as const;
+  const others = home?.otherShards.map((shard) => home.ask(shard, request)) ?? [];
+  const retry = (): void => {
+    if (!kernel.shutdown.hasTag('serving')) return;
+    kernel.startTimer(`forget ${account}`, '', () => forgetAnonymous(kernel, account, debtor), STORE_RETRY_MS);
+  };
+  kernel.run(kernel.all([forgetNeighbour(kernel, account, request), ...others]), undefined, retry);
+}
