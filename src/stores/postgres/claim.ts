@@ -8,6 +8,7 @@ import type { Connection } from './connection.ts';
 import { DatabaseFailure, stateOf } from './failure.ts';
 import { Fence, fenceFunction } from './fence.ts';
 import type { Attempt } from './fence.ts';
+import { awaitLongTransactions } from './long-transactions.ts';
 import { migrate, replaceFunctions } from './migrate.ts';
 import { defaultPatienceMs, type PostgresStoreOptions } from './options.ts';
 import { awaitLeaseEnd, endIncarnations, hasLapsed, leaseMs, lock, now, raiseEpoch, thisProcess } from './ownership.ts';
@@ -47,6 +48,7 @@ export class Claim extends Fence {
       await connection.begin();
       if (connection.isPooled) await lock(connection, options, 'xact_lock');
       await awaitLeaseEnd(connection, options);
+      await awaitLongTransactions(connection, options);
       await migrate(connection, options.url, mustExist);
       await excludeNodes(connection, options.url);
       await replaceFunctions(

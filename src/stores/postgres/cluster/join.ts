@@ -5,6 +5,7 @@ import { startNumbers } from '../archive.ts';
 import { connected } from '../connected.ts';
 import type { Connection } from '../connection.ts';
 import { isContention } from '../failure.ts';
+import { awaitLongTransactions } from '../long-transactions.ts';
 import { migrate } from '../migrate.ts';
 import type { PostgresStoreOptions } from '../options.ts';
 import {
@@ -62,6 +63,8 @@ export function join<Settings>(
   return connected(options, connectionName(incarnation, 'store'), async (connection) => {
     try {
       await connection.withTimeout(connection.configure(timeouts(leaseMs)));
+      // Before the lock for joining, which a running node needs if it loses its lease meanwhile.
+      await awaitLongTransactions(connection, options);
       const patience = `SET LOCAL idle_in_transaction_session_timeout = ${Math.max(5_000, leaseMs)}`;
       await connection.withTimeout(Promise.all([connection.begin(), connection.run(patience)]));
       await lock(connection, options, 'xact_lock_shared');

@@ -13,7 +13,7 @@ import { create, jid, juliet, record, romeo } from '../../stores/fixtures.ts';
 import { Line } from '../../stores/postgres/line.ts';
 import { runsPgBouncer, transactionPooler } from '../../stores/postgres/pgbouncer.ts';
 import type { FakeMember } from './member.ts';
-import { eventually, sharesOf, withNodes } from './suite.ts';
+import { eventually, logInto, sharesOf, withNodes } from './suite.ts';
 
 const textOf = (request: Parameters<typeof sendableOf>[0]): string => joined([sendableOf(request)]).texts.join();
 
@@ -212,6 +212,29 @@ withNodes('store', (nodes) => {
       'former',
     );
     expect(await append(await nodes.open('a', { database: { url } }), juliet, romeo)).toBe(7001);
+  });
+
+  test.for(['node', 'single server'])('a %s upgrades the tables after a dump, and blocks no query', async (kind) => {
+    const name = `dumped_${kind.length}`;
+    const url = await database.database(name);
+    await database.sql(
+      `SET ROLE waystate; CREATE SCHEMA waystate; ${migrations[0]}; UPDATE waystate_version SET migrations = 1`,
+      name,
+    );
+    const dump = await Connection.open({ url }, 'pg_dump');
+    await dump.run('BEGIN; LOCK TABLE archive, account IN ACCESS SHARE MODE');
+    const logged: string[] = [];
+    const options = { url, log: logInto(logged) };
+    const opening = kind === 'node' ? nodes.open('a', { database: options }) : postgresStore(options);
+    await eventually(() => logged.join()).toMatch(/waiting to upgrade the tables.*"application":"pg_dump"/);
+    expect(await database.sql('SELECT FROM pg_locks WHERE NOT granted')).toEqual([]);
+    await dump.close();
+    const opened = await opening;
+    if ('perform' in opened) await opened.close();
+    expect(await database.sql('SELECT migrations FROM waystate.waystate_version', name)).toEqual([
+      { migrations: migrations.length },
+    ]);
+    expect(logged.filter((line) => line.includes('waiting to upgrade'))).toHaveLength(1);
   });
 
   test('the functions of another release stay as long as one of its nodes lives', async () => {
