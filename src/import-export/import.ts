@@ -4,6 +4,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Store } from '../core/store/store.ts';
 import { addAvatars } from './collect/avatars.ts';
 import { Collector } from './collect/collector.ts';
+import { subscribersOf } from './collect/subscribers.ts';
 import { addNamesToVcards } from './collect/documents.ts';
 import { readExport } from './formats/detect.ts';
 import type { Format } from './formats/detect.ts';
@@ -57,7 +58,8 @@ export async function importFrom(path: string, { config, now, open, onProgress }
   const { staging, tally, latest, otherDomains } = collector;
   try {
     const formats = readExport(collector, path);
-    const owners = [...staging.owners('account', 'contact', 'vcard', 'private'), ...latest.keys()];
+    const subscribers = subscribersOf(collector, staging.owners('room'));
+    const owners = [...staging.owners('account', 'contact', 'vcard', 'private'), ...latest.keys(), ...subscribers];
     if (!owners.some((owner) => owner.endsWith(`@${domain}`))) {
       const others =
         otherDomains.size === 0 ? '' : `; it has ${[...otherDomains].join(', ')}. Choose one with --domain`;

@@ -8,6 +8,7 @@ import { StanzaError } from '../../core/stanzas/error.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { AffiliationRecord } from '../../core/store/store.ts';
 import type { Tally } from '../tally.ts';
+import type { Collector } from './collector.ts';
 
 /** A subscriber, unchecked. */
 export interface Subscriber {
@@ -30,6 +31,12 @@ export function addSubscribers(tally: Tally, checked: CheckedRoom, subscribers: 
     if (fault !== undefined) tally.skip('room subscription', fault, `${subscriber.jid} in ${checked.room}`);
   }
 }
+
+/** The subscribers of staged rooms, of any domain. */
+export const subscribersOf = ({ staging }: Collector, rooms: readonly BareJid[]): BareJid[] =>
+  rooms
+    .flatMap((room) => staging.get('room', room)?.affiliations ?? [])
+    .flatMap(({ jid, subscription }) => (subscription === undefined ? [] : jid));
 
 /** @returns why it is skipped */
 function addSubscriber({ affiliations, isMembersOnly }: CheckedRoom, written: Subscriber, nicks: Set<string>) {

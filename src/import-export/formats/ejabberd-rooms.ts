@@ -1,4 +1,4 @@
-/** Reads the record `muc_room` of ejabberd's dump. Only persistent rooms and those with subscribers have one.
+/** Reads the record `muc_room` of ejabberd's dump. Only persistent rooms have one, and those that have hibernated.
  *  @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
@@ -12,6 +12,10 @@ import type { Term } from '../syntax/erlang.ts';
 import { Malformed } from '../syntax/input.ts';
 import { addressOf, userOf } from './ejabberd-terms.ts';
 import type { Fields } from './ejabberd-terms.ts';
+
+const temporaryRooms =
+  "ejabberd's dump lacks temporary rooms, also those with subscribers. To bring one, run `ejabberdctl "
+  + 'change_room_option ROOM SERVICE persistent true` before the dump.';
 
 export function readRoom(collector: Collector, fields: Fields): void {
   const [name, host] = userOf(fields['name_host']);
@@ -57,6 +61,7 @@ export function readRoom(collector: Collector, fields: Fields): void {
   const nick = textOf(isTuple(author) ? author.tuple[0] : author);
   const subject = { texts: subjectsOf(settings.get('subject')), nick };
   const takesSubscribers = isOn('allow_subscription') || subscribers.length > 0;
+  if (takesSubscribers) collector.tally.warn(temporaryRooms);
   addRoom(collector, room, { options, affiliations, subject, ...(takesSubscribers && { subscribers }) });
   if (text('vcard') !== '')
     collector.tolerating('vCard', room, () => addVcard(collector, room, vcardOf(text('vcard'))));

@@ -5,6 +5,7 @@ import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import type { ScramFamily } from '../../core/store/keys.ts';
 import type { RoomRecord, Store } from '../../core/store/store.ts';
 import type { Collector } from '../collect/collector.ts';
+import { subscribersOf } from '../collect/subscribers.ts';
 import { familiesIn, familiesOf, isUnfinished } from './credentials.ts';
 import type { Hashing } from './credentials.ts';
 
@@ -55,7 +56,12 @@ export async function planOf(
   // few beside them, such as Openfire's `admin`.
   const declared = new Set(hasDirectory ? [] : staging.owners('account'));
   const owners = staging.owners('account', 'contact', 'request', 'vcard', 'private', 'privacy', 'offline', 'node');
-  for (const account of new Set([...owners, ...collector.latest.keys()].sort())) {
+  const staged = staging.owners('room');
+  const roomDomain = roomDomainOf(collector, staged);
+  // A directory's user may have no other data than her subscriptions, which need an account.
+  const served = declared.size > 0 ? [] : staged.filter((room) => domainOf(room) === roomDomain);
+  const subscribers = subscribersOf(collector, served);
+  for (const account of new Set([...owners, ...subscribers, ...collector.latest.keys()].sort())) {
     if (domainOf(account) !== options.domain) continue;
     const spellings = [...staging.all('spelling', account)].map(([name]) => name);
     if (families.has(account)) {
@@ -74,8 +80,6 @@ export async function planOf(
       families.set(account, familiesOf(staging, account, hashing));
     }
   }
-  const staged = staging.owners('room');
-  const roomDomain = roomDomainOf(collector, staged);
   const given = options.roomDomain;
   if (given !== false && roomDomain !== undefined && roomDomain !== given)
     if ((await store.perform({ op: 'room.list', domain: given })).length > 0)

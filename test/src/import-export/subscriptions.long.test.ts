@@ -43,3 +43,16 @@ test('a subscription that the room would refuse is reported, and the others are 
   expect(counts).toMatchObject({ 'room affiliation': 1, 'room subscription': 2 });
   expect(skipped.filter((line) => line.startsWith('1 room subscription'))).toHaveLength(refused.length);
 });
+
+test('where the old server has no accounts, as with LDAP, each subscriber gets one', async () => {
+  const subscribers = [subscriber('anna'), subscriber('paris', 'Paris', 'mantua.test')].join();
+  const room = `{muc_room,{<<"verona">>,<<"rooms.localhost">>},[{subscribers,[${subscribers}]}]}`;
+  const { counts, store } = await imported(dumpOf({ muc_room: 'name_host,opts' }, room));
+  expect(counts).toEqual({ account: 1, room: 1, 'room subscription': 2 });
+  expect(await store.perform({ op: 'account.list', domain: 'localhost' })).toEqual(['anna@localhost']);
+});
+
+test('the report says that temporary rooms stay behind, if the old server allows subscriptions', async () => {
+  expect((await imported(dump('{allow_subscription,true}'))).warnings.join()).toMatch(/lacks temporary rooms/);
+  expect((await imported(dump('{allow_subscription,false}'))).warnings.join()).not.toMatch(/temporary/);
+});
