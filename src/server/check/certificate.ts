@@ -4,6 +4,7 @@ import { loadCertificate } from '../../runtime/tls/certificate.ts';
 import { isLoopbackOnly } from '../../config/addresses.ts';
 import type { Config } from '../../config/config.ts';
 import { domainsOf } from '../network/certificates.ts';
+import { isOverdue } from '../network/renewal.ts';
 import { error, ok, warning, type Finding } from './finding.ts';
 import { accessFix } from './named-files.ts';
 
@@ -23,7 +24,8 @@ export async function checkCertificate(config: Config): Promise<readonly Finding
     const certificate = new X509Certificate(loaded.cert);
     if (certificate.verify(certificate.publicKey)) return [selfSigned];
     const until = certificate.validToDate.toISOString().slice(0, 10);
-    if (certificate.validToDate.getTime() - Date.now() < warningDays * 86_400_000)
+    const validity = { begins: certificate.validFromDate.getTime(), expires: certificate.validToDate.getTime() };
+    if (isOverdue(validity, warningDays))
       return [warning(`The certificate ${certFile} expires on ${until}.`, 'Renew it, and send the server SIGHUP.')];
     return [ok(`for ${domains.join(', ')}, valid until ${until}`)];
   } catch (failure) {

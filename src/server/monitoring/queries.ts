@@ -28,6 +28,7 @@ const unused: Usage = { links: 0, waitingLength: 0, draining: 0 };
 export interface NodeHealth {
   /** In milliseconds since the epoch. */
   readonly certificateExpires: number | undefined;
+  readonly certificateBegins?: number | undefined;
   readonly lastBackup: LastBackup | undefined;
   /** What was wrong in its last synchronization with the directory. */
   readonly syncProblem?: string | undefined;
@@ -110,6 +111,7 @@ function answerersOf({ engine, runtime, certificates, blocked, groups, ldap, mac
     'server.health': async () => ({
       syncProblem: ldap?.sync?.problem,
       certificateExpires: certificates.expires,
+      certificateBegins: certificates.begins,
       lastBackup: data === undefined ? undefined : await readLastBackup(data),
     }),
     'server.usage': () => ({ ...(engine.listings.usage?.() ?? unused), connections: runtime.streams }),

@@ -29,6 +29,11 @@ export class Certificates {
     this.#log = log;
   }
 
+  /** When the one in use has become valid, in milliseconds since the epoch. */
+  get begins(): number | undefined {
+    return this.#inUse && new X509Certificate(this.#inUse.cert).validFromDate.getTime();
+  }
+
   /** When the one in use expires, in milliseconds since the epoch. */
   get expires(): number | undefined {
     return this.#inUse && new X509Certificate(this.#inUse.cert).validToDate.getTime();

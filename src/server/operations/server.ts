@@ -8,6 +8,8 @@ import { within } from '../calls/deadline.ts';
 import { checkCertificate } from '../check/certificate.ts';
 import { checkNamedFiles } from '../check/named-files.ts';
 import { limitUsesOf, limitWarnings } from '../monitoring/limits.ts';
+import type { NodeHealth } from '../monitoring/queries.ts';
+import { isOverdue } from '../network/renewal.ts';
 import { filesBytes, storeBytes } from '../monitoring/storage.ts';
 import { outageOf } from '../monitoring/store-outage.ts';
 import type { Warning } from '../logging/warnings.ts';
@@ -18,9 +20,8 @@ import { operation } from './operation.ts';
 import { cutPage, paging } from '../calls/page.ts';
 import { boolean, integer, listOf, object, oneOf, text, time, type ValueOf } from '../calls/schema.ts';
 
-const dayMs = 86_400_000;
 /** Let's Encrypt's clients renew 30 days ahead, so a certificate with less than this is overdue. */
-const expiryWarningMs = 7 * dayMs;
+const expiryWarningDays = 7;
 /** How long health waits for a size; a slow disk or an absent database is when it is needed most. */
 const measuringMs = 3_000;
 
@@ -81,8 +82,8 @@ async function storageOf(config: Config): Promise<ValueOf<typeof storage>> {
   return { ...(store !== undefined && { storeBytes: store }), ...(files !== undefined && { filesBytes: files }) };
 }
 
-function certificateProblems(expires: number | undefined): readonly string[] {
-  if (expires === undefined || expires - Date.now() > expiryWarningMs) return [];
+function certificateProblems({ certificateBegins: begins, certificateExpires: expires }: NodeHealth): string[] {
+  if (expires === undefined || !isOverdue({ begins, expires }, expiryWarningDays)) return [];
   return [`The certificate ${expires < Date.now() ? 'expired' : 'expires'} on ${timeText(expires).slice(0, 10)}.`];
 }
 
@@ -139,7 +140,7 @@ export const serverOperations = {
       const [lastBackup] = all.flatMap((node) => node.lastBackup ?? []).sort((a, b) => b.time.localeCompare(a.time));
       // A synchronization fails with the directory and with the store, which is no second problem.
       const ofSync = (outage ?? ofLogins) === undefined ? all.map(({ syncProblem }) => syncProblem) : [];
-      const found = [outage, ...status.problems, ofLogins, ...ofSync, ...certificateProblems(expires), ...ofSetup];
+      const found = [outage, ...status.problems, ofLogins, ...ofSync, ...all.flatMap(certificateProblems), ...ofSetup];
       const problems = [...new Set(found), webhookProblem(webhooks), ...limitWarnings(limits)].filter(
         (problem) => problem !== undefined,
       );

@@ -15,8 +15,9 @@ export interface Authority {
   readonly cert: string;
   /** Signs a certificate for a server.
    *  @param domains every domain that it serves, each a dNSName (RFC 6120 §13.7.1.2.1)
-   *  @param days for which it is valid; one unless given */
-  issue(domains: readonly string[], days?: number): Promise<Credentials>;
+   *  @param days for which it is valid; one unless given
+   *  @param ageDays for which it has been valid; one unless given */
+  issue(domains: readonly string[], days?: number, ageDays?: number): Promise<Credentials>;
 }
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256' };
@@ -30,14 +31,14 @@ const serverAndClient = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 export async function createAuthority(): Promise<Authority> {
   const name = 'Throw-away authority';
   const own = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
-  const sign = (subject: string, key: webcrypto.CryptoKey, extensions: Extension[], days = 1) =>
-    signed(name, own.privateKey, subject, key, extensions, days);
+  const sign = (subject: string, key: webcrypto.CryptoKey, extensions: Extension[], days = 1, ageDays = 1) =>
+    signed(name, own.privateKey, subject, key, extensions, days, ageDays);
   return {
     cert: await sign(name, own.publicKey, [
       extension(id.basicConstraints, true, new BasicConstraints({ cA: true }).toSchema()),
       extension(id.keyUsage, true, keyCertSign),
     ]),
-    async issue(domains, days) {
+    async issue(domains, days, ageDays) {
       const { publicKey, privateKey } = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
       const names = new GeneralNames({ names: domains.map((value) => new GeneralName({ type: dnsName, value })) });
       const cert = await sign(domains[0] ?? '', publicKey, [
@@ -45,7 +46,7 @@ export async function createAuthority(): Promise<Authority> {
         extension(id.keyUsage, true, digitalSignature),
         extension(id.extKeyUsage, false, new ExtKeyUsage({ keyPurposes: serverAndClient }).toSchema()),
         extension(id.subjectAltName, false, names.toSchema()),
-      ], days);
+      ], days, ageDays);
       return { cert, key: pem('PRIVATE KEY', await webcrypto.subtle.exportKey('pkcs8', privateKey)) };
     },
   };
@@ -57,14 +58,14 @@ const digitalSignature = new asn1.BitString({ valueHex: Uint8Array.of(0x80).buff
 
 async function signed(
   issuer: string, issuerKey: webcrypto.CryptoKey, subject: string, key: webcrypto.CryptoKey, extensions: Extension[],
-  days: number,
+  days: number, ageDays: number,
 ): Promise<string> {
   const certificate = new Certificate();
   certificate.version = 2;
   certificate.serialNumber = new asn1.Integer({ valueHex: webcrypto.getRandomValues(new Uint8Array(16)).fill(0x40, 0, 1) });
   certificate.issuer.typesAndValues.push(commonName(issuer));
   certificate.subject.typesAndValues.push(commonName(subject));
-  certificate.notBefore.value = new Date(Date.now() - dayMs);
+  certificate.notBefore.value = new Date(Date.now() - ageDays * dayMs);
   certificate.notAfter.value = new Date(Date.now() + days * dayMs);
   certificate.extensions = extensions;
   await certificate.subjectPublicKeyInfo.importKey(key);

@@ -85,7 +85,9 @@ describe('certificate', async () => {
     [other, /^1 .*does not name localhost.* Fix: Get a certificate for localhost/],
     [{ ...good, key: other.key }, /^1 .*does not belong to the certificate c\.pem\. Fix:/],
     [await authority.issue(['localhost'], -0.5), /^1 .*expired on/],
-    [await authority.issue(['localhost'], 3), /^0 .*warning Certificate .* expires on .* Fix: Renew it/],
+    [await authority.issue(['localhost'], 13, 77), /^0 .*warning Certificate .* expires on .* Fix: Renew it/],
+    [await authority.issue(['localhost'], 3, 3), /^0 .*ok Certificate/],
+    [await authority.issue(['localhost'], 1, 5), /^0 .*warning Certificate .* expires on .* Fix: Renew it/],
     [await signCertificate('localhost'), /^0 .*warning Certificate The certificate is self-signed/],
     [undefined, /^1 .*cannot be read \(ENOENT\)\. Fix: Correct the path, or let the server's user read/],
   ])('%#', async (pair, expected) => {

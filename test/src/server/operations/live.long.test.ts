@@ -195,14 +195,18 @@ test('health has the last backup, and the size of the files as it changes', asyn
   }
 });
 
-test('a certificate that expires within a week is a problem', async () => {
-  const { key, cert } = await (await createAuthority()).issue(['localhost'], 3);
+test.for([
+  [3, 90, 'degraded'],
+  [3, 6, 'healthy'],
+  [1, 6, 'degraded'],
+] as const)('with a certificate that has %d of %d days left, the server is %s', async ([left, days, state]) => {
+  const { key, cert } = await (await createAuthority()).issue(['localhost'], left, days - left);
   const [keyFile, certFile] = [join(data, 'own.key'), join(data, 'own.crt')];
   writeFileSync(keyFile, key);
   writeFileSync(certFile, cert);
   const { server } = await embedded({ tls: { keyFile, certFile } });
-  const problems = [expect.stringMatching(/^The certificate expires on \d{4}-/)];
-  expect(await performOn(server)('server.health')).toMatchObject({ state: 'degraded', problems, storage: {} });
+  const problems = state === 'healthy' ? [] : [expect.stringMatching(/^The certificate expires on \d{4}-/)];
+  expect(await performOn(server)('server.health')).toMatchObject({ state, problems, storage: {} });
 });
 
 test("a program's own log is among the warnings, without what an error quotes of a message", async () => {
