@@ -102,7 +102,7 @@ async function checkWith5<Values>(
   return { details, error, replay: { run, runBeforeEach: async () => {}, runAfterEach: async () => {} } };
 }
 
-/** Finds the program's copy of fast-check. A plain `import` here would give the package's own, which npm puts nearer. */
+/** Finds the program's copy of fast-check. A plain `import` here would give the package's own. */
 async function importAssert(): Promise<Assert> {
   const callers = util.getCallSites().map(({ scriptName }) => scriptName);
   for (const file of [...callers, join(process.cwd(), 'index.js')]) {

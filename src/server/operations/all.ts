@@ -24,9 +24,10 @@ import { serverOperations } from './server.ts';
 import { sessionOperations } from './sessions.ts';
 import { subscriptionOperations } from './subscriptions.ts';
 import { tokenOperations } from './tokens.ts';
+import { waiting } from './waiting.ts';
 
 export const operations = {
-  accounts: { ...accountOperations, addMany, find, ...passwordLinkOperations },
+  accounts: { ...accountOperations, addMany, find, waiting, ...passwordLinkOperations },
   groups: groupOperations,
   sessions: sessionOperations,
   devices: deviceOperations,

@@ -55,6 +55,7 @@ describe.runIf(isInstalled)('the console in Chromium', () => {
     await page.getByLabel('Search accounts').fill('mar');
     await follow(page, 'maria@localhost');
     await page.getByRole('table', { name: 'Devices' }).getByText(jid).waitFor();
+    await sees(page, 'No client has received these');
     await act(page, 'Disable');
     await sees(page, 'Its logins are refused');
     await expect(connect('maria', 'tablet')).rejects.toThrow('account-disabled');

@@ -1,10 +1,10 @@
-/** One account: its state, its sessions and its devices. @module */
+/** One account: its state, its waiting messages, its sessions and its devices. @module */
 import { h } from '/inspector/shared/dom.js';
 import { actionButton } from '../shared/action.js';
 import { addressOf } from '../shared/address.js';
 import { call } from '../shared/api.js';
 import { passwordOptions } from '../shared/form.js';
-import { dateOf, fromNow, noAnswerFrom, when } from '../shared/format.js';
+import { count, dateOf, fromNow, noAnswerFrom, when } from '../shared/format.js';
 import { copyField, qrCode } from '../shared/handover.js';
 import { address, fact, facts, heading, section } from '../shared/layout.js';
 import { paged, table } from '../shared/list.js';
@@ -21,6 +21,10 @@ import { sessionList } from './sessions.js';
 export const accountView = (account) => [
   heading(account, h('a', { href: addressOf('accounts') }, 'All accounts'), reloadButton()),
   loaded(() => call('accounts.describe', { account }), summaryOf),
+  section(
+    'Waiting messages',
+    loaded(() => call('accounts.waiting', { account }), waitingOf),
+  ),
   section('Groups', groupList(account)),
   section('Sessions', sessionList(account)),
   section(
@@ -70,6 +74,15 @@ function summaryOf(described) {
     ),
     h('p.hint', {}, 'Is a message missing? See those ', messages('to'), ' or ', messages('from'), '.'),
   ];
+}
+
+/** @param {Output<'accounts.waiting'>} waiting */
+function waitingOf({ count: unread, setAside, hasMore, oldest }) {
+  return facts(
+    fact('In the store', `${hasMore ? 'Over ' : ''}${count(unread)}`, 'No client has received these'),
+    oldest !== undefined && fact('The oldest', fromNow(oldest), dateOf(oldest)),
+    setAside > 0 && fact('Set aside', count(setAside), 'Only clients without presence have received these'),
+  );
 }
 
 /** @param {string} account
