@@ -14,6 +14,7 @@ interface PortSettings {
   readonly ports: Readonly<Record<string, Port>>;
   readonly inspector: { readonly host: string; readonly port: Port };
   readonly console?: { readonly host: string; readonly port: Port };
+  readonly transferProxy?: { readonly port?: Port };
   readonly health?: { readonly host: string; readonly port: Port };
 }
 
@@ -35,6 +36,7 @@ export function portsOf(config: PortSettings): readonly ConfiguredPort[] {
       port,
       hosts: ownHosts[name] ?? host,
     })),
+    { key: 'transferProxy.port', port: config.transferProxy?.port ?? false, hosts: host },
     ...single.map(([name, each]) => ({ key: `${name}.port`, port: each.port, hosts: addressesOf(each.host, '') })),
   ].filter((each): each is ConfiguredPort => each.port !== false && each.port !== 0);
 }

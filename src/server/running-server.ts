@@ -10,6 +10,7 @@ export interface Addresses {
   readonly s2s?: string;
   readonly s2sTls?: string;
   readonly component?: string;
+  readonly transferProxy?: string;
   readonly health?: string;
 }
 

@@ -160,6 +160,7 @@ export function pushContact(kernel: Kernel, account: Account, roster: Roster, ji
       return serialize(iq);
     });
   }
+  kernel.privileges?.noteRoster(account, item);
 }
 
 /** Advances a resource's interest in its roster.

@@ -11,6 +11,7 @@ import { operationCommands } from './commands/operations.ts';
 import { invitationCommands } from './invitations/commands.ts';
 import { invitations } from './invitations/invitations.ts';
 import { pep } from './pep/pep.ts';
+import { presenceReports } from './privileges/reports.ts';
 import { push } from './push/push.ts';
 import { retrieval } from './retrieval/retrieval.ts';
 import { strangers } from './strangers.ts';
@@ -27,6 +28,7 @@ export function withStandard(config: CoreConfig, given: readonly Feature[]): rea
     ...(config.push === true ? [push] : []),
     ...(config.calls === undefined ? [] : [calls(config.calls)]),
     ...(config.strangerMessagesPerHour === undefined ? [] : [strangers]),
+    ...presenceReports(config),
   ];
 }
 

@@ -23,3 +23,7 @@ export function resourceOf(view: ResourceView): Resource {
 export interface CoreRequest extends IqRequest {
   readonly resource: Resource | undefined;
 }
+
+/** Whether a component asks in the name of the account that is asked, which exists then (privileges/requests.ts). */
+export const isPrivileged = ({ source, from, account }: IqRequest): boolean =>
+  source === 'component' && from.bare === account;

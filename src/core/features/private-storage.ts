@@ -7,6 +7,7 @@ import { childElements } from '../stanzas/stanza.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
+import { isPrivileged } from './kernel-of.ts';
 
 /** XEP-0049 §2. */
 export const privateStorage: Feature = {
@@ -15,8 +16,10 @@ export const privateStorage: Feature = {
   iq: [{ name: 'query', xmlns: NS.private, types: ['get', 'set'], to: ['own', 'contact'], answer }],
 };
 
-function* answer(host: Host, { type, payload, account, resource }: IqRequest): Task<IqAnswer> {
-  if (account === undefined || account !== resource?.account.jid) return new StanzaError('forbidden'); // XEP-0049 §2.4
+function* answer(host: Host, request: IqRequest): Task<IqAnswer> {
+  const { type, payload, account, resource } = request;
+  const isOwn = account === resource?.account.jid || isPrivileged(request);
+  if (account === undefined || !isOwn) return new StanzaError('forbidden'); // XEP-0049 §2.4
   const documents = childElements(payload);
   const [document] = documents;
   // One document at a time on request; each in a namespace of its own (XEP-0049 §2.2, §2.3).
@@ -32,7 +35,7 @@ function* answer(host: Host, { type, payload, account, resource }: IqRequest): T
     const kept = yield* ask({ op: 'document.read', account, space: NS.private, key: keyOf(document) });
     return queryOf(kept === null ? new Element(document.name, document.attrs) : parse(kept));
   }
-  if (resource.account.exists !== true) return new StanzaError('not-allowed');
+  if (resource !== undefined && resource.account.exists !== true) return new StanzaError('not-allowed');
   for (const each of documents) {
     const xml = serialize(each);
     if (xml.length > host.config.documentLimit) return beyond(host.config.documentLimit, 'characters of a document');

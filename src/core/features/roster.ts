@@ -44,6 +44,11 @@ function get(kernel: Kernel, resource: Resource, payload: Element, kept: Roster)
   advanceRoster(kernel, resource, { type: 'roster.requested' });
   const { ver } = payload.attrs;
   if (ver !== undefined && ver === versionOf(kept) && kept.version > 0) return null;
+  return wholeRoster(kept);
+}
+
+/** The answer to a roster get (§2.1.4). */
+export function wholeRoster(kept: Roster): Element {
   const query = new Element('query', { xmlns: NS.roster, ver: versionOf(kept) });
   for (const item of storedItems(kept)) query.cnode(item);
   return query;

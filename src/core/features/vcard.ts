@@ -6,6 +6,7 @@ import { beyond, StanzaError } from '../stanzas/error.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
+import { isPrivileged } from './kernel-of.ts';
 
 /** XEP-0054 §3: anyone may read one, its owner may change it. */
 export const vcard: Feature = {
@@ -20,9 +21,10 @@ function shared(host: Host, request: IqRequest): Task<IqAnswer> {
   return host.features.reduce((answered, feature) => feature.vcard?.(host, request, answered) ?? answered, answer(host, request));
 }
 
-function* answer({ config }: Host, { type, payload, account, resource }: IqRequest): Task<IqAnswer> {
+function* answer({ config }: Host, request: IqRequest): Task<IqAnswer> {
+  const { type, payload, account, resource } = request;
   if (account === undefined) return new StanzaError('service-unavailable');
-  const isOwn = account === resource?.account.jid;
+  const isOwn = account === resource?.account.jid || isPrivileged(request);
   if (type === 'get') {
     const kept = yield* ask({ op: 'document.read', account, space: NS.vcardTemp, key: '' });
     if (kept !== null) return parse(kept);
@@ -30,7 +32,7 @@ function* answer({ config }: Host, { type, payload, account, resource }: IqReque
     return isOwn ? new Element('vCard', { xmlns: NS.vcardTemp }) : new StanzaError('service-unavailable');
   }
   if (!isOwn) return new StanzaError('forbidden'); // XEP-0054 §3.2
-  if (resource.account.exists !== true) return new StanzaError('not-allowed');
+  if (resource !== undefined && resource.account.exists !== true) return new StanzaError('not-allowed');
   const xml = serialize(payload);
   if (xml.length > config.documentLimit) return beyond(config.documentLimit, 'characters of a vCard, its picture included');
   yield* ask({ op: 'document.write', account, space: NS.vcardTemp, key: '', xml });

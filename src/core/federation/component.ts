@@ -7,6 +7,8 @@ import { stepComponent } from '../../../machines/streams/component.ts';
 import type { ComponentEvent } from '../../../machines/streams/component.ts';
 import type { EffectOf, TimerEvent } from '../../../machines/engine/step.ts';
 import type { ComponentConfig } from '../config.ts';
+import { grantOf, privilegedPartOf } from '../features/privileges/grant.ts';
+import { usePrivilege } from '../features/privileges/use.ts';
 import type { Input, StreamHeader, StreamId } from '../input.ts';
 import { addressesOf, admit } from '../routing/intercept.ts';
 import { domainOf, parseJid } from '../stanzas/jid.ts';
@@ -60,6 +62,7 @@ export class ComponentService implements Service {
   /** The component has connected. It is told the goodbyes that it has missed, and may have forgotten the rest. */
   attach(stream: StreamId): void {
     this.stream = stream;
+    this.#kernel.privileges?.attach(this.domain, stream);
     for (const { stanza, to } of this.#goodbyes.take(this.domain)) {
       this.#write(stream, stanza, to);
       this.#kernel.notes?.release(stanza);
@@ -70,6 +73,7 @@ export class ComponentService implements Service {
   /** @param isClosed the component has closed its stream, and so reads all that it has been sent */
   detach(isClosed: boolean): void {
     this.stream = undefined;
+    this.#kernel.privileges?.attach(this.domain, undefined);
     const written = this.#written.take(this.#kernel.at);
     for (const { stanza, to } of isClosed ? [] : written) this.#keep(stanza, to);
     this.#outages.noteLost(this.domain);
@@ -183,7 +187,7 @@ export class ComponentStream implements PeerStream {
   #receive(element: Element): void {
     this.#inbox.take({
       stanza: this.#state.hasTag('established') ? element : undefined,
-      isForStore: () => keepsItsOrder(this.#kernel, element),
+      isForStore: () => !this.#asksForPrivilege(element) && keepsItsOrder(this.#kernel, element),
       begin: () => this.#process(element),
       failed: () => rejectUnprocessed(this.#kernel, element),
     });
@@ -210,9 +214,17 @@ export class ComponentStream implements PeerStream {
     else if (attrs.to === undefined) this.#advance({ type: 'stream.failed', condition: 'improper-addressing' });
     else {
       const addresses = addressesOf(this.#kernel, element);
+      if (addresses && this.#asksForPrivilege(element)) return usePrivilege(this.#kernel, element);
       return addresses && admit(this.#kernel, element, addresses.from, addresses.to, 'component');
     }
     return undefined;
+  }
+
+  /** For a component without privileges, every stanza is an ordinary one. */
+  #asksForPrivilege(stanza: Element): boolean {
+    const { config, privileges } = this.#kernel;
+    const to = privileges && grantOf(config, this.#service?.domain ?? '') && parseJid(stanza.attrs.to ?? '');
+    return to !== undefined && privilegedPartOf(config, stanza, to) !== undefined;
   }
 
   #maySpeakFor(from: Jid | undefined): boolean {

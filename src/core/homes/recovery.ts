@@ -249,6 +249,8 @@ function sayGoodbyes(
   };
   for (const [content, subscribers] of seers) {
     const to = 'to' in content ? parseJid(content.to) : undefined;
+    if (content.type === 'shown' && !(isLate && isShownAgain(kernel, owner, content.from)))
+      kernel.privileges?.noteLost(content.from);
     if (content.type === 'shown') for (const subscriber of subscribers) sayGone(content.from, subscriber);
     else if (content.type === 'directed') sayGone(content.from, to);
     // A late recovery must not date the end behind a new start of the same session.
@@ -295,3 +297,6 @@ function* endShown(
     release(kernel, account);
   }
 }
+
+const isShownAgain = ({ accounts }: Kernel, owner: BareJid, session: string): boolean =>
+  accounts.get(owner)?.resources.get(session.slice(owner.length + 1))?.isShown === true;

@@ -41,6 +41,7 @@ import { leaveGroups, regroup } from '../presence/groups.ts';
 import { admitMessage } from '../features/strangers.ts';
 import { audit } from '../kernel/audit.ts';
 import { befriend } from '../features/invitations/contacts.ts';
+import { usePrivilege } from '../features/privileges/use.ts';
 import { countRegistration } from '../features/register.ts';
 import { putQuestion, takeAnswer } from '../routing/questions.ts';
 import { nodesOf } from '../features/pep/account-nodes.ts';
@@ -172,6 +173,9 @@ export const handlers: {
   'admin.audit': (kernel, { by, ...change }) => audit(kernel, jidOf(by), change),
   'stranger.admit': (kernel, { account, sender, inviter }) =>
     admitMessage(kernel, account, jidOf(sender), inviter === undefined ? undefined : jidOf(inviter)),
+  'privilege.use': (kernel, { stanza }) => usePrivilege(kernel, unpack(stanza)),
+  'privilege.report': ({ privileges }, { stanza }) => privileges?.write(unpack(stanza)),
+  'privilege.show': ({ privileges }, { component }) => privileges?.showSessions(component),
   'motd.keep': (kernel, { message }) => motdOf(kernel).adopt(kernel, message),
   'motd.tell': (kernel) => motdOf(kernel).sendToAll(kernel),
   'home.open': (kernel, _, notes) => recover(kernel, notes),

@@ -42,11 +42,24 @@ export interface Observer {
   onRemoval?(removal: Removal): void;
   /** Told of each action of an administrator, and of each abuse report of a user. */
   onAudit?(entry: AuditEntry): void;
+  /** Told of each transfer that a user wants the proxy to begin. The observer answers the request.
+   *  @internal */
+  onActivation?(activation: Activation): void;
   /** Told of each link to another server that could not be brought up. */
   onLinkFailure?(failure: LinkFailureReport): void;
   /** Told when an account's oldest unread conversation leaves its count, because it has `limit` of them with other
    *  servers and with occupants of rooms. */
   onConversationLimit?(reached: { readonly account: string; readonly limit: number }): void;
+}
+
+/** A user's request to begin a transfer through the proxy (XEP-0065 §6.3.5).
+ *  @internal */
+export interface Activation {
+  /** The request, from a session of `account`. */
+  readonly request: Element;
+  readonly account: string;
+  /** The name that both connections have given to the proxy. */
+  readonly hash: string;
 }
 
 /** A link that could not be brought up. */
@@ -61,7 +74,7 @@ export interface LinkFailureReport {
 
 /** An action that belongs into the operator's log. */
 export interface AuditEntry {
-  /** The full JID of the session that has acted, or the account that an invitation has created. */
+  /** The full JID of the session that has acted, the account that an invitation has created, or a component. */
   readonly by: string;
   /** The `origin` of its stream, unless the session has ended. */
   readonly origin: string | undefined;

@@ -221,6 +221,12 @@ interface FeatureRequests {
     request: { readonly account: BareJid; readonly sender: string; readonly inviter?: string };
     reply: boolean;
   };
+  /** Carries out a component's stanza that asks for a privilege, at the home of the account that it acts for. */
+  'privilege.use': { request: { readonly stanza: Packed }; reply: null };
+  /** A roster push or presence for a privileged component, if that is connected. */
+  'privilege.report': { request: { readonly stanza: Packed }; reply: null };
+  /** A privileged component has connected, and is to be shown the available sessions. */
+  'privilege.show': { request: { readonly component: string }; reply: null };
   'motd.keep': { request: { readonly message: Motd }; reply: null };
   /** Tells the message of the day to all who are there and have not had it. */
   'motd.tell': { request: object; reply: null };

@@ -6,7 +6,7 @@ import type { Observer } from './observer.ts';
 import type { StreamEvent } from '../../../machines/streams/stream.ts';
 import type { BareJid, StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import type { TimerEvent } from '../../../machines/engine/step.ts';
-import type { Question } from './feature.ts';
+import type { PassedPresence, Question } from './feature.ts';
 import type { Account, Resource, Stream } from '../state/resources.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Input, StreamId } from '../input.ts';
@@ -128,6 +128,21 @@ export interface Reconciliation {
   noteUnblocked(domain: string): void;
   /** Sessions and rooms have come from a former core. */
   noteRestored(): void;
+}
+
+/** What the core tells components with privileges (features/privileges/reports.ts). */
+export interface PrivilegeReports {
+  /** A component has connected; without a stream, it has left. */
+  attach(domain: string, stream: StreamId | undefined): void;
+  /** Reports the available sessions of this home to a component. */
+  showSessions(domain: string): void;
+  notePresence(presence: PassedPresence): void;
+  /** An available session has ended with a former core. */
+  noteLost(session: string): void;
+  /** An item of a roster has changed. */
+  noteRoster(account: Account, item: () => Element): void;
+  /** Writes a report to the component in its `to`. Only the first home can. */
+  write(stanza: Element): void;
 }
 
 /** A stream whose other end is no client. */

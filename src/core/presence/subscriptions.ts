@@ -6,7 +6,7 @@ import { stepSubscription } from '../../../machines/account/subscription.ts';
 import type { SubscriptionEvent } from '../../../machines/account/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
-import { isFull, isSubscriber, pushContact, writeContact } from '../accounts/contacts.ts';
+import { hearsOfPresence, isFull, isSubscriber, pushContact, writeContact } from '../accounts/contacts.ts';
 import { detached } from '../xml/detached.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -234,6 +234,25 @@ export function* removeContact(kernel: Kernel, account: Account, roster: Roster,
   pushContact(kernel, account, roster, contact);
   yield* endSubscriptions(kernel, account, contact, subscription);
   return true;
+}
+
+/** Gives a contact in the roster a subscription without the stanzas that lead there, because one party speaks for both
+ *  sides. The contact is shown or loses the user's presence as usual (RFC 6121 §3.1.5, §3.2.2). */
+export function* setSubscription(
+  kernel: Kernel, account: Account, roster: Roster, contact: BareJid, subscription: SubscriptionState,
+): Task {
+  const before = roster.records.get(contact);
+  if (before === undefined || before.subscription === subscription || roster.shared.has(contact)) return;
+  const { name, groups, listed } = before;
+  const after = { jid: contact, groups, listed, ...(name !== undefined && { name }), subscription, approved: false };
+  const isWelcome = hearsOfPresence(after) && !hearsOfPresence(before);
+  if (isWelcome) roster.unshown.set(contact, after);
+  try {
+    yield* (hearsOfPresence(after) ? writeContact : hideAndWrite)(kernel, account, roster, after);
+    pushContact(kernel, account, roster, contact);
+  } finally {
+    if (isWelcome) show(kernel, account, roster, after);
+  }
 }
 
 /** Tells a contact that a user is subscribed no more, and that it is not either. */

@@ -18,13 +18,42 @@ const MOST_QUESTIONS = 10_000;
 
 const keyOf = (address: string, id: string): string => `${address} ${id}`;
 
+type Answered = (result: Element | undefined, error?: Element, isAnswered?: true) => void;
+
+/** The answer may come to another home, which finds this one by the end of the `id`. */
+const markOf = ({ home }: Kernel): string => (home === undefined ? '' : `-${home.config.epoch}@${home.config.shard}`);
+
+/** The lowest free number is used, so that the `id` doesn't reveal how many other requests there are. */
+function freeId({ questions }: Kernel, address: string, mark: string): string {
+  for (let number = 1; ; number += 1)
+    if (!questions.has(keyOf(address, `server-${number}${mark}`))) return `server-${number}${mark}`;
+}
+
+function expect(kernel: Kernel, key: string, answered: Answered): void {
+  kernel.questions.set(key, answered);
+  kernel.startTimer(timerOf(key), 'requestTimeout', () => settle(kernel, key, undefined));
+}
+
+/** Waits for the answer to a request that the caller sends for somebody else, from a bare JID of this server. Half of
+ *  the places are left to the server's own requests.
+ *  @param answered as for {@link request}
+ *  @returns the `id` for the request; undefined, and nothing is called, if too many are pending */
+export function awaitAnswer(kernel: Kernel, to: Jid, answered: Answered): string | undefined {
+  if (kernel.questions.size >= MOST_QUESTIONS / 2) return undefined;
+  const address = to.full ?? to.bare;
+  // An `id` that is used again could give a late answer for one account to the request of another.
+  const id = `server-0${(kernel.lastRelayed += 1)}${markOf(kernel)}`;
+  expect(kernel, keyOf(address, id), answered);
+  return id;
+}
+
 /** Sends an IQ request to one address. The callback is called exactly once.
  *  @param answered told the payload of the result; undefined when there is none, or an error, or no answer within
  *  `delays.requestTimeout` */
 export function request(
   kernel: Kernel,
   { from = kernel.config.domain, to, type, payload }: Question,
-  answered: (result: Element | undefined, error?: Element, isAnswered?: true) => void,
+  answered: Answered,
 ): void {
   const address = to.full ?? to.bare;
   const resource =
@@ -34,18 +63,10 @@ export function request(
   const isGone = isLocal(kernel, to) && (resource === undefined || resource.isDraining);
   if (isGone || kernel.questions.size >= MOST_QUESTIONS) return answered(undefined);
   const { home } = kernel;
-  // The answer may come to another home, which finds this one by the `id`.
-  const mark =
-    home === undefined || (resource !== undefined && [kernel.config.domain, to.bare].includes(from))
-      ? ''
-      : `-${home.config.epoch}@${home.config.shard}`;
-  let id = resource === undefined ? '' : resource.nextRequestId() + mark;
-  // The lowest free number is used, so that the `id` doesn't reveal how many other requests there are.
-  for (let number = 1; id === ''; number += 1)
-    if (!kernel.questions.has(keyOf(address, `server-${number}${mark}`))) id = `server-${number}${mark}`;
+  const mark = resource !== undefined && [kernel.config.domain, to.bare].includes(from) ? '' : markOf(kernel);
+  const id = resource === undefined ? freeId(kernel, address, mark) : resource.nextRequestId() + mark;
   const key = keyOf(address, id);
-  kernel.questions.set(key, answered);
-  kernel.startTimer(timerOf(key), 'requestTimeout', () => settle(kernel, key, undefined));
+  expect(kernel, key, answered);
   const iq = withSource(new Element('iq', { type, id, from, to: address }), 'program');
   iq.cnode(payload);
   if (resource !== undefined) return write(kernel, resource, parcelOf(iq));

@@ -13,15 +13,17 @@ import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 
 /** Answers a request to a service.
- *  @param payload the one child of the request */
-export type Answering = (payload: Element, type: 'get' | 'set') => IqAnswer | Task<IqAnswer>;
+ *  @param payload the one child of the request
+ *  @returns a task may end with undefined: then somebody else answers */
+export type Answering = (payload: Element, type: 'get' | 'set') => IqAnswer | Task<IqAnswer | undefined>;
 
 /** Answers a stanza in the name of a service; presence and answers are nothing to it.
  *  @param stanza stamped with `from` and `to` */
 export function answerForService(kernel: Kernel, stanza: Element, from: Jid, to: Jid, answering: Answering): void {
   const { type } = stanza.attrs;
   if (stanza.name === 'presence' || type === 'result' || type === 'error') return;
-  const reply = (answer: IqAnswer): void => {
+  const reply = (answer: IqAnswer | undefined): void => {
+    if (answer === undefined) return;
     const answered = answer instanceof StanzaError ? bounceOf(stanza, answer) : resultOf(stanza, answer);
     if (answered !== undefined) deliver(kernel, answered, from);
   };

@@ -7,6 +7,9 @@ import type { Store } from './store.ts';
 /** The node of the audit records. */
 export const auditNode = 'urn:waystate:audit';
 
+/** The node of the audit records of components with privileges. */
+export const componentAuditNode = 'urn:waystate:audit:components';
+
 /** The node that lists the accounts with password links. */
 export const passwordLinkNode = 'urn:waystate:password-links';
 

@@ -18,6 +18,7 @@ export interface Watched {
   onExpiry?: Observer['onExpiry'];
   onRemoval: ((removal: Removal) => void) | undefined;
   onAudit: ((entry: AuditEntry) => void) | undefined;
+  onActivation?: Observer['onActivation'];
   onLinkFailure: Observer['onLinkFailure'];
   onConversationLimit: Observer['onConversationLimit'];
 }
@@ -44,6 +45,7 @@ export function observing(watched: Watched): (observer: Observer) => () => void 
     watched.onExpiry = toEach(all.flatMap((each) => each.onExpiry?.bind(each) ?? []));
     watched.onRemoval = toEach(all.flatMap((each) => each.onRemoval?.bind(each) ?? []));
     watched.onAudit = toEach(all.flatMap((each) => each.onAudit?.bind(each) ?? []));
+    watched.onActivation = toEach(all.flatMap((each) => each.onActivation?.bind(each) ?? []));
     watched.onLinkFailure = toEach(all.flatMap((each) => each.onLinkFailure?.bind(each) ?? []));
     watched.onConversationLimit = toEach(all.flatMap((each) => each.onConversationLimit?.bind(each) ?? []));
   };

@@ -116,6 +116,8 @@ export const NS = {
   avatarMetadata: 'urn:xmpp:avatar:metadata',
   bookmarkStorage: 'storage:bookmarks', // XEP-0048
   bookmarks: 'urn:xmpp:bookmarks:1', // XEP-0402
+  bytestreams: 'http://jabber.org/protocol/bytestreams', // XEP-0065
+  privilege: 'urn:xmpp:privilege:2', // XEP-0356
   caps2: 'urn:xmpp:caps', // XEP-0390
   hashes: 'urn:xmpp:hashes:2', // XEP-0300
 } as const;

@@ -6,16 +6,18 @@ import type { Limits } from '../limits.ts';
 /** Why a connection isn't let in. */
 export type Refusal = 'too many connections' | 'too many connections of this address';
 
+type ConnectionLimits = Pick<Limits, 'maxConnections' | 'maxConnectionsPerAddress'>;
+
 /** Counts connections.
  *  @example
  *  const refusal = admission.enter(address);
  *  if (refusal === undefined) socket.once('close', () => admission.leave(address)); */
 export class Admission {
-  readonly #limits: Limits;
+  readonly #limits: ConnectionLimits;
   readonly #byNetwork = new Map<string, number>();
   #all = 0;
 
-  constructor(limits: Limits) {
+  constructor(limits: ConnectionLimits) {
     this.#limits = limits;
   }
 

@@ -4,7 +4,8 @@ import { Element, parse } from 'ltx';
 import type { Caller } from '../../console/host.ts';
 import type { AuditedChange } from '../../core/kernel/audit.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
-import { auditNode, ServerList } from '../../core/store/server-list.ts';
+import type { ItemRecord } from '../../core/store/node-operations.ts';
+import { auditNode, componentAuditNode, ServerList } from '../../core/store/server-list.ts';
 import type { Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { isAbuseReport, logAudit, recordOf, type AuditRecord } from '../../runtime/audit-log.ts';
@@ -19,8 +20,21 @@ export interface StoredRecord extends AuditRecord {
   readonly at: number;
 }
 
+/** Merges two lists by time. Each keeps its own order, since the clocks of nodes may differ. */
+function merged(one: readonly ItemRecord[], other: readonly ItemRecord[]): readonly ItemRecord[] {
+  const all: ItemRecord[] = [];
+  let next = 0;
+  for (const item of one) {
+    while ((other[next]?.at ?? Infinity) < item.at) all.push(other[next++] as ItemRecord);
+    all.push(item);
+  }
+  return [...all, ...other.slice(next)];
+}
+
 export class AuditTrail {
   readonly #records: ServerList | undefined;
+  /** A list of their own, so that a busy gateway pushes no administrator's record out. */
+  readonly #ofComponents: ServerList | undefined;
   readonly #log: Log;
 
   /** Stores what a core reports. The runtime logs it. */
@@ -28,6 +42,7 @@ export class AuditTrail {
 
   constructor(store: Store, domain: string, log: Log) {
     this.#records = ServerList.of(store, domain, auditNode, mostRecords);
+    this.#ofComponents = ServerList.of(store, domain, componentAuditNode, mostRecords);
     this.#log = log;
   }
 
@@ -39,14 +54,20 @@ export class AuditTrail {
 
   /** The records, the oldest first; undefined for a program's own store that keeps no nodes. */
   async read(): Promise<readonly StoredRecord[] | undefined> {
-    const items = await this.#records?.read();
-    return items?.map(({ id, at, xml }) => ({ id, at, ...(JSON.parse(parse(xml).getText()) as AuditRecord) }));
+    const [items, ofComponents = []] = await Promise.all([this.#records?.read(), this.#ofComponents?.read()]);
+    if (items === undefined) return undefined;
+    return merged(items, ofComponents).map(({ id, at, xml }) => ({
+      id,
+      at,
+      ...(JSON.parse(parse(xml).getText()) as AuditRecord),
+    }));
   }
 
   /** The change is made by now, so it neither waits for this write nor fails with it. */
   #store(record: AuditRecord): void {
     const xml = serialize(new Element('record', { xmlns: auditNode }).t(JSON.stringify(record)));
-    this.#records
+    const list = record.action.startsWith('privileged-') ? this.#ofComponents : this.#records;
+    list
       ?.write({ id: randomUUID(), at: Date.now(), xml })
       .catch((error: unknown) => this.#log.warn({ err: error }, 'an audit record is only in the log'));
   }

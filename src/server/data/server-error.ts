@@ -94,7 +94,8 @@ function explainListen({ code, address, port }: SystemError, config: Config): st
   const key = Object.entries(config.ports).find(([, value]) => value === port)?.[0];
   const option = key && `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}-port`;
   const place = [address, port].filter((part) => part !== undefined).join(' port ');
-  const other = key ? ` Choose another port with ${option} or the key ports.${key}.` : '';
+  const ofProxy = config.transferProxy?.port === port ? ' Choose another port with the key transferProxy.port.' : '';
+  const other = key ? ` Choose another port with ${option} or the key ports.${key}.` : ofProxy;
   if (code === 'EADDRINUSE') return `${place} is in use by another program.${other}`;
   if (code === 'EACCES') return `This user may not open ${place}; ports below 1024 need special rights.${other}`;
   if (code === 'EADDRNOTAVAIL' || code === 'EAFNOSUPPORT') {

@@ -32,6 +32,7 @@ export function banner(config: Config, addresses: Addresses & Links, version: st
     ['BOSH', config.bosh?.enabled && addresses.https && `https://${addresses.https}/http-bind`],
     ['Servers', addresses.s2s && `${addresses.s2s} (STARTTLS)`],
     ['Servers', addresses.s2sTls && `${addresses.s2sTls} (TLS from the start)`],
+    ['Transfers', addresses.transferProxy && `${addresses.transferProxy} (XEP-0065)`],
     ['Components', addresses.component && `${addresses.component} (XEP-0114)`],
     ['Rooms', config.rooms.domain],
     ...linkRows(addresses),

@@ -5,6 +5,7 @@ import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { markGeneration } from '../../accounts/grant.ts';
 import { filesOf } from '../../config.ts';
 import type { FilesConfig } from '../../config.ts';
+import { sourceOf } from '../../kernel/authority.ts';
 import type { IqAnswer } from '../../kernel/feature.ts';
 import { invariant } from '../../invariant.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -42,7 +43,7 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
   const turns: Turns = {};
   const onlyUsers = new StanzaError('forbidden', `Only users of ${kernel.config.domain} can upload files.`);
 
-  function answer(payload: Element, id: string, from: Jid): IqAnswer | Task<IqAnswer> {
+  function answer(payload: Element, iq: Element, from: Jid): IqAnswer | Task<IqAnswer> {
     const {
       name,
       attrs: { xmlns, node },
@@ -51,15 +52,18 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
     if (xmlns === NS.discoInfo) return info(limits.maxBytes);
     if (xmlns === NS.discoItems) return new Element('query', { xmlns });
     return name === 'request' && xmlns === NS.upload
-      ? slotFor(payload, id, from)
+      ? slotFor(payload, iq, from)
       : new StanzaError('service-unavailable');
   }
 
-  function* slotFor(request: Element, id: string, from: Jid): Task<IqAnswer> {
+  function* slotFor(request: Element, iq: Element, from: Jid): Task<IqAnswer> {
+    const { id = '' } = iq.attrs;
     const resource =
       from.resource === undefined ? undefined : kernel.accounts.get(from.bare)?.resources.get(from.resource);
     const isComponent = kernel.config.components?.some((component) => component.domain === from.domain) === true;
-    if (!isComponent && resource?.account.exists !== true) return onlyUsers;
+    // What a component asks for in a user's name (XEP-0356) is that user's file.
+    const isPrivileged = sourceOf(iq) === 'component' && from.domain === kernel.config.domain;
+    if (!isComponent && !isPrivileged && resource?.account.exists !== true) return onlyUsers;
     const wanted = wantedBy(request);
     if (wanted instanceof StanzaError) return wanted;
     const { name, size, type } = wanted;
@@ -91,7 +95,7 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
     name: serviceName,
     receive(stanza, from, to) {
       answerForService(kernel, stanza, from, to, (payload, type) =>
-        type === 'get' ? answer(payload, stanza.attrs.id ?? '', from) : new StanzaError('service-unavailable'),
+        type === 'get' ? answer(payload, stanza, from) : new StanzaError('service-unavailable'),
       );
     },
   };
