@@ -9,7 +9,7 @@ import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import type { ArchiveIds } from './ids.ts';
 import { notThere, parseQuery } from './query.ts';
-import type { ParsedQuery } from './query.ts';
+import type { ParsedQuery, SentAt } from './query.ts';
 
 /** The number of the imported message that had this id on its former server. */
 export function* importedNumber(owner: BareJid, formerId: string): Task<number | undefined> {
@@ -33,13 +33,14 @@ export function* runQuery(
   owner: BareJid,
   ids: ArchiveIds,
   pageLength: number,
+  sentAt?: SentAt,
 ): Task<QueryResult | StanzaError> {
   const numbers = new Map<string, number | undefined>();
   const numberOf = (id: string): number => {
     if (!numbers.has(id)) numbers.set(id, ids.numberOf(id));
     return numbers.get(id) ?? 0;
   };
-  const parsed = parseQuery(payload, owner, numberOf, pageLength);
+  const parsed = parseQuery(payload, owner, numberOf, pageLength, sentAt);
   if (parsed instanceof StanzaError) return parsed;
   const result = [...numbers.values()].includes(undefined) ? undefined : yield* resultOf(parsed);
   if (result !== undefined) return result;
@@ -51,7 +52,7 @@ export function* runQuery(
     isImported ||= number !== undefined;
     numbers.set(id, number ?? own);
   }
-  const again = isImported ? parseQuery(payload, owner, numberOf, pageLength) : notThere();
+  const again = isImported ? parseQuery(payload, owner, numberOf, pageLength, sentAt) : notThere();
   return again instanceof StanzaError ? again : ((yield* resultOf(again)) ?? notThere());
 }
 

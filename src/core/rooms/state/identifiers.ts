@@ -1,9 +1,10 @@
 /** Identifiers that a room gives: to its occupants (XEP-0421), to what is said in it (XEP-0359). @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, concatBytes, utf8ToBytes } from '@noble/hashes/utils.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { shortHash } from '../../archive/short-hash.ts';
 import { NS } from '../../xml/namespaces.ts';
 
 /** The key of one room, so that a user's identifier in one says nothing of that in another (XEP-0421 §4.1). */
@@ -30,11 +31,29 @@ export const messageIdOf = (at: number, number: number): string => `${at.toStrin
  *  that a trace keeps of it, so that a retraction still finds its message when the trace is replayed.
  *  @param number how many the room has given */
 export function stanzaIdOf(key: Uint8Array, at: number, number: number): string {
-  return timeOfId(at) + bytesToHex(sha256(concatBytes(key, utf8ToBytes(`${at} ${number}`)))).slice(0, 24);
+  const count = eightDigits(number);
+  return timeOfId(at) + count + shortHash(key, Math.floor(at).toString(36) + count);
+}
+
+const eightDigits = (number: number): string => (number >>> 0).toString(16).padStart(8, '0');
+/** After so many milliseconds, about 50 days, the digits of a time repeat. */
+const PERIOD_MS = 2 ** 32;
+const MOST_PERIODS = 32;
+
+/** When a room gave an identifier of {@link stanzaIdOf}, in milliseconds since the epoch; undefined for any other id.
+ *  @param make is {@link stanzaIdOf} with the room's key. Its hash has the whole time, and so tells the period. */
+export function whenGiven(id: string, now: number, make: (at: number, number: number) => string): number | undefined {
+  if (!isUnarchivedId(id)) return undefined;
+  const [digits, number] = [Number.parseInt(id.slice(0, 8), 16), Number.parseInt(id.slice(8, 16), 16)];
+  // The next period counts too, since the clock may have gone back.
+  const latest = (Math.floor(now / PERIOD_MS) + 1) * PERIOD_MS + digits;
+  const times = Array.from({ length: MOST_PERIODS }, (_, period) => latest - period * PERIOD_MS);
+  // In a replay every period fits, and the present one is the likeliest.
+  return times.sort((a, b) => Math.abs(a - now) - Math.abs(b - now)).find((at) => at >= 0 && make(at, number) === id);
 }
 
 /** The first eight digits of such an identifier. */
-export const timeOfId = (at: number): string => (Math.floor(at) >>> 0).toString(16).padStart(8, '0');
+export const timeOfId = (at: number): string => eightDigits(Math.floor(at));
 
 /** Whether an id has the form of those that {@link stanzaIdOf} gives. */
 export const isUnarchivedId = (id: string): boolean => /^[0-9a-f]{32}$/.test(id);

@@ -15,7 +15,7 @@ import { serialize } from '../../xml/writer.ts';
 import { may } from '../state/access.ts';
 import { answer, refuse } from '../state/answer.ts';
 import { saidOf } from '../state/history.ts';
-import { isUnarchivedId, stanzaIdElement } from '../state/identifiers.ts';
+import { isUnarchivedId, stanzaIdElement, whenGiven } from '../state/identifiers.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
 import { isSubjectChange } from '../state/subject.ts';
 
@@ -79,7 +79,9 @@ function* query(room: Room, received: Received, payload: Element): Task<readonly
     archiveIds: ids,
   } = room;
   if (!may(room, received.from.bare, 'content')) return refuse(received, 'forbidden');
-  const result = yield* runQuery(payload, bare, ids, room.surroundings.pageLength);
+  const { pageLength, secrets } = room.surroundings;
+  const sentAt = (id: string) => whenGiven(id, received.at, (at, number) => secrets.stanzaId(room.key, at, number));
+  const result = yield* runQuery(payload, bare, ids, pageLength, sentAt);
   if (result instanceof StanzaError) return refuse(received, result);
   const { parsed, read, count } = result;
   const seesAddresses = may(room, received.from.bare, 'addresses');

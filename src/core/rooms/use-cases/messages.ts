@@ -10,7 +10,7 @@ import { refuse, rules } from '../state/answer.ts';
 import { isArchiving, isForArchive, isReplayed } from './archive.ts';
 import { saidOf } from '../state/history.ts';
 import { messageIdOf, occupantIdElement, stanzaIdElement } from '../state/identifiers.ts';
-import { hasWords } from '../../messages/content.ts';
+import { hasWords, isPassing } from '../../messages/content.ts';
 import { noteExit, offlineRecipients } from '../state/absence.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { everybody, occupantJid, roleOf } from '../state/room.ts';
@@ -50,6 +50,8 @@ export function broadcast(room: Room, message: Element, author: BareJid, at: num
   const to = absent.length === 0 ? everybody(room) : [...everybody(room), ...absent];
   const sent = { stanza: message, to, author, ...(room.subscribers.size > 0 && { publisher: room }) };
   if (isArchiving(room) && isForArchive(message)) return { ...sent, archive: author };
+  // Clients catch up from the last id that they have seen, and only an archived one names an exact place.
+  if (isArchiving(room) && isPassing(message)) return sent;
   const id = identify(room, message, at);
   if (room.subject !== undefined && isSubjectChange(message)) room.subject = { ...room.subject, stanzaId: id };
   return sent;
