@@ -62,7 +62,10 @@ export class OfflineExpiry {
     const heads = yield* this.#kernel.all(reads);
     yield* this.#pause();
     for (const [index, account] of accounts.entries())
-      if (heads[index]?.messages.some((head) => !this.#isRecent(head))) yield* unlessFailed(this.#expire(account));
+      if (heads[index]?.messages.some((head) => !this.#isRecent(head))) {
+        yield* unlessFailed(this.#expire(account));
+        yield* this.#kernel.roomEvents?.overflow.renew(account, this.#kernel.at - this.#keptMs) ?? [];
+      }
   }
 
   *#expire(account: BareJid): Task {

@@ -17,6 +17,8 @@ export interface RoomEvents {
     tell(account: BareJid, event: Element): Task;
     /** Stored messages of an account are being removed, perhaps a notice among them. */
     forget(account: BareJid): void;
+    /** The stored messages of an account from before a time, in milliseconds since the epoch, have expired. */
+    renew(account: BareJid, since: number): Task;
   };
   /** The store has failed to take an event, which is to be read from its room's archive later. */
   retry(account: BareJid, event: Element): void;
