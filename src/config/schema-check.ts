@@ -2,7 +2,7 @@
  *  A validator of all of it took a fifth of the time that a server needs to start, and 15 MB. A test compares the two.
  *  Not here: in which words a fault is told (config-check.ts). @module */
 import { isIP } from 'node:net';
-import { parseBare, prepareDomainpart } from '../core/stanzas/jid.ts';
+import { parseOwnBare, prepareDomainpart } from '../core/stanzas/jid.ts';
 import { isLoopback } from '../runtime/address.ts';
 import { readSubnet } from '../runtime/listeners/proxies.ts';
 import { readUrl } from '../stores/postgres/url.ts';
@@ -35,8 +35,8 @@ export const formats: Readonly<Record<string, (text: string) => boolean>> = {
   path: (text) => !/\p{Cc}|^$/u.test(text),
   language: (text) => /^[a-z]{2,3}(-[a-z\d]{1,8}){0,6}$/i.test(text),
   domainpart: (text) => prepareDomainpart(text) !== undefined,
-  account: (text) => parseBare(text)?.includes('@') === true,
-  member: (text) => text === '@all' || parseBare(text)?.includes('@') === true,
+  account: (text) => parseOwnBare(text)?.includes('@') === true,
+  member: (text) => text === '@all' || parseOwnBare(text)?.includes('@') === true,
 };
 
 /** Everything that is wrong with a value; nothing when it is allowed.

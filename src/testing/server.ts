@@ -6,7 +6,7 @@ import { defaultConfig } from '../core/config.ts';
 import type { CoreConfig } from '../core/config.ts';
 import { standardFeatures } from '../core/features/all.ts';
 import type { Input, StreamId } from '../core/input.ts';
-import { parseBare } from '../core/stanzas/jid.ts';
+import { parseOwnBare } from '../core/stanzas/jid.ts';
 import { recorded } from '../core/traces/recording.ts';
 import { createCore } from '../core/server.ts';
 import type { Core } from '../core/server.ts';
@@ -233,7 +233,7 @@ class InMemory implements TestServer {
   }
 
   #accountOf(name: string): BareJid {
-    const account = parseBare(`${name}@${this.domain}`);
+    const account = parseOwnBare(`${name}@${this.domain}`);
     if (account === undefined) throw new Error(`${name} is no name for an account`);
     return account;
   }

@@ -2,7 +2,7 @@
  *  @module */
 import { existsSync } from 'node:fs';
 import { passwordRefusal } from '../../core/accounts/changes.ts';
-import { parseJid } from '../../core/stanzas/jid.ts';
+import { isNameOfOthers, parseJid } from '../../core/stanzas/jid.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Log } from '../../runtime/log.ts';
 import { deriveCredentials, familiesFor } from '../../runtime/sasl/credentials.ts';
@@ -107,7 +107,7 @@ export const listLackingKeys = async ({ config }: AccountContext): Promise<Outco
 /** Goes on with the account that a JID names (RFC 7622 §3.1). */
 async function withAccount(text: string, then: (account: BareJid) => Outcome | Promise<Outcome>): Promise<Outcome> {
   const jid = parseJid(text);
-  if (jid?.local === undefined || jid.resource !== undefined) {
+  if (jid?.local === undefined || jid.resource !== undefined || isNameOfOthers(jid)) {
     return misused(`${JSON.stringify(text)} is not the address of an account: write localpart@domainpart, such as juliet@localhost.`);
   }
   return then(jid.bare);

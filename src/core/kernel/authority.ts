@@ -5,7 +5,7 @@
 import type { Element } from 'ltx';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig } from '../config.ts';
-import type { Jid } from '../stanzas/jid.ts';
+import { isNameOfOthers, parseJid, type Jid } from '../stanzas/jid.ts';
 
 /** How a stanza has entered the server: from a `session` of a local account, a `component`, another `server`, or the
  *  `program` around the core. What an extension sends or asks counts as the program's. A stanza that the server has
@@ -29,6 +29,16 @@ interface Domains {
 /** Whether this server answers for a domain: that of its accounts, or of its rooms, a component or an extension. */
 export const isServed = ({ config, services }: Domains, domain: string): boolean =>
   domain === config.domain || services.has(domain);
+
+/** Reads the `to` of a stanza; undefined when it is malformed. Other servers and components judge their own names. */
+export function parseRecipient(
+  host: Domains & { readonly config: Pick<CoreConfig, 'components'> },
+  text: string,
+): Jid | undefined {
+  const to = parseJid(text);
+  if (to === undefined || !isNameOfOthers(to) || !isServed(host, to.domain)) return to;
+  return host.config.components?.some(({ domain }) => domain === to.domain) === true ? to : undefined;
+}
 
 /** Whether a principal may put an address into `from`.
  *  @param from only a session needs more of it than its domain */

@@ -7,7 +7,7 @@ import type { CoreConfig, RoomLimits } from '../config.ts';
 import { isAdmin, type Source } from '../kernel/authority.ts';
 import type { Survey } from '../kernel/shard-request.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
-import type { Jid } from '../stanzas/jid.ts';
+import { isNameOfOthers, type Jid } from '../stanzas/jid.ts';
 
 /** The domains whose users are not those of other servers. A room whose creator is gone names itself instead. */
 export const localDomainsOf = ({ domain, rooms, components = [] }: CoreConfig): readonly string[] => [
@@ -32,11 +32,13 @@ export const remoteLimitOf = (limits: RoomLimits): number => limits.roomsOfRemot
  *  @param id valid as a localpart, and in its normal form */
 export const conversationName = (id: string): string => `${id}+${bytesToHex(sha256(utf8ToBytes(id))).slice(0, 8)}`;
 
-/** The error for a user who would create a room under a name that is the server's; undefined for another name. */
-export const nameRefusal = ({ local = '' }: Jid): StanzaError | undefined =>
-  local === conversationName(local.slice(0, local.lastIndexOf('+')))
+/** The error for a user who would create a room under a name that is malformed here, or is the server's. */
+export function nameRefusal({ local = '' }: Jid): StanzaError | undefined {
+  if (isNameOfOthers({ local })) return new StanzaError('jid-malformed');
+  return local === conversationName(local.slice(0, local.lastIndexOf('+')))
     ? new StanzaError('not-allowed', 'There is no such conversation, and only the application can create it.')
     : undefined;
+}
 
 /** The error for a user who may not create rooms at all; undefined for one who may. */
 export function creatorRefusal(config: CoreConfig, creator: Jid, source: Source | undefined): StanzaError | undefined {

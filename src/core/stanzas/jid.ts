@@ -3,8 +3,8 @@
 import { toUnicode } from 'tr46';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { detached } from '../xml/detached.ts';
-import { isIdentifier, withoutIgnorable } from './precis-classes.ts';
-import { enforceOpaqueString, enforceUsername } from './precis.ts';
+import { hasSymbol, isIdentifier, withoutIgnorable } from './precis-classes.ts';
+import { enforceNameWithSymbols, enforceOpaqueString, enforceUsername } from './precis.ts';
 
 /** An address with its parts, prepared and enforced (RFC 7622 §3). */
 export interface Jid {
@@ -32,7 +32,8 @@ const maxCachedPerGeneration = 5_000;
 let young = new Map<string, Jid | null>();
 let old = new Map<string, Jid | null>();
 
-/** Reads an address; undefined when it is malformed (RFC 7622 §3.1, §4).
+/** Reads an address; undefined when it is malformed (RFC 7622 §3.1, §4). Its localpart may have the symbols that
+ *  RFC 6122 allowed, since other servers have such names. No account or room of Waystate can have one.
  *  The answer shares no memory with `text`, which may be a piece of something big.
  *  @param text the address as it came
  *  @example
@@ -73,13 +74,27 @@ export function bareOf(full: FullJid): BareJid {
   return full.slice(0, full.indexOf('/')) as BareJid;
 }
 
-/** Prepares and enforces a localpart; undefined when it is malformed (RFC 7622 §3.3).
+/** Whether an address can only be of another server or of a gateway: RFC 7622 §3.3 forbids its localpart. */
+export const isNameOfOthers = ({ local }: Pick<Jid, 'local'>): boolean => local !== undefined && hasSymbol(local);
+
+/** Reads a bare address that an account or a room of this server could have; undefined for any other. */
+export function parseOwnBare(text: string): BareJid | undefined {
+  const jid = parseJid(text);
+  return jid === undefined || jid.full !== undefined || isNameOfOthers(jid) ? undefined : jid.bare;
+}
+
+/** Prepares and enforces a localpart of this server; undefined when it is malformed (RFC 7622 §3.3).
  *  @param text the localpart as it came, such as the name of a new account */
 export function prepareLocalpart(text: string): string | undefined {
   if (text.length > maxPartLength) return undefined;
-  const local = /^[a-z0-9._+=-]+$/.test(text) ? text : enforceUsername(text);
-  return local !== undefined && fits(local) && !/["&'/:<>@]/.test(local) ? local : undefined;
+  return asLocalpart(/^[a-z0-9._+=-]+$/.test(text) ? text : enforceUsername(text));
 }
+
+const prepareAnyLocalpart = (text: string): string | undefined =>
+  prepareLocalpart(text) ?? (text.length > maxPartLength ? undefined : asLocalpart(enforceNameWithSymbols(text)));
+
+const asLocalpart = (name: string | undefined): string | undefined =>
+  name !== undefined && fits(name) && !/["&'/:<>@]/.test(name) ? name : undefined;
 
 /** Prepares and enforces a resourcepart; undefined when it is malformed (RFC 7622 §3.4).
  *  A leading space is refused, as in example 18 of §3.5. What shows nothing by itself is taken out first: people have it in their names,
@@ -133,7 +148,7 @@ function prepareJid(text: string): Jid | undefined {
   const slash = text.indexOf('/');
   const address = slash < 0 ? text : text.slice(0, slash);
   const at = address.indexOf('@');
-  const local = at < 0 ? undefined : prepareLocalpart(address.slice(0, at));
+  const local = at < 0 ? undefined : prepareAnyLocalpart(address.slice(0, at));
   const domain = prepareDomainpart(address.slice(at + 1));
   const resource = slash < 0 ? undefined : prepareResourcepart(text.slice(slash + 1));
   if (domain === undefined || (at >= 0 && local === undefined) || (slash >= 0 && resource === undefined)) {

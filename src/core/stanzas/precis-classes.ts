@@ -70,6 +70,11 @@ export const isIdentifier = (text: string): boolean => consistsOf(text, false);
 /** Whether the string conforms to the FreeformClass (RFC 8264 §4.3). */
 export const isFreeform = (text: string): boolean => consistsOf(text, true);
 
+const symbol = /(?![!-~\u00b7\u0375\u05f3\u05f4\u06fd\u06fe\u0f0b\u3007\u30fb])[\p{Nl}\p{No}\p{Me}\p{S}\p{P}]/u;
+
+/** Whether the string has a symbol or a punctuation mark that only the FreeformClass allows (RFC 8264 §4.3.1). */
+export const hasSymbol = (text: string): boolean => symbol.test(text);
+
 const joiner = /[\u200c\u200d]/;
 const ignorable = /(?![\u200c\u200d])\p{Default_Ignorable_Code_Point}/gu;
 

@@ -1,7 +1,7 @@
 /** The PRECIS profiles of this server: two that parts of a JID are instances of (RFC 8265), UsernameCaseMapped
  *  for the localpart, OpaqueString for the resourcepart and for passwords; and Nickname (RFC 8266), for rooms.
  *  Not here: what XMPP demands beyond them (jid.ts). @module */
-import { isFreeform, isIdentifier, satisfiesBidiRule, withoutIgnorable } from './precis-classes.ts';
+import { hasSymbol, isFreeform, isIdentifier, satisfiesBidiRule, withoutIgnorable } from './precis-classes.ts';
 
 /** RFC 8264 §7: the rules are applied until the string is stable, at most three times more. */
 function untilStable(text: string, enforce: (text: string) => string | undefined): string | undefined {
@@ -21,9 +21,9 @@ function lowerCase(text: string): string {
   return lower;
 }
 
-function username(text: string): string | undefined {
+function username(text: string, isAllowed = isIdentifier): string | undefined {
   const narrow = text.replace(/[\u3000\uff01-\uffee]/g, (char) => char.normalize('NFKC'));
-  if (!isIdentifier(narrow)) return undefined;
+  if (!isAllowed(narrow)) return undefined;
   const mapped = lowerCase(narrow).normalize('NFC');
   return satisfiesBidiRule(mapped) ? mapped : undefined;
 }
@@ -38,6 +38,17 @@ function opaque(text: string): string | undefined {
  *  enforceUsername('Juliet') // 'juliet' */
 export function enforceUsername(text: string): string | undefined {
   return text === '' ? undefined : untilStable(text, username);
+}
+
+/** Nodeprep leaves no blank and no compatibility character in a name (RFC 6122 §A.4, §A.5). */
+const isOfNodeprep = (text: string): boolean =>
+  isFreeform(text) && !/\p{Zs}/u.test(text) && text.normalize('NFKC') === text.normalize('NFC');
+
+/** Enforces UsernameCaseMapped on a name with symbols, which Nodeprep allows (RFC 6122 §A.5); undefined for any other.
+ *  Nodeprep removes the selector that makes an emoji of a heart, so that is done here too (RFC 3454 §B.1). */
+export function enforceNameWithSymbols(text: string): string | undefined {
+  const name = untilStable(text, (each) => username(withoutIgnorable(each), isOfNodeprep));
+  return name !== undefined && hasSymbol(name) ? name : undefined;
 }
 
 /** Enforces OpaqueString; undefined when the string cannot conform (RFC 8265 §4.2).

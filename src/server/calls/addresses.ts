@@ -1,12 +1,13 @@
 /** The addresses that backend code and administrators give. A name without `@` is one of this server. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { parseJid, type Jid } from '../../core/stanzas/jid.ts';
+import { isNameOfOthers, parseJid, type Jid } from '../../core/stanzas/jid.ts';
 
 /** The address of a user of any server, or of one of their sessions.
  *  @throws TypeError when it is none */
 export function addressOf(text: string, domain: string): Jid {
   const jid = typeof text === 'string' ? parseJid(text.includes('@') ? text : `${text}@${domain}`) : undefined;
-  if (jid?.local === undefined) throw new TypeError(`'${text}' is neither a name nor an address like name@${domain}`);
+  if (jid?.local === undefined || (jid.domain === domain && isNameOfOthers(jid)))
+    throw new TypeError(`'${text}' is neither a name nor an address like name@${domain}`);
   return jid;
 }
 

@@ -5,7 +5,7 @@ import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
 import { creationOf, idOf, issue, shortIdOf, spend } from '../../core/features/invitations/records.ts';
 import type { Invitation } from '../../core/features/invitations/records.ts';
-import { parseBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
+import { parseOwnBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { StoredGroups } from '../shared-groups/stored.ts';
@@ -73,6 +73,6 @@ export function draftInvitation(config: Config, terms: Terms): { token: string; 
 /** The localpart of a name or of an address at the domain. */
 export function nameIn(text: string, domain: string): string | undefined {
   if (!text.includes('@')) return prepareLocalpart(text);
-  const account = parseBare(text);
+  const account = parseOwnBare(text);
   return account?.endsWith(`@${domain}`) === true ? account.slice(0, account.indexOf('@')) : undefined;
 }

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Status } from '../../cluster/node/status.ts';
-import { parseBare } from '../../core/stanzas/jid.ts';
+import { parseOwnBare } from '../../core/stanzas/jid.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import type { Accounts } from '../changes/accounts.ts';
 
@@ -95,7 +95,7 @@ async function carriedOut(calls: Calls, line: string): Promise<Answer> {
     const { call, given } = JSON.parse(line) as { readonly call: keyof Calls; readonly given: readonly unknown[] };
     if (!Object.hasOwn(calls, call))
       return { error: `the server does not know the call ${call}; it may be another release` };
-    if (!['list', 'listDisabled', 'status', 'perform'].includes(call) && parseBare(String(given[0])) !== given[0])
+    if (!['list', 'listDisabled', 'status', 'perform'].includes(call) && parseOwnBare(String(given[0])) !== given[0])
       return { error: 'this is not the address of an account' };
     const carryOut = calls[call] as (...given: readonly unknown[]) => Promise<unknown>;
     return { result: await carryOut(...given) };

@@ -39,8 +39,17 @@ describe('jid', () => {
   });
 
   it.each([
+    ['\u265a', '\u265a'],
+    ['We\u2764\ufe0fTea', 'we\u2764tea'],
+    ['caf\u0065\u0301\u2013\uff11', 'caf\u00e9\u20131'],
+    ...['\u265a \u265a', '\u265a\u2163', '\u265a:', '\u265a\u0007', '\u2122', 'ju\u00adliet'].map((name) => [name]),
+  ])('jid: %j can only be a name of another server, as %j (RFC 6122 §A.5)', (name, prepared?: string) => {
+    expect([parseJid(`${name}@example.com`)?.local, prepareLocalpart(name)]).toEqual([prepared, undefined]);
+  });
+
+  it.each([
     [16, '"juliet"@example.com'], [17, 'foo bar@example.com'], [18, 'juliet@example.com/ foo'], [19, '@example.com/'],
-    [20, 'henry\u2163@example.com'], [21, '\u265a@example.com'], [22, 'juliet@'], [23, '/foobar'],
+    [20, 'henry\u2163@example.com'], [22, 'juliet@'], [23, '/foobar'],
   ])('jid: example %i is no address (RFC 7622 §3.5)', (_, text) => {
     expect(parseJid(text)).toBeUndefined();
   });
