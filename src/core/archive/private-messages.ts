@@ -1,6 +1,6 @@
-/** A remote room sends a private message once for each of the user's clients in the room. These stanzas are one message
- *  in the archive and in the inbox. Spec: XEP-0313 §6.1.1, XEP-0045 §7.5. Not here: archiving it (messages/accept.ts).
- *  @module */
+/** A remote room or a gateway sends a private message once for each of the user's clients. These stanzas are one
+ *  message in the archive and in the inbox. Spec: XEP-0313 §6.1.1, XEP-0045 §7.5. Not here: archiving it
+ *  (messages/accept.ts). @module */
 import type { Element } from 'ltx';
 import { Recent } from '../recent.ts';
 import { readdressed } from '../stanzas/stanza.ts';
