@@ -30,6 +30,27 @@ function conferenceIn({ xml }: Bookmark): Element | undefined {
   return payload?.name === 'conference' && payload.attrs.xmlns === NS.bookmarks ? payload : undefined;
 }
 
+const [commonAttributes, commonChildren] = [
+  ['xmlns', 'jid', 'name', 'autojoin'],
+  ['nick', 'password'],
+];
+const isCommon = ({ name, attrs }: Element): boolean => commonChildren.includes(name) && attrs.xmlns === undefined;
+const isRest = (child: Element | string): child is Element =>
+  typeof child !== 'string' && child.name === 'conference' && child.attrs.xmlns === NS.bookmarkStorage;
+
+/** What an entry of a list has beside the fields of both forms, as the extension that keeps it in the item. */
+function restOf(old: Element): Element | undefined {
+  const attributes = Object.entries(old.attrs).filter(([name]) => !commonAttributes.includes(name));
+  const rest = new Element('conference', { xmlns: NS.bookmarkStorage, ...Object.fromEntries(attributes) });
+  rest.children = childElements(old).filter((child) => !isCommon(child));
+  return attributes.length + rest.children.length === 0 ? undefined : rest;
+}
+
+const restIn = (conference: Element): Element | undefined =>
+  ownChildren(conference, 'extensions')[0]?.children.find(isRest);
+
+const textOf = (element: Element | undefined): string => (element === undefined ? '' : serialize(element));
+
 /** Whether clients are to enter a bookmark's room at each login; undefined for an item that is no bookmark. */
 export function autojoinOf(item: Bookmark): boolean | undefined {
   const conference = conferenceIn(item);
@@ -44,8 +65,12 @@ export function listOf(items: readonly Bookmark[], others: readonly Element[] = 
     const conference = conferenceIn(item);
     if (conference === undefined) continue;
     const [name = '', autojoin = '', ...texts] = contentOf(conference);
-    const old = storage.c('conference', { jid: item.id, ...(name !== '' && { name }), autojoin });
+    const extension = restIn(conference);
+    const rest = extension && restOf(extension);
+    const { xmlns: _, ...attributes } = rest?.attrs ?? {};
+    const old = storage.c('conference', { jid: item.id, ...(name !== '' && { name }), autojoin, ...attributes });
     for (const [at, text] of texts.entries()) if (text !== '') old.c(at === 0 ? 'nick' : 'password').t(text);
+    old.children.push(...(rest?.children ?? []));
   }
   for (const other of others) storage.cnode(other);
   return storage;
@@ -53,7 +78,25 @@ export function listOf(items: readonly Bookmark[], others: readonly Element[] = 
 
 /** The children of a list that are not rooms. */
 export const othersIn = (storage: Element): readonly Element[] =>
-  childElements(storage).filter((child) => child.name !== 'conference');
+  childElements(storage).filter((child) => child.name !== 'conference' || child.attrs.xmlns !== undefined);
+
+/** Finds the id of the item for an entry of a list; undefined if it names no room. A client may have spelt the id of
+ *  an item in any way, and the entry has to find that item again. */
+export function idsAmong(items: readonly Bookmark[]): (old: Element) => string | undefined {
+  const ids = new Map<string, string>(items.map(({ id }) => [parseJid(id)?.bare ?? id, id]));
+  for (const { id } of items) ids.set(id, id);
+  return ({ attrs: { jid = '' } }) => {
+    const room = parseJid(jid)?.bare;
+    return ids.get(jid) ?? (room && (ids.get(room) ?? room));
+  };
+}
+
+/** An entry may have its nick as the resourcepart of the room's address. */
+function entryOf(old: Element, id: string): readonly string[] {
+  const [name = '', autojoin = '', nick = '', password = ''] = contentOf(old);
+  const { jid = '' } = old.attrs;
+  return [name, autojoin, nick === '' && jid !== id ? (parseJid(jid)?.resource ?? '') : nick, password];
+}
 
 /** Compares a list with the items. An unchanged room is not published again, or clients would leave and rejoin it.
  *  Extensions of an item, such as pins, are kept. Of two entries for a room the later counts, since clients append. */
@@ -61,16 +104,18 @@ export function changesIn(storage: Element, items: readonly Bookmark[]): Bookmar
   const before = new Map(items.map((item) => [item.id, item]));
   const published: Bookmark[] = [];
   const listed = new Map<string, Element>();
+  const idOf = idsAmong(items);
   for (const old of ownChildren(storage, 'conference')) {
-    const room = parseJid(old.attrs.jid ?? '')?.bare;
+    const room = idOf(old);
     if (room !== undefined) listed.set(room, old);
   }
   for (const [room, old] of listed) {
     const item = before.get(room);
     const known = item && conferenceIn(item);
-    const content = contentOf(old);
-    if (known !== undefined && contentOf(known).every((text, at) => text === content[at])) continue;
-    published.push({ id: detached(room), xml: detached(serialize(conferenceOf(content, known))) });
+    const [content, rest] = [entryOf(old, room), restOf(old)];
+    const isSame = known !== undefined && contentOf(known).every((text, at) => text === content[at]);
+    if (isSame && textOf(restIn(known)) === textOf(rest)) continue;
+    published.push({ id: detached(room), xml: detached(serialize(conferenceOf(content, rest, known))) });
   }
   return {
     published,
@@ -80,6 +125,7 @@ export function changesIn(storage: Element, items: readonly Bookmark[]): Bookmar
 
 function conferenceOf(
   [name = '', autojoin = '', nick = '', password = '']: readonly string[],
+  rest: Element | undefined,
   known: Element | undefined,
 ): Element {
   const conference = new Element('conference', { xmlns: NS.bookmarks, ...(name !== '' && { name }), autojoin });
@@ -87,5 +133,8 @@ function conferenceOf(
   if (password !== '') conference.c('password').t(password);
   for (const child of known === undefined ? [] : childElements(known))
     if (child.name !== 'nick' && child.name !== 'password') conference.cnode(child);
+  const extensions = ownChildren(conference, 'extensions')[0] ?? (rest && conference.c('extensions'));
+  if (extensions !== undefined)
+    extensions.children = [...extensions.children.filter((child) => !isRest(child)), ...(rest ? [rest] : [])];
   return conference;
 }

@@ -4,15 +4,15 @@
 import { Element, parse } from 'ltx';
 import type { IqAnswer, PrivateDocument } from '../../kernel/feature.ts';
 import type { Asked } from '../../pubsub/asked.ts';
-import { changesIn, listOf, othersIn } from '../../pubsub/bookmarks.ts';
+import { changesIn, idsAmong, listOf, othersIn, type Bookmark } from '../../pubsub/bookmarks.ts';
 import { itemsEvent } from '../../pubsub/events.ts';
 import { add, newNode } from '../../pubsub/nodes.ts';
 import type { Node } from '../../state/nodes.ts';
 import type { ItemRecord } from '../../store/node-operations.ts';
 import { mostItems, optionsForm } from '../../pubsub/options.ts';
 import type { Account } from '../../state/resources.ts';
-import { StanzaError } from '../../stanzas/error.ts';
-import { ownChildren } from '../../stanzas/stanza.ts';
+import { beyond, StanzaError } from '../../stanzas/error.ts';
+import { childElements, ownChildren } from '../../stanzas/stanza.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
@@ -25,21 +25,21 @@ const place = { space: NS.private, key: `${NS.bookmarkStorage} storage` } as con
 /** Whether a node has bookmarks, in whichever form. */
 export const hasBookmarks = (node: string | undefined): boolean => node === NS.bookmarks || node === NS.bookmarkStorage;
 
-/** The items, once what an older client has left in private storage is among them. */
-function* itemsOf({ account: { jid }, collection }: Owned): Task<readonly ItemRecord[]> {
+/** All items, also beyond a limit that has been lowered. */
+function* itemsOf({ account: { jid } }: Owned): Task<readonly ItemRecord[]> {
   const page = yield* ask({
     op: 'item.read',
     owner: jid,
     node: NS.bookmarks,
     isLast: false,
-    limit: collection.limits.items,
+    limit: 2 ** 30,
     maxLength: Number.MAX_SAFE_INTEGER,
   });
   return page?.items ?? [];
 }
 
 /** Converts the rooms in an older client's private storage to items, before either is read. An existing item is
- *  kept. */
+ *  kept. A room for which the node has no place stays in the document, and in the list. */
 export function* mergeBookmarks(nodes: AccountNodes, owned: Owned, at: number): Task {
   const {
     account: { jid },
@@ -50,59 +50,73 @@ export function* mergeBookmarks(nodes: AccountNodes, owned: Owned, at: number): 
   const storage = kept === null ? undefined : parse(kept);
   if (storage !== undefined && ownChildren(storage, 'conference').length > 0) {
     const items = yield* itemsOf(owned);
-    const { published } = changesIn(storage, items);
-    yield* publishAll(
-      nodes,
-      owned,
-      published.filter(({ id }) => items.every((item) => item.id !== id)),
-      at,
-    );
-    yield* keepOthers(jid, storage);
+    const known = new Set(items.map(({ id }) => id));
+    const added = changesIn(storage, items).published.filter(({ id }) => !known.has(id));
+    const fitting = added.slice(0, Math.max(0, placesOf(owned) - items.length));
+    const refusal = yield* publishAll(nodes, owned, fitting, at);
+    if (refusal === undefined) yield* keepInDocument(jid, remainderOf(storage, [...items, ...fitting]));
   }
   collection.isMerged = true;
 }
 
-function* keepOthers(account: Account['jid'], storage: Element): Task {
+/** The children of a stored list that no item stands for. An entry that names no room is of no use to any client. */
+function remainderOf(storage: Element, items: readonly Bookmark[]): readonly Element[] {
+  const [idOf, known] = [idsAmong(items), new Set<string | undefined>(items.map(({ id }) => id))];
+  known.add(undefined);
+  return [...ownChildren(storage, 'conference').filter((old) => !known.has(idOf(old))), ...othersIn(storage)];
+}
+
+function* keepInDocument(account: Account['jid'], children: readonly Element[]): Task {
   const rest = new Element('storage', { xmlns: NS.bookmarkStorage });
-  for (const other of othersIn(storage)) rest.cnode(other);
+  for (const other of children) rest.cnode(other);
   yield* ask({ op: 'document.write', account, ...place, xml: serialize(rest) });
 }
 
-function* nodeOf({ collection }: Owned): Task<Node> {
-  const node = collection.nodes.get(NS.bookmarks) ?? newNode(collection, NS.bookmarks);
-  if (!collection.nodes.has(NS.bookmarks)) yield* add(collection, node);
-  return node;
-}
+const nodeOf = ({ collection }: Owned): Node => collection.nodes.get(NS.bookmarks) ?? newNode(collection, NS.bookmarks);
 
+/** How many items the node keeps. A further one would displace the oldest. */
+const placesOf = (owned: Owned): number => mostItems(nodeOf(owned).options, owned.collection.limits);
+
+/** @returns why the node can't be created */
 function* publishAll(
   nodes: AccountNodes,
   owned: Owned,
-  published: readonly Pick<ItemRecord, 'id' | 'xml'>[],
+  published: readonly Bookmark[],
   at: number,
-): Task {
-  if (published.length === 0) return;
+): Task<StanzaError | undefined> {
+  if (published.length === 0) return undefined;
   const { account, collection } = owned;
-  const node = yield* nodeOf(owned);
+  const node = nodeOf(owned);
+  const refusal = collection.nodes.has(node.name) ? undefined : yield* add(collection, node);
+  if (refusal !== undefined) return refusal;
   for (const { id, xml } of published) {
     yield* ask({
       op: 'item.write',
       owner: account.jid,
       node: node.name,
       item: { id, publisher: account.jid, at, xml },
-      most: mostItems(node.options, collection.limits),
+      most: placesOf(owned),
     });
     nodes.changed(account, node, id, xml);
     nodes.tell(account, node, itemsEvent(node, { id, xml }));
   }
+  return undefined;
 }
 
-/** Changes the items to match a list of bookmarks. */
-function* apply(nodes: AccountNodes, owned: Owned, storage: Element, at: number): Task {
-  const { published, retracted } = changesIn(storage, yield* itemsOf(owned));
-  yield* publishAll(nodes, owned, published, at);
+/** Changes the items to match a list of bookmarks.
+ *  @returns why they can't have all of it; then nothing is changed */
+function* apply(nodes: AccountNodes, owned: Owned, storage: Element, at: number): Task<StanzaError | undefined> {
+  const items = yield* itemsOf(owned);
+  const idOf = idsAmong(items);
+  if (ownChildren(storage, 'conference').some((old) => idOf(old) === undefined))
+    return new StanzaError('jid-malformed', 'A bookmark has no valid address of a room.');
+  const { published, retracted } = changesIn(storage, items);
+  const count = new Set([...items, ...published].map(({ id }) => id)).size - retracted.length;
+  if (published.length > 0 && count > placesOf(owned)) return beyond(placesOf(owned), 'bookmarks');
   const { account } = owned;
+  // Removals come first, since they make room.
   if (retracted.length > 0) {
-    const node = yield* nodeOf(owned);
+    const node = nodeOf(owned);
     yield* ask({ op: 'item.remove', owner: account.jid, node: node.name, ids: retracted });
     for (const id of retracted) {
       nodes.changed(account, node, id);
@@ -111,13 +125,17 @@ function* apply(nodes: AccountNodes, owned: Owned, storage: Element, at: number)
       nodes.tell(account, node, event);
     }
   }
-  yield* keepOthers(account.jid, storage);
+  const refusal = yield* publishAll(nodes, owned, published, at);
+  if (refusal !== undefined) return refusal;
+  yield* keepInDocument(account.jid, othersIn(storage));
   if (published.length + retracted.length > 0) yield* tellList(nodes, owned);
+  return undefined;
 }
 
 function* listIn(owned: Owned): Task<Element> {
   const kept = yield* ask({ op: 'document.read', account: owned.account.jid, ...place });
-  return listOf(yield* itemsOf(owned), kept === null ? [] : othersIn(parse(kept)));
+  const items = yield* itemsOf(owned);
+  return listOf(items, kept === null ? [] : remainderOf(parse(kept), items));
 }
 
 /** Sends the whole list to older clients that want notifications. */
@@ -143,10 +161,11 @@ export function* answerAsList(
     return answer;
   }
   if (name === 'publish') {
-    const storage = ownChildren(element, 'item')[0]?.getChild('storage', NS.bookmarkStorage);
-    if (storage === undefined)
+    const [storage, ...more] = ownChildren(element, 'item').flatMap(childElements);
+    if (storage?.is('storage', NS.bookmarkStorage) !== true || more.length > 0)
       return new StanzaError('bad-request', undefined, { name: 'invalid-payload', xmlns: NS.pubsubErrors });
-    yield* apply(nodes, owned, storage, at);
+    const refusal = yield* apply(nodes, owned, storage, at);
+    if (refusal !== undefined) return refusal;
     answer.c('publish', { node }).c('item', { id: 'current' });
     return answer;
   }
@@ -171,9 +190,8 @@ export function* answerDocument(
   owned: Owned,
   { type, document }: PrivateDocument,
   at: number,
-): Task<Element | null> {
+): Task<Element | null | StanzaError> {
   yield* mergeBookmarks(nodes, owned, at);
   if (type === 'get') return yield* listIn(owned);
-  yield* apply(nodes, owned, document, at);
-  return null;
+  return (yield* apply(nodes, owned, document, at)) ?? null;
 }

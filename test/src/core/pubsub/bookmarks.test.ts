@@ -167,3 +167,60 @@ test("for older ones private storage has an empty list, and their node isn't the
   ).toEqual([]);
   expect((await ask(old, 'get', pubsub(`<items node="${NS.bookmarkStorage}"/>`))).errors).toEqual(['item-not-found']);
 });
+
+const rooms = (...names: string[]): string => names.map((name) => `<conference jid="${name}@rooms.lit"/>`).join('');
+const everywhere = (...names: string[]): string[] =>
+  Array.from({ length: 3 }, () => names.map((name) => `${name}@rooms.lit false `).join(', '));
+
+async function startWith(limits: { items?: number; nodes?: number }): Promise<void> {
+  await world.dispose();
+  ({ world, juliet: today } = await meet({ limits }));
+  old = today;
+}
+
+test.for([
+  ['in private storage', writing],
+  [
+    'at the node',
+    (content: string) => pubsub(`<publish node="${NS.bookmarkStorage}"><item>${list(content)}</item></publish>`),
+  ],
+] as const)('a list %s is kept whole, or refused and changes nothing', async ([, saving]) => {
+  await startWith({ items: 2 });
+  const errorsOf = async (content: string) => (await ask(old, 'set', saving(content))).errors;
+  expect([await errorsOf(rooms('a', 'b')), await errorsOf(rooms('a', 'c'))]).toEqual([[], []]);
+  expect(await errorsOf(rooms('c', 'd', 'e'))).toHaveLength(1);
+  expect(await errorsOf(`${rooms('d')}<conference jid="@"/>`)).toEqual(['jid-malformed']);
+  expect(await places()).toEqual(everywhere('a', 'c'));
+});
+
+test('a list is refused if its node would be one too many', async () => {
+  await startWith({ nodes: 1 });
+  await ask(today, 'set', pubsub('<create node="other"/>'));
+  expect((await ask(old, 'set', writing(rooms('a')))).errors).toHaveLength(1);
+});
+
+test('an old list with more rooms than the node keeps loses none', async () => {
+  await startWith({ items: 2 });
+  const place = { account: 'juliet@localhost' as never, space: NS.private, key: `${NS.bookmarkStorage} storage` };
+  const xml = list(rooms('a', 'b', 'c').replaceAll('"/>', '" autojoin="false"/>'));
+  await world.store.perform({ op: 'document.write', ...place, xml });
+  expect(await places()).toEqual([everywhere('a', 'b')[0], ...everywhere('a', 'b', 'c').slice(1)]);
+});
+
+test("an older client's own attributes and elements come back to it, beside a newer one's extensions", async () => {
+  const pinned = '<pinned xmlns="urn:example"/>';
+  const read = async () => String((await ask(old, 'get', writing(''))).answer.getChild('query')?.getChild('storage'));
+  await ask(today, 'set', bookmark('A@rooms.lit', conference('', `<extensions>${pinned}</extensions>`)));
+  const plain = '<conference jid="A@rooms.lit" autojoin="false"/>';
+  const own = '<print_status>all</print_status><colour xmlns="urn:example">red</colour>';
+  for (const entry of [plain.replace('/>', ` minimize="1">${own}</conference>`), plain]) {
+    await ask(old, 'set', writing(entry));
+    expect(await read()).toBe(list(entry));
+    expect(String((await ask(today, 'get', pubsub(`<items node="${NS.bookmarks}"/>`))).answer)).toContain(pinned);
+  }
+});
+
+test('a nick in the address of a room is kept as the nick', async () => {
+  await ask(old, 'set', writing('<conference jid="a@rooms.lit/J"/>'));
+  expect(await places()).toEqual(Array.from({ length: 3 }, () => 'a@rooms.lit false J'));
+});
