@@ -1,6 +1,9 @@
 /** What the server and its accounts can do. Spec: XEP-0030, XEP-0128. Not here: what each extension says of
  *  itself (its own file). @module */
 import { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { acquire, release, rosterOf } from '../accounts/account.ts';
+import { isSubscriber } from '../accounts/contacts.ts';
 import type { Feature, Host, IqAnswer, IqRequest } from '../kernel/feature.ts';
 import { NS } from '../xml/namespaces.ts';
 import { StanzaError } from '../stanzas/error.ts';
@@ -8,6 +11,7 @@ import { formElement } from '../stanzas/forms.ts';
 import { infoElement } from '../stanzas/info.ts';
 import type { Identity } from '../stanzas/info.ts';
 import type { Task } from '../store/task.ts';
+import { kernelOf } from './kernel-of.ts';
 
 /** XEP-0030 §3, §4: nodes are of other extensions; the items of the server are its other services. */
 export const disco: Feature = {
@@ -22,10 +26,27 @@ export const disco: Feature = {
 
 function info(host: Host, request: IqRequest): IqAnswer | Task<IqAnswer> {
   const { payload: { attrs: { node } }, account, from } = request;
-  if (account !== undefined && account !== from.bare) return discovered(host, request, 'info') ?? new StanzaError('service-unavailable');
+  if (account !== undefined && account !== from.bare) {
+    if (node === undefined) return contactInfo(host, account, request);
+    return discovered(host, request, 'info') ?? new StanzaError('service-unavailable');
+  }
   if (node !== undefined) return discovered(host, request, 'info') ?? new StanzaError('item-not-found'); // XEP-0030 §7
-  if (account === undefined) return serverInfo(host);
-  const { features } = host;
+  return account === undefined ? serverInfo(host) : accountInfo(host);
+}
+
+/** Only who is subscribed to an account's presence learns that it exists (XEP-0030 §8, XEP-0163 §6.1). */
+function* contactInfo(host: Host, jid: BareJid, { from }: IqRequest): Task<IqAnswer> {
+  const kernel = kernelOf(host);
+  const account = yield* acquire(kernel, jid);
+  try {
+    const isContact = isSubscriber(yield* rosterOf(account), from.bare);
+    return isContact ? accountInfo(host) : new StanzaError('service-unavailable');
+  } finally {
+    release(kernel, account);
+  }
+}
+
+function accountInfo({ features }: Host): Element {
   return infoOf([{ category: 'account', type: 'registered' }, ...features.flatMap(({ accountIdentities = [] }) => accountIdentities)], features.flatMap(({ accountFeatures = [] }) => accountFeatures));
 }
 

@@ -7,7 +7,7 @@ import { passwordChange } from '../../../../src/core/features/register.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';
-import { ask } from '../pubsub/asking.ts';
+import { approve, ask } from '../pubsub/asking.ts';
 
 const room = 'garden@rooms.localhost';
 const places = { server: 'localhost', account: 'juliet@localhost', room } as const;
@@ -130,3 +130,20 @@ test('a node for older bookmarks is not there until somebody makes it: a client 
     expect((await ask(juliet, 'set', `<pubsub xmlns="${NS.pubsub}">${step}</pubsub>`)).errors).toEqual([]);
   }
 });
+
+test.for([{ pubsub: {} }, {}])(
+  "a contact finds all of an account's features, and a stranger none: %j",
+  async (config) => {
+    const plugin = { name: 'plugin', accountFeatures: ['urn:example'] };
+    const own = new InProcess({ config, features: [...standardFeatures, plugin] });
+    for (const name of ['juliet', 'romeo']) await own.account(name);
+    const [juliet, romeo] = [await own.connect('juliet', 'balcony'), await own.connect('romeo', 'orchard')];
+    const infoFor = (client: Client) => ask(client, 'get', `<query xmlns="${NS.discoInfo}"/>`, 'juliet@localhost');
+    expect((await infoFor(romeo)).errors).toEqual(['service-unavailable']);
+    await approve({ world: own, juliet, romeo });
+    const info = String((await infoFor(romeo)).answer.getChild('query'));
+    expect(info).toMatch(/urn:example.*vcard-temp/);
+    expect(info).toBe(String((await infoFor(juliet)).answer.getChild('query')));
+    await own.dispose();
+  },
+);
