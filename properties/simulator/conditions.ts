@@ -62,7 +62,12 @@ export class Conditions {
   /** The accounts of which a client has left the first room on purpose. */
   readonly leavers = new Set<string>();
   /** The requests that begin or end a subscription to the market, and by their ids the messages to it. */
-  readonly marketChanges: { readonly user: string; readonly is: boolean; readonly doneAt: number }[] = [];
+  readonly marketChanges: {
+    readonly user: string;
+    readonly is: boolean;
+    readonly sentAt: number;
+    readonly doneAt: number;
+  }[] = [];
   /** The users whom its owner has silenced, until they or he may have undone that. */
   readonly marketSilenced = new Map<string, { readonly isMuted: boolean; readonly doneAt: number }>();
   readonly marketPosts = new Map<string, { readonly from: string; readonly sentAt: number }>();

@@ -20,7 +20,7 @@ function request({ loop }: World, session: Session, payload: string, noted: { do
 
 /** Sends a request that may begin or end the subscription of a user. */
 function change(world: World, session: Session, user: string, is: boolean, payload: string): void {
-  const noted = { user, is, doneAt: Infinity };
+  const noted = { user, is, sentAt: world.loop.now, doneAt: Infinity };
   world.conditions.marketChanges.push(noted);
   request(world, session, payload, noted);
 }
@@ -28,7 +28,7 @@ function change(world: World, session: Session, user: string, is: boolean, paylo
 /** The owner mutes or kicks a user by nick, without entering. */
 function silence(world: World, session: Session, user: string, nick: string, isMuted: boolean): void {
   const { administered, marketChanges, marketSilenced } = world.conditions;
-  const noted = { user, is: false, isMuted, doneAt: Infinity };
+  const noted = { user, is: false, isMuted, sentAt: world.loop.now, doneAt: Infinity };
   administered.add(MARKET);
   marketSilenced.set(user, noted);
   if (!isMuted) marketChanges.push(noted);

@@ -40,13 +40,15 @@ export const subscribers: Theorem = {
     'What a room has sent to anybody, if only as its history, reaches each of its subscribers, also across a stop or a '
     + 'crash. No session reads it twice, and no event reaches a user whose subscription had ended. Nobody reads a '
     + 'subscriber who was muted or kicked.',
-  unless: 'the subscription ends later; an account is removed; limits are lowered or flooded',
+  unless:
+    'the subscription ends before anybody has read the message; an account is removed; limits are lowered or flooded',
   excuses: [...LOSSES, 'dead-socket', 'expired', 'repeated'],
   spec: ['XEP-0045 §7.4', 'XEP-0160 §2'],
   judge: (world, ledger) => {
     if (world.settings.hasMarket !== true) return {};
     const { conditions, failures } = world;
     const readers = new Map<string, Session[]>();
+    const firstReadAt = new Map<string, number>();
     const early = new Set<string>();
     const changesOf = (account: string) => conditions.marketChanges.filter(({ user }) => user === account);
 
@@ -55,7 +57,7 @@ export const subscribers: Theorem = {
       if (changesOf(user).some(({ is, doneAt }) => !is && doneAt <= sentAt)) return;
       if (readers.get(id)?.some(({ account }) => account === user) === true) return ledger.check(false);
       const isSkipped = ledger.skipIf({
-        race: changesOf(user).some(({ is }) => !is),
+        race: changesOf(user).some((change) => !change.is && change.sentAt <= (firstReadAt.get(id) ?? Infinity)),
         removal: conditions.happened(['removal'], user, 0),
         limit: conditions.mayReachLimit('anything', user),
       });
@@ -71,6 +73,7 @@ export const subscribers: Theorem = {
         const post = conditions.marketPosts.get(id);
         if (post === undefined) return;
         const { account, name } = session;
+        if (!firstReadAt.has(id)) firstReadAt.set(id, world.loop.now);
         const earlier = readers.get(id) ?? [];
         // The room's history shows that it has accepted a message, and replaces no event.
         if (heard.getChildren('delay', NS.delay).some(({ attrs }) => attrs.from === MARKET) && published === undefined)

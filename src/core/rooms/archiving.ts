@@ -64,6 +64,7 @@ export class Archiving {
     const archived = (number?: number): void => {
       const id = number === undefined ? undefined : room.archiveIds.idOf(number);
       if (number !== undefined && message.receipt !== undefined) message.receipt.attrs['number'] = String(number);
+      room.lastArchived = number ?? room.lastArchived;
       // An identifier of the room's own is made of this count, which later messages have raised as well.
       if (id === undefined) room.identified += 1;
       identify(room, message.stanza, at, id);

@@ -36,12 +36,21 @@ export interface MovedRoom {
   readonly underWay: Entries<string>;
   readonly waiting: Room['waiting'];
   readonly identified: number;
+  readonly lastArchived?: number;
   /** The store has not confirmed the record, so the room must not leave memory before it is written. */
   readonly isUnsaved?: true;
 }
 
 type InRecord =
-  'jid' | 'creator' | 'configuration' | 'affiliations' | 'registered' | 'subscribers' | 'subject' | 'card';
+  | 'jid'
+  | 'creator'
+  | 'configuration'
+  | 'affiliations'
+  | 'registered'
+  | 'subscribers'
+  | 'formerSubscribers'
+  | 'subject'
+  | 'card';
 type WorkedOut = 'surroundings' | 'key' | 'archiveIds' | 'sessions' | 'isLocked' | 'isDestroyed';
 type NothingAtRest = 'unkept' | 'changedUsers' | 'formerMembers' | 'destruction';
 export type RoomFields = NoneUndecided<Exclude<keyof Room, keyof MovedRoom | InRecord | WorkedOut | NothingAtRest>>;
@@ -54,6 +63,7 @@ export function packRoom(room: Room): MovedRoom {
     state: packState(state),
     waiting,
     identified,
+    ...(room.lastArchived !== undefined && { lastArchived: room.lastArchived }),
     occupants: mapEntries(occupants, packOccupant),
     history: [...history.all],
     privates: privates.entries(),
@@ -85,6 +95,7 @@ export function unpackRoom(moved: MovedRoom, surroundings: Surroundings): Room {
   room.state = unpackState(stepRoom, moved.state);
   room.waiting = moved.waiting;
   room.identified = moved.identified;
+  room.lastArchived = moved.lastArchived;
   if (moved.isUnsaved) room.unkept = 'write';
   for (const [key, occupant] of moved.occupants) room.occupants.set(key, unpackOccupant(room, occupant));
   for (const said of moved.history) room.history.add(said);

@@ -2,6 +2,7 @@
  *  Not here: what a room says of itself (disco.ts). @module */
 import { Element } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
+import { readableNameOf } from '../stanzas/escape.ts';
 import { infoElement } from '../stanzas/info.ts';
 import { childElements, childIn, ownText } from '../stanzas/stanza.ts';
 import { answer, refuse } from './state/answer.ts';
@@ -52,7 +53,7 @@ export function rangeIn(payload: Element, most: number): { after: string; limit:
 function items(payload: Element, { listings: page, total, before }: RoomPage): Element {
   const set = childIn(payload, 'set', NS.resultSets);
   const query = new Element('query', { xmlns: NS.discoItems });
-  for (const { room, name } of page) query.c('item', { jid: room, name: name === '' ? room.slice(0, room.indexOf('@')) : name });
+  for (const { room, name } of page) query.c('item', { jid: room, name: name === '' ? readableNameOf(room) : name });
   if (set === undefined && page.length === total) return query;
   const result = query.c('set', { xmlns: NS.resultSets });
   const [first] = page;

@@ -131,6 +131,16 @@ export interface RoomRecord {
   readonly subject?: SubjectRecord;
   /** The vCard of the room (XEP-0486), as it was written. */
   readonly vcard?: string;
+  /** Subscriptions that have ended lately. If a store drops them, a crash loses the events that waited for them. */
+  readonly formerSubscribers?: readonly {
+    /** A hash of the addresses of the room and the user. */
+    readonly digest: string;
+    readonly nodes: readonly string[];
+    /** When it ended, in milliseconds since the epoch. */
+    readonly at: number;
+    /** The number of the last archived message before that, unless the room had sent none since it was loaded. */
+    readonly last?: number;
+  }[];
 }
 
 /** What a list of rooms says of one. */

@@ -179,7 +179,7 @@ export function roomFor(
   joined: readonly string[],
 ): { readonly name: string; readonly isReadable: boolean } {
   const { rooms, archive, domain } = config();
-  const configuration = restored(defaultConfiguration(0, 0), options, rooms.limits);
+  const configuration = restored(defaultConfiguration(), options, rooms.limits);
   // A subscriber has a record even without an affiliation, and has given the password.
   const affiliationOf = (address: string) =>
     affiliations.find(({ jid, affiliation }) => jid === address && affiliation !== 'none')?.affiliation;

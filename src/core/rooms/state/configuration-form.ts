@@ -2,7 +2,7 @@
  *  values make sense. Spec: XEP-0045 §10.1.3, §10.2. Not here: what a change leads to (owner.ts). @module */
 import type { RoomLimits } from '../../config.ts';
 import { StanzaError } from '../../stanzas/error.ts';
-import { allowsSubscription, presentRoles } from './configuration.ts';
+import { allowsSubscription, presentRoles, sizesOf } from './configuration.ts';
 import type { Configuration } from './configuration.ts';
 import { booleanOf } from '../../stanzas/forms.ts';
 import type { FormField, Submitted } from '../../stanzas/forms.ts';
@@ -13,9 +13,14 @@ interface Option {
   readonly var: string;
   readonly type: string;
   readonly label: string;
-  options?(limits: RoomLimits): readonly (readonly [value: string, label: string])[];
-  values(configuration: Configuration): readonly string[];
+  options?(configuration: Configuration, limits: RoomLimits): readonly (readonly [value: string, label: string])[];
+  /** What is stored; undefined while nobody has chosen. */
+  values(configuration: Configuration): readonly string[] | undefined;
+  /** What the form shows, if that may differ. */
+  shown?(configuration: Configuration, limits: RoomLimits): readonly string[];
   set(configuration: Configuration, values: readonly string[], limits: RoomLimits): Configuration | undefined;
+  /** Takes a stored value back, if that differs from submitting it. */
+  restore?: Option['set'];
 }
 
 type KeyOf<T> = {
@@ -60,13 +65,25 @@ function roles(name: string, label: string, key: 'memberList' | 'presenceBroadca
 }
 
 function count(name: string, type: string, label: string, key: 'maxUsers' | 'maxHistory', least: number, mostOf: (limits: RoomLimits) => number): Option {
+  const numberIn = ([value = '']: readonly string[]): number => (/^\d{1,9}$/.test(value) ? Number(value) : -1);
+  // The limit itself is no choice: clients submit every field of a form, and releases up to 0.8.0 stored it.
+  const restore: Option['set'] = (configuration, values, limits) => {
+    const number = numberIn(values);
+    return number < least ? undefined : { ...configuration, [key]: number === mostOf(limits) ? Infinity : number };
+  };
+  const options: Option['options'] = (configuration, limits) =>
+    [...new Set([...sizes, sizesOf(configuration, limits)[key], mostOf(limits)])]
+      .filter((size) => size <= mostOf(limits))
+      .sort((a, b) => a - b)
+      .map((size) => [String(size), String(size)]);
   return {
-    var: name, type, label,
-    ...(type === 'list-single' ? { options: (limits) => sizes.filter((size) => size < mostOf(limits)).concat(mostOf(limits)).map((size) => [String(size), String(size)] as const) } : {}),
-    values: (configuration) => [String(configuration[key])],
-    set(configuration, [value = ''], limits) {
-      const number = /^\d{1,9}$/.test(value) ? Number(value) : -1;
-      return number < least || number > mostOf(limits) ? undefined : { ...configuration, [key]: number };
+    var: name, type, label, restore,
+    ...(type === 'list-single' && { options }),
+    values: (configuration) => (configuration[key] === Infinity ? undefined : [String(configuration[key])]),
+    shown: (configuration, limits) => [String(sizesOf(configuration, limits)[key])],
+    set(configuration, values, limits) {
+      if (numberIn(values) === sizesOf(configuration, limits)[key]) return configuration;
+      return numberIn(values) > mostOf(limits) ? undefined : restore(configuration, values, limits);
     },
   };
 }
@@ -82,7 +99,8 @@ const secret = text('muc#roomconfig_roomsecret', 'text-private', 'The password',
 /** The field has ejabberd's name. It is stored only once it is set. */
 const subscribing: Option = {
   var: 'allow_subscription', type: 'boolean', label: 'May users subscribe, and read without entering?',
-  values: (configuration) => [allowsSubscription(configuration) ? '1' : '0'],
+  values: ({ maySubscribe }) => (maySubscribe === undefined ? undefined : [maySubscribe ? '1' : '0']),
+  shown: (configuration) => [allowsSubscription(configuration) ? '1' : '0'],
   set(configuration, [value]) {
     const maySubscribe = booleanOf(value);
     return maySubscribe === undefined ? undefined : { ...configuration, maySubscribe };
@@ -121,15 +139,18 @@ export function fieldsOf(
 ): readonly FormField[] {
   const offered = options.filter((option) => hasSubscriptions || option !== subscribing);
   return offered.filter((option) => hasArchive || option !== archiving).map((option) => ({
-    var: option.var, type: option.type, label: option.label, values: option.values(configuration),
-    ...(option.options === undefined ? {} : { options: option.options(limits) }),
+    var: option.var, type: option.type, label: option.label,
+    values: option.shown?.(configuration, limits) ?? option.values(configuration) ?? [],
+    ...(option.options === undefined ? {} : { options: option.options(configuration, limits) }),
   }));
 }
 
 /** The options as they are kept, by name. */
 export function optionsOf(configuration: Configuration): Readonly<Record<string, readonly string[]>> {
-  const set = options.filter((option) => option !== subscribing || configuration.maySubscribe !== undefined);
-  return Object.fromEntries(set.map((option) => [option.var, option.values(configuration)]));
+  return Object.fromEntries(options.flatMap((option) => {
+    const values = option.values(configuration);
+    return values === undefined ? [] : [[option.var, values]];
+  }));
 }
 
 /** The configuration after a form was submitted; what it does not mention stays (XEP-0045 §10.2), and so does what
@@ -158,10 +179,10 @@ function withPasswordEnforced(
   return new StanzaError('not-acceptable', `A password has no effect unless ${protection.var} is on.`);
 }
 
-/** The configuration that was kept; what makes no sense under the present limits stays at its default. */
+/** The configuration that was kept; what makes no sense stays at its default. */
 export function restored(initial: Configuration, kept: Readonly<Record<string, readonly string[]>>, limits: RoomLimits): Configuration {
   return options.reduce((configuration, option) => {
     const values = kept[option.var];
-    return (values && option.set(configuration, values, limits)) ?? configuration;
+    return (values && (option.restore ?? option.set)(configuration, values, limits)) ?? configuration;
   }, initial);
 }

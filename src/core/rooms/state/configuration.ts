@@ -1,6 +1,7 @@
 /** The options of a room. Spec: XEP-0045 §16.5.3. Not here: the form in which they are shown and
  *  submitted (configuration-form.ts). @module */
 import type { Role } from '../../../../machines/vocabulary.ts';
+import type { RoomLimits } from '../../config.ts';
 
 /** Who may send private messages (`muc#roomconfig_allowpm`). */
 export type PrivateMessages = 'anyone' | 'participants' | 'moderators' | 'none';
@@ -24,6 +25,7 @@ export interface Configuration {
   /** The roles that may retrieve the member list. */
   readonly memberList: readonly PresentRole[];
   readonly pubsub: string;
+  /** As chosen, or else `Infinity`. The service's limit applies too, and may change: see {@link sizesOf}. */
   readonly maxUsers: number;
   readonly isMembersOnly: boolean;
   readonly isModerated: boolean;
@@ -34,6 +36,7 @@ export interface Configuration {
   readonly isPublic: boolean;
   readonly password: string;
   readonly whois: 'anyone' | 'moderators';
+  /** Likewise. */
   readonly maxHistory: number;
   /** Undefined until an owner sets it, or somebody subscribes. */
   readonly maySubscribe?: boolean;
@@ -45,10 +48,15 @@ export const allowsSubscription = ({ maySubscribe, isArchived }: Configuration):
 /** The roles, from the most to the least. */
 export const presentRoles: readonly PresentRole[] = ['moderator', 'participant', 'visitor'];
 
-/** The configuration of an instant room (XEP-0045 §10.1.2).
- *  @param maxUsers the most that the service permits
- *  @param maxHistory likewise */
-export function defaultConfiguration(maxUsers: number, maxHistory: number): Configuration {
+/** How many occupants a room takes now, and how many past messages it sends. */
+export const sizesOf = ({ maxUsers, maxHistory }: Configuration, { occupants, history }: RoomLimits) => ({
+  maxUsers: Math.min(maxUsers, occupants),
+  maxHistory: Math.min(maxHistory, history),
+});
+
+/** The configuration of an instant room (XEP-0045 §10.1.2). */
+export function defaultConfiguration(): Configuration {
+  const [maxUsers, maxHistory] = [Infinity, Infinity];
   return {
     name: '', description: '', language: '', isLogged: false, isArchived: true, mayChangeSubject: false, mayInvite: false, privateMessages: 'anyone',
     memberList: ['moderator'], pubsub: '', maxUsers, isMembersOnly: false, isModerated: false, isPasswordProtected: false, isPersistent: false,

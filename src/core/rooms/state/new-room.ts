@@ -29,5 +29,5 @@ const withDefaults = (usual: Configuration, defaults: RoomDefaults): Configurati
   mayChangeSubject: defaults.changeSubject ?? usual.mayChangeSubject,
   privateMessages: defaults.privateMessages ?? usual.privateMessages,
   language: defaults.language ?? usual.language,
-  maxUsers: Math.min(defaults.maxUsers ?? Infinity, usual.maxUsers),
+  maxUsers: defaults.maxUsers ?? usual.maxUsers,
 });

@@ -4,6 +4,7 @@ import { stepRoom } from '../../../../machines/rooms/room.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { RoomListing, RoomRecord } from '../../store/store.ts';
 import { optionsOf, restored } from './configuration-form.ts';
+import { formerSubscribersOf } from './former-subscribers.ts';
 import { record } from './members.ts';
 import { Room } from './room.ts';
 import type { Surroundings } from './room.ts';
@@ -17,6 +18,7 @@ const usersOf = ({ affiliations, subscribers }: Room): ReadonlySet<BareJid> =>
  *  @param users whose affiliations it has */
 export function recordOf(room: Room, users: Iterable<BareJid> = usersOf(room)): RoomRecord {
   const { jid, creator, configuration, subject, card } = room;
+  const formerSubscribers = formerSubscribersOf(room);
   return {
     room: jid.bare, creator, options: optionsOf(configuration),
     affiliations: [...users].flatMap((user) => {
@@ -27,6 +29,7 @@ export function recordOf(room: Room, users: Iterable<BareJid> = usersOf(room)): 
     }),
     ...(subject === undefined ? {} : { subject }),
     ...(card !== undefined && { vcard: card }),
+    ...(formerSubscribers.length > 0 && { formerSubscribers }),
   };
 }
 
@@ -44,6 +47,7 @@ export function restoreRoom(kept: RoomRecord, surroundings: Surroundings): Room 
   for (const { jid: user, ...affiliated } of kept.affiliations) record(room, user, affiliated);
   for (const { jid: user, subscription } of kept.affiliations)
     if (subscription !== undefined) restoreSubscriber(room, user, subscription);
+  for (const former of kept.formerSubscribers ?? []) room.formerSubscribers.set(former.digest, former);
   room.subject = kept.subject;
   room.card = kept.vcard;
   room.state = stepRoom(room.state, { type: 'configuration.submitted', persistent: true, occupied: false }).state;

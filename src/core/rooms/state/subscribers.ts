@@ -10,6 +10,7 @@ import type { Jid } from '../../stanzas/jid.ts';
 import { comparableNickname } from '../../stanzas/precis.ts';
 import { exclusionOf } from './access.ts';
 import { allowsSubscription } from './configuration.ts';
+import { noteFormerSubscriber } from './former-subscribers.ts';
 import { noteChange } from './lifecycle.ts';
 import { strangerOf } from './occupants.ts';
 import type { Word } from './presence.ts';
@@ -58,6 +59,8 @@ export function advanceSubscriber(
   }
   const after = room.subscribers.get(user);
   if (before === undefined) return after === undefined ? [] : subscriptionNotice(room, after, 'subscribe');
+  const ended = before.subscription.nodes.filter((node) => after?.subscription.nodes.includes(node) !== true);
+  noteFormerSubscriber(room, user, ended);
   return after === undefined ? subscriptionNotice(room, before, 'unsubscribe') : [];
 }
 

@@ -1,5 +1,6 @@
 /** An occupant takes another nick. Spec: XEP-0045 §7.6, §7.2.8. Not here: whether it means to (enter.ts). @module */
 import { refuse } from '../state/answer.ts';
+import { sizesOf } from '../state/configuration.ts';
 import { isTaken } from '../state/nick.ts';
 import type { Nick } from '../state/nick.ts';
 import { add, advanceOccupant } from '../state/occupants.ts';
@@ -16,7 +17,8 @@ export function changeNick(room: Room, occupant: Occupant, nick: Nick, received:
   if (isTaken(room, nick, occupant.user)) return refuse(received, 'conflict');
   const target = room.occupants.get(nick.key);
   const isWhole = target === occupant || (target === undefined && occupant.sessions.size === 1);
-  if (!isWhole && target === undefined && room.occupants.size >= room.configuration.maxUsers) return refuse(received, 'not-acceptable');
+  const { maxUsers } = sizesOf(room.configuration, room.surroundings.limits);
+  if (!isWhole && target === undefined && room.occupants.size >= maxUsers) return refuse(received, 'not-acceptable');
   const circumstances = { newNick: nick.nick, ...(stanza.attrs.id === undefined ? {} : { id: stanza.attrs.id }), ...(nick.nick === to.resource ? {} : { ownStatuses: [210] }) };
   if (!isWhole) return goOver(room, occupant, nick, received);
   for (const [key, each] of room.occupants) if (each === occupant) room.occupants.delete(key);

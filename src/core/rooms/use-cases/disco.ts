@@ -5,8 +5,10 @@ import { NS } from '../../xml/namespaces.ts';
 import { offersOffline } from '../state/absence.ts';
 import { may } from '../state/access.ts';
 import { answer, refuse } from '../state/answer.ts';
+import { sizesOf } from '../state/configuration.ts';
 import { isArchiving } from './archive.ts';
 import { hashIn } from './card.ts';
+import { readableNameOf } from '../../stanzas/escape.ts';
 import { formElement } from '../../stanzas/forms.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import { infoElement } from '../../stanzas/info.ts';
@@ -43,7 +45,7 @@ export function receiveInfo(room: Room, received: Received, { attrs: { node } }:
     whois === 'anyone' ? 'muc_nonanonymous' : 'muc_semianonymous', isPasswordProtected ? 'muc_passwordprotected' : 'muc_unsecured', isPersistent ? 'muc_persistent' : 'muc_temporary',
   ];
   const seesProfile = may(room, received.from.bare, 'profile');
-  const identity = { category: 'conference', type: 'text', name: seesProfile && name ? name : room.jid.local ?? '' };
+  const identity = { category: 'conference', type: 'text', name: seesProfile && name ? name : readableNameOf(room.jid.bare) };
   const archive = isArchiving(room) ? archiveFeatures : [];
   const offline = offersOffline(room, received.from.bare) ? [offlineFeature] : [];
   const optional = [...archive, ...offline, ...(closureOf(room) === undefined ? [NS.mucSub] : [])];
@@ -54,7 +56,8 @@ export function receiveInfo(room: Room, received: Received, { attrs: { node } }:
 
 /** XEP-0045 §16.5.4. Members can't read the configuration, so clients look here for what they may do (§6.4). */
 function roomInfo(room: Room, { from }: Received): readonly FormField[] {
-  const { name, description, language, maxHistory, mayChangeSubject, pubsub } = room.configuration;
+  const { name, description, language, mayChangeSubject, pubsub } = room.configuration;
+  const { maxHistory } = sizesOf(room.configuration, room.surroundings.limits);
   const { isMembersOnly, mayInvite, privateMessages, whois } = room.configuration;
   const text = (name: string, value: string): readonly FormField[] => (value === '' ? [] : [{ var: name, type: 'text-single', values: [value] }]);
   const flag = (name: string, is: boolean): FormField => ({ var: name, type: 'boolean', values: [is ? '1' : '0'] });

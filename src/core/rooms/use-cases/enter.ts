@@ -8,6 +8,7 @@ import { childIn, ownChildren, ownText } from '../../stanzas/stanza.ts';
 import { serialize } from '../../xml/writer.ts';
 import { isAdministrator } from '../state/affiliations.ts';
 import { refuse } from '../state/answer.ts';
+import { sizesOf } from '../state/configuration.ts';
 import { isArchiving } from './archive.ts';
 import { historyLimitsOf } from '../state/history.ts';
 import type { HistoryLimits } from '../state/history.ts';
@@ -52,7 +53,7 @@ function refusalOf(room: Room, nick: Nick, x: Element, { from }: Received): Stan
   let sessions = 0;
   for (const { user, sessions: { size } } of room.occupants.values()) if (user === from.bare) sessions += size;
   if (sessions >= limits.sessions) return beyond(limits.sessions, 'sessions of one user in a room');
-  const places = configuration.maxUsers + (isAdministrator(affiliation) ? limits.reservedPlaces : 0);
+  const places = sizesOf(configuration, limits).maxUsers + (isAdministrator(affiliation) ? limits.reservedPlaces : 0);
   return !room.occupants.has(nick.key) && room.occupants.size >= places ? new StanzaError('service-unavailable') : undefined;
 }
 

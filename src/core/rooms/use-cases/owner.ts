@@ -11,7 +11,7 @@ import { auditOverride, authorityOf, rights } from '../state/access.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
 import { isArchiving } from './archive.ts';
 import { affiliate } from './invitations.ts';
-import { statusesOfChange } from '../state/configuration.ts';
+import { sizesOf, statusesOfChange } from '../state/configuration.ts';
 import type { Configuration } from '../state/configuration.ts';
 import { configured, fieldsOf } from '../state/configuration-form.ts';
 import { formElement, formIn, readForm, textIn } from '../../stanzas/forms.ts';
@@ -60,8 +60,9 @@ function submit(room: Room, received: Received, form: Element): readonly Sent[] 
   if (configuration instanceof StanzaError) return refuse(received, configuration);
   const changes = listed(room, submitted);
   if (changes instanceof StanzaError) return refuse(received, changes);
+  const inForce = (of: Configuration): Configuration => ({ ...of, ...sizesOf(of, limits) });
   auditOverride(room, received, 'configure-room', {
-    ...changedOptions(room.configuration, configuration),
+    ...changedOptions(inForce(room.configuration), inForce(configuration)),
     ...Object.fromEntries([...changes].map(([user, to]) => [user, to.affiliation])),
   });
   const wasLocked = room.isLocked;

@@ -11,6 +11,7 @@ import * as to from './venue.ts';
 import { affiliate, configure, enter, outcomeOf, room, subscribe, subscriptions, unsubscribe, Venue } from './venue.ts';
 
 const [SERVICE, DESK, AVAILABLE] = ['rooms.localhost', 'romeo/desk', '<presence/>'];
+const DAY = 86_400_000;
 const acks = `<enable xmlns="${NS.streamManagement}"/>`;
 const say = (text: string): string => to.groupchat(`<body>${text}</body>`, text);
 const chat = (text: string): string => `<message to="romeo@localhost" type="chat"><body>${text}</body></message>`;
@@ -287,6 +288,21 @@ describe('an event', () => {
     expect(await comeBack()).toEqual(['e', 'f', 'overflow']);
   });
 
+  test.for([
+    ['after', 0, ['[5]', 'overflow']],
+    ['shortly before', 6, ['overflow']],
+  ] as const)('that overflows %s the expiry of a notice brings a new one', async ([when, day, expected]) => {
+    const { venue, tell, fire, comeBack } = await open({}, { offlineLimit: 2, offlineTime: 7 * DAY });
+    await venue.logOut('romeo');
+    await tell('1', '2');
+    venue.world.now += day * DAY;
+    await tell('3');
+    venue.world.now += (8 - day) * DAY;
+    for (let pause = 0; pause < 6; pause += 1) await fire(/offline expiry/);
+    if (when === 'after') await tell('5', '6');
+    expect(await comeBack()).toEqual(expected);
+  });
+
   test('that is kept pushes out no kept chat', async () => {
     const { venue, comeBack } = await open({}, { offlineLimit: 2 });
     await venue.send('juliet', chat('a'), ...[...'1234'].map(say));
@@ -436,15 +452,52 @@ describe('after a failure', () => {
     await venue.world.settle();
   }
 
-  test.for([true, false])('the events without a receipt come again, if she is still subscribed: %s', async (is) => {
+  test.for<[string, string, string]>([
+    ['goes on', 'juliet', ''],
+    ['ends by a ban', 'juliet', affiliate('romeo', 'outcast')],
+    ['ends by a kick', 'juliet', to.admin('set', 'nick="Romeo" role="none"')],
+    ['ends by a password', 'juliet', configure(locked)],
+    ['ends with all others', 'juliet', allow(0)],
+    ['is cancelled', 'romeo', unsubscribe()],
+    ['is changed to another node', 'romeo', subscribe('Romeo', '', ['subject'])],
+  ])('the events without a receipt come again, and no later ones, if a subscription %s', async ([, user, change]) => {
     const { venue, tell, fire, comeBack } = await open({}, { recovery });
     await venue.send('romeo', AVAILABLE, acks);
     await tell('one', 'two', 'three');
     await venue.send('romeo', `<a xmlns="${NS.streamManagement}" h="1"/>`);
     await fire(/unreceived/);
-    if (!is) await venue.send('juliet', affiliate('romeo', 'outcast'), say('secret'));
+    await venue.send(user, change);
+    await tell('later');
     await crash(venue);
-    expect(await comeBack()).toEqual(is ? ['[two]', '[three]'] : []);
+    expect(await comeBack()).toEqual(['[two]', '[three]', ...(change === '' ? ['[later]'] : [])]);
+  });
+
+  test('a room forgets a former subscriber after a week, and never stores her address', async () => {
+    const { venue } = await open();
+    const stored = async () =>
+      JSON.stringify(await venue.world.store.perform({ op: 'room.read', room: room as never }));
+    await venue.send('romeo', unsubscribe());
+    expect((await stored()).match(/formerSubscribers|romeo/gi)).toEqual(['formerSubscribers']);
+    venue.world.now += 8 * DAY;
+    await venue.send('juliet', configure({ roomname: 'Verona' }));
+    expect(await stored()).not.toContain('formerSubscribers');
+  });
+
+  test.for([0, 20])('lines that a client sends again days later are said once, behind %i others', async (others) => {
+    const { venue, tell, read } = await open({}, { recovery, sizes: { pageLength: 300 } });
+    await venue.send('romeo', say('one'), say('taken back'));
+    const id = to.stanzaIdIn((await venue.heard('juliet')).slice(-1));
+    expect(outcomeOf(await venue.send('juliet', to.moderate(id)))).toBe('ok');
+    await tell(...Array.from({ length: others }, (_, index) => `other ${index}`));
+    venue.world.now += 3 * DAY;
+    const page = await venue.world.logIn('romeo');
+    page.send(`<resume xmlns="${NS.streamManagement}" previd="friday" h="0"/>`);
+    await venue.world.settle();
+    page.send(own(`<bind xmlns="${NS.bind}"/>`));
+    await venue.world.settle();
+    page.send(['one', 'taken back', 'new'].map(say).join(''));
+    await venue.world.settle();
+    expect(await read('juliet')).toEqual(['new']);
   });
 
   test.for(['archive.append', 'offline.share'])('an event comes once, where the last write was %s', async (last) => {
@@ -464,7 +517,7 @@ describe('after a failure', () => {
     expect(await comeBack()).toEqual(['[one]']);
   });
 
-  test('an event that the store has refused is stored later', async () => {
+  test.for([false, true])('an event that the store has refused is stored later; banned since: %s', async (isBanned) => {
     const { venue, tell, fire, comeBack } = await open();
     await venue.logOut('romeo');
     const { store } = venue.world;
@@ -474,6 +527,7 @@ describe('after a failure', () => {
     await tell('one', 'two');
     await fire(/retry events/);
     store.perform = perform;
+    if (isBanned) await venue.send('juliet', affiliate('romeo', 'outcast'), say('secret'));
     await fire(/retry events/);
     expect(await comeBack()).toEqual(['[one]', '[two]']);
   });

@@ -8,7 +8,7 @@ import type { Configuration } from '../../../../../src/core/rooms/state/configur
 import { readForm } from '../../../../../src/core/stanzas/forms.ts';
 import { StanzaError } from '../../../../../src/core/stanzas/error.ts';
 
-const initial = defaultConfiguration(limits.occupants, limits.history);
+const initial = defaultConfiguration();
 const submit = (fields: Record<string, readonly string[]>): Configuration | StanzaError => configured(initial, new Map(Object.entries(fields)), limits);
 
 /** Every option with a value of its own. */
@@ -43,8 +43,8 @@ describe('rooms: options (XEP-0045 §16.5.3)', () => {
     expect(submit({ [name]: [value] })).toMatchObject({ condition: 'not-acceptable' });
   });
 
-  test('what was kept under other limits comes back as far as it may', () => {
-    expect(restored(initial, { 'muc#roomconfig_maxusers': ['999999'], 'muc#roomconfig_roomname': ['Verona'] }, limits)).toEqual({ ...initial, name: 'Verona' });
+  test('what was kept and makes no sense stays at its default', () => {
+    expect(restored(initial, { 'muc#roomconfig_maxusers': ['many'], 'muc#roomconfig_roomname': ['Verona'] }, limits)).toEqual({ ...initial, name: 'Verona' });
   });
 
   test.each<[Partial<Configuration>, number[]]>([
