@@ -27,8 +27,8 @@ export const disco: Feature = {
 function info(host: Host, request: IqRequest): IqAnswer | Task<IqAnswer> {
   const { payload: { attrs: { node } }, account, from } = request;
   if (account !== undefined && account !== from.bare) {
-    if (node === undefined) return contactInfo(host, account, request);
-    return discovered(host, request, 'info') ?? new StanzaError('service-unavailable');
+    const found = discovered(host, request, 'info');
+    return found ?? (node === undefined ? contactInfo(host, account, request) : new StanzaError('service-unavailable'));
   }
   if (node !== undefined) return discovered(host, request, 'info') ?? new StanzaError('item-not-found'); // XEP-0030 §7
   return account === undefined ? serverInfo(host) : accountInfo(host);

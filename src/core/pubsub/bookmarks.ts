@@ -30,20 +30,21 @@ function conferenceIn({ xml }: Bookmark): Element | undefined {
   return payload?.name === 'conference' && payload.attrs.xmlns === NS.bookmarks ? payload : undefined;
 }
 
-const [commonAttributes, commonChildren] = [
-  ['xmlns', 'jid', 'name', 'autojoin'],
-  ['nick', 'password'],
-];
-const isCommon = ({ name, attrs }: Element): boolean => commonChildren.includes(name) && attrs.xmlns === undefined;
+const commonAttributes = ['xmlns', 'jid', 'name', 'autojoin'];
+const commonChildren = ['nick', 'password'];
+const ownAttributesOf = ({ attrs }: Element) =>
+  Object.fromEntries(Object.entries(attrs).filter(([name]) => !commonAttributes.includes(name)));
+const ownElementsOf = (old: Element): Element[] =>
+  childElements(old).filter(({ name, attrs }) => !commonChildren.includes(name) || attrs.xmlns !== undefined);
 const isRest = (child: Element | string): child is Element =>
   typeof child !== 'string' && child.name === 'conference' && child.attrs.xmlns === NS.bookmarkStorage;
 
 /** What an entry of a list has beside the fields of both forms, as the extension that keeps it in the item. */
 function restOf(old: Element): Element | undefined {
-  const attributes = Object.entries(old.attrs).filter(([name]) => !commonAttributes.includes(name));
-  const rest = new Element('conference', { xmlns: NS.bookmarkStorage, ...Object.fromEntries(attributes) });
-  rest.children = childElements(old).filter((child) => !isCommon(child));
-  return attributes.length + rest.children.length === 0 ? undefined : rest;
+  const attributes = ownAttributesOf(old);
+  const rest = new Element('conference', { xmlns: NS.bookmarkStorage, ...attributes });
+  rest.children = ownElementsOf(old);
+  return Object.keys(attributes).length + rest.children.length === 0 ? undefined : rest;
 }
 
 const restIn = (conference: Element): Element | undefined =>
@@ -66,11 +67,10 @@ export function listOf(items: readonly Bookmark[], others: readonly Element[] = 
     if (conference === undefined) continue;
     const [name = '', autojoin = '', ...texts] = contentOf(conference);
     const extension = restIn(conference);
-    const rest = extension && restOf(extension);
-    const { xmlns: _, ...attributes } = rest?.attrs ?? {};
+    const attributes = extension && ownAttributesOf(extension);
     const old = storage.c('conference', { jid: item.id, ...(name !== '' && { name }), autojoin, ...attributes });
     for (const [at, text] of texts.entries()) if (text !== '') old.c(at === 0 ? 'nick' : 'password').t(text);
-    old.children.push(...(rest?.children ?? []));
+    old.children.push(...(extension ? ownElementsOf(extension) : []));
   }
   for (const other of others) storage.cnode(other);
   return storage;

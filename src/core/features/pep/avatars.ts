@@ -9,10 +9,11 @@ import type { Node } from '../../state/nodes.ts';
 import type { ItemRecord, LastItem } from '../../store/node-operations.ts';
 import { mostItems, optionOf } from '../../pubsub/options.ts';
 import type { Account } from '../../state/resources.ts';
+import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { photoIn } from '../../stanzas/photo.ts';
-import { childElements, childIn, ownChildren } from '../../stanzas/stanza.ts';
+import { childElements, childIn, ownChildren, ownText } from '../../stanzas/stanza.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
@@ -100,36 +101,56 @@ export function* withPicture({ account, collection }: Owned, vcard: Element, rea
   if (node === undefined || item === undefined) return vcard;
   const shown = withoutPicture(vcard);
   const picture = pictureIn(item);
-  const isHidden = (): boolean =>
-    [NS.avatarMetadata, NS.avatarData].some(
+  const isHidden = (names: readonly string[] = avatarNodes): boolean =>
+    names.some(
       (name) => readingRefusal(collection.nodes.get(name), collection.relationOf(reader), reader) !== undefined,
     );
-  if (picture === undefined || isHidden()) return shown;
-  const page = yield* ask({
-    op: 'item.read',
-    owner: account.jid,
-    node: NS.avatarData,
-    ids: [picture.id],
-    isLast: true,
-    limit: 1,
-    maxLength: 0,
-  });
-  const [kept] = page?.items ?? [];
-  if (kept === undefined || isHidden()) return shown;
+  const saved = ownChildren(vcard, 'PHOTO').map((photo) => ownText(photo, 'BINVAL').replace(/\s/g, ''));
+  // The nodes have nothing of a picture that the vCard names by its URL.
+  if (picture === undefined) return saved.every((text) => text === '') && !isHidden([node.name]) ? vcard : shown;
+  const binary = isHidden() ? undefined : yield* dataOf(account.jid, picture.id);
+  if (binary === undefined || isHidden()) return shown;
+  if (binary === saved[0]) return vcard;
   const photo = shown.c('PHOTO');
   photo.c('TYPE').t(picture.type);
-  photo.c('BINVAL').t(parse(kept.xml).getText());
+  photo.c('BINVAL').t(binary);
   return shown;
 }
 
+const avatarNodes = [NS.avatarMetadata, NS.avatarData];
+
+/** A published picture, in base64. */
+function* dataOf(owner: Account['jid'], id: string): Task<string | undefined> {
+  const query = { op: 'item.read', isLast: true, limit: 1, maxLength: 0 } as const;
+  const [kept] = (yield* ask({ ...query, owner, node: NS.avatarData, ids: [id] }))?.items ?? [];
+  return kept === undefined || kept.xml === '' ? undefined : parse(kept.xml).getText();
+}
+
+const hasRoomForPicture = ({ collection: { nodes, limits } }: Owned): boolean => {
+  const missing = avatarNodes.filter((name) => !nodes.has(name)).length;
+  return missing === 0 || nodes.size + missing <= limits.nodes;
+};
+
+/** The error for a vCard whose picture can't be published, and would be hidden by the item at the node. Without such an
+ *  item, the vCard shows the picture itself. */
+export function* pictureRefusal(owned: Owned, vcard: Element): Task<StanzaError | undefined> {
+  const photo = photoIn(vcard);
+  if (photo === null || (photo !== undefined && hasRoomForPicture(owned))) return undefined;
+  if ((yield* newestOf(owned.account.jid)) === undefined) return undefined;
+  return photo === undefined
+    ? new StanzaError('bad-request', 'The picture is not in base64.')
+    : beyond(owned.collection.limits.nodes, 'nodes of one owner');
+}
+
 /** Publishes the picture of a vCard that a client has saved, if it is another one (XEP-0398 §4.2): first its data. A
- *  vCard without one removes it. */
+ *  vCard without one removes it. The limit on items doesn't apply, since the vCard has passed its own. */
 export function* publishPicture(nodes: AccountNodes, owned: Owned, vcard: Element, at: number): Task {
   const { account, collection } = owned;
   const photo = photoIn(vcard);
-  if (photo === undefined || (photo?.binary.length ?? 0) > collection.limits.itemCharacters - 100) return;
+  if (photo === undefined || (photo !== null && !hasRoomForPicture(owned))) return;
   const id = photo?.hash ?? '';
-  if (id === (yield* photoOf(account)).id) return;
+  const isPublished = id === (yield* photoOf(account)).id;
+  if (isPublished && (photo === null || (yield* dataOf(account.jid, id)) !== undefined)) return;
   const metadata = new Element('metadata', { xmlns: NS.avatarMetadata });
   if (photo !== null) {
     const data = new Element('data', { xmlns: NS.avatarData }).t(photo.binary);

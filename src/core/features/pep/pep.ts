@@ -11,7 +11,6 @@ import { expires } from '../../pubsub/expiry.ts';
 import type { Relation } from '../../state/nodes.ts';
 import { answerPubsub } from '../../pubsub/requests.ts';
 import { StanzaError } from '../../stanzas/error.ts';
-import { infoElement } from '../../stanzas/info.ts';
 import { childElements } from '../../stanzas/stanza.ts';
 import { isTask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
@@ -22,6 +21,7 @@ import {
   dropReplacedPicture,
   photoFor,
   photoOf,
+  pictureRefusal,
   publishPicture,
   showPhoto,
   withPicture,
@@ -167,6 +167,9 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
   ): Task<IqAnswer> {
     const nodes = nodesOf(host);
     return nodes.with<IqAnswer>(owner, function* (owned) {
+      const refusal =
+        owned && type === 'set' && owner === from.bare ? yield* pictureRefusal(owned, payload) : undefined;
+      if (refusal !== undefined) return refusal;
       const given = yield* answered;
       if (owned === undefined) return given;
       if (type === 'get') {
@@ -181,7 +184,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
   }
 
   function discover(host: Host, { account: owner, node, about, from }: Discovery): Task<IqAnswer> | undefined {
-    if (owner === undefined) return undefined;
+    if (owner === undefined || (node === undefined && about === 'info')) return undefined;
     return nodesOf(host).with<IqAnswer>(owner, function* (owned) {
       const relation = owned?.collection.relationOf(from) ?? nobody;
       if (node !== undefined) {
@@ -195,8 +198,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
           ? new StanzaError('service-unavailable')
           : new Element('query', { xmlns: NS.discoItems, node });
       }
-      if (about === 'items') return listNodes(owned?.collection, relation, from);
-      return relation.isSubscriber ? aboutAccount(accountFeatures) : new StanzaError('service-unavailable');
+      return listNodes(owned?.collection, relation, from);
     });
   }
 
@@ -215,7 +217,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
   };
   const bookmarks: Pick<Feature, 'document'> = {
     document: (host, request: PrivateDocument) =>
-      request.document.attrs.xmlns !== NS.bookmarkStorage
+      request.document.attrs.xmlns !== NS.bookmarkStorage || request.document.name !== 'storage'
         ? undefined
         : nodesOf(host).with(request.account, function* (owned) {
             return owned === undefined
@@ -248,10 +250,3 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
     ...(convertsBookmarks && bookmarks),
   };
 }
-
-/** The disco#info result for a contact who is subscribed to the account's presence (§6.1). */
-const aboutAccount = (accountFeatures: readonly string[]): Element =>
-  infoElement(
-    [{ category: 'account', type: 'registered' }, identity],
-    [NS.discoInfo, NS.discoItems, ...accountFeatures],
-  );

@@ -1,6 +1,6 @@
 /** Tells a subscriber, once for each room, that further events were not stored for her. The waiting notice is the only
- *  record of that, so it holds across restarts and ends with its receipt or its expiry. Spec: XEP-0160 §2. Not here: the
- *  limit (../../messages/offline.ts). @module */
+ *  record of that, so it holds across restarts and ends with its receipt or its expiry. Spec: XEP-0160 §2. Not here:
+ *  the limit (../../messages/offline.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';

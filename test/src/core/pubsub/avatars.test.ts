@@ -172,3 +172,38 @@ test.each(['romeo@localhost', 'romeo@localhost/orchard'])(
     expect(hashesIn(await all(romeo))).toEqual([hash]);
   },
 );
+
+const withPhoto = (content: string): string => `<vCard xmlns="vcard-temp"><PHOTO>${content}</PHOTO></vCard>`;
+const readByRomeo = async (): Promise<string> =>
+  String((await ask(romeo, 'get', card, 'juliet@localhost')).answer.getChild('vCard'));
+
+test.for([
+  ['is longer than an item', `<TYPE>image/jpeg</TYPE><BINVAL>${'A'.repeat(160_000)}</BINVAL>`],
+  ['is at a URL', '<EXTVAL>https://elsewhere.lit/y.png</EXTVAL>'],
+  ['has another type', `<TYPE>image/jpeg</TYPE><BINVAL>${picture}</BINVAL>`],
+])('a saved picture that %s takes the place of the published one', async ([, content = '']) => {
+  await publish();
+  expect((await ask(juliet, 'set', withPhoto(content))).errors).toEqual([]);
+  expect(await readByRomeo()).toBe(withPhoto(content));
+});
+
+test('a picture whose data has gone from its node is published again', async () => {
+  await publish();
+  await ask(juliet, 'set', `<pubsub xmlns="${NS.pubsubOwner}"><purge node="${NS.avatarData}"/></pubsub>`);
+  await ask(juliet, 'set', withPhoto(`<BINVAL>${picture}</BINVAL>`));
+  expect(await readByRomeo()).toContain(picture);
+});
+
+test.for([
+  ['is not base64', 2, '%%%'],
+  ['has no room for its node', 1, picture],
+] as const)('a picture that %s is shown by the vCard, or refused', async ([, nodes, binary]) => {
+  await world.dispose();
+  ({ world, juliet, romeo } = await meet({ limits: { nodes } }));
+  const saving = withPhoto(`<BINVAL>${binary}</BINVAL>`);
+  expect([(await ask(juliet, 'set', saving)).errors, await readByRomeo()]).toEqual([[], saving]);
+  const item = `<item><metadata xmlns="${NS.avatarMetadata}"/></item>`;
+  await ask(juliet, 'set', pubsub(`<publish node="${NS.avatarMetadata}">${item}</publish>`));
+  expect((await ask(juliet, 'set', saving.replace('<PHOTO>', '<FN>J</FN><PHOTO>'))).errors).toHaveLength(1);
+  expect(await readByRomeo()).toBe(card);
+});

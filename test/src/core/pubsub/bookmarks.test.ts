@@ -224,3 +224,12 @@ test('a nick in the address of a room is kept as the nick', async () => {
   await ask(old, 'set', writing('<conference jid="a@rooms.lit/J"/>'));
   expect(await places()).toEqual(Array.from({ length: 3 }, () => 'a@rooms.lit false J'));
 });
+
+test('another document of the same namespace is no list, and removes no room', async () => {
+  const other = `<query xmlns="${NS.private}"><folders xmlns="${NS.bookmarkStorage}">x</folders></query>`;
+  for (const saving of [writing(rooms('a')), other]) await ask(old, 'set', saving);
+  expect([await places(), String((await ask(old, 'get', other)).answer.getChild('query'))]).toEqual([
+    everywhere('a'),
+    other,
+  ]);
+});

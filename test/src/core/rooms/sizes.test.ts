@@ -16,7 +16,11 @@ const limited = (occupants: number, maxUsers?: number): Partial<CoreConfig> => (
 
 async function fieldOf(venue: Venue, name = 'muc#roomconfig_maxusers') {
   const [answer] = await venue.send('juliet', owner('get'));
-  const field = answer?.getChild('query')?.getChild('x')?.getChildByAttr('var', name);
+  const field = answer
+    ?.getChild('query')
+    ?.getChild('x')
+    ?.getChildren('field')
+    .find(({ attrs }) => attrs.var === name);
   const options = field?.getChildren('option').map((each) => each.getChildText('value'));
   return { value: field?.getChildText('value'), options };
 }
