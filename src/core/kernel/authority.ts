@@ -30,8 +30,8 @@ interface Domains {
 export const isServed = ({ config, services }: Domains, domain: string): boolean =>
   domain === config.domain || services.has(domain);
 
-/** Reads the `to` of a stanza; undefined when it is malformed. Other servers and components judge their own names. */
-export function parseRecipient(
+/** Reads an address of a stanza; undefined when it is malformed. Other servers and components judge their own names. */
+export function parseAddress(
   host: Domains & { readonly config: Pick<CoreConfig, 'components'> },
   text: string,
 ): Jid | undefined {
