@@ -45,7 +45,7 @@ import { fullSocket } from './slow-readers/full-socket.ts';
 import { accountLimit, serverLimit, slices } from './slow-readers/limits.ts';
 import { copiesUnderWay, overflowInRelease } from './slow-readers/overflow.ts';
 import { expiry } from './stored/expiry.ts';
-import { guests } from './stored/guests.ts';
+import { guests, guestsLeaveNothing } from './stored/guests.ts';
 import { fetchedMessages } from './stored/retrieval.ts';
 import { returnedErrors } from './stored/returned.ts';
 import { unreceivedMessages } from './stored/unreceived.ts';
@@ -99,6 +99,7 @@ export const models: readonly Model[] = [
   // Authority
   rightsOfHolders,
   nothingInherited,
+  guestsLeaveNothing,
   tokensEnd,
 
   // Operations

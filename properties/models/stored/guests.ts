@@ -1,14 +1,18 @@
 /** A guest has a session, and no account in the store. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { Session } from '../../simulator/client/session.ts';
 import type { ClientStream } from '../../simulator/client/stream.ts';
 import { View } from '../../simulator/client/view.ts';
-import { JULIET } from '../cast.ts';
+import { DOMAIN, JULIET, ROOM } from '../cast.ts';
+import { someHomes } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';
 import { Connection, bindXml } from '../sessions/connection.ts';
+import { Stage } from '../stage.ts';
+import { joinXml } from '../stanzas.ts';
 import { Scene } from './scene.ts';
 
-async function logInAnonymously({ run, world }: Scene): Promise<Session> {
+async function logInAnonymously({ run, world }: Stage): Promise<Session> {
   const stream = world.connect('verona.test', { kind: 'client', transport: 'tls' }) as ClientStream;
   const connection = new Connection('the guest', stream, '');
   connection.begin(`<auth xmlns="${NS.sasl}" mechanism="ANONYMOUS"/>`).begin(bindXml());
@@ -68,5 +72,52 @@ export const guests: Model = {
       );
     }
     await scene.end();
+  },
+};
+
+const registrationXml = (nick: string): string =>
+  `<iq to="${ROOM}" type="set" id="r"><query xmlns="${NS.register}"><x xmlns="${NS.dataForms}" type="submit">`
+  + `<field var="FORM_TYPE"><value>${NS.muc}#register</value></field>`
+  + `<field var="muc#register_roomnick"><value>${nick}</value></field></x></query></iq>`;
+
+export const guestsLeaveNothing: Model = {
+  number: 'T18',
+  name: 'the rooms and nicks of a guest end with its session',
+  statement:
+    'The store has a room that a guest has created, and a nick that it has registered, exactly while its session '
+    + 'lasts, whether that ends by a logout, a lost connection, a stop or a crash.',
+  spec: ['XEP-0175 §3'],
+  histories: 12,
+  async play(run) {
+    const config = { 'auth.anonymous': true, 'rooms.defaults.archived': true };
+    const stage = await new Stage(run).start({ config }, { node: run.random.chance(0.5) ? someHomes(run) : undefined });
+    await stage.addRoom();
+    stage.world.hasDefaultRooms = true;
+    const held = new Map<Session, string[]>();
+    for (const random of run.steps(6)) {
+      const act = held.size === 0 ? 'comes' : random.pick(['comes', 'close', 'cut', 'SIGTERM', 'SIGKILL'] as const);
+      if (act === 'comes') {
+        const [guest, name] = [await logInAnonymously(stage), `guest${run.stepCount}`];
+        const room = `${name}@rooms.${DOMAIN}`;
+        await stage.send(guest, joinXml(`${room}/${name}`));
+        await stage.send(guest, `<message to="${room}" type="groupchat"><body>x</body></message>`);
+        if (random.chance(0.5)) await stage.send(guest, `<presence to="${room}/${name}" type="unavailable"/>`);
+        await stage.send(guest, registrationXml(name));
+        held.set(guest, [room, name]);
+      } else if (act === 'close' || act === 'cut') {
+        const guest = random.pick([...held.keys()]);
+        await stage.leave(guest, act);
+        held.delete(guest);
+      } else {
+        await stage.restartSite(act);
+        held.clear();
+      }
+      await run.rest();
+      const { direct } = stage.site.disk;
+      const rooms = (await direct.perform({ op: 'room.list', domain: `rooms.${DOMAIN}` })).map(({ room }) => room);
+      const hall = await direct.perform({ op: 'room.read', room: ROOM as BareJid });
+      const stored = [...rooms, ...(hall?.affiliations.flatMap(({ nick }) => nick ?? []) ?? [])];
+      run.expect('the store has', stored.sort(), [ROOM, ...[...held.values()].flat()].sort());
+    }
   },
 };

@@ -21,6 +21,7 @@ import { noteSeen } from '../presence/last-seen.ts';
 import { countSeers } from '../presence/subscribers.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import { roomsOf } from '../rooms/service.ts';
+import { forgetAnonymous } from '../sessions/anonymous.ts';
 import { endSaved } from '../sessions/expel.ts';
 import { recoverRemoval } from '../sessions/removal.ts';
 import { FIRST_SHARD, HANDOFF_KEY } from '../shards.ts';
@@ -207,6 +208,7 @@ function debtorOf(
       const debtor = room?.sessions.get(session) ?? resources?.get(session.slice(owner.length + 1));
       return debtor && [debtor, endNoteName(content.data)];
     }
+    case 'anonymous':
     case 'missed':
     case 'outbound':
     case 'removed':
@@ -256,6 +258,7 @@ function sayGoodbyes(
     // A late recovery must not date the end behind a new start of the same session.
     else if (content.type === 'end-event')
       kernel.events.reportEnd(undefined, { ...content.data, recovered: true }, isLate ? kernel.startedAt : kernel.at);
+    else if (content.type === 'anonymous') forgetAnonymous(kernel, owner);
     else if (content.type === 'push') kernel.push?.recovered(owner, content);
     else if (content.type === 'wake') roomsOf(kernel)?.resumeWaking(owner, content);
     else if (content.type === 'occupant' && to !== undefined && !(isLate && hasEnteredAgain(kernel, owner, content.to)))

@@ -28,6 +28,8 @@ export type RecoveryNote =
   | { readonly type: 'end-event'; readonly data: SessionEventData }
   /** The account was removed while no core ran (homes/removed-while-stopped.ts). */
   | { readonly type: 'removed'; readonly account: BareJid }
+  /** Rooms and services may know this anonymous user (sessions/anonymous.ts). */
+  | { readonly type: 'anonymous' }
   /** The account may have a stored removal (accounts/stored-removal.ts). */
   | { readonly type: 'removing' }
   /** This message or goodbye, accepted at this time, may not have reached another server or a component. */
@@ -116,7 +118,7 @@ export class Notes {
     const note = { owner, text, key: known?.key ?? this.nextKey() };
     this.#owed.set(debtor, notes.set(name, note));
     // The task of a message waits for its own note.
-    const mayLag = content.type !== 'shown' && content.type !== 'directed' && content.type !== 'occupant';
+    const mayLag = !['shown', 'directed', 'occupant', 'anonymous'].includes(content.type);
     // A failure is in the log, and changes nothing here: on a full disk people go on talking.
     this.#ask({ op: 'note.write', shard, ...note, ...(mayLag && { mayLag }) }, ignore, ignore);
   }

@@ -34,21 +34,25 @@ export function forbiddenRecipientOf(kernel: Kernel, stanza: Element, to: Jid): 
 export function noteAddressed(kernel: Kernel, account: Account, to: Jid): void {
   if (isOfDomain(kernel, to) || isRemote(kernel, to)) return;
   knownToServices.add(account);
+  kernel.notes?.owe(account, account.jid, '', { type: 'anonymous' });
 }
 
 /** To be called when the last route of an account has closed. */
 export function endAnonymous(kernel: Kernel, account: Account): void {
+  // A core that is ending leaves its note to the next.
+  if (kernel.notes !== undefined && !kernel.shutdown.hasTag('serving')) return;
   if (knownToServices.delete(account)) kernel.steps.defer(() => forgetAnonymous(kernel, account.jid, account));
 }
 
 /** Removes an anonymous user from the rooms and services of all homes, and tries again until that succeeds. */
 export function forgetAnonymous(kernel: Kernel, account: BareJid, debtor: object = {}): void {
-  const { home } = kernel;
+  const { home, notes } = kernel;
+  notes?.owe(debtor, account, '', { type: 'anonymous' });
   const request = { type: 'account.forget', account, isAnonymous: true } as const;
   const others = home?.otherShards.map((shard) => home.ask(shard, request)) ?? [];
   const retry = (): void => {
     if (!kernel.shutdown.hasTag('serving')) return;
     kernel.startTimer(`forget ${account}`, '', () => forgetAnonymous(kernel, account, debtor), STORE_RETRY_MS);
   };
-  kernel.run(kernel.all([forgetNeighbour(kernel, account, request), ...others]), undefined, retry);
+  kernel.run(kernel.all([forgetNeighbour(kernel, account, request), ...others]), () => notes?.release(debtor), retry);
 }

@@ -165,7 +165,7 @@ function moveConversations(change: (sql: string) => number): void {
 function moveNotes(change: (sql: string) => number): void {
   change(`
     DELETE FROM note WHERE owner <> new_jid(owner)
-      AND coalesce(text ->> 'type', '') NOT IN ('unreceived', 'outbound', 'removing', 'room-events')`);
+      AND coalesce(text ->> 'type', '') NOT IN ('unreceived', 'outbound', 'removing', 'room-events', 'anonymous')`);
   change(`
     UPDATE note SET text = json_remove(json_set(text, '$.room', new_jid(text ->> 'room')), '$.users')
     WHERE owner <> new_jid(owner) AND text ->> 'type' = 'room-events'`);

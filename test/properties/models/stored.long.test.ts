@@ -5,7 +5,7 @@ import type { Model } from '../../../properties/models/model.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
 import { copiesUnderWay, overflowInRelease } from '../../../properties/models/slow-readers/overflow.ts';
 import { expiry } from '../../../properties/models/stored/expiry.ts';
-import { guests } from '../../../properties/models/stored/guests.ts';
+import { guests, guestsLeaveNothing } from '../../../properties/models/stored/guests.ts';
 import { fetchedMessages } from '../../../properties/models/stored/retrieval.ts';
 import { returnedErrors } from '../../../properties/models/stored/returned.ts';
 import { shortCounts } from '../../../properties/models/stored/short-counts.ts';
@@ -21,6 +21,7 @@ const cases: readonly (readonly [Model, wrong: string, RunOptions])[] = [
   [fetchedMessages, 'ignores the ranges', changing('offline.remove', { ranges: undefined })],
   [shortCounts, 'removes nothing', changing('offline.remove', { upTo: 0 })],
   [guests, 'archives nothing', changing('archive.append', { entries: [] })],
+  [guestsLeaveNothing, 'lists no notes', wrongStore('note.list', () => [])],
   [overflowInRelease, 'removes nothing', changing('offline.remove', { upTo: 0 })],
   [copiesUnderWay, 'stores what it is to set aside', changing('offline.append', { aside: undefined })],
   [returnedErrors, 'archives nothing', changing('archive.append', { entries: [] })],
