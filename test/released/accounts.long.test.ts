@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { stepAccount } from '../../machines/index.ts';
 import { fatesOf, type Sample } from './data-bb8e8f81/endings.ts';
 
-describe.each(['data-bb8e8f81', 'data-fe710d23', 'data-57bea4d0'])('%s', (folder) => {
+describe.each(['data-bb8e8f81', 'data-fe710d23', 'data-57bea4d0', 'data-1eae53bf'])('%s', (folder) => {
   const text = gunzipSync(readFileSync(new URL(`${folder}/accounts.jsonl.gz`, import.meta.url))).toString();
   const samples = text.split('\n').map((line) => JSON.parse(line) as Sample);
 

@@ -98,7 +98,14 @@ const eighth: Release = {
   tables: seventh.tables.filter((table) => table !== 'event'),
   inventory: inventoryOf57bea4d0,
 };
-const releases = [second, third, fourth, fifth, sixth, seventh, eighth];
+const ninth: Release = {
+  ...eighth,
+  version: '0.8.0',
+  folder: 'data-1eae53bf',
+  schema: 18,
+  tables: [...eighth.tables, 'offline_text'],
+};
+const releases = [second, third, fourth, fifth, sixth, seventh, eighth, ninth];
 
 /** A backup holds the same database as the directory beside it, so CI restores only the oldest and the newest. */
 const withBackups = isWhole ? releases.slice(1) : [third, releases.at(-1)!];
@@ -168,7 +175,7 @@ test('data: the LDAP snapshot of 741f7705 gives its names and groups', () => exp
 
 test('data: the events that wait in 0.4.0 reach the webhook', () => expectBacklog('sqlite'));
 
-test.each([sixth, seventh, eighth])(
+test.each([sixth, seventh, eighth, ninth])(
   'data: what $version has reported as missed is not reported again',
   async (release) => {
     const folder = pathOf(release, 'sqlite');

@@ -20,6 +20,7 @@ export const commits = [
   'bb8e8f81',
   'fe710d23',
   '57bea4d0',
+  '1eae53bf',
 ] as const;
 
 export type Commit = (typeof commits)[number];
