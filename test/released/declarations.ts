@@ -85,11 +85,16 @@ type LinkCauseCode =
         .replaceAll(/\bRoomAnswer\b/g, 'Extract<ResourceEvent, { type: `room.${string}` }>')
         // A property has no overloads (`comparable`), so only the general one is compared.
         .replace(/^ {4}send\(to: 'server',.*\n/m, '')
-        // Both overloads of `on` are compared, as one type.
-        .replace(
-          /^ {4}on(<T .*\)): \(\) => void;\n {4}on(<E .*\)): \(\) => void;/m,
-          '    on: ($1 => () => void) & ($2 => () => void);',
-        )
+        // All overloads of `on` are compared, as one type.
+        .replace(/^ {4}on<T .*\n( {4}on[(<].*\n)+/m, (overloads) => {
+          const types = [...overloads.matchAll(/on(.*\)): \(\) => void;/g)].map(
+            ([, each]) => `(${each} => () => void)`,
+          );
+          return `    on: ${types.join(' & ')};\n`;
+        })
+        // In unnamed.d.ts, `fc` names the types of fast-check. A value of that name would clash with it.
+        .replace(/^const fc: typeof fastCheck;\n/m, '')
+        .replaceAll('fastCheck.', 'fc.')
         // A later release adds its edition (DESIGN D24), which a program meets only if it names that one.
         .replace(/^type Edition = (.*);$/m, "type Edition = $1 | import('waystate').Edition;")
         // A view holds snapshots of today's machines, which may have learnt events (`statementsOfMachine`).
@@ -215,6 +220,7 @@ const given: readonly string[] = [
   'PostgresHubStore',
   'RunningServer',
   'ServerAdmin',
+  'PluginServer',
   'ServerRooms',
   'SharedInspector',
   'SqliteHubStore',
