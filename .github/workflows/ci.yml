@@ -24,7 +24,7 @@ jobs:
     steps:
       # Without Git the next step would fetch an archive, and the tests of earlier releases read the history.
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0
           persist-credentials: false

@@ -129,18 +129,18 @@ function faultsOf({ name, outcomes }: Checked): readonly string[] {
 /** Servers that can't be installed beside the tests. */
 const separateRuns = `## Openfire, and Prosody 13
 
-These were checked once, on 2027-01-02, with Waystate 0.6.0 as released. CI can't repeat that, since neither Maven
-Central nor Debian has Openfire. The options were \`--runs 30 --seed 6121 --wait 1000\`, with \`--room\` and
-\`--as-server\`. Openfire ran without its web console and WebSocket, with Jetty 12.1 and an older libidn.
+These results come from single runs, which CI can't repeat: neither Maven Central nor Debian has Openfire. The options
+are \`--runs 30 --seed 6121 --wait 1000\`, with \`--room\` and \`--as-server\`. Openfire runs without its web console and
+WebSocket, with Jetty 12.1 and an older libidn. Today's command has more statements than the one in the second column.
 
-| Server | Failures with \`rfc6121\` | With \`strict\` |
-|---|---|---|
-| Openfire 5.1.1, of July 2026 | 2 of 16 | 5 of 16 |
-| Openfire 4.7.5, in an earlier run with Waystate 0.3.0 and no room | 3 of 10 | 5 of 10 |
-| Prosody 13.0.1 | it loses a headline to the sender's own bare JID, as 0.12.3 does | 5 of 16 |
+| Server | Checked by Waystate | Failures with \`rfc6121\` | With \`strict\` |
+|---|---|---|---|
+| Openfire 5.1.1, of July 2026 | 0.6.0 | 2 of 16 | 5 of 16 |
+| Openfire 4.7.5 | 0.3.0, without a room | 3 of 10 | 5 of 10 |
+| Prosody 13.0.1 | 0.6.0 | it loses a headline to the sender's own bare JID, as 0.12.3 does | 5 of 16 |
 
 Openfire 5.1.1 [still has both faults of the article in part](../explanation/the-bug.md#the-bug-in-other-servers). It
-also loses directed presence to a connected full JID, which that release of the command did not judge.`;
+also loses directed presence to a connected full JID, which the table doesn't count.`;
 
 function pageOf(servers: readonly Checked[]): string {
   return [

@@ -130,7 +130,9 @@ function ofWritten({ seed, faults, results }: Report): Told {
   return {
     title: 'Model-written faults',
     command: `npm run mutants -- --code --judge properties --seed ${seed}`,
-    result: `The properties find ${scoreOf(results, 'properties', labels).found} of the ${faults} that it lists.`,
+    result:
+      `The properties find ${scoreOf(results, 'properties', labels).found} of the ${faults} that it lists.`
+      + ' The checks were written against these faults, so that says little about others.',
   };
 }
 

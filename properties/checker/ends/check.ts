@@ -1,6 +1,6 @@
 /** The check of two ends of one stream that acknowledge each other's stanzas: T9.a, T9.b and T9.d for the counts
  *  themselves, however long the stream is. Not here: whose session it is, and what becomes of what is dealt out
- *  (schedules/returns.ts). @module */
+ *  (../schedules/theorems/returns.ts). @module */
 import type { Check, CheckScope } from '../check.ts';
 import { pinnedOf } from '../counts.ts';
 import { Ends, endsStatements } from './ends.ts';

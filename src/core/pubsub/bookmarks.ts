@@ -1,6 +1,6 @@
 /** Bookmarks in their two forms: one item for each room, and the single list of older clients. The items are
  *  authoritative; the list is converted from and to them. Spec: XEP-0402 §5, XEP-0048. Not here: where lists come in
- *  and go out (features/bookmarks.ts). @module */
+ *  and go out (../features/pep/bookmarks.ts). @module */
 import { Element, parse } from 'ltx';
 import { booleanOf } from '../stanzas/forms.ts';
 import { parseJid } from '../stanzas/jid.ts';

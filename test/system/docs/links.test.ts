@@ -3,6 +3,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { pathsBelow } from '../../../docs/tools/layers.ts';
 import packageFile from '../../../package.json' with { type: 'json' };
 import { pages, proseOf, root } from './pages.ts';
 import type { Page } from './pages.ts';
@@ -72,6 +73,18 @@ describe('docs: links', () => {
     const paths = /`((?:machines|src|properties|test|docs)\/[\w./-]+\.(?:ts|txt|md|json))`/g;
     const files = [...page.text.matchAll(paths)].map(([, file = '']) => file);
     expect(files.filter((file) => !existsSync(join(root, file)))).toEqual([]);
+  });
+
+  // A README names files from its own folder on, or from the one that it describes.
+  const sources = ['machines', 'src', 'properties', 'test', 'docs'].flatMap((folder) => pathsBelow(folder));
+  test.each(sources.filter((path) => path.endsWith('/README.md')))('%s: its links and paths lead somewhere', (path) => {
+    const text = readFileSync(join(root, path), 'utf8');
+    const named = [...text.matchAll(/`([\w./-]+\.(?:ts|txt|md|json))`/g)].map(([, file = '']) => file);
+    const isThere = (file: string): boolean =>
+      [file, join(dirname(path), file)].some((each) => existsSync(join(root, each)))
+      || sources.some((source) => source.endsWith(`/${file}`));
+    expect(named.filter((file) => !isThere(file))).toEqual([]);
+    expect(linksIn({ path, text }).flatMap((link) => faultOf(path, link) ?? [])).toEqual([]);
   });
 
   test('the guide to embedding has a row for each entry point of the package', () => {
