@@ -6,6 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig } from '../config.ts';
 import type { AuditedChange } from '../kernel/audit.ts';
 import { StanzaError } from '../stanzas/error.ts';
+import { parseOwnBare } from '../stanzas/jid.ts';
 import type { Credentials } from '../store/store.ts';
 import { ask, type Task } from '../store/task.ts';
 import { writeDisabled } from './disabled.ts';
@@ -67,6 +68,8 @@ export const passwordRefusal = ({ hasExternalPasswords }: PasswordPolicy): Stanz
 
 /** Why no new account can have this address. */
 export function spellingRefusal(host: ChangeHost, account: BareJid): StanzaError | undefined {
+  if (parseOwnBare(account) === undefined)
+    return new StanzaError('jid-malformed', `${account} is not a valid address of an account.`);
   const spelling = host.spellingOf?.(account) ?? account;
   if (spelling === account) return undefined;
   return new StanzaError('not-acceptable', `With the key nodeprep, ${account} means ${spelling}. Add that instead.`);

@@ -19,7 +19,7 @@ import { intercept } from '../routing/intercept.ts';
 import { isWrite, receiveIq } from '../routing/iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import { maySpeakFor, withSource } from '../kernel/authority.ts';
+import { maySpeakFor, parseAddress, withSource } from '../kernel/authority.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import { markLanguage } from '../stanzas/language.ts';
@@ -135,7 +135,7 @@ function receiveStanza(kernel: Kernel, stream: Stream, resource: Resource, stanz
   withSource(stanza, 'session').attrs.from = resource.jid;
   dropAuthorClaim(stanza, kernel.config.domain);
   markLanguage(stanza, stream.lang);
-  const to = stanza.attrs.to === undefined ? undefined : parseJid(stanza.attrs.to);
+  const to = stanza.attrs.to === undefined ? undefined : parseAddress(kernel, stanza.attrs.to);
   if (stanza.attrs.to !== undefined && to === undefined) {
     // RFC 6120 §8.3.3.8
     return refuse(kernel, resource, stanza, new StanzaError('jid-malformed'), { code: 'malformed-address' });

@@ -1,6 +1,7 @@
 /** The warnings about keys that cancel each other. @module */
 import { expect, test } from 'vitest';
 import { warnOfCancelledKeys } from '../../../src/config/cancelled-keys.ts';
+import { loadConfig } from '../../../src/config/config.ts';
 import type { JsonObject } from '../../../src/config/config-source.ts';
 
 function warningsOf(given: JsonObject): string[] {
@@ -44,4 +45,10 @@ test.for<JsonObject>([
   { pushText: [], push: false, resumption: { acrossRestarts: false, seconds: 600, longestSeconds: 0 } },
 ])('nothing is said about %j', (given) => {
   expect(warningsOf(given)).toEqual([]);
+});
+
+test('the start and `waystate check` get the warning with the configuration', () => {
+  const warnings: string[] = [];
+  loadConfig({ options: { rooms: { defaults: { maxUsers: 1000 } } } }, (sentence) => warnings.push(sentence));
+  expect(warnings).toEqual([expect.stringContaining('Raise rooms.limits.occupants too.')]);
 });

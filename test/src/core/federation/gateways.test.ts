@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { Component } from '../../../support/world/component.ts';
-import { readArchive, room, Venue } from '../rooms/venue.ts';
+import { outcomeOf, readArchive, room, Venue } from '../rooms/venue.ts';
 
 const [domain, secret, DESK, PHONE] = ['irc.localhost', 'open sesame', 'juliet/desk', 'juliet/phone'];
 const hints = [`<no-copy xmlns="${NS.hints}"/>`, `<private xmlns="${NS.carbons}"/>`];
@@ -67,4 +67,12 @@ test('a name with a symbol is reached at a gateway, and answers', async () => {
   await venue.world.settle();
   const heard = [...gateway.heard, ...(await venue.heard(DESK))];
   expect(heard.map((each) => each.getChildText('body'))).toEqual(['hello', 'welcome']);
+});
+
+test.for(['localhost', 'rooms.localhost'])('a name with a symbol is malformed at %s', async (own) => {
+  const { venue, gateway } = await open();
+  const message = `<message to="we\u2665tea@${own}" type="chat"><body>hello</body></message>`;
+  gateway.say(message.replace('<message', `<message from="romeo@${domain}"`));
+  const outcomes = [outcomeOf(await venue.send(DESK, message)), outcomeOf(gateway.heard)];
+  expect(outcomes).toEqual(['jid-malformed', 'jid-malformed']);
 });
