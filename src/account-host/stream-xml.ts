@@ -7,13 +7,24 @@ const escaped = (text: string): string => text.replaceAll(/["&<]/g, (character) 
 const fromOf = (domain: string | undefined): string => (domain === undefined ? '' : ` from="${escaped(domain)}"`);
 
 export const requestXml = `<r ${SM}/>`;
-export const unexpectedXml = `<failed ${SM}><unexpected-request xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></failed>`;
 export const ackXml = (h: number): string => `<a ${SM} h="${h}"/>`;
 export const resumedXml = (id: string, h: number): string => `<resumed ${SM} previd="${escaped(id)}" h="${h}"/>`;
 
-/** @param id undefined for a session that can't be resumed */
-export const enabledXml = (id: string | undefined): string =>
-  `<enabled ${SM}${id === undefined ? '' : ` id="${escaped(id)}" resume="true"`}/>`;
+/** @param id undefined for a session that can't be resumed
+ *  @param resumptionMs for how long it can */
+export function enabledXml(id: string | undefined, resumptionMs: number | undefined): string {
+  const max = resumptionMs === undefined ? '' : ` max="${Math.floor(resumptionMs / 1_000)}"`;
+  return `<enabled ${SM}${id === undefined ? '' : ` id="${escaped(id)}" resume="true"${max}`}/>`;
+}
+
+/** @param h how many stanzas of a session that can't be resumed were handled, where that is known (XEP-0198 §5) */
+export function failedXml(condition: string, h?: number): string {
+  const count = h === undefined ? '' : ` h="${h}"`;
+  return `<failed ${SM}${count}><${condition} xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></failed>`;
+}
+
+export const tooHighXml = (h: number, sent: number): string =>
+  `<handled-count-too-high ${SM} h="${h}" send-count="${sent}"/>`;
 
 export const paddingXml = (domain: string | undefined): string =>
   `<iq xmlns="jabber:client" type="result" id="waystate-padding"${fromOf(domain)}/>`;

@@ -2,6 +2,7 @@
  *  handled. They are stored as a document of the account, since clients ask after a restart, too. A missing count is
  *  better than a wrong one. Spec: XEP-0198 §5. Not here: sessions that can still be had (resumption.ts). @module */
 import { Element, parse } from 'ltx';
+import { countOfEnded, keptCounts } from '../../../machines/resource/counts.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -10,10 +11,6 @@ import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
-
-/** The most ended sessions that are remembered per account, and for how many milliseconds. */
-const most = 10;
-const longest = 172_800_000;
 
 /** Keeps the count of a session that has ended without its client's knowledge. */
 export function remember(kernel: Kernel, { account, outbox }: Resource): void {
@@ -27,7 +24,7 @@ function* keep(kernel: Kernel, jid: BareJid, ended: Ended): Task {
   try {
     const all = account.ended ?? (yield* read(jid));
     // Another session may have ended while the document was read.
-    account.ended = [...(account.ended ?? all), ended].filter(({ at }) => at > kernel.at - longest).slice(-most);
+    account.ended = keptCounts([...(account.ended ?? all), ended], kernel.at);
     const xml = new Element('ended', { xmlns: NS.streamManagement });
     for (const { id, h, at } of account.ended) xml.c('session', { id, h: String(h), at: String(at) });
     yield* ask({ op: 'document.write', account: jid, space: NS.streamManagement, key: '', xml: serialize(xml) });
@@ -39,7 +36,7 @@ function* keep(kernel: Kernel, jid: BareJid, ended: Ended): Task {
 /** How many stanzas of a session were handled; undefined where nobody remembers. */
 export function* endedAt(kernel: Kernel, jid: BareJid, id: string): Task<number | undefined> {
   const ended = kernel.accounts.get(jid)?.ended ?? (yield* read(jid));
-  return ended.find((each) => each.id === id && each.at > kernel.at - longest)?.h;
+  return countOfEnded(ended, id, kernel.at);
 }
 
 function* read(account: BareJid): Task<readonly Ended[]> {

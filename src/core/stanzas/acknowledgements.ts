@@ -1,12 +1,12 @@
 /** The elements by which two ends of a stream acknowledge each other's stanzas. Spec: XEP-0198 §3 to §6. Not here: the
  *  counts (machines/resource/acknowledged.ts). @module */
 import { Element } from 'ltx';
+import { parseCount } from '../../../machines/resource/counts.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
-/** The value at which a count wraps to 0 (XEP-0198 §4). */
-export const MODULUS = 4_294_967_296;
+export { MODULUS } from '../../../machines/resource/counts.ts';
 
 /** `<r/>`: the other end is to say what it has handled. */
 export const requestXml = `<r xmlns="${NS.streamManagement}"/>`;
@@ -31,9 +31,7 @@ export const tooHighXml = (h: number, sent: number): string =>
   `<handled-count-too-high xmlns="${NS.streamManagement}" h="${h}" send-count="${sent}"/>`;
 
 /** The `h` attribute of an element; undefined if it is not a valid count. */
-export function countIn({ attrs: { h = '' } }: Element): number | undefined {
-  return /^\d{1,10}$/.test(h) && Number(h) < MODULUS ? Number(h) : undefined;
-}
+export const countIn = ({ attrs }: Element): number | undefined => parseCount(attrs['h']);
 
 /** Whether an attribute is true, as XML Schema writes it. */
 export const isTrue = (value: string | undefined): boolean => value === 'true' || value === '1';

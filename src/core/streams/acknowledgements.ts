@@ -2,6 +2,7 @@
  *  (outbox.ts), sessions that are asked for before a resource is bound (sessions/resumption.ts). @module */
 import type { Element } from 'ltx';
 import { isWithin } from '../../../machines/resource/acknowledged.ts';
+import { COUNT_PATIENCE_MS } from '../../../machines/resource/counts.ts';
 import { reportAckDelay } from '../messages/stored.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { ackXml, countIn, failedXml } from '../stanzas/acknowledgements.ts';
@@ -10,9 +11,6 @@ import type { Queued, Resource, Stream } from '../state/resources.ts';
 import { beginCounting, enable } from '../sessions/resumption.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
-
-/** How long a client waits at most for an answer that the store holds up: a low count is better than a late one. */
-const patienceMs = 5_000;
 
 /** A first-level element of a bound stream that belongs to stream management. */
 export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource: Resource, element: Element): void {
@@ -74,7 +72,7 @@ export function answerInTime(kernel: Kernel, stream: Stream, { name, attrs }: El
       const outbox = stream.isBound ? stream.resource?.outbox : undefined;
       if (outbox !== undefined) kernel.send(stream, ackXml(outbox.state.context.handled));
     },
-    patienceMs,
+    COUNT_PATIENCE_MS,
   );
 }
 
