@@ -1,17 +1,23 @@
 /** The loop that a server on `stepAccount` needs: the order of events, timers, the store, saving and the restart. Not
  *  here: one user (user.ts). @module */
+import { traitsOf } from '../../machines/account/draft.ts';
 import { initialAccount } from '../../machines/account/step.ts';
 import { checkEvent } from '../../machines/account/validation.ts';
 import { defaultsOf } from '../../machines/editions.ts';
 import { StepQueue } from '../../machines/engine/queue.ts';
+import { parseCount } from '../../machines/resource/counts.ts';
 import { embedderTable } from '../../machines/resource/rules.ts';
 import { saveResource } from '../../machines/resource/saved.ts';
 import { randomPrefix, report, systemClock } from '../hub/platform.ts';
+import type { HubClock } from '../hub/platform.ts';
 import type { AccountsEvent, AccountsHost, AccountsOptions, AccountsRecord } from './api.ts';
 import { CallLimit } from './call-limit.ts';
+import { EndedCounts } from './ended-counts.ts';
+import type { UserCount } from './ended-counts.ts';
 import { orderOf, savedIn, textOf } from './journal.ts';
 import type { Acceptance, SavedMessage } from './journal.ts';
 import { firstNumberOf } from './numbers.ts';
+import { Stopping } from './stopping.ts';
 import { isPromise } from './store-queue.ts';
 import { track } from './tracked.ts';
 import type { Tracked } from './tracked.ts';
@@ -55,7 +61,9 @@ export function createAccounts<Message, Cause = undefined>(
         return { session: each.id, resource: each.resourcepart, state: saveResource(each, embedderTable) };
       }),
     removeUser: (user) => host.removeUser(user),
-    stop: () => host.stop(),
+    stop: (options) => host.stop(options?.ackTimeout),
+    keepCount: (user, session, h) => host.keepCount(user, session, h),
+    countOf: (user, session) => host.counts.countOf(user, session),
     close: () => host.close(),
   };
 }
@@ -69,9 +77,12 @@ class Host implements Shared {
   readonly storeTimeout: number;
   readonly storeAttempts: number;
   readonly calls: CallLimit;
+  readonly counts: EndedCounts;
   returned: Shared['returned'];
   isReplaced = false;
   #phase: 'new' | 'starting' | 'running' | 'stopping' | 'closed' = 'new';
+  #wasStopped = false;
+  readonly #stopping: Stopping;
   #lastNumber = 0;
   #lastOrder = 0;
   #idPrefix: string | undefined;
@@ -95,6 +106,13 @@ class Host implements Shared {
     this.storeTimeout = limitOf('storeTimeout');
     this.storeAttempts = limitOf('storeAttempts');
     this.calls = new CallLimit(limitOf('storeConcurrency'));
+    this.#stopping = new Stopping(this);
+    const now = (): number => (this.clock as Partial<HubClock>).now?.() ?? Date.now();
+    this.counts = new EndedCounts(now, (name) => {
+      const { journal, queue } = this.#userOf(name);
+      this.events.defer(() => queue.proceed());
+      return journal;
+    });
   }
 
   get store(): Shared['store'] {
@@ -130,32 +148,40 @@ class Host implements Shared {
   #noteReplaced(): void {
     if (this.isReplaced) return;
     this.isReplaced = true;
-    const tell = async (): Promise<unknown> => this.options.onReplaced?.();
+    const tell = async (): Promise<unknown> => {
+      // A message that waits for another attempt is returned by it, while its sender is still there.
+      for (const { queue, unsafe } of [...this.users.values()]) if (unsafe.size > 0) queue.retryNow();
+      return this.options.onReplaced?.();
+    };
     this.clock.setTimeout(() => void tell().catch((error: unknown) => this.report(error)), 0);
   }
 
   /** It is all one step, so that no new event overtakes a restored message. */
   #restore(records: readonly AccountsRecord[]): void {
-    const messages = records.flatMap((record) => this.#read(record));
+    const counts: UserCount[] = [];
+    const messages = records.flatMap((record) => this.#read(record, counts));
     messages.sort((one, other) => orderOf(one) - orderOf(other) || one.number - other.number);
     this.#lastOrder = orderOf(messages.at(-1) ?? { number: 0 });
     this.#lastNumber = firstNumberOf(records, this.options.clock);
     this.#phase = 'running';
     const event = { type: 'server.restarted' } as const;
     this.events.run(this, event, () => {
+      this.counts.restore(counts);
       for (const user of this.users.values()) user.advance(event);
       for (const saved of messages) saved.user.advance({ ...saved.event, message: track(saved, true) });
     });
   }
 
-  /** Restores a session, or gives a message. A record that can't be read stays in the store, and stops no other. */
-  #read(record: AccountsRecord): (SavedMessage & { user: User })[] {
+  /** Restores a session, gives a message, or adds to `counts`. A record that can't be read stays in the store, and
+   *  stops no other. */
+  #read(record: AccountsRecord, counts: UserCount[]): (SavedMessage & { user: User })[] {
     const user = this.#userOf(record.user);
     try {
       const saved = savedIn(record);
       user.journal.keys.add(record.key);
       if ('event' in saved) return (checkEvent(saved.event, embedderTable), [{ user, ...saved }]);
-      user.restore(saved);
+      if ('ended' in saved) counts.push({ user: record.user, ...saved.ended });
+      else user.restore(saved);
     } catch (cause) {
       // What JSON.parse throws quotes the text, which may be somebody's message.
       const why = cause instanceof SyntaxError ? 'It is not JSON.' : (cause as Error).message;
@@ -165,6 +191,7 @@ class Host implements Shared {
   }
 
   send(name: string, given: AccountsEvent<unknown>, cause: unknown, onSafe?: () => void): boolean | undefined {
+    if (this.#wasStopped) return this.#takeLate(name, given, cause);
     this.#checkCall(name);
     checkEvent(given, embedderTable);
     if (/^(store|timer|server)\./.test(given.type))
@@ -180,12 +207,37 @@ class Host implements Shared {
         const isMeant = user.advance(event, cause, accepted?.message);
         if (event.type === 'resource.bound' && (this.isStopping || user.isLeaving)) user.endSessions();
         if (event === given) onSafe?.();
+        if (this.isStopping) this.#stopping.noteEvent(user);
         return isMeant;
       } catch (error) {
         if (!isQueued) throw error;
         return void this.report(error);
       }
     });
+  }
+
+  /** Sockets and rooms outlast the accounts, and their events come from timers in which nobody catches an error. */
+  #takeLate(name: string, event: AccountsEvent<unknown>, cause: unknown): false {
+    checkEvent(event, embedderTable);
+    if (event.type === 'message.accepted' && traitsOf(event).isStorable) this.#checkCall(name);
+    if (event.type !== 'resource.bound') return false;
+    const effect = { type: 'closeRoute', session: event.session, resource: event.resource } as const;
+    const close = async (): Promise<unknown> => this.options.perform(name, effect, cause);
+    close().catch((error: unknown) => this.report(error));
+    return false;
+  }
+
+  keepCount(name: string, session: string, h: number): void {
+    if (typeof session !== 'string' || parseCount(String(h)) !== h || h === undefined)
+      throw new TypeError('keepCount needs the id of a session, and a whole number below 2³².');
+    if (this.isClosed) return;
+    this.#checkCall(name);
+    if (this.isReplaced || this.users.get(name)?.isLeaving === true) return;
+    this.events.run(this, { type: 'count.kept' }, () => this.counts.keep(name, session, h));
+  }
+
+  notePromise(type: 'closeRoute' | 'return', ended: PromiseLike<unknown>): void {
+    this.#stopping.notePromise(type, ended);
   }
 
   #checkCall(name: string): void {
@@ -229,7 +281,7 @@ class Host implements Shared {
   }
 
   /** Ends a user's sessions, and resolves when she is at rest, or the accounts are closed. */
-  #end(user: User): Promise<void> {
+  end(user: User): Promise<void> {
     user.queue.holdsRetries = true;
     return new Promise((done) => {
       this.#waiters.set(user, [...(this.#waiters.get(user) ?? []), done]);
@@ -250,15 +302,17 @@ class Host implements Shared {
   async #remove(user: User): Promise<void> {
     user.isLeaving = true;
     try {
-      await this.#end(user);
+      await this.end(user);
       this.#checkCall(user.name);
       // Messages that wait for another attempt go back to their senders now.
       user.queue.retryNow();
+      for (const key of this.counts.keysOf(user.name)) user.journal.keys.add(key);
       await new Promise<void>((done, fail) => {
         user.erase((failure) => (failure === undefined ? done() : fail(failure.error)));
         // After `close` the queue tells no call of a failure.
-        void this.#end(user).then(() => fail(new Error('These accounts are closed.')));
+        void this.end(user).then(() => fail(new Error('These accounts are closed.')));
       });
+      this.counts.forget(user.name);
     } finally {
       user.isLeaving = false;
       user.queue.holdsRetries = this.isStopping;
@@ -267,19 +321,24 @@ class Host implements Shared {
     }
   }
 
-  async stop(): Promise<void> {
+  async stop(ackTimeout = 0): Promise<void> {
+    if (!(ackTimeout >= 0)) throw new RangeError('ackTimeout must be a number from 0 on.');
     if (this.#phase === 'running') this.#phase = 'stopping';
+    const prepared = this.#stopping.prepare(ackTimeout);
+    if (prepared !== undefined) await prepared;
     // A message that is returned meanwhile gives another user work, so one round may not be enough.
     while (this.isStopping) {
       const busy = [...this.users.values()].filter(({ isAtRest }) => !isAtRest);
       if (busy.length + this.#removals.size === 0) break;
-      await Promise.allSettled([...busy.map((user) => this.#end(user)), ...this.#removals.values()]);
+      await Promise.allSettled([...busy.map((user) => this.end(user)), ...this.#removals.values()]);
     }
-    return this.close();
+    this.#wasStopped ||= this.isStopping;
+    await Promise.all([this.close(), this.#stopping.awaitSockets()]);
   }
 
   close(): Promise<void> {
     this.#phase = 'closed';
+    this.#stopping.endPreparing();
     for (const user of this.users.values()) {
       for (const timer of user.timers.values()) this.clock.clearTimeout(timer);
       this.events.defer(() => user.queue.retryNow());

@@ -84,7 +84,8 @@ export interface AccountsOptions<Message, Cause = undefined> {
   /** How many calls of the store may be open, beside those that a client waits for: 64. Without an edition, any. */
   readonly storeConcurrency?: number | undefined;
   /** Carries out an effect. It may call `send`. A message in `return` stays saved until the error that you `send` for
-   *  it is safe, and until a promise that you return is fulfilled. */
+   *  it is safe, and until a promise that you return is fulfilled. For `closeRoute`, return one that is settled when
+   *  the socket has sent its last byte: `stop` waits for it, up to `drainTimeout`. */
   perform(user: string, effect: AccountsEffect<Message>, cause: Cause | undefined): unknown;
   /** As for `initialAccount`, but `window` is 100, `queueLimit` is 10,000 and `storeRanges` is true unless given. */
   readonly settings?: Partial<AccountSettings> & AccountOptions;
@@ -110,7 +111,8 @@ export interface Accounts<Message, Cause = undefined> {
    *  for a message that is never stored, after the step.
    *  @returns whether the event means anything; undefined if it has to wait
    *  @throws TypeError for a malformed event, or a message that JSON can't hold
-   *  @throws Error before `start` has finished, and after `close` */
+   *  @throws Error before `start` has finished, and after `close`. After `stop`, only for a message that would have to
+   *  be stored; other events mean nothing then, and a session that is bound gets `closeRoute` */
   send(
     user: string,
     event: AccountsEvent<Message>,
@@ -128,6 +130,15 @@ export interface AccountsHost<Message, Cause = undefined> extends Accounts<Messa
    *  returned. Refuse her logins and new messages first. It rejects if the store fails, and may be called again. */
   removeUser(user: string): Promise<void>;
   /** Ends each session with its goodbyes, stores what no client has received, and closes. Go on sending the answers of
-   *  rooms until it resolves, for up to `drainTimeout`. A session that is bound meanwhile ends at once. */
-  stop(): Promise<void>;
+   *  rooms until it resolves, for up to `drainTimeout`. A session that is bound meanwhile ends at once.
+   *  @param options `ackTimeout`: for up to so many milliseconds, a user's sessions first go on until they have
+   *  acknowledged their messages, which would otherwise come again. 0 unless given. Take no stanzas meanwhile */
+  stop(options?: { readonly ackTimeout?: number | undefined }): Promise<void>;
+  /** Keeps how many stanzas of an ended session were handled, also across a restart: for two days, and for a user's
+   *  last ten sessions. Call it from `keepCount` of `createStreamManagement`. After `close` it does nothing.
+   *  @throws TypeError unless `h` is a count of XEP-0198 */
+  keepCount(user: string, session: string, h: number): void;
+  /** That count, for the `h` of the `<failed/>` that answers a `<resume/>`. The client then sends only the rest again.
+   *  @returns undefined if none is kept, as after a crash; leave `h` out then */
+  countOf(user: string, session: string): number | undefined;
 }

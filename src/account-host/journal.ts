@@ -1,7 +1,9 @@
-/** What a restart needs of one user: each message that neither a client nor the stored ones have, and each session that
- *  others know of. A message is saved once. A later release reads these records too. @module */
+/** What a restart needs of one user: each message that neither a client nor the stored ones have, each session that
+ *  others know of, and the counts of ended ones. A message is saved once. A later release reads these records too.
+ *  @module */
 import type { AccountEvent } from '../../machines/account/api.ts';
 import type { SessionRecord } from '../../machines/account/records.ts';
+import type { EndedCount } from '../../machines/resource/counts.ts';
 import type { AccountsRecord, AccountsStore } from './api.ts';
 import { isSeenIn, nickOf } from './nicks.ts';
 import type { StoreQueue } from './store-queue.ts';
@@ -26,7 +28,11 @@ export interface SavedMessage {
   readonly event: Acceptance;
 }
 
-export type Saved = SavedMessage | Seen;
+export interface SavedCount {
+  readonly ended: EndedCount;
+}
+
+export type Saved = SavedMessage | Seen | SavedCount;
 
 export const textOf = (saved: Saved): string => JSON.stringify({ version: VERSION, ...saved });
 
@@ -79,6 +85,12 @@ export class Journal {
   delete(key: string): void {
     if (this.keys.has(key)) this.set(key, { text: () => undefined });
     else this.#changes?.delete(key);
+  }
+
+  /** Deletes a record that may be older than this journal. */
+  forget(key: string): void {
+    this.keys.add(key);
+    this.delete(key);
   }
 
   set(key: string, change: Change): void {

@@ -5,6 +5,12 @@ import type { Ranges } from '../../machines/messages/ranges.ts';
 import type { AccountsStore } from './api.ts';
 import type { StoreQueue } from './store-queue.ts';
 
+/** How many messages `removeAll` reads at a time. */
+const PAGE = 1_000;
+
+/** No message has this sequence. It tells a store that the user is gone, and that it may forget her name. */
+const END = { after: Number.MAX_SAFE_INTEGER - 1, upTo: Number.MAX_SAFE_INTEGER };
+
 export class Removals {
   readonly #user: string;
   readonly #store: AccountsStore<unknown>;
@@ -29,6 +35,25 @@ export class Removals {
         this.#queue.retryLater(this);
         onAnswer?.(false);
       },
+    });
+  }
+
+  /** Deletes the messages up to the last one that the store has now, so that a call that is carried out after its
+   *  timeout takes none of a later user of that name. It is not made again.
+   *  @param last the highest sequence that is known so far */
+  removeAll(onEnd: (failure?: { readonly error: unknown }) => void, last = 0): void {
+    const [store, user, queue] = [this.#store, this.#user, this.#queue];
+    const failed = (error: unknown): void => onEnd({ error });
+    queue.add({
+      method: 'load',
+      begin: () => store.load(user, last, PAGE),
+      done: (rows) => {
+        const upTo = Number(rows.at(-1)?.sequence ?? last);
+        if (upTo > last) return this.removeAll(onEnd, upTo);
+        const ranges = last > 0 ? [{ after: 0, upTo: last }, END] : [END];
+        queue.add({ method: 'delete', begin: () => store.delete(user, ranges), done: () => onEnd(), failed });
+      },
+      failed,
     });
   }
 

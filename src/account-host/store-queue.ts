@@ -1,5 +1,5 @@
 /** One user's calls of the store: one at a time and in their order. A call that fails holds up no other, and its owner
- *  makes it again after a pause. @module */
+ *  makes it again after a pause. Only this queue follows a call beyond its timeout. @module */
 import type { HubClock } from '../hub/platform.ts';
 import type { CallLimit } from './call-limit.ts';
 
@@ -13,9 +13,11 @@ export interface StoreCall<Result = unknown> {
   begin(): Result | PromiseLike<Result>;
   /** If it throws, the result was malformed, and the call has failed. */
   done(result: Result): void;
-  failed(error: unknown): void;
-  /** The call has ended after its timeout, so the store may have carried it out behind later ones. */
-  endedLate?(): void;
+  /** @param isOpen it has only timed out, so the store may still carry it out, even behind later ones */
+  failed(error: unknown, isOpen: boolean): void;
+  /** Such a call has ended. Only one that does no harm when it is late may lack this.
+   *  @param result undefined if it has failed */
+  endedLate?(result: Result | undefined): void;
 }
 
 export interface Surroundings {
@@ -119,8 +121,8 @@ export class StoreQueue {
   #await(call: StoreCall, answer: PromiseLike<unknown>): void {
     const { clock, calls, storeTimeout } = this.#surroundings;
     let isOpen = true;
-    const end = (conclude: () => void): void => {
-      if (!isOpen) return this.#endLate(call);
+    const end = (conclude: () => void, result?: unknown): void => {
+      if (!isOpen) return this.#endLate(call, result);
       isOpen = false;
       clock.clearTimeout(timer);
       conclude();
@@ -128,22 +130,24 @@ export class StoreQueue {
       this.#isBusy = false;
       this.proceed();
     };
-    const fail = (error: unknown): void => end(() => this.#fail(call, error));
     const delayMs = storeTimeout === Infinity ? OVERDUE_MS : storeTimeout;
     const timer = clock.setTimeout(() => {
       const error = new Error(`The store's \`${call.method}\` has not answered within ${delayMs} ms.`);
       if (storeTimeout === Infinity) return this.#surroundings.report(error);
       if (call.endedLate !== undefined) this.#overdue += 1;
-      fail(error);
+      end(() => this.#fail(call, error, true));
     }, delayMs);
     calls.begin();
-    Promise.resolve(answer).then((result) => end(() => this.#succeed(call, result)), fail);
+    Promise.resolve(answer).then(
+      (result) => end(() => this.#succeed(call, result), result),
+      (error: unknown) => end(() => this.#fail(call, error)),
+    );
   }
 
-  #endLate(call: StoreCall): void {
+  #endLate(call: StoreCall, result: unknown): void {
     if (call.endedLate === undefined || this.#surroundings.isClosed) return;
     this.#overdue -= 1;
-    call.endedLate();
+    call.endedLate(result);
     this.proceed();
   }
 
@@ -156,10 +160,10 @@ export class StoreQueue {
     }
   }
 
-  #fail(call: StoreCall, error: unknown): void {
+  #fail(call: StoreCall, error: unknown, isOpen = false): void {
     this.#surroundings.report(error);
     if (this.#surroundings.isClosed) return void this.#calls.splice(0);
     this.#calls.shift();
-    call.failed(error);
+    call.failed(error, isOpen);
   }
 }

@@ -22,9 +22,9 @@ export interface Tracked {
   onSafe: (() => void) | undefined;
   /** What the ids of its appends begin with, from the first one on. */
   appendId: string | undefined;
-  /** How many calls of `append` with it have no answer yet. One that has timed out may still write it. */
+  /** How many calls of `append` with it have timed out and not ended. Each may still write it. */
   openAppends: number;
-  /** The id under which the store has taken it, perhaps after the timeout. */
+  /** The id under which the store has taken it after a timeout. */
   takenAs: string | undefined;
   /** An `append` with it has failed. */
   hasFailed: boolean;

@@ -70,6 +70,54 @@ test('removeUser fails while a write may still succeed, and later leaves nothing
   expect([await storedIn(store), returned]).toEqual([[], []]);
 });
 
+test.for(['save', 'load', 'delete'] as const)(
+  'a `%s` of removeUser that is carried out late takes nothing from the next user of the name',
+  async (method) => {
+    const inner = memoryAccountsStore<string>({ limit: 2_000 });
+    const { promise, resolve: release } = Promise.withResolvers<void>();
+    let isStuck = false;
+    const call = (...all: never[]) => (inner[method] as (...all: never[]) => unknown)(...all);
+    const stuck = (...all: never[]) => (isStuck ? ((isStuck = false), promise.then(() => call(...all))) : call(...all));
+    inner.append(
+      'juliet',
+      Array.from({ length: 1_500 }, () => ({ message: 'old' })),
+    );
+    const { accounts, write, wait, safe } = await startProcess({ ...inner, [method]: stuck });
+    accounts.keepCount('juliet', 'phone', 0);
+    isStuck = true;
+    await Promise.all([expect(accounts.removeUser('juliet')).rejects.toThrow(`\`${method}\` has not`), wait(11)]);
+    await accounts.removeUser('juliet');
+    write('new');
+    release();
+    await wait(1);
+    expect([safe, await storedIn(inner)]).toEqual([['new'], ['new']]);
+  },
+);
+
+test('removeUser also fails while a write may succeed whose message a client has received', async () => {
+  const { store, release } = locked(memoryAccountsStore());
+  const { accounts, write, wait, logIn, acknowledge, written } = await startProcess(store);
+  write('1');
+  logIn('phone');
+  await wait(15);
+  acknowledge('phone');
+  await expect(accounts.removeUser('juliet')).rejects.toThrow('may still');
+  release();
+  await wait(1);
+  await accounts.removeUser('juliet');
+  expect([written, await storedIn(store)]).toEqual([['1'], []]);
+});
+
+test('a write that never ends stops no removal once the store has taken its message', async () => {
+  const [inner, answers] = [memoryAccountsStore<string>(), [new Promise<never>(() => {})]];
+  const store: Store = { ...inner, append: (...all) => answers.pop() ?? inner.append(...all) };
+  const { accounts, write, wait, safe } = await startProcess(store);
+  write('1');
+  await wait(15);
+  await accounts.removeUser('juliet');
+  expect([safe, await storedIn(store)]).toEqual([['1'], []]);
+});
+
 /** A store that carries out one `save` only at `release`, as a pool does whose connection is stuck.
  *  @param isLate chooses that call by one of its records */
 function withLateSave(isLate: (record: { key: string; text: string | undefined }) => boolean, isInDoubt = false) {
