@@ -176,8 +176,8 @@ test.for([
     if (xml === undefined) juliet('phone');
     else phone.send(xml);
     advance(200);
-    expect(phone.heard.slice(-3).join('\n')).toMatch(
-      new RegExp(`"unavailable".*"110".*\n.*<${error} .*${text}.*\n<close `),
+    expect(phone.heard.slice(-4).join('\n')).toMatch(
+      new RegExp(`"unavailable".*"110".*\n<a .*\n.*<${error} .*${text}.*\n<close `),
     );
   },
 );
@@ -206,7 +206,7 @@ test.for([
     for (; next < worker.heard.length; next += 1) {
       const { name, attrs } = parse(worker.heard[next]!);
       if (name === 'r') worker.send(`<a ${SM} h="${h}"/>`);
-      else if (!withholds && attrs.id !== 'roster') h += 1;
+      else if (!withholds && name !== 'a' && attrs.id !== 'roster') h += 1;
       if (attrs.type === 'get') worker.send(`<iq type="result" id="${attrs.id}"/>`);
     }
     advance(1_000);
