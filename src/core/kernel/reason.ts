@@ -69,10 +69,9 @@ export type FateReason =
   | { readonly code: 'component-offline'; readonly domain: string }
   /** This server doesn't federate at all. */
   | { readonly code: 'federation-off'; readonly domain: string }
-  /** The domain is on the list of denied servers, or missing from the list of allowed ones. */
-  | { readonly code: 'server-denied'; readonly domain: string }
-  /** An anonymous user has addressed another server, or has invited a user of one. */
-  | { readonly code: 'anonymous-sender'; readonly domain: string }
+  /** The domain is on the list of denied servers, or missing from the list of allowed ones. With `isAnonymous`,
+   *  it is denied only to the sender, an anonymous user. */
+  | { readonly code: 'server-denied'; readonly domain: string; readonly isAnonymous?: true }
   | { readonly code: 'too-many-links'; readonly domain: string; readonly limit: number }
   | { readonly code: 'link-queue-full'; readonly domain: string; readonly limit: number }
   /** The link could not be brought up: its machine got `event` in `state`. Traces of 0.3.0 have no `cause`. */

@@ -151,7 +151,7 @@ function receiveStanza(kernel: Kernel, stream: Stream, resource: Resource, stanz
     const { domain } = forbiddenRecipientOf(kernel, stanza, to) ?? {};
     if (domain !== undefined) {
       const error = new StanzaError('not-allowed', 'Anonymous users may not write to other servers.');
-      return refuse(kernel, resource, stanza, error, { code: 'anonymous-sender', domain });
+      return refuse(kernel, resource, stanza, error, { code: 'server-denied', domain, isAnonymous: true });
     }
     noteAddressed(kernel, resource.account, to);
   }

@@ -140,15 +140,12 @@ const reasons: Table<FateReason, string> = {
     `${domain} is not a domain of this server, and federation is off (the key s2s.enabled).`,
     'RFC 6120 §10.4.3',
   ],
-  'anonymous-sender': ({ domain }) => [
-    'sender is anonymous',
-    `An anonymous user may not write to ${domain} without the key s2s.allowAnonymous.`,
-    'XEP-0175 §3',
-  ],
-  'server-denied': ({ domain }) => [
+  'server-denied': ({ domain, isAnonymous }) => [
     'server is not allowed',
-    `The key s2s.allow or s2s.deny excludes ${domain}.`,
-    'RFC 6120 §10.4.3',
+    isAnonymous === true
+      ? `An anonymous user may not write to ${domain} without the key s2s.allowAnonymous.`
+      : `The key s2s.allow or s2s.deny excludes ${domain}.`,
+    isAnonymous === true ? 'XEP-0175 §3' : 'RFC 6120 §10.4.3',
   ],
   'too-many-links': ({ domain, limit }) => [
     'too many links',
