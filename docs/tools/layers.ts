@@ -108,7 +108,9 @@ export const sourceOf = (file: string): string => readFileSync(join(root, file),
 
 /** What a file imports, at once or later, types included: project files by their path, packages by their name. */
 export function importsOf(file: string): string[] {
-  return [...sourceOf(file).matchAll(/(?:^|[\s@])(?:import|export)\s[^;'"]*?from\s+'([^']+)'|import\('([^']+)'\)|^import '([^']+)'/gm)]
+  // The example in a docstring is the reader's program, and may import her packages.
+  const source = sourceOf(file).replace(/^ +\* +import .*/gm, '');
+  return [...source.matchAll(/(?:^|[\s@])(?:import|export)\s[^;'"]*?from\s+'([^']+)'|import\('([^']+)'\)|^import '([^']+)'/gm)]
     .map(([, a, b, c]) => a ?? b ?? c ?? '')
     .map((target) => (target.startsWith('.') ? posix.join(dirname(file), target) : target));
 }
