@@ -8,6 +8,8 @@ import type { LifecycleEvent } from '../../../machines/resource/rules.ts';
 import { isOwing, isWithheld } from '../../../machines/resource/visit.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wire } from '../../../machines/wires.ts';
+import { answerOf } from '../../../machines/stanzas/presence.ts';
+import type { Answer } from '../../../machines/stanzas/presence.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { forget, noteVisited, part } from '../presence/told.ts';
 import { admits } from '../privacy/filter.ts';
@@ -16,8 +18,6 @@ import type { Jid } from '../stanzas/jid.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import type { Resource } from '../state/resources.ts';
 import { serialize } from '../xml/writer.ts';
-import { answerOf } from './answers.ts';
-import type { Answer } from './answers.ts';
 
 /** Takes an effect of a resource's stream. Of a replacement it is the account that has told the stream. */
 export function hearStream(kernel: Kernel, session: Resource, cause: EventObject, effect: Ordered): void {

@@ -1,37 +1,13 @@
 /** Stanza errors: conditions, their types, and the stanza that carries one back.
  *  Spec: RFC 6120 §8.3. Not here: stream errors (streams/error.ts). @module */
 import { Element } from 'ltx';
+import { errorTypes, isAnswer } from '../../../machines/stanzas/errors.ts';
+import type { ErrorType } from '../../../machines/stanzas/errors.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { NS } from '../xml/namespaces.ts';
 
-/** What the sender can do about an error (RFC 6120 §8.3.2). */
-export type ErrorType = 'auth' | 'cancel' | 'continue' | 'modify' | 'wait';
-
-/** The type that goes with each condition (RFC 6120 §8.3.3). */
-export const errorTypes: Readonly<Record<StanzaErrorCondition, ErrorType>> = {
-  'bad-request': 'modify',
-  'conflict': 'cancel',
-  'feature-not-implemented': 'cancel',
-  'forbidden': 'auth',
-  'gone': 'cancel',
-  'internal-server-error': 'cancel',
-  'item-not-found': 'cancel',
-  'jid-malformed': 'modify',
-  'not-acceptable': 'modify',
-  'not-allowed': 'cancel',
-  'not-authorized': 'auth',
-  'policy-violation': 'modify',
-  'recipient-unavailable': 'wait',
-  'redirect': 'modify',
-  'registration-required': 'auth',
-  'remote-server-not-found': 'cancel',
-  'remote-server-timeout': 'wait',
-  'resource-constraint': 'wait',
-  'service-unavailable': 'cancel',
-  'subscription-required': 'auth',
-  'undefined-condition': 'modify',
-  'unexpected-request': 'wait',
-};
+export { conditionOf, errorTypes, isUnreachable } from '../../../machines/stanzas/errors.ts';
+export type { ErrorType };
 
 /** A condition that an extension adds to those of RFC 6120 (§8.3.4). */
 export interface SpecificCondition {
@@ -92,8 +68,8 @@ export function errorElement({ condition, text, specific, type }: StanzaError): 
  *  error: an error itself, and an iq of type result (RFC 6120 §8.3.1, §8.2.3).
  *  @param stanza the stanza as the server has it, its `from` stamped */
 export function bounceOf(stanza: Element, error: StanzaError): Element | undefined {
-  const { type, from, to, id } = stanza.attrs;
-  if (type === 'error' || (stanza.name === 'iq' && type === 'result')) return undefined;
+  const { from, to, id } = stanza.attrs;
+  if (isAnswer(stanza)) return undefined;
   const bounce = new Element(stanza.name, { type: 'error' });
   if (id !== undefined) bounce.attrs.id = id;
   if (from !== undefined) bounce.attrs.to = from;
@@ -109,14 +85,3 @@ export function dropAuthorClaim(stanza: Element, domain: string): void {
   if (stanza.name !== 'message' || stanza.attrs.type !== 'error') return;
   for (const { attrs } of stanza.getChildren('error')) if (attrs['by'] === domain) delete attrs['by'];
 }
-
-/** The condition of an `<error/>`; `undefined-condition` where it names none of RFC 6120 §8.3.3. */
-export function conditionOf(error: Element | undefined): StanzaErrorCondition {
-  const children = error?.getChildElements() ?? [];
-  const named = children.find(({ name, attrs }) => attrs.xmlns === NS.stanzas && Object.hasOwn(errorTypes, name));
-  return (named?.name ?? 'undefined-condition') as StanzaErrorCondition;
-}
-
-/** Whether a condition says that a server on the way could not be reached (RFC 6120 §8.3.3.16, §8.3.3.17). */
-export const isUnreachable = (condition: string): boolean =>
-  condition === 'remote-server-not-found' || condition === 'remote-server-timeout';

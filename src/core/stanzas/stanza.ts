@@ -1,47 +1,14 @@
 /** Reading and building stanzas. Spec: RFC 6120 §8.1, RFC 6121 §4.7, §5.2. @module */
 import { Element } from 'ltx';
-import type { MessageType } from '../../../machines/vocabulary.ts';
+import { ownChildren } from '../../../machines/stanzas/element.ts';
 
-const messageTypes: ReadonlySet<string> = new Set(['normal', 'chat', 'groupchat', 'headline', 'error']);
-
-/** The type of a message; one that is not known counts as normal (RFC 6121 §5.2.2). */
-export function messageTypeOf(stanza: Element): MessageType {
-  const { type } = stanza.attrs;
-  return type !== undefined && messageTypes.has(type) ? (type as MessageType) : 'normal';
-}
-
-/** The priority of available presence, 0 where none is given; undefined when it is not an integer
- *  from -128 to 127 (RFC 6121 §4.7.2.3). */
-export function priorityOf(presence: Element): number | undefined {
-  const [child] = ownChildren(presence, 'priority');
-  if (child === undefined) return 0;
-  const text = child.getText().trim();
-  const priority = Number(text);
-  return /^[+-]?\d{1,3}$/.test(text) && priority >= -128 && priority <= 127 ? priority : undefined;
-}
-
-/** The children of this name in the namespace of their parent, which the reader leaves unsaid. What
- *  has the same name in another namespace means something else (RFC 6120 §8.4). */
-export function ownChildren(element: Element, name: string): Element[] {
-  return element.children.filter((child): child is Element => typeof child !== 'string' && child.name === name && child.attrs.xmlns === undefined);
-}
+export { messageTypeOf } from '../../../machines/stanzas/content.ts';
+export { childElements, childIn, ownChildren } from '../../../machines/stanzas/element.ts';
+export { priorityOf } from '../../../machines/stanzas/presence.ts';
 
 /** The text of the first child of this name in the namespace of its parent; empty when there is none. */
 export function ownText(element: Element, name: string): string {
   return ownChildren(element, name)[0]?.getText() ?? '';
-}
-
-/** The first-level child elements of a stanza. */
-export function childElements(element: Element): Element[] {
-  return element.children.filter((child): child is Element => typeof child !== 'string');
-}
-
-/** The first child of this name that declares this namespace. */
-export function childIn(element: Element, name: string, xmlns: string): Element | undefined {
-  // Each message is asked a dozen times, so no function is made for it.
-  for (const child of element.children)
-    if (typeof child !== 'string' && child.name === name && child.attrs.xmlns === xmlns) return child;
-  return undefined;
 }
 
 /** A presence stanza without content. */
