@@ -1,5 +1,17 @@
 /** `waystate/accounts`: all that an XMPP server of your own needs to keep both guarantees. Needs nothing but XState.
  *  The layers below it are in `waystate/machines`. @module waystate/accounts */
+export { createStanzaHost } from './stanzas/host.ts';
+export type {
+  StanzaClient,
+  StanzaConnection,
+  StanzaHost,
+  StanzaHostContact,
+  StanzaHostLimits,
+  StanzaHostOptions,
+  StoredStanza,
+} from './stanzas/api.ts';
+export type { XmlElement } from '../../machines/stanzas/element.ts';
+
 export { createAccounts } from './accounts.ts';
 export type {
   Accounts,

@@ -1,12 +1,13 @@
-/** docs/examples/xmpp-server.ts passes `checkServer`, and is refuted with each mistake that is put into its source. Its
+/** docs/examples/xmpp-server.ts passes `checkServer`, and is refuted with each mistake that is put into its host. Its
  *  sockets and clock are simulated. Not here: real ones (test/system/package/machines.long.test.ts). @module */
 import { expect, test } from 'vitest';
+import { hearsPresence } from '../../../machines/index.ts';
 import { checkServer, serverTheoremsWith } from '../../../properties/index.ts';
 import { serverOf } from './xmpp-server/adapter.ts';
-import { repeating, skipping, source, storing, variant } from './xmpp-server/source.ts';
+import { repeating, sending, skipping, storing, withSettings } from '../../src/account-host/stanzas/faults.ts';
 
 const theorems = serverTheoremsWith({ selfPresence: true, room: 'garden@rooms.localhost' });
-const example = serverOf(source);
+const example = serverOf();
 
 test.each(theorems)('the example: $name', async (theorem) => {
   const { failure, premises } = await checkServer(theorem, example, { runs: 100, seed: 1 });
@@ -31,21 +32,28 @@ test('the report names the parts that an adapter without offers leaves unchecked
   ]);
 });
 
+const echoed = new Set<string>();
+const withoutFirstEcho = skipping(({ type, session }) => {
+  if (type === 'echoUnavailable') echoed.delete(session);
+  return type === 'echoAvailable' && !echoed.has(session) && Boolean(echoed.add(session));
+});
+
 test.each([
-  ['no initial self-presence', skipping("effect.type === 'echoAvailable' && !session.presence"), /own available/],
+  ['no initial self-presence', withoutFirstEcho, /own available/],
   ['the goodbye twice', repeating('echoUnavailable'), /its own goodbye twice/],
-  ['no goodbye', skipping("effect.type === 'echoUnavailable'"), /not hear its own goodbye/],
-  ['a route that does not wait', variant("type: 'stream.ended'", "type: 'stream.lost'"), /is closed before garden/],
+  ['no goodbye', skipping(({ type }) => type === 'echoUnavailable'), /not hear its own goodbye/],
   [
-    'a drain without time',
-    variant(' store, perform,', ' store, settings: { drainTimeout: 0 }, perform,'),
-    /speaks for garden/,
+    'a route that does not wait',
+    sending((event) => (event.type === 'stream.ended' ? { ...event, type: 'stream.lost' } : event)),
+    /is closed before garden/,
   ],
+  ['a drain without time', withSettings({ drainTimeout: 0 }), /speaks for garden/],
   ["the room's goodbye twice", repeating('deliverAnswer'), /goodbye of garden\S+ twice/],
   [
     'no route after unavailable presence',
     skipping(
-      "effect.type === 'deliverAnswer' && stanza.attrs.type && stateOf(session)?.presence.value === 'connected'",
+      ({ type }, { state, cause }) =>
+        type === 'deliverAnswer' && cause?.attrs['type'] !== undefined && state?.presence.value === 'connected',
     ),
     /does not hear the goodbye of garden/,
   ],
@@ -58,25 +66,38 @@ test.each([
 });
 
 test.each([
-  ['sets nothing aside', storing('setAside() {}'), /once more/],
+  ['sets nothing aside', serverOf(storing(() => ({ setAside() {} }))), /once more/],
   [
     'ignores where ranges begin',
-    storing('setAside: (user, all, name) => store.setAside(user, all.map(({ upTo }) => ({ after: 0, upTo })), name)'),
+    serverOf(
+      storing((store) => ({
+        setAside: (user, all, name) =>
+          store.setAside(
+            user,
+            all.map(({ upTo }) => ({ after: 0, upTo })),
+            name,
+          ),
+      })),
+    ),
     /does not get message 1/,
   ],
-  ['deletes all', storing('delete: (user) => store.delete(user, [{ after: 0, upTo: 1e9 }])'), /no client has heard/],
+  [
+    'deletes all',
+    serverOf(storing((store) => ({ delete: (user) => store.delete(user, [{ after: 0, upTo: 1e9 }]) }))),
+    /no client has heard/,
+  ],
   [
     'uses sequences again',
-    variant('= FULL', '= FULL; CREATE TABLE stored (sequence INTEGER PRIMARY KEY, user, message, had, expires)'),
+    serverOf(undefined, 'CREATE TABLE stored (sequence INTEGER PRIMARY KEY, user, message, had, expires)'),
     /no client has heard/,
   ],
 ])('a store that %s is refuted', async (_, wrong, fault) => {
-  const { failures } = await checkServer(serverOf(wrong), { runs: 1, seed: 1, only: ['stored messages'] });
+  const { failures } = await checkServer(wrong, { runs: 1, seed: 1, only: ['stored messages'] });
   expect(failures.map(({ failure }) => failure?.fault).join()).toMatch(fault);
 });
 
 test('a server whose bot reads old messages again under a new name is refuted', async () => {
-  const wrong = serverOf(variant(' store, perform,', ' store, settings: { storeRanges: false }, perform,'));
+  const wrong = serverOf(withSettings({ storeRanges: false }));
   const { failures } = await checkServer(wrong, { runs: 1, seed: 1, only: ['stored messages'] });
   expect(failures.map(({ failure }) => failure?.fault)).toEqual([
     'juliet@localhost/b logs in without presence, and gets message 1, which juliet@localhost/a has had',
@@ -84,13 +105,15 @@ test('a server whose bot reads old messages again under a new name is refuted', 
 });
 
 test('a server that delivers only to available resources is refuted', async () => {
-  const wrong = skipping("effect.type === 'write' && !sessionsAt(user).length");
+  const wrong = skipping(
+    ({ type }, { sessions }) => type === 'write' && !sessions.some(({ state }) => hearsPresence(state)),
+  );
   const { failure } = await checkServer(theorems[0]!, serverOf(wrong), { runs: 100, seed: 1 });
   expect(failure?.fault).toContain('without the presence of');
 });
 
-test('a room that is not there fails, and one that is no bare JID is refused', async () => {
-  const theorem = serverTheoremsWith({ room: 'garden@nowhere.localhost' }).at(-1)!;
-  expect((await checkServer(theorem, example, { runs: 1, seed: 1 })).failure?.fault).toContain('hears no answer');
+test('a room that never answers fails, and one that is no bare JID is refused', async () => {
+  const deaf = serverOf(skipping(({ type }) => type === 'routePresence'));
+  expect((await checkServer(theorems.at(-1)!, deaf, { runs: 1, seed: 1 })).failure?.fault).toContain('hears no answer');
   expect(() => serverTheoremsWith({ room: 'garden' })).toThrow('not a bare JID');
 });

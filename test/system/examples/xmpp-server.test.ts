@@ -2,22 +2,22 @@
  *  (xmpp-server.long.test.ts, test/properties/guarantees/guarantees.test.ts). @module */
 import { parse } from 'ltx';
 import { expect, test } from 'vitest';
-import { authOf, bindOf, simulated } from './xmpp-server/adapter.ts';
+import { bindOf, loginOf, simulated } from './xmpp-server/adapter.ts';
 import { source } from './xmpp-server/source.ts';
 
 const SM = 'xmlns="urn:xmpp:sm:3"';
 const DAY_MS = 86_400_000;
 const JOIN = '<presence to="garden@rooms.localhost/Juliet"/>';
-const startServer = simulated(source);
+const startServer = simulated();
 
 /** A server at which Romeo is logged in. */
 function start() {
   const { advance, open } = startServer();
   function logIn(name: string, ...frames: string[]) {
     const heard: string[] = [];
-    const line = open((xml) => heard.push(xml));
+    const line = open((xml) => /^<(open|stream:features)/.test(xml) || heard.push(xml));
     const send = (...all: string[]): void => all.forEach(line.send);
-    send(authOf(name), ...frames);
+    send(...loginOf(name), ...frames);
     advance(0); // Its login has taken no time, and so does the wait for its next element.
     const bodies = (): string => heard.map((xml) => parse(xml).getChildText('body') ?? '').join('');
     const resumeXml = (h: number | string): string =>
@@ -72,7 +72,7 @@ test.for([
 
 test('a message waits for a slow login, and comes again if the client then asks for a session', () => {
   const { advance, logIn, write } = start();
-  const page = logIn('juliet', '<open/>');
+  const page = logIn('juliet');
   advance(100);
   page.send(bindOf('page'));
   write(1);
@@ -162,10 +162,10 @@ test('a client that never acknowledges its presence is asked to, and then ended'
 
 test.for([
   ['conflict', 'Another login', undefined],
-  ['bad-format', 'Incomplete', '<message><body>'],
-  ['bad-format', 'may have 1000 tags', `<message>${'<a>'.repeat(9_000)}${'</a>'.repeat(9_000)}</message>`],
-  ['bad-format', 'h must be from 0 to 1', `<a ${SM} h="2"/>`],
-  ['bad-format', 'h must be from 0 to 1', `<a ${SM} h="many"/>`],
+  ['bad-format', '', '<message><body>'],
+  ['policy-violation', 'may have 64 levels', `<message>${'<a>'.repeat(9_000)}${'</a>'.repeat(9_000)}</message>`],
+  ['undefined-condition', 'h must be from 0 to 1', `<a ${SM} h="2"/>`],
+  ['undefined-condition', 'h must be from 0 to 1', `<a ${SM} h="many"/>`],
   ['unsupported-stanza-type', 'is not a stanza', '<letter/>'],
 ] as const)(
   'a client that the server ends with %s (%s) hears first that it has left its room',
@@ -185,7 +185,7 @@ test.for([
 test('a second <enable/> fails, and a stanza before the binding ends the stream', () => {
   const { juliet, logIn } = start();
   expect(juliet('phone', resumable, resumable).heard.at(-1)).toMatch(/^<failed .*unexpected-request/);
-  expect(logIn('juliet', '<presence/>').heard.at(-2)).toMatch(/<not-authorized .*bind a resource first/);
+  expect(logIn('juliet', '<presence/>').heard.at(-2)).toMatch(/<not-authorized .*Bind a resource first/);
 });
 
 const ROSTER = '<iq type="get" id="roster"><query xmlns="jabber:iq:roster"/></iq>';

@@ -3,11 +3,13 @@ import { EventEmitter } from 'node:events';
 import { DatabaseSync } from 'node:sqlite';
 import { SimulatedClock } from 'xstate';
 import type { TestedServer } from '../../../../properties/index.ts';
-import { compile } from './source.ts';
+import { BIND } from '../../../../src/account-host/stanzas/xml.ts';
+import type { MakeAccounts } from '../../../src/account-host/stanzas/faults.ts';
+import { compile, source } from './source.ts';
 
 /** A server whose sockets take and give the frames of RFC 7395. It has done all that is due when a call returns. */
-export function simulated(text: string) {
-  const start = compile(text);
+export function simulated(makeAccounts?: MakeAccounts) {
+  const start = compile(source, makeAccounts);
   return (database?: DatabaseSync) => {
     const clock = new SimulatedClock();
     const accept = start(
@@ -37,9 +39,10 @@ export function simulated(text: string) {
   };
 }
 
-export const authOf = (name: string): string => `<auth>${btoa(`\0${name}\0secret`)}</auth>`;
+/** The frames of a login, up to the stream's restart. */
+export const loginOf = (name: string): string[] => [`<auth>${btoa(`\0${name}\0secret`)}</auth>`, '<open/>'];
 export const bindOf = (resource: string): string =>
-  `<iq type="set" id="bind"><bind><resource>${resource}</resource></bind></iq>`;
+  `<iq type="set" id="bind"><bind xmlns="${BIND}"><resource>${resource}</resource></bind></iq>`;
 
 const offers = {
   offlineWaitMs: 3_000,
@@ -50,17 +53,19 @@ const offers = {
   silentRoom: 'tomb@rooms.localhost',
 };
 
-export function serverOf(text: string): () => TestedServer {
-  const start = simulated(text);
+/** @param prepare SQL for the new database */
+export function serverOf(makeAccounts?: MakeAccounts, prepare = ''): () => TestedServer {
+  const start = simulated(makeAccounts);
   return () => {
     const database = new DatabaseSync(':memory:');
+    database.exec(prepare);
     let server = start(database);
     const connect: TestedServer['connect'] = (jid, hear) => {
       const [name = '', resource] = jid.split(/@localhost\/?/);
       const line = server.open((xml) => {
-        if (!xml.startsWith('<success')) hear(xml.startsWith('<close') ? '</stream:stream>' : xml);
+        if (!/^<(success|open|stream:features)/.test(xml)) hear(xml.startsWith('<close') ? '</stream:stream>' : xml);
       });
-      line.send(authOf(name));
+      loginOf(name).forEach(line.send);
       if (resource) line.send(bindOf(resource));
       return { ...line, send: (xml) => line.send(xml.startsWith('</') ? '<close/>' : xml) };
     };

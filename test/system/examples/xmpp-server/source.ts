@@ -1,9 +1,11 @@
-/** Loads docs/examples/xmpp-server.ts, or a wrong variant of it, with the timers and sockets of a test. @module */
+/** Loads docs/examples/xmpp-server.ts, with the timers and sockets of a test. @module */
 import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { DatabaseSync } from 'node:sqlite';
 import { Element, parse } from 'ltx';
 import * as machines from '../../../../machines/index.ts';
+import { stanzaHostOn } from '../../../../src/account-host/stanzas/host.ts';
+import type { MakeAccounts } from '../../../src/account-host/stanzas/faults.ts';
 
 export const source = readFileSync(new URL('../../../../docs/examples/xmpp-server.ts', import.meta.url), 'utf8');
 
@@ -12,19 +14,6 @@ export function variant(right: string, wrong: string, text = source): string {
   if (!text.includes(right)) throw new Error(`The example does not have: ${right}`);
   return text.replace(right, wrong);
 }
-
-const performs = 'performFor(session, effect, stanza);';
-
-/** The example, without the effects for which a condition holds. */
-export const skipping = (condition: string): string => variant(performs, `if (!(${condition})) ${performs}`);
-
-/** The example, which carries out one type of effect twice. */
-export const repeating = (type: string): string =>
-  variant(performs, `{ ${performs} if (effect.type === '${type}') ${performs} }`);
-
-/** The example with other methods in its store, which can call the right ones on `store`. */
-export const storing = (methods: string): string =>
-  variant(' store, perform,', ` store: { ...store, ${methods} }, perform,`);
 
 /** What the example takes from its platform. */
 export interface Platform<Timeout> {
@@ -44,12 +33,14 @@ export interface Socket {
   on(event: string, listener: (data?: unknown) => void): unknown;
 }
 
-/** @returns a function that starts a new server, and returns how that accepts a socket */
+/** @param makeAccounts gives the stanza host its accounts
+ *  @returns a function that starts a new server, and returns how that accepts a socket */
 export function compile(
   text: string,
+  makeAccounts: MakeAccounts = machines.createAccounts,
 ): <Timeout>(platform: Platform<Timeout>, database?: DatabaseSync) => (socket: Socket) => void {
   const body = text.slice(0, text.indexOf('// Bun has SQLite')).replace(/^import .*|^export /gm, '');
-  const imports = { ...machines, Element, parse, setTimeout, Date };
+  const imports = { ...machines, Element, parse, setTimeout };
   const load = new Function(
     ...Object.keys(imports),
     `${stripTypeScriptTypes(body)}; return { accept, start, sqliteStore };`,
@@ -58,15 +49,12 @@ export function compile(
     const { accept, start, sqliteStore } = load(
       ...Object.values({
         ...imports,
-        createAccounts: (options: machines.AccountsOptions<unknown>) =>
-          machines.createAccounts({ ...options, clock: platform }),
-        createStreamManagement: (options: machines.StreamManagementOptions) =>
-          machines.createStreamManagement({ ...options, clock: platform }),
+        createStanzaHost: (options: machines.StanzaHostOptions<Element>) =>
+          stanzaHostOn(makeAccounts, { ...options, clock: platform }),
         sqliteAccountsStore: (connection: DatabaseSync, options: machines.SqlAccountsStoreOptions) =>
           machines.sqliteAccountsStore(connection, { ...options, clock: platform }),
         setTimeout: (run: (value: unknown) => void, delayMs: number, value: unknown) =>
           platform.setTimeout(() => run(value), delayMs),
-        Date: Object.assign(class extends Date {}, { now: platform.now }),
       }),
     );
     start(platform.later ? slowed(sqliteStore(database), platform.later) : sqliteStore(database));
