@@ -8,7 +8,7 @@ import { broadcast, deliverRequests, endDirected, sendPresence, sendProbes } fro
 import type { Router } from './router.ts';
 import { noteEnding } from './session.ts';
 import type { Session } from './session.ts';
-import { StreamFault, element, serialize, stanza, streamErrorOf } from './xml.ts';
+import { StreamFault, element, stanza, streamErrorXml } from './xml.ts';
 
 type Effect = AccountsEffect<StoredStanza>;
 type SessionEffect = Extract<Effect, { session: string }>;
@@ -102,11 +102,11 @@ function performFor(
 
 function closeRoute(router: Router, session: Session): void {
   const { connection, ending, requests } = session;
-  noteEnding(session);
+  noteEnding(session, 'lost');
   router.sessions.delete(session);
   session.stream.close();
   session.connection = undefined;
-  if (ending?.fault !== undefined) connection?.send(serialize(streamErrorOf(ending.fault)));
+  if (ending instanceof StreamFault) connection?.send(streamErrorXml(ending));
   connection?.close();
   for (const request of requests.values()) router.refuse(request, 'service-unavailable');
 }

@@ -24,6 +24,9 @@ const defaultLimits: StanzaHostLimits = {
   totalWaitingLength: 67_108_864,
 };
 
+/** How long `stop` waits for acknowledgements, without which a message comes again. */
+const ACK_WAIT_MS = 2_000;
+
 /** How long `stop` waits for the sockets, after it has closed their streams. */
 const SOCKET_WAIT_MS = 2_000;
 
@@ -216,7 +219,7 @@ class Host {
     for (const client of this.#clients) client.end(shutdown());
     // The clients' last messages reach the accounts before these close, and their goodbyes the links before the end.
     await new Promise<void>((done) => router.queues.afterAll(done));
-    await router.accounts.stop();
+    await router.accounts.stop({ ackTimeout: ACK_WAIT_MS });
     router.phase = 'stopped';
     await new Promise<void>((done) => router.queues.afterAll(done));
     if (this.#clients.size === 0) return;

@@ -27,13 +27,16 @@ export interface Session {
   /** What its subscribers see, and who these were at the last broadcast. */
   presence?: XmlElement | undefined;
   subscribers?: readonly string[];
-  /** From this on its stanzas are ignored. `fault` is the stream error for its close. */
-  ending?: { readonly fault: StreamFault | undefined };
+  /** Why it ends. From then on its stanzas are ignored. */
+  ending?: Ending;
 }
 
+/** A stream error, the client's closing tag, or the loss of its connection. */
+export type Ending = StreamFault | 'closed' | 'lost';
+
 /** The first reason for a session's end is the one that its client is told. */
-export function noteEnding(session: Session, fault?: StreamFault): void {
-  session.ending ??= { fault };
+export function noteEnding(session: Session, ending: Ending): void {
+  session.ending ??= ending;
 }
 
 /** The sessions whose routes are open, by user and id, the oldest first. */

@@ -16,10 +16,12 @@ type Attributes = XmlElement['attrs'];
 /** Why the server ends a stream. */
 export class StreamFault extends Error {
   readonly condition: string;
+  /** The XML of a more specific condition. */
+  readonly detail: string;
 
-  constructor(condition: string, text = '') {
+  constructor(condition: string, text = '', detail = '') {
     super(text);
-    this.condition = condition;
+    [this.condition, this.detail] = [condition, detail];
   }
 }
 
@@ -44,10 +46,10 @@ export function errorOf({ name, attrs: { id, from, to } }: XmlElement, condition
   return stanza(name, { type: 'error', id, from: to, to: from }, error);
 }
 
-export function streamErrorOf({ condition, message }: StreamFault): XmlElement {
-  const error = element('stream:error', { 'xmlns:stream': 'http://etherx.jabber.org/streams' });
-  const text = message === '' ? [] : [element('text', { xmlns: STREAM_ERRORS }, message.replaceAll(ILLEGAL, '?'))];
-  return { ...error, children: [element(condition, { xmlns: STREAM_ERRORS }), ...text] };
+export function streamErrorXml({ condition, message, detail }: StreamFault): string {
+  const text = message && serialize(element('text', { xmlns: STREAM_ERRORS }, message.replaceAll(ILLEGAL, '?')));
+  const content = serialize(element(condition, { xmlns: STREAM_ERRORS })) + text + detail;
+  return `<stream:error xmlns:stream="http://etherx.jabber.org/streams">${content}</stream:error>`;
 }
 
 const entities: Attributes = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };

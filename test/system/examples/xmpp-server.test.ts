@@ -154,8 +154,12 @@ test('a message that finds the store full is returned', () => {
 });
 
 test('a client that never acknowledges its presence is asked to, and then ended', () => {
-  const phone = start().juliet('phone', `<enable ${SM}/>`);
-  for (let count = 0; count < 2_000; count += 1) phone.send('<presence to="juliet@localhost/phone"/>');
+  const { advance, juliet } = start();
+  const phone = juliet('phone', `<enable ${SM}/>`);
+  const presence = `<presence to="juliet@localhost/phone"><status>${'x'.repeat(60_000)}</status></presence>`;
+  for (let count = 0; count < 70; count += 1) phone.send(presence);
+  advance(60_001);
+  phone.send(presence);
   expect(phone.heard).toContain(`<r ${SM}/>`);
   expect(phone.heard.at(-2)).toContain('<resource-constraint ');
 });

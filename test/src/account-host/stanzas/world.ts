@@ -163,8 +163,8 @@ const traitsOf = (traits: readonly Trait[] = []): Trait[] => [
   'websocket',
 ];
 
-/** A stop waits for the rooms, and then for the sockets. */
-const LONGEST_WAIT_MS = initialAccount().settings.drainTimeout + 2_000;
+/** A stop waits for acknowledgements, for the rooms, and for the sockets. */
+const LONGEST_WAIT_MS = initialAccount().settings.drainTimeout + 4_000;
 
 /** The option `start` of the two guarantees. */
 export function onStanzaHosts(hosts: HostsOptions = {}): NonNullable<ServersOptions['start']> {
