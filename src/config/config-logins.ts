@@ -44,9 +44,18 @@ export function checkLandingPage({ invitations }: Beside, sources: readonly Conf
   conflict(source, ['invitations', 'landingPage'], 'is not an https URL without a fragment', 'Correct it.');
 }
 
-/** What the keys `ldap` and `jwt` mean for the passwords in the store.
+/** What a server adds to its configuration once it has the authenticator of a plugin or a program.
  *  @internal */
-export const passwordPolicyOf = ({ ldap, jwt }: { ldap?: object; jwt?: object }): ChangeHost['policy'] => ({
+export type WithOwnLogins = Pick<ChangeHost['policy'], 'ownLogins'>;
+
+/** What the keys `ldap` and `jwt`, and such an authenticator, mean for the passwords in the store.
+ *  @internal */
+export const passwordPolicyOf = ({
+  ldap,
+  jwt,
+  ownLogins,
+}: { ldap?: object; jwt?: object } & WithOwnLogins): ChangeHost['policy'] => ({
+  ...(ownLogins && { ownLogins }),
   ...(ldap && { hasExternalPasswords: true }),
   ...(jwt && { hasJwtLogins: true }),
 });

@@ -4,9 +4,9 @@ import type { SaslFailureCondition } from '../../machines/vocabulary.ts';
 import { grantFor, isInForce, type Grant } from '../core/accounts/grant.ts';
 import { runTask } from '../core/store/run-task.ts';
 import { networkOf } from '../runtime/address.ts';
-import type { InTurn, SaslChannel, SaslExchange, SaslOutcome } from '../runtime/authenticator.ts';
+import type { SaslChannel, SaslExchange, SaslOutcome } from '../runtime/authenticator.ts';
 import { systemClock } from '../runtime/clock.ts';
-import { FairQueue } from '../runtime/driver/fair-queue.ts';
+import { LoginTurns } from '../runtime/driver/login-turns.ts';
 import { LoginGuard } from '../runtime/logins/guard.ts';
 import { accountOf } from '../runtime/sasl/identity.ts';
 import type { ConsoleHost } from './host.ts';
@@ -34,7 +34,7 @@ export class PasswordLogin {
   readonly #guard: LoginGuard;
   readonly #channel: SaslChannel;
   /** Narrow, so that guesses at the console leave the thread pool to the logins of clients. */
-  readonly #hashing = new FairQueue(2);
+  readonly #turns = new LoginTurns(2);
 
   constructor(host: ConsoleHost) {
     const { domain, mapAddress, loginProtection } = host;
@@ -66,7 +66,7 @@ export class PasswordLogin {
     const { authenticator, domain, mapAddress } = this.#host;
     const offered = authenticator.mechanisms(this.#channel);
     const mechanism = passwordMechanisms.find((name) => offered.includes(name));
-    const inTurn: InTurn = (task) => this.#hashing.run(networkOf(address), isWanted, task);
+    const inTurn = this.#turns.of(networkOf(address), isWanted);
     const exchange = mechanism && authenticator.begin(this.#channel, mechanism, inTurn);
     if (mechanism === undefined || exchange === undefined)
       throw new Refusal('feature-not-implemented', 'The console needs PLAIN or a SCRAM mechanism without -PLUS.');

@@ -36,6 +36,7 @@ export type { RegistrationLimit } from './features/register.ts';
 export type { Source } from './kernel/authority.ts';
 export type { Command, CommandCall, CommandForm, CommandResult, Discovery, EnteringStanza, Feature, Host, InfoForm, IqAnswer, IqHandler, IqRequest, Meeting, PassedPresence, PrivateDocument, Question, ReachedMessage, StanzaVerdict } from './kernel/feature.ts';
 export type { AsyncIqHandler, Extension } from './kernel/async-extension.ts';
+export type { AsyncCommand, AsyncExtension, AsyncService } from './kernel/async-extension.ts';
 export type { AsyncFeature } from './kernel/feature.ts';
 export type { AccountView, AcknowledgementsView, ResourceView, StreamView } from './state/resource-view.ts';
 export type { Identity } from './stanzas/info.ts';

@@ -22,7 +22,8 @@ export interface ServerAccounts {
    *  @returns false, with nothing changed, when it exists */
   create(account: string, password?: string): Promise<boolean>;
   /** Sets a new password, and ends the sessions unless `keepSessions` is set. With the key `ldap`, the directory has
-   *  the passwords: this stores none, logs a warning, and only ends the sessions.
+   *  the passwords: this stores none, logs a warning, and only ends the sessions. With your own authenticator it
+   *  logs a warning, unless that has `usesStoredPasswords`.
    *  @returns false when there is no such account */
   setPassword(account: string, password: string, options?: { readonly keepSessions?: boolean }): Promise<boolean>;
   /** Ends the sessions and refuses logins. The data stays.

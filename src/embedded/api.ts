@@ -6,7 +6,7 @@ import { textOfMetrics } from '../runtime/driver/metrics.ts';
 import { stanzaOf } from '../runtime/stanza-of.ts';
 import { serverContacts } from '../server/changes/contacts.ts';
 import type { OperatedServer } from '../server/operations/operation.ts';
-import { copyMembers } from '../server/plugins/guard.ts';
+import { withMethods } from '../server/plugins/members.ts';
 import type { Addresses } from '../server/running-server.ts';
 import { serverAccounts } from './accounts.ts';
 import { serverAdmin } from './admin.ts';
@@ -57,7 +57,7 @@ export function pluginApiOf(parts: OperatedServer, addresses: Addresses): Plugin
   };
   return {
     ...api,
-    observe: (observer) => api.observe(copyMembers(observer, guarded)),
+    observe: (observer) => api.observe(withMethods(observer, guarded)),
     log,
     isLeader: () => engine.isFirst?.() !== false,
   };

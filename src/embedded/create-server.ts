@@ -1,6 +1,6 @@
 /** `createServer`: the server of `waystate serve`, inside a program. Not here: its start (start.ts), which is loaded at
  *  the first call, so that importing the package stays cheap. @module */
-import type { Extension } from '../core/kernel/async-extension.ts';
+import type { AsyncExtension } from '../core/kernel/async-extension.ts';
 import type { EmbeddedServerOptions } from './options.ts';
 import type { EmbeddedServer } from './server.ts';
 
@@ -16,6 +16,6 @@ import type { EmbeddedServer } from './server.ts';
  *  const { fate } = await server.sendMessage({ to: 'juliet', body: 'Welcome!' });
  *  fate; // 'stored'
  *  await server.stop(); */
-export async function createServer(options: EmbeddedServerOptions<Extension> = {}): Promise<EmbeddedServer> {
+export async function createServer(options: EmbeddedServerOptions<AsyncExtension> = {}): Promise<EmbeddedServer> {
   return (await import('./start.ts')).start(options);
 }

@@ -9,7 +9,7 @@ import { storeIn } from '../config/config-store.ts';
 import { combine, sourcesIn, type Config } from '../config/config.ts';
 import { programSource } from '../config/program-source.ts';
 import type { ServerSettings } from '../config/settings.ts';
-import type { Extension } from '../core/kernel/async-extension.ts';
+import type { AsyncExtension } from '../core/kernel/async-extension.ts';
 import type { AsyncFeature } from '../core/kernel/feature.ts';
 import { requireGuarantees } from '../core/store/capabilities.ts';
 import { keepsEvents } from '../core/store/event-operations.ts';
@@ -20,9 +20,9 @@ import type { Log } from '../runtime/log.ts';
 import { extensionChecks, type MessageFilter } from '../server/plugins/extensions.ts';
 
 /** The options of {@link createServer}. Relative paths begin in the current directory.
- *  @typeParam E the type of `extensions`; give `Extension` for those with asynchronous handlers of requests
+ *  @typeParam E the type of `extensions`; give `AsyncExtension` for those with other asynchronous hooks than `stanza`
  *  @public */
-export interface EmbeddedServerOptions<E extends Extension = AsyncFeature> extends Omit<ServerSettings, 'store'> {
+export interface EmbeddedServerOptions<E extends AsyncExtension = AsyncFeature> extends Omit<ServerSettings, 'store'> {
   /** With an edition, a `store` that lacks `offlineRanges` is refused with a `TypeError`; without one, the log warns
    *  of it. The server has the defaults of the newest edition in either case. */
   readonly edition?: Edition | undefined;
@@ -52,7 +52,7 @@ type OwnKey = Exclude<keyof EmbeddedServerOptions, keyof ServerSettings>;
 
 /** What a program gives beside the keys of the file.
  *  @internal */
-export type OwnOptions = Pick<EmbeddedServerOptions<Extension>, OwnKey> & { readonly store: Store | undefined };
+export type OwnOptions = Pick<EmbeddedServerOptions<AsyncExtension>, OwnKey> & { readonly store: Store | undefined };
 
 const hasFunctions = (value: unknown, ...names: readonly string[]): boolean =>
   names.every((name) => typeof (value as Record<string, unknown> | null | undefined)?.[name] === 'function');
@@ -78,7 +78,10 @@ function refuseOption(key: string, problem: string, allowed: string): never {
 /** Separates the keys of the file from the rest, and checks the rest.
  *  @throws ConfigError
  *  @internal */
-export function splitOptions(options: EmbeddedServerOptions<Extension>): { own: OwnOptions; settings: ServerSettings } {
+export function splitOptions(options: EmbeddedServerOptions<AsyncExtension>): {
+  own: OwnOptions;
+  settings: ServerSettings;
+} {
   if (typeof options !== 'object' || options === null || Array.isArray(options))
     refuseOption('', 'is no object', 'an object of options');
   const isOwn = ([key, value]: [string, unknown]): boolean =>

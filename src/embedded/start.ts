@@ -2,7 +2,7 @@
  *  @module */
 import type { Config } from '../config/config.ts';
 import type { ServerSettings } from '../config/settings.ts';
-import type { Extension } from '../core/kernel/async-extension.ts';
+import type { AsyncExtension } from '../core/kernel/async-extension.ts';
 import { loadCounterexamples } from '../counterexamples/load.ts';
 import { explainError } from '../server/data/server-error.ts';
 import { cleanUp } from '../server/cleanup.ts';
@@ -36,7 +36,7 @@ interface Started {
 /** One for all servers of the process, so that their lines don't mix. */
 let standardError: LogFile | undefined;
 
-export async function start(options: EmbeddedServerOptions<Extension>): Promise<EmbeddedServer> {
+export async function start(options: EmbeddedServerOptions<AsyncExtension>): Promise<EmbeddedServer> {
   const { own, settings } = splitOptions(options);
   const warnings: string[] = [];
   const config = configOf(settings, own, (sentence) => warnings.push(sentence));

@@ -20,6 +20,9 @@ export interface SaslChannel {
   readonly toleratesUnboundPlus?: boolean;
   /** What the client is told that it can choose from, by which it notices when somebody has changed that on the way (XEP-0474). */
   readonly offered?: Pick<Channel, 'mechanisms' | 'channelBindings'>;
+  /** Logs a wrong result of a plugin's or a program's function under its name.
+   *  @internal */
+  readonly reportMistake?: (error: Error) => void;
 }
 
 /** A task in which a client that has logged in derives SCRAM keys for a further hash (XEP-0480 §3). */
@@ -56,8 +59,10 @@ export type SaslOutcome =
     };
 
 /** Runs heavy work, such as hashing a password, when the connection that wants it has its turn; undefined
- *  when by then the connection is gone or the exchange is over. */
-export type InTurn = <T>(task: () => Promise<T>) => Promise<T | undefined>;
+ *  when by then the connection is gone or the exchange is over.
+ *  @param work `waiting` for a task that only waits, as for a backend: 64 of those run at a time in a process, and two
+ *    to four of the others */
+export type InTurn = <T>(task: () => Promise<T>, work?: 'computing' | 'waiting') => Promise<T | undefined>;
 
 /** One exchange. `data` is the text of `<auth/>` or `<response/>` as it came: base64, `=` for an
  *  empty one, undefined for none (RFC 6120 §6.4.2). */
@@ -72,6 +77,9 @@ export interface SaslExchange {
 export interface Authenticator {
   /** Whether a password may be a token of 8 KiB. `limits.maxStanzaBytesUnauthenticated` then has 16,384 by default. */
   readonly takesLongPasswords?: boolean;
+  /** Whether the passwords in the store log users in. With false, the server refuses to change one, since the old one
+   *  would go on working. Without a value, it changes the password and warns. */
+  readonly usesStoredPasswords?: boolean;
   /** Reads from the store what the offer depends on. `startServer` waits for it before it opens a port.
    *  @throws (rejects) when the store fails */
   prepare?(domain: string): Promise<void>;

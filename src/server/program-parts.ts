@@ -1,6 +1,6 @@
 /** What a program adds to a server. `waystate serve` starts the same server without it. Not here: the program's side
  *  (src/embedded), what it gets in return (server-parts.ts). @module */
-import type { Extension } from '../core/kernel/async-extension.ts';
+import type { AsyncExtension } from '../core/kernel/async-extension.ts';
 import type { Store } from '../core/store/store.ts';
 import type { Chat } from '../inspector/data/chat.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
@@ -13,7 +13,7 @@ export type LoadPluginApi = () => Promise<(server: OperatedServer, addresses: Ad
 
 /** What a program adds. */
 export interface Program {
-  readonly extensions: readonly Extension[];
+  readonly extensions: readonly AsyncExtension[];
   /** Takes the place of the configuration's store. The program closes it. */
   readonly store: Store | undefined;
   /** Makes the authenticator that takes the place of the configuration's. */

@@ -15,7 +15,7 @@ import { revokeStored } from './push-services.ts';
 import { beingRemoved } from './removal-fence.ts';
 import { readRemoval } from './stored-removal.ts';
 
-export type PasswordPolicy = Pick<CoreConfig, 'hasExternalPasswords' | 'hasJwtLogins'>;
+export type PasswordPolicy = Pick<CoreConfig, 'hasExternalPasswords' | 'hasJwtLogins' | 'ownLogins'>;
 
 /** Who makes a change, and how it reaches the running server. */
 export interface ChangeHost {
@@ -46,14 +46,15 @@ export interface Changed {
 
 export type Change = Task<Changed | StanzaError>;
 
-const externalPasswords = new StanzaError(
-  'not-allowed',
-  'Logins are checked by the directory of the key ldap, so the password has to be set there.',
-);
+const externalPasswords = (checker: string): StanzaError =>
+  new StanzaError('not-allowed', `Logins are checked by ${checker}, so the password has to be set there.`);
 
-const mayReturn =
-  'A user whom the directory of the key ldap still accepts can log in again, even if the account was disabled. '
-  + 'To prevent that, disable the entry there, or add the account again and disable it.';
+const mayReturn = (checker: string, there: string): string =>
+  `A user whom ${checker} still accepts can log in again, even if the account was disabled. `
+  + `To prevent that, disable ${there} there, or add the account again and disable it.`;
+
+const directory = 'the directory of the key ldap';
+const authenticator = 'the authenticator of a plugin or a program';
 
 const mayReturnByJwt =
   'A login with a valid JWT creates the account again, even if it was disabled. '
@@ -63,8 +64,20 @@ export const noSuchAccount = (account: string): StanzaError =>
   new StanzaError('item-not-found', `There is no account ${account}.`);
 
 /** Why {@link setPassword} refuses every password. An interface asks this before it has somebody type one. */
-export const passwordRefusal = ({ hasExternalPasswords }: PasswordPolicy): StanzaError | undefined =>
-  hasExternalPasswords === true ? externalPasswords : undefined;
+export function passwordRefusal({ hasExternalPasswords, ownLogins }: PasswordPolicy): StanzaError | undefined {
+  if (hasExternalPasswords === true) return externalPasswords(directory);
+  return ownLogins === 'external' ? externalPasswords(authenticator) : undefined;
+}
+
+/** What goes with a password that is stored, although logins may ignore it. */
+export function passwordWarning({ ownLogins }: PasswordPolicy): Changed {
+  if (ownLogins === undefined) return {};
+  return {
+    warning:
+      `Logins are checked by ${authenticator}. If that has passwords of its own, this one has no effect, `
+      + 'and the password has to be set there.',
+  };
+}
 
 /** Why no new account can have this address. */
 export function spellingRefusal(host: ChangeHost, account: BareJid): StanzaError | undefined {
@@ -89,10 +102,11 @@ export function* addAccount(
   host.audit({ action: 'add-user', targets: [account] });
   host.reportCreation(account);
   yield* host.regroup(account) ?? [];
-  const refusal = passwordRefusal(host.policy);
-  if (refusal === undefined) return {};
+  if (host.policy.hasExternalPasswords !== true) return hasPassword ? passwordWarning(host.policy) : {};
   const hasEntry = host.hasEntry && (yield* host.hasEntry(account));
-  const warning = [entryWarning(account, hasEntry), hasPassword && refusal.text].filter(Boolean).join(' ');
+  const warning = [entryWarning(account, hasEntry), hasPassword && externalPasswords(directory).text]
+    .filter(Boolean)
+    .join(' ');
   return warning === '' ? {} : { warning };
 }
 
@@ -125,7 +139,8 @@ export function* setPassword(
     targets: [account],
     ...(keepsSessions && { details: { keepsSessions } }),
   });
-  return keepsSessions ? {} : yield* lockOut(host, account, 'outdated');
+  if (!keepsSessions) yield* lockOut(host, account, 'outdated');
+  return passwordWarning(host.policy);
 }
 
 /** Disables or enables all of the accounts, or none. */
@@ -152,7 +167,8 @@ export function* deleteAccount(host: ChangeHost, account: BareJid): Change {
   if (!(yield* host.erase(account))) return noSuchAccount(account);
   host.audit({ action: 'delete-user', targets: [account] });
   if (host.policy.hasJwtLogins === true) return { warning: mayReturnByJwt };
-  return passwordRefusal(host.policy) === undefined ? {} : { warning: mayReturn };
+  if (host.policy.hasExternalPasswords === true) return { warning: mayReturn(directory, 'the entry') };
+  return host.policy.ownLogins === undefined ? {} : { warning: mayReturn(authenticator, 'the user') };
 }
 
 /** Ends all that earlier logins have obtained: open and saved sessions, push notifications, and grants. The open

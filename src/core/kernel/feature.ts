@@ -90,6 +90,8 @@ export interface EnteringStanza {
   readonly source?: Source | undefined;
   /** Set for the presence that stands for a request to subscribe to a room. The verdict decides about that request. */
   readonly isSubscription?: true;
+  /** Set for the presence that stands for a request to read a room from outside, such as a query of its archive. */
+  readonly isReading?: true;
 }
 
 /** What is to become of a stanza: `undefined`, it goes on; an element, that goes on in its place, under the same addresses; an
@@ -193,7 +195,7 @@ export interface Command {
   readonly name: string;
   /** What its forms say that they are (XEP-0068); `node` unless given. */
   readonly formType?: string;
-  /** Who sees it and may run it; the administrators (`CoreConfig.admins`) unless given.
+  /** Who sees it and may run it; the administrators (`CoreConfig.admins`) unless given. Only `true` admits.
    *  @param source how the request has entered the server */
   mayRun?(host: Host, from: Jid, source?: Source): boolean;
   /** What is to be filled in first; a command without it runs at once. */

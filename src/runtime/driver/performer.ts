@@ -11,7 +11,7 @@ import { isOperationRequest } from '../../core/operation.ts';
 import type { OperationReply, OperationRequest } from '../../core/operation.ts';
 import type { Credentials, Store, StoreReply, StoreRequest } from '../../core/store/store.ts';
 import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from '../authenticator.ts';
-import { FairQueue } from './fair-queue.ts';
+import { LoginTurns } from './login-turns.ts';
 import type { Log } from '../log.ts';
 import type { LoginGuard } from '../logins/guard.ts';
 import { withUpgrades } from '../sasl/upgrade.ts';
@@ -71,7 +71,7 @@ export class Performer {
   readonly #lingering = new Map<StreamId, Transport>();
   /** Connections that are being made. */
   readonly #connecting = new Map<StreamId, AbortController>();
-  readonly #hashing = new FairQueue(hashesAtATime);
+  readonly #turns = new LoginTurns(hashesAtATime);
   /** Requests to the store, and derivations, without an answer yet. */
   #asked = 0;
   /** Every connection has been ended, and no new one is made. */
@@ -251,7 +251,7 @@ export class Performer {
     const { authenticator, feed, logins, mapAddress } = this.#options;
     const { origin, address = origin } = attached.transport;
     const saslChannel = { ...attached.transport.saslChannel, ...(mapAddress && { mapAddress }) };
-    const inTurn: InTurn = (task) => this.#hashing.run(origin, () => attached.exchange === exchange, task);
+    const inTurn: InTurn = this.#turns.of(origin, () => attached.exchange === exchange);
     const begun = authenticator.begin(saslChannel, mechanism, inTurn, agent);
     const usesToken = agent?.fast !== undefined && attached.transport.channel.tokenMechanisms?.includes(mechanism);
     const login = { address, domain: saslChannel.domain, mechanism, usesToken: usesToken === true, mapAddress, from };
@@ -331,7 +331,8 @@ export class Performer {
   /** Answers once: with the verdict of an asynchronous extension, or with null when that fails or is late. */
   #awaitVerdict(request: number, asked: VerdictRequest, cause: StreamId | undefined): void {
     const { hook, extension, plugin, verdict, timeoutMs } = asked;
-    const subject = hook === 'answer' ? 'a handler of requests' : 'a filter';
+    const subject = hook === 'stanza' ? 'a filter' : hook === 'answer' ? 'a handler of requests' : 'a hook';
+    const outcome = hook === 'forget' ? 'an account was not removed' : 'a stanza was refused';
     const timer = `verdict ${request}`;
     let isAnswered = false;
     const answer = (reply: VerdictReply): void => {
@@ -342,8 +343,8 @@ export class Performer {
     };
     const refuse = (facts: object, problem: string): void => {
       if (isAnswered) return;
-      const names = { extension, ...(plugin !== undefined && { plugin }) };
-      this.#options.log.error({ ...facts, ...names, stream: cause }, `${subject} ${problem}; a stanza was refused`);
+      const names = { extension, ...(plugin !== undefined && { plugin }), hook };
+      this.#options.log.error({ ...facts, ...names, stream: cause }, `${subject} ${problem}; ${outcome}`);
       answer(null);
     };
     this.#timers.start(timer, timeoutMs, () => refuse({ timeoutMs }, 'has not answered in time'));
@@ -363,7 +364,7 @@ export class Performer {
     const origin = (cause !== undefined && this.#attached.get(cause)?.transport.origin) || '';
     const wanted = (): boolean => cause === undefined || this.#attached.has(cause);
     this.#asked += 1;
-    this.#hashing.run(origin, wanted, () => this.#options.deriveCredentials(password)).then(
+    this.#turns.of(origin, wanted)(() => this.#options.deriveCredentials(password)).then(
       (credentials) => this.#answer(credentials === undefined ? { type: 'store.failed', request } : { type: 'credentials.derived', request, credentials }, cause),
       (error: unknown) => this.#fail(request, 'deriveCredentials', cause, error));
   }

@@ -124,6 +124,7 @@ export function authenticatorWith(options: SaslOptions, bearer: BearerVerifier |
   };
 
   return {
+    usesStoredPasswords: true,
     prepare: (domain) => mix.prepare(domain),
     mechanisms: offered,
     tokenMechanisms,

@@ -17,6 +17,7 @@ import type { OpenedStore } from '../data/store.ts';
 import type { Engine, EngineParts } from '../engine/engine.ts';
 import { openQueries, type MachineState } from '../monitoring/queries.ts';
 import type { withWarnings } from '../logging/warnings.ts';
+import type { LoginRecord } from '../logins/login-problem.ts';
 import type { OperatedServer } from '../operations/operation.ts';
 import { pageHandler } from '../pages/handler.ts';
 import type { ServerParts } from '../server-parts.ts';
@@ -91,7 +92,12 @@ export class Administration {
 
   /** Answers the queries of other processes from now on.
    *  @returns the server for operations; pass it to {@link begin} when the engine has begun */
-  open(own: ServerParts, certificates: Certificates, ldap: OperatedServer['ldap']): OperatedServer {
+  open(
+    own: ServerParts,
+    certificates: Certificates,
+    ldap: OperatedServer['ldap'],
+    logins?: LoginRecord,
+  ): OperatedServer {
     const { engine, runtime } = own;
     const data = this.#config.memory ? undefined : this.#config.data;
     const { blocked, groups } = this;
@@ -103,6 +109,7 @@ export class Administration {
       blocked,
       groups,
       ldap,
+      logins,
       machine: this.#machine,
     });
     const { log, isEmbedded } = this.#parts;

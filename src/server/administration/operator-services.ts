@@ -14,7 +14,8 @@ import type { Config } from '../../config/config.ts';
 import { openControl } from '../control/control.ts';
 import { keyStatus } from '../changes/keys.ts';
 import type { Engine } from '../engine/engine.ts';
-import { updateLdapNote } from '../logins/ldap-note.ts';
+import { authenticatorProblem } from '../logins/login-problem.ts';
+import { updateLoginNotes } from '../logins/ldap-note.ts';
 import { limitUsesOf } from '../monitoring/limits.ts';
 import { pagesOriginOf } from '../network/pages-origin.ts';
 import { registerServer } from '../control/local-servers.ts';
@@ -53,14 +54,16 @@ export async function startOperatorServices(
         + 'to bring it over: waystate store copy',
     );
   }
-  await updateLdapNote(config).catch((error: unknown) =>
-    log.warn({ err: error }, 'the file uses-ldap in the data directory could not be updated'),
+  await updateLoginNotes(config).catch((error: unknown) =>
+    log.warn({ err: error }, 'the file uses-ldap or uses-authenticator in the data directory could not be updated'),
   );
   await sendUnsent(data, domain, (stanza) => server.send(stanza));
   const isServed = (account: BareJid): boolean => account.endsWith(`@${domain}`);
   const removeAccount = (account: BareJid): Promise<boolean> =>
     isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log);
   const caller = operator('command line');
+  const askAuthenticators = async (): Promise<string | undefined> =>
+    authenticatorProblem([...(await operated.askNodes('server.health', null)).answers.values()]);
   const control = await openControl(
     {
       ...accountsOf({ ...operated, runtime: { ...server, removeAccount } }, caller),
@@ -70,7 +73,7 @@ export async function startOperatorServices(
         const [status, keys, ofLogins, webhooks, limits] = await Promise.all([
           engine.status(),
           keyStatus(store, config),
-          (operated.ldap ?? operated.jwt)?.problem(),
+          (operated.ldap ?? operated.jwt)?.problem() ?? (operated.isEmbedded ? askAuthenticators() : undefined),
           engine.webhooks?.(),
           limitUsesOf(operated),
         ]);

@@ -40,8 +40,11 @@ export const backendErrorOf = ({ condition, text = condition }: StanzaError): Ba
 export function changeHostOf(server: ChangedServer, caller: Caller | undefined): ChangeHost {
   const { runtime, engine, audit, ldap, feed } = server;
   const { homes } = engine;
+  const policy = passwordPolicyOf(server.config());
+  // Code that runs beside its own authenticator sets a password to end sessions, or to keep it for a migration.
+  const isOnlyWarned = policy.ownLogins !== undefined && caller?.by === 'program';
   return {
-    policy: passwordPolicyOf(server.config()),
+    policy: isOnlyWarned ? { ...policy, ownLogins: 'unknown' } : policy,
     actor: caller?.account && { account: caller.account, isInBand: false },
     now: Date.now,
     spellingOf: (account) => storedSpellingOf(server.config(), account),

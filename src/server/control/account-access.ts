@@ -11,7 +11,7 @@ import { AuditTrail } from '../changes/audit.ts';
 import type { ChangedServer } from '../changes/change-host.ts';
 import { accountsAt } from './control.ts';
 import { openStore } from '../data/store.ts';
-import { ldapNoteWarning } from '../logins/ldap-note.ts';
+import { ldapNoteWarning, withNotedLogins } from '../logins/ldap-note.ts';
 
 const defaultPatienceMs = 5_000;
 const stepMs = 200;
@@ -81,7 +81,7 @@ function alone(store: Store, config: Config, log: Log): Accounts {
       (await (await import('../logins/start-ldap.ts')).entriesOf(settings, [account])).get(account),
   };
   const accounts = accountsOf(
-    { store, runtime, engine: {}, audit: { record }, ldap, config: () => config },
+    { store, runtime, engine: {}, audit: { record }, ldap, config: () => withNotedLogins(config) },
     { by: 'command line' },
   );
   const warning = ldapNoteWarning(config);

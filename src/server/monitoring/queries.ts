@@ -15,6 +15,7 @@ import type { Engine } from '../engine/engine.ts';
 import { cutPage, type Page } from '../calls/page.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
 import type { Subject } from '../shared-groups/stored.ts';
+import type { LoginRecord, LoginResults } from '../logins/login-problem.ts';
 import type { RunningLdap } from '../logins/start-ldap.ts';
 import { readLastBackup, type LastBackup } from './last-backup.ts';
 import type { Warning } from '../logging/warnings.ts';
@@ -32,6 +33,8 @@ export interface NodeHealth {
   readonly lastBackup: LastBackup | undefined;
   /** What was wrong in its last synchronization with the directory. */
   readonly syncProblem?: string | undefined;
+  /** Of the authenticator of a plugin or a program. */
+  readonly logins?: LoginResults | undefined;
 }
 
 /** What counts towards the limits of one process. */
@@ -79,6 +82,7 @@ export interface Answering {
   readonly blocked: BlockedDomains;
   readonly groups: GroupRegistry;
   readonly ldap?: RunningLdap | undefined;
+  readonly logins?: LoginRecord | undefined;
   readonly machine: MachineState;
   /** Undefined for a server in memory. */
   readonly data: string | undefined;
@@ -95,7 +99,8 @@ export function openQueries(parts: Answering): AskAll<NodeQueries> {
   return parts.engine.openQueries?.(answerers, deadlineMs) ?? (askItself as AskAll<NodeQueries>);
 }
 
-function answerersOf({ engine, runtime, certificates, blocked, groups, ldap, machine, data }: Answering): NodeQueries {
+function answerersOf(parts: Answering): NodeQueries {
+  const { engine, runtime, certificates, blocked, groups, ldap, logins, machine, data } = parts;
   return {
     'sessions.page': ({ account, ...page }) =>
       cutPage([...(engine.listings.sessions?.(account) ?? [])], ({ jid }) => jid, page),
@@ -110,6 +115,7 @@ function answerersOf({ engine, runtime, certificates, blocked, groups, ldap, mac
     },
     'server.health': async () => ({
       syncProblem: ldap?.sync?.problem,
+      logins: logins?.results,
       certificateExpires: certificates.expires,
       certificateBegins: certificates.begins,
       lastBackup: data === undefined ? undefined : await readLastBackup(data),

@@ -1,7 +1,8 @@
 /** Operations on accounts. Not here: how an account is changed (src/core/accounts/changes.ts). @module */
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { addAccount, deleteAccount, setDisabled, setPassword } from '../../core/accounts/changes.ts';
+import { passwordPolicyOf } from '../../config/config-logins.ts';
+import { addAccount, deleteAccount, passwordRefusal, setDisabled, setPassword } from '../../core/accounts/changes.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import { readAccountPageWith, type AccountPage, type AccountRange } from '../../core/store/account-pages.ts';
 import type { Credentials } from '../../core/store/store.ts';
@@ -25,7 +26,8 @@ export const newPassword = text('The password. Without one, only a JWT or a dire
 });
 
 /** Whether an account without a password is of no use. */
-export const needsPasswords = ({ ldap, jwt }: Context): boolean => ldap === undefined && jwt === undefined;
+export const needsPasswords = (context: Context): boolean =>
+  (context.jwt ?? passwordRefusal(passwordPolicyOf(context.config()))) === undefined;
 
 const listed = object(
   {
@@ -133,13 +135,12 @@ export const accountOperations = {
     title: 'Set the password of an account',
     description: 'Sets the password of an account, and ends its sessions.',
     input: object({ account: accountName, password: text('The new password.', { writeOnly: true }) }),
-    output: changed,
+    output: object({ account: address }, { warning: text('Why the password may have no effect.') }),
     ...sameAs('change-user-password'),
     async run(context, { account: name, password }) {
       const account = accountIn(context, name);
       const credentials = await credentialsOf(context, password);
-      await makeChange(context, context, setPassword, account, credentials);
-      return { account };
+      return { account, ...(await makeChange(context, context, setPassword, account, credentials)) };
     },
   }),
   setName: operation({

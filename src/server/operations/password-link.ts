@@ -1,6 +1,6 @@
 /** Operations on the links with which users set new passwords. Not here: the link
  *  (../changes/password-links.ts), its page (../pages). @module */
-import { passwordRefusal } from '../../core/accounts/changes.ts';
+import { passwordRefusal, passwordWarning } from '../../core/accounts/changes.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { passwordPolicyOf } from '../../config/config-logins.ts';
@@ -18,7 +18,8 @@ const defaultHours = 24;
 const noPages = "Browsers can't reach this server. Set ports.https or, behind a proxy, ports.http and webSocket.url.";
 
 export const passwordLinkOperations = {
-  /** Makes a link with which the user sets a new password, once. Rejects with `not-allowed` under the key `ldap`. */
+  /** Makes a link with which the user sets a new password, once. Rejects with `not-allowed` where logins ignore
+   *  stored passwords, as under the key `ldap`. */
   passwordLink: operation({
     title: 'Make a link for a new password',
     description:
@@ -28,11 +29,14 @@ export const passwordLinkOperations = {
       { account: accountName },
       { hours: integer('For how many hours the link is valid.', { minimum: 1, maximum: 168, default: defaultHours }) },
     ),
-    output: object({
-      account: text('The address of the account.'),
-      url: text('The link. Whoever has it can take the account.'),
-      expires: time('When the link expires.'),
-    }),
+    output: object(
+      {
+        account: text('The address of the account.'),
+        url: text('The link. Whoever has it can take the account.'),
+        expires: time('When the link expires.'),
+      },
+      { warning: text('Why the new password may have no effect.') },
+    ),
     audit: {
       action: 'create-password-link',
       targets: (_input, { account }) => [account],
@@ -41,7 +45,8 @@ export const passwordLinkOperations = {
     async run(server, { account: given, hours = defaultHours }) {
       const { store, runtime } = server;
       const config = server.config();
-      const refusal = passwordRefusal(passwordPolicyOf(config));
+      const policy = passwordPolicyOf(config);
+      const refusal = passwordRefusal(policy);
       if (refusal !== undefined) throw backendErrorOf(refusal);
       const origin = pagesOriginOf(config, runtime.addresses);
       if (origin === undefined) throw new BackendError('not-allowed', noPages);
@@ -51,7 +56,7 @@ export const passwordLinkOperations = {
       const expires = Date.now() + hours * 3_600_000;
       const path = await issuePasswordLink(store, account, expires, { issuer: await issuerOf(server), by: server.by });
       if (path === undefined) throw noAccount(account);
-      return { account, url: `${origin}${path}`, expires: new Date(expires).toISOString() };
+      return { account, url: `${origin}${path}`, expires: new Date(expires).toISOString(), ...passwordWarning(policy) };
     },
   }),
   passwordLinks: operation({

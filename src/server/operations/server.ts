@@ -16,6 +16,7 @@ import type { Warning } from '../logging/warnings.ts';
 import { webhookStatus } from '../engine/webhook-status.ts';
 import { webhookProblem } from '../webhooks/status.ts';
 import { gatheredPageOf, silentNodes, timeText } from './nodes.ts';
+import { authenticatorProblem } from '../logins/login-problem.ts';
 import { operation } from './operation.ts';
 import { cutPage, paging } from '../calls/page.ts';
 import { boolean, integer, listOf, object, oneOf, text, time, type ValueOf } from '../calls/schema.ts';
@@ -140,7 +141,10 @@ export const serverOperations = {
       const [lastBackup] = all.flatMap((node) => node.lastBackup ?? []).sort((a, b) => b.time.localeCompare(a.time));
       // A synchronization fails with the directory and with the store, which is no second problem.
       const ofSync = (outage ?? ofLogins) === undefined ? all.map(({ syncProblem }) => syncProblem) : [];
-      const found = [outage, ...status.problems, ofLogins, ...ofSync, ...all.flatMap(certificateProblems), ...ofSetup];
+      // An authenticator fails with the store, too.
+      const ofAuthenticator = outage === undefined ? authenticatorProblem(all) : undefined;
+      const ofUsers = [ofLogins, ofAuthenticator, ...ofSync];
+      const found = [outage, ...status.problems, ...ofUsers, ...all.flatMap(certificateProblems), ...ofSetup];
       const problems = [...new Set(found), webhookProblem(webhooks), ...limitWarnings(limits)].filter(
         (problem) => problem !== undefined,
       );

@@ -2,7 +2,7 @@
  *  here: how a filter waits (src/core/kernel/promised.ts). @module */
 import type { Element } from 'ltx';
 import type { MessageType } from '../../../machines/vocabulary.ts';
-import type { Extension } from '../../core/kernel/async-extension.ts';
+import type { AsyncExtension } from '../../core/kernel/async-extension.ts';
 import type { StanzaVerdict } from '../../core/kernel/feature.ts';
 import type { EnteringMessage } from '../../core/kernel/observer.ts';
 import { messageTypeOf, ownChildren } from '../../core/stanzas/stanza.ts';
@@ -34,7 +34,7 @@ export type MessageFilter = (message: Message) => StanzaVerdict | void | Promise
 /** The exports of a plugin, which are also options of `createServer`.
  *  @internal */
 export interface ExtensionOptions {
-  readonly extensions?: readonly Extension[] | undefined;
+  readonly extensions?: readonly AsyncExtension[] | undefined;
   readonly filter?: MessageFilter | undefined;
   readonly filterTimeoutMs?: number | undefined;
   readonly authenticator?: AuthenticatorOption | undefined;
@@ -69,7 +69,7 @@ export const extensionChecks: Readonly<Record<keyof ExtensionOptions, Check>> = 
 /** The extensions, and then the filter as one more.
  *  @param filterName what the log and the fates of messages call the filter
  *  @internal */
-export function extensionsOf(options: ExtensionOptions, filterName: string): readonly Extension[] {
+export function extensionsOf(options: ExtensionOptions, filterName: string): readonly AsyncExtension[] {
   const { extensions = [], filter, filterTimeoutMs } = options;
   return filter === undefined ? extensions : [...extensions, filterExtension(filterName, filter, filterTimeoutMs)];
 }
@@ -81,8 +81,7 @@ export function viewOf({ stanza, from, to }: EnteringMessage): Message {
 }
 
 /** The extension that asks a filter about each message. */
-function filterExtension(name: string, filter: MessageFilter, timeoutMs: number | undefined): Extension {
-  // As a promise, what a synchronous filter throws refuses one message, and doesn't end the sender's stream.
+function filterExtension(name: string, filter: MessageFilter, timeoutMs: number | undefined): AsyncExtension {
   const ask = async (message: EnteringMessage): Promise<StanzaVerdict | void> => filter(viewOf(message));
   return {
     name,

@@ -1,65 +1,67 @@
-/** Wraps the extensions of a plugin, so that its mistakes are logged under its name and cost as little as they can.
- *  Not here: a verdict that is rejected or late (src/core/kernel/promised.ts). @module */
+/** Applies the rule for hooks to an extension of a plugin or a program, so that its mistakes admit nobody, are logged
+ *  under its name, and cost one stanza. Not here: the rule (src/core/kernel/hooks.ts), a promise that is rejected or
+ *  late (src/core/kernel/promised.ts). @module */
 import type { Element } from 'ltx';
-import type { Extension } from '../../core/kernel/async-extension.ts';
-import type { Host } from '../../core/kernel/feature.ts';
+import type { AsyncExtension } from '../../core/kernel/async-extension.ts';
+import type { Feature, Host } from '../../core/kernel/feature.ts';
+import { checked, hookRules, isPromise, unanswered, wrongResult } from '../../core/kernel/hooks.ts';
+import type { HookRule, RuledHook } from '../../core/kernel/hooks.ts';
 import { Kernel } from '../../core/kernel/kernel.ts';
 import { PluginFailure } from '../../core/kernel/plugin-failure.ts';
-import { unanswered, unchecked } from '../../core/kernel/promised.ts';
+import { awaiting, type HookCall, type HookOwner } from '../../core/kernel/promised.ts';
 import type { Service } from '../../core/kernel/service.ts';
 import { bounceOf } from '../../core/stanzas/error.ts';
 import { StoreFailure, isTask, type Task } from '../../core/store/task.ts';
 import type { Log } from '../../runtime/log.ts';
+import { Blame, requestsOf } from './blame.ts';
+import { hostsOf, submitOf, type Submit } from './host.ts';
+import { withMethods, type Method } from './members.ts';
 
-type Hook = (...args: unknown[]) => unknown;
+/** The hooks that are only told something. Their results mean nothing, and nobody waits for their promises. */
+const toldHooks = new Set(['afterwards', 'met', 'passed', 'reached', 'receive', 'removed', 'stop']);
 
-const hooksWithoutResult = 'afterwards answered complete met passed reached receive removed stop task'.split(' ');
+const isRuled = (name: string): name is RuledHook => Object.hasOwn(hookRules, name);
 
-/** What the core gets from a hook that throws. For a hook without an entry no result is safe, so the stream ends. */
-const fallbacks = new Map<string, unknown>([
-  ['stanza', unchecked],
-  ['answer', unanswered],
-  ['discover', unanswered],
-  ['run', unanswered],
-  ['mayRun', false],
-  ...hooksWithoutResult.map((hook) => [hook, undefined] as const),
-]);
+/** Extensions as the core takes them: each hook gives a result of its type, or a task.
+ *  @param plugin the name of the file that exports them; undefined for those of a program
+ *  @param send sends a stanza from outside the core's steps */
+export function guarded(
+  extensions: readonly AsyncExtension[],
+  plugin: string | undefined,
+  log: Log,
+  send: (stanza: Element) => Promise<void>,
+): readonly Feature[] {
+  const blame = new Blame({ plugin }, log);
+  const submit = submitOf(blame, send);
+  const hostOf = hostsOf(blame, plugin === undefined ? undefined : submit);
+  return extensions.map((each) => new Guard({ extension: each.name, plugin }, log, hostOf, submit).extension(each));
+}
 
-/** The hooks for whose promises the core waits. */
-const awaitedHooks = ['stanza', 'answer'];
+class Guard {
+  readonly #owner: HookOwner;
+  readonly #blame: Blame;
+  readonly #hostOf: (kernel: Kernel) => Host;
+  readonly #submit: Submit;
+  readonly #guarded = new WeakMap<object, object>();
 
-/** The core would fail on a result of another type, and take the blame. */
-const resultTypes = new Map([
-  ['stanza', ['object', 'undefined']],
-  ['answer', ['object', 'string']],
-]);
-
-/** Guards the extensions of one plugin. */
-export class Guard {
-  readonly #plugin: string;
-  readonly #log: Log;
-  readonly #send: (stanza: Element) => Promise<void>;
-  /** An extension may keep its state by host, so it always gets the same one for a core. */
-  readonly #hosts = new WeakMap<Kernel, Host>();
-
-  /** @param send sends a stanza from outside the core's steps */
-  constructor(plugin: string, log: Log, send: (stanza: Element) => Promise<void>) {
-    this.#plugin = plugin;
-    this.#log = log;
-    this.#send = send;
+  constructor(owner: HookOwner, log: Log, hostOf: (kernel: Kernel) => Host, submit: Submit) {
+    this.#owner = owner;
+    this.#blame = new Blame(owner, log);
+    this.#hostOf = hostOf;
+    this.#submit = submit;
   }
 
-  extension(given: Extension): Extension {
-    const { iq, commands } = given;
-    const guarded = this.#copy(given);
-    const service = guarded.service?.bind(guarded);
-    return {
-      ...guarded,
-      plugin: this.#plugin,
-      ...(iq && { iq: iq.map((handler) => this.#copy(handler)) }),
-      ...(commands && { commands: commands.map((command) => this.#copy(command)) }),
-      ...(service && { service: (host) => this.#service(service(host), host as Kernel) }),
-    };
+  extension(given: AsyncExtension): Feature {
+    const guarded = this.#guard(given) as Feature;
+    // A program may add a handler while the server runs, so the lists are read each time.
+    for (const list of ['iq', 'commands'] as const)
+      Object.defineProperty(guarded, list, {
+        get: () => given[list]?.map((each) => this.#guard(each)),
+        enumerable: true,
+      });
+    const make = guarded.service?.bind(guarded);
+    if (make !== undefined) guarded.service = (host) => this.#service(make(host), host as Kernel);
+    return guarded;
   }
 
   /** A stanza at which a service fails is bounced, or its sender would take it for delivered. */
@@ -71,95 +73,80 @@ export class Guard {
         await (service.receive(stanza, from, to) as unknown);
       } catch (error) {
         const bounce = bounceOf(Object.assign(stanza, { attrs }), unanswered);
-        if (bounce !== undefined) this.#hostOf(kernel).submit(bounce);
+        if (bounce !== undefined) this.#submit(kernel, bounce);
         throw error;
       }
     };
-    return service && { ...this.#copy(service), ...this.#copy({ receive }) };
+    return service && Object.assign(Object.create(this.#guard(service)) as Service, this.#guard({ receive }));
   }
 
-  #copy<T extends object>(given: T): T {
-    return copyMembers(given, (name, hook) => (...args) => {
-      if (args[0] instanceof Kernel) args[0] = this.#hostOf(args[0]);
-      return this.#call(name, () => hook(...args));
+  /** An extension, or a part of one, with its hooks guarded. */
+  #guard<T extends object>(given: T): T {
+    const known = this.#guarded.get(given) as T | undefined;
+    if (known !== undefined) return known;
+    const guarded = withMethods(given, (name, method) => {
+      if (!isRuled(name) && !toldHooks.has(name)) return method;
+      return (...args) => {
+        if (args[0] instanceof Kernel) args[0] = this.#hostOf(args[0]);
+        if (!isRuled(name)) return this.#blame.tell(name, () => method(...args));
+        const limit: unknown = Reflect.get(given, name === 'stanza' ? 'stanzaTimeoutMs' : 'timeoutMs');
+        return this.#ask({ ...this.#owner, hook: name, args, timeoutMs: limit as number | undefined }, method);
+      };
     });
+    this.#guarded.set(given, guarded);
+    return guarded;
   }
 
-  #call(hook: string, call: () => unknown): unknown {
+  #ask(call: HookCall, method: Method): unknown {
+    const { hook, args } = call;
+    const { waitsFor, isDeferred }: HookRule = hookRules[hook];
     try {
-      const result = call();
-      if (isTask(result)) return this.#task(hook, result);
-      if (resultTypes.get(hook)?.includes(typeof result) === false)
-        throw new TypeError(`${hook} must return an Element, null or a StanzaError, and not ${typeof result}`);
-      if (result instanceof Promise && !awaitedHooks.includes(hook))
-        result.catch((error: unknown) => this.#report(hook, error));
-      // The result of a command may have a hook of its own.
-      return hook === 'run' && 'afterwards' in Object(result) ? this.#copy(result as object) : result;
+      const result = method(...args);
+      const isLater = isPromise(result) ? waitsFor === 'promise' : waitsFor !== undefined && isTask(result);
+      if (isLater) return this.#later(call, isPromise(result) ? awaiting(call, result) : (result as Task<unknown>));
+      // The mistake is logged below, and its rejection must not end the process.
+      if (isPromise(result)) result.then(undefined, () => {});
+      if (isDeferred === undefined) return this.#accepted(hook, checked(hook, result, args));
+      // Only `forget` has no cases that are not its own, and must give a task.
+      if (result === undefined || result === null) return hook === 'forget' ? taskOf(() => undefined) : undefined;
+      throw wrongResult(hook, `undefined or a ${waitsFor === 'promise' ? 'promise or a task' : 'task'}`, result);
     } catch (error) {
-      return this.#recover(hook, error);
+      const refuse = this.#refusal(hook, error);
+      return isDeferred ? taskOf(refuse) : refuse();
     }
   }
 
-  *#task(hook: string, task: Task<unknown>): Task<unknown> {
+  *#later(call: HookCall, task: Task<unknown>): Task<unknown> {
+    const { hook, args } = call;
+    const { waitsFor }: HookRule = hookRules[hook];
     try {
-      const result = yield* task;
-      return this.#call(hook, () => result);
+      const result = yield* requestsOf(task);
+      if (!isPromise(result) || waitsFor !== 'promise') return this.#accepted(hook, checked(hook, result, args));
+      return this.#accepted(hook, yield* awaiting(call, result));
     } catch (error) {
       if (error instanceof StoreFailure) throw error;
-      return this.#recover(hook, error);
+      return this.#refusal(hook, error)();
     }
   }
 
-  #recover(hook: string, error: unknown): unknown {
-    if (!fallbacks.has(hook))
-      throw error instanceof PluginFailure ? error : new PluginFailure(this.#plugin, hook, error);
-    this.#report(hook, error);
-    return fallbacks.get(hook);
+  /** The result of a command may have a hook of its own. */
+  #accepted(hook: RuledHook, result: unknown): unknown {
+    return hook === 'run' && 'afterwards' in Object(result) ? this.#guard(result as object) : result;
   }
 
-  #report(hook: string, error: unknown): void {
-    this.#log.error(...new PluginFailure(this.#plugin, hook, error).logLine());
-  }
-
-  /** A core throws when it is used between its steps, and in a timer of the plugin that would end the process. */
-  #hostOf(kernel: Kernel): Host {
-    const known = this.#hosts.get(kernel);
-    if (known !== undefined) return known;
-    const own: Required<Pick<Host, 'submit' | 'request'>> & Pick<Kernel, 'run'> = {
-      submit: (stanza) =>
-        kernel.isBetweenSteps
-          ? void this.#send(stanza).catch((error: unknown) => this.#report('host.submit', error))
-          : kernel.submit(stanza),
-      request: (question, answered) => {
-        const guarded = this.#copy({ answered });
-        if (!kernel.isBetweenSteps) return kernel.request(question, guarded.answered);
-        this.#report('host.request', new Error('host.request works only before the first await of a hook'));
-        guarded.answered(undefined);
-      },
-      run: (task, ...rest) =>
-        kernel.isBetweenSteps
-          ? this.#report('host.run', new Error('host.run works only before the first await of a hook'))
-          : kernel.run(this.#task('task', task) as typeof task, ...rest),
-    };
-    // A proxy, since a plugin may export extensions of the package, which use the whole kernel.
-    const host = new Proxy(kernel, {
-      get(_kernel, name) {
-        const member: unknown = Reflect.get(Object.hasOwn(own, name) ? own : kernel, name);
-        return typeof member === 'function' ? (member as Hook).bind(kernel) : member;
-      },
-    });
-    this.#hosts.set(kernel, host);
-    return host;
+  /** Logs a failure.
+   *  @returns what gives the result in its place
+   *  @throws PluginFailure where there is none */
+  #refusal(hook: RuledHook, error: unknown): () => unknown {
+    const { refuse }: HookRule = hookRules[hook];
+    if (refuse === undefined) throw new PluginFailure(this.#owner, hook, error);
+    this.#blame.report(hook, error);
+    return refuse;
   }
 }
 
-/** Copies an object, which may be frozen or of a class. Its methods keep their `this`, and pass through `wrap`. */
-export function copyMembers<T extends object>(given: T, wrap = (_name: string, method: Hook): Hook => method): T {
-  const copy: Record<string, unknown> = {};
-  for (let each: object | null = given; each !== null && each !== Object.prototype; each = Reflect.getPrototypeOf(each))
-    for (const name of Object.getOwnPropertyNames(each).filter((key) => key !== 'constructor')) {
-      const member: unknown = Reflect.get(given, name);
-      copy[name] = typeof member === 'function' ? wrap(name, (member as Hook).bind(given)) : member;
-    }
-  return copy as T;
+/** A task that needs no request. */
+function* taskOf(result: () => unknown): Task<unknown> {
+  yield* [];
+  return result();
 }

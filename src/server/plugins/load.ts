@@ -24,7 +24,7 @@ const loadingSeconds = 20;
  *  @throws (rejects) Error with the file and the cause, for the first that doesn't load */
 export async function loadPlugins(files: readonly string[], log: Log): Promise<readonly Plugin[]> {
   const plugins: Plugin[] = [];
-  const hooks = resolveOwnPackage();
+  const hooks = files.length > 0 ? resolveOwnPackage() : undefined;
   try {
     for (const file of files) {
       plugins.push(await loadPlugin(file, log));

@@ -1,54 +1,61 @@
-/** The plugins of one process: what they add to its server, their start and their stop. Not here: how they are loaded
- *  (load.ts), the calls and events that they get (src/embedded/api.ts). @module */
+/** The plugins of one process: what they and its program add to its server, their start and their stop. Not here: how
+ *  they are loaded (load.ts), the calls and events that they get (src/embedded/api.ts). @module */
 import type { Element } from 'ltx';
 import type { Config } from '../../config/config.ts';
-import type { Extension } from '../../core/kernel/async-extension.ts';
+import type { AsyncExtension } from '../../core/kernel/async-extension.ts';
+import type { Feature } from '../../core/kernel/feature.ts';
 import { PluginFailure } from '../../core/kernel/plugin-failure.ts';
 import type { Store } from '../../core/store/store.ts';
-import type { Authenticator } from '../../runtime/authenticator.ts';
 import type { Log, LogLine } from '../../runtime/log.ts';
 import type { RunningServer } from '../../runtime/server.ts';
 import { within } from '../calls/deadline.ts';
-import { authenticatorOf, withPluginLogins } from './authenticator.ts';
+import type { Program } from '../program-parts.ts';
+import { OwnLogins } from './authenticator.ts';
 import { extensionsOf } from './extensions.ts';
-import { Guard } from './guard.ts';
+import { guarded } from './guard.ts';
 import { loadPlugins, type Plugin } from './load.ts';
 
 const limitSeconds = { start: 20, stop: 5 } as const;
 
 export class Plugins {
-  readonly extensions: readonly Extension[];
-  readonly authenticator: ((store: Store) => Authenticator) | undefined;
+  readonly extensions: readonly Feature[];
+  readonly logins: OwnLogins | undefined;
   readonly #plugins: readonly Plugin[];
   readonly #log: Log;
   readonly #runtime = Promise.withResolvers<Pick<RunningServer, 'send'>>();
   /** What each `start` has returned, until the stop. */
   readonly #stops = new Map<Plugin, () => unknown>();
 
-  /** @param hasOwnLogins whether the program around the server has an authenticator
-   *  @throws (rejects) Error for a plugin that doesn't load, or whose authenticator is not the only one */
-  static async load(config: Config, log: Log, hasOwnLogins: boolean): Promise<Plugins> {
+  /** @param program what the program around the server adds, which comes behind the plugins under the same rules
+   *  @throws (rejects) Error for a plugin that doesn't load, or an authenticator that is none or not the only one */
+  static async load(config: Config, log: Log, store: Store, program: Program | undefined): Promise<Plugins> {
     const plugins = await loadPlugins(config.plugins ?? [], log);
     const [first, second] = [
       ...plugins.filter(({ exports }) => exports.authenticator).map(({ name }) => `the plugin ${name}`),
-      ...(hasOwnLogins ? ['the option authenticator'] : []),
+      ...(program?.authenticator ? ['the option authenticator'] : []),
       ...(config.ldap ? ['the key ldap'] : config.jwt ? ['the key jwt'] : []),
     ];
     if (second !== undefined) throw new Error(`Both ${first} and ${second} decide who logs in. Keep one of them.`);
-    return new Plugins(plugins, log);
+    const plugin = plugins.find(({ exports }) => exports.authenticator);
+    const given = plugin?.exports.authenticator ?? program?.authenticator;
+    const logins = given && new OwnLogins(plugin?.name, given, { config, store, log });
+    return new Plugins(plugins, program?.extensions ?? [], logins, log);
   }
 
-  private constructor(plugins: readonly Plugin[], log: Log) {
+  private constructor(
+    plugins: readonly Plugin[],
+    ofProgram: readonly AsyncExtension[],
+    logins: OwnLogins | undefined,
+    log: Log,
+  ) {
     this.#plugins = plugins;
     this.#log = log;
+    this.logins = logins;
     const send = async (stanza: Element): Promise<void> => (await this.#runtime.promise).send(stanza);
-    this.extensions = plugins.flatMap(({ name, exports }) => {
-      const guard = new Guard(name, log, send);
-      return extensionsOf(exports, name).map((extension) => guard.extension(extension));
-    });
-    [this.authenticator] = plugins.flatMap(({ name, exports: { authenticator } }) =>
-      authenticator === undefined ? [] : (store: Store) => authenticatorOf(name, authenticator, store),
-    );
+    this.extensions = [
+      ...plugins.flatMap(({ name, exports }) => guarded(extensionsOf(exports, name), name, log, send)),
+      ...guarded(ofProgram, undefined, log, send),
+    ];
   }
 
   /** Whether a plugin exports `start`. */
@@ -57,7 +64,7 @@ export class Plugins {
   }
 
   configure(config: Config): Config {
-    return this.authenticator === undefined ? config : withPluginLogins(config);
+    return this.logins?.configure(config) ?? config;
   }
 
   /** Calls each `start` at once, so that no plugin misses events while an earlier one waits.
@@ -88,7 +95,7 @@ export class Plugins {
     try {
       return await within(1_000 * seconds, Promise.resolve(call()), `it has not finished in ${seconds} seconds`);
     } catch (error) {
-      const failure = new PluginFailure(name, hook, error);
+      const failure = new PluginFailure({ plugin: name }, hook, error);
       this.#log.error(...failure.logLine());
       throw failure;
     }

@@ -6,7 +6,7 @@ import { call } from '../shared/api.js';
 import { passwordOptions } from '../shared/form.js';
 import { count, dateOf, fromNow, noAnswerFrom, when } from '../shared/format.js';
 import { copyField, qrCode } from '../shared/handover.js';
-import { address, fact, facts, heading, section } from '../shared/layout.js';
+import { address, callout, fact, facts, heading, section } from '../shared/layout.js';
 import { paged, table } from '../shared/list.js';
 import { loaded, reloadButton } from '../shared/loaded.js';
 import { groupList } from './groups.js';
@@ -110,10 +110,11 @@ const passwordLinkButton = (account) =>
       submit: 'Create the link',
       fields: { hours: { label: 'Hours valid' } },
     },
-    done: ({ url, expires }) => ({
+    done: ({ url, expires, warning }) => ({
       title: `The password link for ${account} is ready`,
       content: [
         h('p', {}, `It works once, until ${dateOf(expires)}. Whoever has it can take the account.`),
+        warning !== undefined && callout(warning, 'warn'),
         qrCode(url),
         copyField('Link', url),
       ],

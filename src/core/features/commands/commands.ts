@@ -12,8 +12,11 @@ import type {
   IqAnswer,
   IqRequest,
 } from '../../kernel/feature.ts';
+import type { AsyncCommand } from '../../kernel/async-extension.ts';
 import { audit } from '../../kernel/audit.ts';
 import { isAdmin, type Source } from '../../kernel/authority.ts';
+import { isPromise } from '../../kernel/hooks.ts';
+import { awaiting } from '../../kernel/promised.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { formElement, formIn, readFields } from '../../stanzas/forms.ts';
 import type { Submitted } from '../../stanzas/forms.ts';
@@ -30,8 +33,23 @@ type Requester = Pick<IqRequest, 'from' | 'source'>;
 /** The `mayRun` of a command for administrators. */
 export const onlyAdmins = ({ config }: Host, from: Jid, source?: Source): boolean => isAdmin(config, from, source);
 
-const mayRun = (host: Host, command: Command, { from, source }: Requester): boolean =>
-  command.mayRun?.(host, from, source) ?? onlyAdmins(host, from, source);
+/** The result of a command's hook, which may have to wait for the store or for a promise. */
+function resultOf<R>(
+  { node, timeoutMs }: AsyncCommand,
+  hook: 'mayRun' | 'form' | 'run',
+  given: R | Task<R> | Promise<R>,
+): Task<R> {
+  if (isPromise(given)) return awaiting({ hook, args: [], extension: node, timeoutMs }, given);
+  return (function* (): Task<R> {
+    return isTask(given) ? yield* given : given;
+  })();
+}
+
+/** Whether somebody may see and run a command (§2.2, XEP-0133 §5). Nothing but `true` admits. */
+function* mayRun(host: Host, command: AsyncCommand, { from, source }: Requester): Task<boolean> {
+  if (command.mayRun === undefined) return onlyAdmins(host, from, source);
+  return (yield* resultOf<unknown>(command, 'mayRun', command.mayRun(host, from, source))) === true;
+}
 
 /** A `bad-request` with one of the specific conditions of §4.4. */
 const refusal = (
@@ -48,25 +66,12 @@ export function commands(all: readonly Command[]): Feature {
   const sessions = new CommandSessions();
   const later = new WeakMap<Element, () => void>();
 
-  /** The command of a node, if it is somebody's to run (§2.2, XEP-0133 §5). */
-  function commandFor(host: Host, node: string | undefined, requester: Requester): Command | StanzaError {
-    const command = byNode.get(node ?? '');
-    if (command === undefined) return new StanzaError('item-not-found');
-    return mayRun(host, command, requester) ? command : new StanzaError('forbidden');
-  }
-
-  function discover(host: Host, { about, node, account, ...requester }: Discovery): IqAnswer | undefined {
+  function discover(host: Host, discovery: Discovery): IqAnswer | Task<IqAnswer> | undefined {
+    const { about, node, account } = discovery;
     if (account !== undefined || node === undefined) return undefined;
-    if (node === NS.commands)
-      return about === 'info'
-        ? listInfo()
-        : list(
-            host,
-            all.filter((command) => mayRun(host, command, requester)),
-          );
-    const command = byNode.has(node) ? commandFor(host, node, requester) : undefined;
-    if (command === undefined || command instanceof StanzaError) return command;
-    return about === 'info' ? infoOf(command) : new Element('query', { xmlns: NS.discoItems, node });
+    if (node === NS.commands) return about === 'info' ? listInfo() : list(host, all, discovery);
+    const command = byNode.get(node);
+    return command && describe(host, command, discovery);
   }
 
   /** Runs a command. An error names its session (§3.7), because slixmpp otherwise waits for ever. */
@@ -85,8 +90,9 @@ export function commands(all: readonly Command[]): Feature {
   function* perform(host: Host, { payload, from, resource, source }: IqRequest): Task<Element | StanzaError> {
     const { node, action = 'execute' } = payload.attrs;
     const sessionid = payload.attrs.sessionid === '' ? undefined : payload.attrs.sessionid;
-    const command = commandFor(host, node, { from, source });
-    if (command instanceof StanzaError) return command;
+    const command = byNode.get(node ?? '');
+    if (command === undefined) return new StanzaError('item-not-found');
+    if (!(yield* mayRun(host, command, { from, source }))) return new StanzaError('forbidden');
     if (!['execute', 'cancel', 'prev', 'next', 'complete'].includes(action))
       return refusal('malformed-action', `There is no action ${action}.`);
     if (sessionid !== undefined) {
@@ -104,16 +110,15 @@ export function commands(all: readonly Command[]): Feature {
     }
     if (action !== 'execute' && action !== 'complete')
       return refusal('bad-action', `The action ${action} is not possible here.`);
-    const asked = command.form?.(host);
-    const form = isTask(asked) ? yield* asked : asked;
+    const form = yield* resultOf<CommandForm | StanzaError | undefined>(command, 'form', command.form?.(host));
+    if (form instanceof StanzaError) return form;
     // Conversations begins a command with `complete`. With the form filled in, such a command has only this step.
     const isSubmitted = action === 'complete' && formIn(payload)?.attrs.type === 'submit';
     if (form !== undefined && sessionid === undefined && !isSubmitted)
       return formResponse(command, sessions.begin(command.node, from, host.at), form);
     const values = form === undefined ? new Map<string, readonly string[]>() : valuesOf(payload, form);
     if (values instanceof StanzaError) return values;
-    const ran = command.run(host, { from, resource, source, values });
-    const result = isTask(ran) ? yield* ran : ran;
+    const result = yield* resultOf(command, 'run', command.run(host, { from, resource, source, values }));
     if (result instanceof StanzaError) return result;
     if (command.mayRun === undefined) auditCommand(host, from, command, form, values);
     if (sessionid !== undefined) sessions.end(sessionid);
@@ -195,10 +200,19 @@ function resultResponse(
   return element;
 }
 
-function list({ config: { domain } }: Host, shown: readonly Command[]): Element {
+/** The commands are asked side by side, so that a silent backend costs one time limit and not one for each. */
+function* list(host: Host, all: readonly Command[], requester: Requester): Task<IqAnswer> {
+  const isShown = yield* kernelOf(host).all(all.map((command) => mayRun(host, command, requester)));
   const query = new Element('query', { xmlns: NS.discoItems, node: NS.commands });
-  for (const { node, name } of shown) query.c('item', { jid: domain, node, name });
+  for (const { node, name } of all.filter((_, index) => isShown[index]))
+    query.c('item', { jid: host.config.domain, node, name });
   return query;
+}
+
+function* describe(host: Host, command: Command, discovery: Discovery): Task<IqAnswer> {
+  if (!(yield* mayRun(host, command, discovery))) return new StanzaError('forbidden');
+  const { node } = command;
+  return discovery.about === 'info' ? infoOf(command) : new Element('query', { xmlns: NS.discoItems, node });
 }
 
 const listInfo = (): Element =>

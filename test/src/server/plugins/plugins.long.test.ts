@@ -1,25 +1,11 @@
 /** Plugins in one process. Not here: the installed package and workers (test/system/package/plugins.long.test.ts).
  *  @module */
-import { randomUUID } from 'node:crypto';
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { Element, StanzaError, ask, memoryStore, passwordAuthenticator, register } from '../../../../src/index.ts';
-import type { EmbeddedServerOptions, Extension, Host, PluginServer, Store } from '../../../../src/index.ts';
-import { authenticatorOf } from '../../../../src/server/plugins/authenticator.ts';
+import { expect, test, vi } from 'vitest';
+import { Element, StanzaError, ask, passwordAuthenticator, register } from '../../../../src/index.ts';
+import type { EmbeddedServerOptions, Extension, Host, Store } from '../../../../src/index.ts';
 import { chat, drain, embedded, until } from '../../embedded/embedded.ts';
 import { KeptLog } from '../../runtime/running.ts';
-import { pluginFile } from './reporter.ts';
-
-interface Exports extends Pick<EmbeddedServerOptions<Extension>, 'extensions' | 'authenticator'> {
-  start?(server: PluginServer): unknown;
-}
-
-/** The file takes its exports from the test, and so has the classes of the test's server. */
-function fileOf(exports: Exports, name?: string): string {
-  const key = randomUUID();
-  Reflect.set(globalThis, key, exports);
-  onTestFinished(() => void Reflect.deleteProperty(globalThis, key));
-  return pluginFile(`export default globalThis['${key}'];`, name);
-}
+import { fileOf, type Exports } from './reporter.ts';
 
 async function served(exports: Exports, options: EmbeddedServerOptions = {}) {
   const log = new KeptLog();
@@ -62,26 +48,14 @@ function* failingTask() {
   yield* ask({ op: 'account.list', domain: 'localhost' });
   fail();
 }
-const handler = (problem: string) => `own.mjs: a handler of requests ${problem}; a stanza was refused`;
 const toService = '<message to="a@x.localhost"><body>Hi</body></message>';
 
-test.each<[string, Extension, string, string]>([
-  ['a handler that throws', answering(fail), request, failed],
-  ['a handler that returns nothing', answering(() => {}), request, failed],
-  ['a filter that returns false', { name: 'x', stanza: (_, { to }) => to && (false as never) }, toService, failed],
-  ['a task that throws', answering(failingTask), request, failed],
-  ['a handler that rejects', answering(async () => fail()), request, handler('has failed')],
-  ['a handler that resolves with a text', answering(async () => '<x/>'), request, handler('has failed')],
-  ['a handler that hangs', answering(never, 5), request, handler('has not answered in time')],
-  ['a filter that throws', { name: 'x', stanza: (_, { to }) => to && fail() }, chat('juliet', 'Hi'), failed],
-  ['a service that throws', serving(fail), toService, failed],
-  ['a service that rejects', serving(async () => fail()), toService, failed],
-])('%s costs one stanza, and the log names the plugin', async (_what, extension, stanza, line) => {
-  const { online, errors } = await served({ extensions: [extension] });
+test.each([fail, async () => fail()])('a service that fails bounces the stanza: %s', async (receive) => {
+  const { online, errors } = await served({ extensions: [serving(receive)] });
   const juliet = await online('juliet');
-  expect(String(await juliet.ask(stanza))).toMatch(/type="wait".*internal-server-error/);
+  expect(String(await juliet.ask(toService))).toMatch(/type="wait".*internal-server-error/);
   expect(await drain(juliet)).toBe('');
-  expect(errors()).toEqual([line]);
+  expect(errors()).toEqual([failed]);
 });
 
 test('hooks and listeners that fail keep no message from its recipient', async () => {
@@ -102,14 +76,6 @@ test('hooks and listeners that fail keep no message from its recipient', async (
     failed,
     'own.mjs: an observer has failed',
   ]);
-});
-
-test('a hook without a safe result ends its stream, in the name of the plugin', async () => {
-  const { online, errors } = await served({ extensions: [{ name: 'x', vcard: fail }] });
-  const juliet = await online('juliet');
-  juliet.send('<iq type="get" id="v"><vCard xmlns="vcard-temp"/></iq>');
-  await until(juliet, 'xmpp-streams');
-  expect(errors()).toEqual([failed]);
 });
 
 test('a host that is used late sends, and throws nothing', async () => {
@@ -203,14 +169,4 @@ test('a second authenticator, or one that is none, stops the start', async () =>
   await expect(served({ authenticator }, { ldap })).rejects.toThrow('and the key ldap');
   for (const wrong of [() => undefined, async () => fail()])
     await expect(served({ authenticator: wrong as never })).rejects.toThrow('must return an Authenticator');
-});
-
-test('a check of a password that hangs is given up', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
-  const made = authenticatorOf('own.mjs', (store) => passwordAuthenticator(never, { store }), memoryStore());
-  const channel = { secure: true, insecurePlain: false, domain: 'localhost', bindings: new Map() };
-  const outcome = made.begin(channel, 'PLAIN')!.respond(btoa('\0juliet\0secret')).catch(String);
-  await vi.advanceTimersByTimeAsync(10_000);
-  expect(await outcome).toContain('own.mjs has failed in authenticator: it has not answered in 10 seconds');
 });

@@ -1,6 +1,9 @@
 /** A plugin that logs every event, and two users who cause one of each kind. @module */
+import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import type { AsyncExtension, EmbeddedServerOptions, PluginServer } from '../../../../src/index.ts';
 import type { Connection } from '../../../support/world/connection.ts';
 import { chat, joining, temporaryFolder, until } from '../../embedded/embedded.ts';
 
@@ -8,6 +11,18 @@ export function pluginFile(code: string, name = 'own.mjs'): string {
   const file = join(temporaryFolder(), name);
   writeFileSync(file, code);
   return file;
+}
+
+export interface Exports extends Pick<EmbeddedServerOptions<AsyncExtension>, 'extensions' | 'authenticator'> {
+  start?(server: PluginServer): unknown;
+}
+
+/** The file takes its exports from the test, and so has the classes of the test's server. */
+export function fileOf(exports: Exports, name?: string): string {
+  const key = randomUUID();
+  Reflect.set(globalThis, key, exports);
+  onTestFinished(() => void Reflect.deleteProperty(globalThis, key));
+  return pluginFile(`export default globalThis['${key}'];`, name);
 }
 
 export const reporter = `
