@@ -7,8 +7,8 @@ import { detached } from '../../xml/detached.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
 import { photoIn } from '../../stanzas/photo.ts';
-import { may } from '../state/access.ts';
 import { answer, refuse } from '../state/answer.ts';
+import { maySee } from '../state/filtered.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { affiliationOf, everybody } from '../state/room.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
@@ -20,7 +20,7 @@ const MOST_CHARACTERS = 131_072;
 export function receiveCard(room: Room, received: Received, payload: Element): readonly Sent[] {
   const { from, stanza } = received;
   if (stanza.attrs.type === 'get') {
-    const isHidden = !may(room, from.bare, 'profile');
+    const isHidden = !maySee(room, received, 'profile');
     return isHidden
       ? refuse(received, 'item-not-found')
       : answer(received, room.card === undefined ? new Element('vCard', { xmlns: NS.vcardTemp }) : parse(room.card));

@@ -18,6 +18,8 @@ import { receiveOwner } from './owner.ts';
 import { receiveOccupantIq, receivePrivate } from './private.ts';
 import { receiveRegistration } from './registration.ts';
 import { authorityOf } from '../state/access.ts';
+import { isAdministrator } from '../state/affiliations.ts';
+import { filterErrorOf } from '../state/filtered.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
 import { receiveVoiceForm } from './voice.ts';
 import { receiveMucSub } from '../subscriptions/requests.ts';
@@ -91,6 +93,15 @@ function receiveRequest(room: Room, received: Received): readonly Sent[] {
   // A room that is not configured yet does not exist, but for its creator (§10.1.1).
   if (room.isLocked && authorityOf(room, received) !== 'owner') return refuse(received, 'item-not-found');
   const [payload] = childElements(received.stanza);
+  const error = filterErrorOf(room, received);
+  if (error !== undefined && !passesFilters(room, received, payload?.attrs.xmlns)) return refuse(received, error);
   const handler = payload === undefined ? undefined : handlers[payload.attrs.xmlns ?? ''];
   return payload === undefined || handler?.types.split(' ').includes(type) !== true ? refuse(received, 'service-unavailable') : handler.handle(room, received, payload);
 }
+
+/** What a user whom the filters keep out may still ask: a description, which shows her less, and the lists of a room
+ *  that she administers. */
+const passesFilters = (room: Room, received: Received, xmlns: string | undefined): boolean =>
+  xmlns === NS.discoInfo
+  || xmlns === NS.vcardTemp
+  || (xmlns === NS.mucAdmin && isAdministrator(authorityOf(room, received)));
