@@ -57,8 +57,10 @@ export const addAccount = (context: AccountContext, text: string, options: Passw
 export const changePassword = (context: AccountContext, text: string, options: AccountOptions): Promise<Outcome> =>
   withAccount(text, (account) => external(context.config) ?? existing(context.config) ?? withPassword(context, account, options, async (accounts, credentials) => {
     const endsSessions = options.keepSessions === undefined;
-    if (!(await accounts.changePassword(account, credentials, endsSessions))) return unknown(context.config, account);
-    return done(`Changed the password of ${account}. ${endsSessions ? 'Its sessions have ended.' : 'Its open sessions continue.'}`);
+    const changed = await accounts.changePassword(account, credentials, endsSessions);
+    if (changed === false) return unknown(context.config, account);
+    const sessions = endsSessions ? 'Its sessions have ended.' : 'Its open sessions continue.';
+    return done(`Changed the password of ${account}. ${sessions}`, changed === true ? undefined : changed.warning);
   }));
 
 /** `account remove`: removes an account, with all that belongs to it. */

@@ -10,7 +10,7 @@ import { StanzaError } from '../stanzas/error.ts';
 import { formElement } from '../stanzas/forms.ts';
 import { infoElement } from '../stanzas/info.ts';
 import type { Identity } from '../stanzas/info.ts';
-import type { Task } from '../store/task.ts';
+import { isTask, type Task } from '../store/task.ts';
 import { kernelOf } from './kernel-of.ts';
 
 /** XEP-0030 §3, §4: nodes are of other extensions; the items of the server are its other services. */
@@ -65,12 +65,20 @@ export function serverInfo({ config, features }: Pick<Host, 'config' | 'features
 
 const infoOf = (identities: readonly Identity[], names: readonly string[]): Element => infoElement(identities, [...new Set(names)].sort());
 
-/** What the first extension says that knows the node. */
-function discovered(host: Host, request: IqRequest, about: 'info' | 'items'): IqAnswer | Task<IqAnswer> | undefined {
+/** What the first extension says that knows the node. One that has to wait may find only then that it doesn't. */
+function discovered(
+  host: Host, request: IqRequest, about: 'info' | 'items', features = host.features,
+): IqAnswer | Task<IqAnswer> | undefined {
   const { payload: { attrs: { node } }, account, from, resource, source } = request;
-  for (const feature of host.features) {
+  for (const [index, feature] of features.entries()) {
     const answer = feature.discover?.(host, { about, node, account, from, resource, source });
-    if (answer !== undefined) return answer;
+    if (answer === undefined) continue;
+    if (!isTask(answer)) return answer;
+    return (function* (): Task<IqAnswer> {
+      const late = (yield* answer) as IqAnswer | undefined;
+      const found = late === undefined ? discovered(host, request, about, features.slice(index + 1)) : late;
+      return isTask(found) ? yield* found : found === undefined ? undiscovered(host, request, about) : found;
+    })();
   }
   return undefined;
 }
@@ -78,11 +86,16 @@ function discovered(host: Host, request: IqRequest, about: 'info' | 'items'): Iq
 /** Of an account there is nothing to show but what an extension has, to whom it may. To others a node of it is as empty as everything else, so that nobody
  *  learns from it whether there is such an account (XEP-0030 §8). */
 function items(host: Host, request: IqRequest): IqAnswer | Task<IqAnswer> {
-  const { payload, account, from } = request;
+  const isOfServer = request.account === undefined && request.payload.attrs.node === undefined;
+  const found = isOfServer ? undefined : discovered(host, request, 'items');
+  return found === undefined ? undiscovered(host, request, 'items') : found;
+}
+
+/** The answer where no extension has one. */
+function undiscovered(host: Host, { payload, account, from }: IqRequest, about: 'info' | 'items'): IqAnswer {
   const { node } = payload.attrs;
-  const found = account === undefined && node === undefined ? undefined : discovered(host, request, 'items');
-  if (found !== undefined) return found;
   if (node !== undefined && (account === undefined || account === from.bare)) return new StanzaError('item-not-found');
+  if (about === 'info') return new StanzaError('service-unavailable');
   const query = new Element('query', { xmlns: NS.discoItems, ...(node !== undefined && { node }) });
   if (account === undefined) for (const { domain, name } of host.services.values()) if (name !== undefined) query.c('item', { jid: domain, name });
   return query;

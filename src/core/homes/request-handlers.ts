@@ -4,6 +4,7 @@ import { exists } from '../accounts/account.ts';
 import { setPassword } from '../accounts/changes.ts';
 import { runCall } from '../backend/calls.ts';
 import { withSource } from '../kernel/authority.ts';
+import { withFilterRefusal } from '../kernel/filter-refusal.ts';
 import { reportBroadcast } from '../kernel/broadcast.ts';
 import { route } from '../kernel/destination.ts';
 import type { ShardRequest, ShardRequests } from '../kernel/shard-request.ts';
@@ -98,10 +99,10 @@ export const handlers: {
     notes: Notes,
   ) => Result<ShardRequests[K]['reply']>;
 } = {
-  'stanza.route'(kernel, { stanza: packed, to: address, source, predecessors, doubtedSince }) {
+  'stanza.route'(kernel, { stanza: packed, to: address, source, predecessors, refusal, doubtedSince }) {
     const to = parseJid(address);
     invariant(to !== undefined && kernel.home?.has(to) === true, 'homes agree on who has an address');
-    const stanza = withPredecessors(withSource(unpack(packed), source), predecessors);
+    const stanza = withFilterRefusal(withPredecessors(withSource(unpack(packed), source), predecessors), refusal);
     reportBroadcast(kernel, stanza);
     return doubtedSince === undefined ? route(kernel, stanza, to) : routeAgain(kernel, stanza, to, doubtedSince);
   },

@@ -10,6 +10,7 @@ import type { NoteOperations } from '../shards.ts';
 import type { Packed } from '../xml/packed.ts';
 import type { Credentials, RoomListing } from '../store/store.ts';
 import type { Source } from './authority.ts';
+import type { FilterRefusal } from './filter-refusal.ts';
 import type { Position } from '../state/parcel.ts';
 import type { RoomBatch } from '../state/removal.ts';
 import type { AuditEntry, Removal } from './observer.ts';
@@ -237,7 +238,13 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   /** Takes a stanza for an address of the shard; answered once that is durable or on a route. A node of an earlier
    *  release names no `source`, so its stanzas have no administrative rights. */
   'stanza.route': {
-    request: { readonly stanza: Packed; readonly to: string; readonly source?: Source; readonly predecessors?: number };
+    request: {
+      readonly stanza: Packed;
+      readonly to: string;
+      readonly source?: Source;
+      readonly predecessors?: number;
+      readonly refusal?: FilterRefusal;
+    };
     reply: null;
   };
   /** Sends a stanza of the program's own, in the name of an address of the shard. */

@@ -14,6 +14,7 @@ import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
 import { may } from '../state/access.ts';
 import { answer, refuse } from '../state/answer.ts';
+import { filterErrorOf } from '../state/filtered.ts';
 import { saidOf } from '../state/history.ts';
 import { isUnarchivedId, stanzaIdElement, whenGiven } from '../state/identifiers.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
@@ -51,6 +52,8 @@ export const entryOf = (room: Room, { stanza, archive = room.jid.bare }: Sent, a
 export function answerLater(room: Room, received: Received): Task<readonly Sent[]> | undefined {
   const { stanza, to } = received;
   if (stanza.name !== 'iq' || to.resource !== undefined || !isArchiving(room)) return undefined;
+  // Such a query is refused with all other requests (receive.ts).
+  if (filterErrorOf(room, received) !== undefined) return undefined;
   const [payload] = childElements(stanza);
   const handler =
     payload === undefined ? undefined : handlers[`${stanza.attrs.type} ${payload.attrs.xmlns} ${payload.name}`];

@@ -3,7 +3,7 @@
 import { Element } from 'ltx';
 import { NS } from '../../xml/namespaces.ts';
 import { offersOffline } from '../state/absence.ts';
-import { may } from '../state/access.ts';
+import { maySee } from '../state/filtered.ts';
 import { answer, refuse } from '../state/answer.ts';
 import { sizesOf } from '../state/configuration.ts';
 import { isArchiving } from './archive.ts';
@@ -44,7 +44,7 @@ export function receiveInfo(room: Room, received: Received, { attrs: { node } }:
     isPublic ? 'muc_public' : 'muc_hidden', isMembersOnly ? 'muc_membersonly' : 'muc_open', isModerated ? 'muc_moderated' : 'muc_unmoderated',
     whois === 'anyone' ? 'muc_nonanonymous' : 'muc_semianonymous', isPasswordProtected ? 'muc_passwordprotected' : 'muc_unsecured', isPersistent ? 'muc_persistent' : 'muc_temporary',
   ];
-  const seesProfile = may(room, received.from.bare, 'profile');
+  const seesProfile = maySee(room, received, 'profile');
   const identity = { category: 'conference', type: 'text', name: seesProfile && name ? name : readableNameOf(room.jid.bare) };
   const archive = isArchiving(room) ? archiveFeatures : [];
   const offline = offersOffline(room, received.from.bare) ? [offlineFeature] : [];
@@ -55,16 +55,16 @@ export function receiveInfo(room: Room, received: Received, { attrs: { node } }:
 }
 
 /** XEP-0045 §16.5.4. Members can't read the configuration, so clients look here for what they may do (§6.4). */
-function roomInfo(room: Room, { from }: Received): readonly FormField[] {
+function roomInfo(room: Room, received: Received): readonly FormField[] {
   const { name, description, language, mayChangeSubject, pubsub } = room.configuration;
   const { maxHistory } = sizesOf(room.configuration, room.surroundings.limits);
   const { isMembersOnly, mayInvite, privateMessages, whois } = room.configuration;
   const text = (name: string, value: string): readonly FormField[] => (value === '' ? [] : [{ var: name, type: 'text-single', values: [value] }]);
   const flag = (name: string, is: boolean): FormField => ({ var: name, type: 'boolean', values: [is ? '1' : '0'] });
-  const owners = whois === 'anyone' && may(room, from.bare, 'content') ? withAffiliation(room, 'owner') : [];
+  const owners = whois === 'anyone' && maySee(room, received, 'content') ? withAffiliation(room, 'owner') : [];
   return [
     ...text('muc#roominfo_description', description), ...text('muc#roominfo_lang', language), ...text('muc#roomconfig_pubsub', pubsub),
-    ...text('muc#roominfo_subject', may(room, from.bare, 'content') ? room.subject?.texts[0]?.subject ?? '' : ''),
+    ...text('muc#roominfo_subject', maySee(room, received, 'content') ? room.subject?.texts[0]?.subject ?? '' : ''),
     ...text('muc#roominfo_avatarhash', hashIn(room)), // XEP-0486 §5
     ...text('muc#roominfo_occupants', String(room.occupants.size)), ...text('muc#maxhistoryfetch', String(maxHistory)),
     { var: 'muc#roominfo_contactjid', type: 'jid-multi', values: owners.map(([user]) => user) },
