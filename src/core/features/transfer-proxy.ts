@@ -4,14 +4,14 @@ import { sha1 } from '@noble/hashes/legacy.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element } from 'ltx';
 import type { TransferProxyConfig } from '../config.ts';
-import { isLocalUser, sourceOf } from '../kernel/authority.ts';
+import { isLocalUser, parseAddress, sourceOf } from '../kernel/authority.ts';
 import type { IqAnswer } from '../kernel/feature.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Service } from '../kernel/service.ts';
 import { answerForService } from '../routing/service-iq.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { infoElement } from '../stanzas/info.ts';
-import { parseJid, type Jid } from '../stanzas/jid.ts';
+import type { Jid } from '../stanzas/jid.ts';
 import { ownText } from '../stanzas/stanza.ts';
 import { ask, type Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -31,12 +31,11 @@ export function transferProxyService(kernel: Kernel, { domain, host, port }: Tra
       answer.c('streamhost', { jid: domain, host, port: String(port) });
       return answer;
     }
-    const [{ sid = '' }, target] = [query.attrs, parseJid(ownText(query, 'activate').trim())];
+    const [{ sid = '' }, target] = [query.attrs, parseAddress(kernel, ownText(query, 'activate').trim())];
     if (sid === '' || target === undefined)
       return new StanzaError('bad-request', 'An activation has a sid, and the address of the target.');
-    if (kernel.onActivation === undefined) return new StanzaError('not-allowed');
     const hash = bytesToHex(sha1(utf8ToBytes(sid + (from.full ?? from.bare) + (target.full ?? target.bare))));
-    return void kernel.onActivation({ request, account: from.bare, hash });
+    return void kernel.onActivation?.({ request, account: from.bare, hash });
   }
 
   return {

@@ -19,7 +19,7 @@ import type { PeerStream } from '../kernel/wiring.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Place } from '../kernel/observer.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
-import { reject, rejectUnprocessed, settle } from '../messages/fate.ts';
+import { bounce, reject, rejectUnprocessed, settle } from '../messages/fate.ts';
 import type { Service } from '../kernel/service.ts';
 import { streamErrorXml } from '../streams/error.ts';
 import { pingXml } from '../stanzas/ping.ts';
@@ -84,6 +84,9 @@ export class ComponentService implements Service {
     const kernel = this.#kernel;
     if (stream === undefined) {
       if (isGoodbye(stanza)) this.#keep(stanza, to);
+      // What was sent in an account's name has no session that could take its error, so that is kept.
+      if (stanza.name === 'message' && from.domain === kernel.config.domain && from.resource === undefined)
+        return bounce(kernel, stanza, to, { code: 'component-offline', domain });
       // To a ping of this server, `service-unavailable` would say that the component is there (XEP-0199 §4.3).
       const isPing = from.bare === kernel.config.domain && stanza.getChild('ping', NS.ping) !== undefined;
       const condition = isPing ? 'remote-server-timeout' : 'service-unavailable';

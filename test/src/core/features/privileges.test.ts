@@ -233,6 +233,20 @@ describe.each(['one core', 'several homes'])('in %s', (kind) => {
     expect(read.flatMap((each) => each.getChildText('body') ?? [])).toEqual(['a', 'b', 'c', 'd']);
   });
 
+  // Only a core with notes keeps errors.
+  test.runIf(kind === 'several homes')(
+    'a message that fails is returned to the user, even if she is away',
+    async () => {
+      const { gateway } = await start(all);
+      await heardBy(gateway, forward(chat(juliet, 'nobody@localhost', 'one')), forward(chat(juliet, other, 'two')));
+      const read = await readBy(await world.connect('juliet', 'desk'), '<presence/>');
+      expect(read.filter(({ name }) => name === 'message').map((each) => [each.attrs.id, outcomeOf(each)])).toEqual([
+        ['one', 'service-unavailable'],
+        ['two', 'service-unavailable'],
+      ]);
+    },
+  );
+
   test('the filters of extensions see its messages', async () => {
     const seen: unknown[] = [];
     const stanza: Feature['stanza'] = (_, { from, source }) => (
@@ -240,7 +254,9 @@ describe.each(['one core', 'several homes'])('in %s', (kind) => {
       new StanzaError('policy-violation')
     );
     const { gateway } = await start(all, {}, { name: 'filter', stanza });
+    const desk = await world.connect('juliet', 'desk');
     expect(await heardBy(gateway, forward(chat(juliet, friar)))).toEqual([]);
+    expect((await readBy(desk)).map(outcomeOf)).toEqual(kind === 'one core' ? [] : ['policy-violation']);
     expect(seen).toEqual([[juliet, 'component']]);
   });
 
