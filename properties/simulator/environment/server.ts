@@ -148,7 +148,7 @@ export class Server {
     const entropy = (length: number): Uint8Array => Uint8Array.from({ length }, () => random.next());
     const log = logTo(onError, parts.disk);
     const secret = secretOf(config.domain);
-    const components = config.components.map(({ domain, secret: own = '' }) => ({ domain, secret: own }));
+    const components = config.components.map((component) => ({ secret: '', ...component }));
     const files = Files.of(config, log);
     const externals = {
       secret,

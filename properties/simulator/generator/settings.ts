@@ -45,7 +45,7 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly seed: number;
   readonly servers: 1 | 2;
   /** Keys of the configuration file that differ from the defaults. */
-  readonly config: Readonly<Record<string, boolean | number | string>>;
+  readonly config: Readonly<Record<string, boolean | number | string | readonly object[]>>;
   /** The batches and pages of the core that are smaller than in a real server. */
   readonly sizes?: Partial<Sizes>;
   /** The subscriptions at the beginning. `any`: each roster has its own idea of each contact, as after a loss. */

@@ -1,12 +1,14 @@
 /** The models of authority hold for the real server, and each refutes one that grants too much, or nothing. @module */
 import { describe, expect, test } from 'vitest';
 import { tokensEnd } from '../../../properties/models/authority/logins.ts';
+import { privilegesAsGranted } from '../../../properties/models/authority/privileges.ts';
 import { nothingInherited } from '../../../properties/models/authority/removal.ts';
 import { rightsOfHolders } from '../../../properties/models/authority/rights.ts';
 import { checkModel } from '../../../properties/models/check.ts';
 import { rewritten, without, wrongStore } from '../simulator/wrong-servers.ts';
 
 const lenient = rewritten(/^<iq type="error"(.*forbidden.*)/, (_, rest) => `<iq type="result"${rest}`);
+const everybodyExists = wrongStore('account.read', () => ({ exists: true, offline: 1 }));
 
 describe.each([
   { model: rightsOfHolders, wrong: lenient, fault: /: true; the model has false/ },
@@ -14,6 +16,9 @@ describe.each([
   { model: nothingInherited, wrong: wrongStore('note.shards', () => []), fault: /affiliation|resumes/ },
   { model: nothingInherited, wrong: wrongStore('item.read', () => null), fault: /archived texts|occupant id/ },
   { model: nothingInherited, wrong: wrongStore('note.list', () => []), fault: /the answer|doesn't go on/ },
+  { model: privilegesAsGranted, wrong: everybodyExists, fault: /it is done: true; the model has false/ },
+  { model: privilegesAsGranted, wrong: without(/<body>/), fault: /Romeo has read/ },
+  { model: privilegesAsGranted, wrong: without(/jabber:iq:roster|vcard-temp/), fault: /false; the model has true/ },
   { model: tokensEnd, wrong: wrongStore('credentials.write', () => true), fault: /true; the model has false/ },
   { model: tokensEnd, wrong: wrongStore('document.write', () => null), fault: /it logs in/ },
 ])('$model.name', ({ model, wrong, fault }) => {
@@ -24,6 +29,6 @@ describe.each([
   });
 });
 
-test.each([rightsOfHolders, nothingInherited, tokensEnd])('$name holds', async (model) => {
+test.each([rightsOfHolders, nothingInherited, tokensEnd, privilegesAsGranted])('$name holds', async (model) => {
   for (const seed of [1, 2]) expect(await checkModel(model, seed)).toBeUndefined();
 });
