@@ -86,6 +86,15 @@ install_clients() {
   provide WAYSTATE_CONVERSE "$tools/converse/dist"
 }
 
+install_gateways() {
+  debian biboumi ngircd libmagic1
+  # Slidge needs Python 3.13, and Debian 12 has 3.11.
+  command -v micromamba >/dev/null || { echo 'The tests of Slidge need micromamba, to install Python.' >&2; return 1; }
+  micromamba create -qy -p "$tools/slidge" -c conda-forge python=3.13 pip >/dev/null
+  "$tools/slidge/bin/python" -m pip install --quiet --root-user-action ignore slidge==0.5.3 slixmpp==1.17.0
+  provide WAYSTATE_SLIDGE "$tools/slidge/bin/python"
+}
+
 # What the examples in Python and Java use.
 install_examples() {
   python_packages WAYSTATE_PYTHON_PACKAGES pyjwt==2.15.1 standardwebhooks==1.4.2

@@ -30,6 +30,10 @@ jobs:
           persist-credentials: false
       # The checkout belongs to the runner's user, and the tests run as root.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      # Slidge needs a newer Python than Debian has.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run $JOB
         env:
           JOB: ${{ inputs.job }}

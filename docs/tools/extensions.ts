@@ -92,6 +92,10 @@ export function compliancePage(): string {
     '`waystate.doap` lists all supported XEPs with their versions, for programs that compare servers (XEP-0453).',
     '',
     ...tables,
+    '## Beyond the suites',
+    '',
+    'The tester at [compliance.conversations.im](https://compliance.conversations.im) also looks for a proxy for file',
+    'transfers (XEP-0065). Waystate has one, which [you turn on](../guides/gateways.md#send-files-through-a-proxy).',
   ]
     .join('\n')
     .trimEnd()}\n`;
