@@ -88,8 +88,14 @@ export type WaitingCall = {
   readonly corrected: readonly string[];
 } & (
   | { readonly type: 'waiting.find' }
-  /** `retraction` is the id of that stanza; `number` is the message's in the archive. The value is null. */
-  | { readonly type: 'waiting.erase'; readonly retraction: string; readonly number?: number | undefined }
+  /** `retraction` is the id of that stanza; `number` is the message's in the archive. With `numbers`, it is about the
+   *  copies in memory of these archived messages. The value is null. */
+  | {
+      readonly type: 'waiting.erase';
+      readonly retraction: string;
+      readonly number?: number | undefined;
+      readonly numbers?: readonly number[];
+    }
 );
 
 /** The value of `waiting.find` is a list of these. `at` is in milliseconds since the epoch. */

@@ -1,12 +1,17 @@
-/** Reads and rewrites the messages that wait for an account with a text of their own. Any other refers to the archive
- *  for its text. Not here: which are erased (chat.ts, room-events.ts). @module */
-import { parse, type Element } from 'ltx';
+/** Reads and rewrites the stanzas that wait: in inboxes, in the queues of sessions, and in the store. A stored message
+ *  that the archive has refers to that for its text. Not here: which are erased (chat.ts, room-events.ts). @module */
+import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { countWaiting } from '../kernel/write.ts';
+import { stampOf, timeOf } from '../stanzas/time.ts';
+import type { Parcel } from '../state/parcel.ts';
+import type { Account } from '../state/resources.ts';
 import { askOfflineStore, type OfflineKey, type OfflineScope } from '../store/offline-operations.ts';
 import { askSharingStore } from '../store/shared-operations.ts';
 import type { OfflineMessage } from '../store/store.ts';
 import { ask, type Task } from '../store/task.ts';
+import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
 /** So many stored messages are in memory at a time. */
@@ -15,22 +20,75 @@ const BATCH = 64;
 /** Takes a message and the time of its acceptance, and returns its new children; undefined leaves it as it is. */
 export type Visitor = (message: Element, at: number) => Element['children'] | undefined;
 
-/** Visits the messages in an account's inbox whose XML contains `part`. The copies that sessions have stay. */
-export function visitInInbox(kernel: Kernel, account: BareJid, part: string, visit: Visitor): void {
-  for (const entry of kernel.accounts.get(account)?.inbox.entries() ?? []) {
-    if (entry.isArchived || !entry.xml.includes(part)) continue;
-    // A held message is delivered from its parsed form, so that must change too.
-    const message = entry.pending?.message ?? parse(entry.xml);
-    const children = visit(message, entry.at);
-    if (children === undefined) continue;
-    entry.xml = serialize(Object.assign(message, { children }));
-    delete entry.event?.sharedText;
-  }
+export interface Search {
+  /** Whose memory is searched; that of all accounts of this home unless given. */
+  readonly account?: BareJid;
+  /** Only a stanza whose XML contains one of these is visited. */
+  readonly parts: readonly string[];
+  readonly visit: Visitor;
 }
 
-/** Visits the stored messages whose XML contains `part`, if the store can find them.
+const accountsOf = ({ accounts }: Kernel, { account, parts }: Search): Iterable<Account> =>
+  parts.length === 0 ? [] : account === undefined ? accounts.values() : [accounts.get(account) ?? []].flat();
+
+/** @returns the new XML of a stanza; undefined if it stays as it is
+ *  @param parsed its parsed form, which is changed too */
+function rewritten({ parts, visit }: Search, xml: string, at: number, parsed?: Element): string | undefined {
+  if (!parts.some((part) => xml.includes(part))) return undefined;
+  const message = parsed ?? parse(xml);
+  const children = visit(message, at);
+  return children && serialize(Object.assign(message, { children }));
+}
+
+/** The stamp that the server or a room has given a message, if it has, for its tombstone. It is written anew, since a
+ *  sender can put a text into a delay too. */
+export function stampsOf(message: Element, from: string): readonly Element[] {
+  const at = timeOf(message.getChildren('delay', NS.delay).findLast(({ attrs }) => attrs.from === from)?.attrs.stamp);
+  return at === undefined ? [] : [new Element('delay', { xmlns: NS.delay, from, stamp: stampOf(at) })];
+}
+
+/** Visits the messages in inboxes, from which further copies would be made. */
+export function visitInInboxes(kernel: Kernel, search: Search): void {
+  for (const { inbox } of accountsOf(kernel, search))
+    for (const entry of inbox.entries()) {
+      // A held message is delivered from its parsed form.
+      const xml = rewritten(search, entry.xml, entry.at, entry.pending?.message);
+      if (xml === undefined) continue;
+      entry.xml = xml;
+      entry.pending &&= { message: entry.pending.message };
+      delete entry.event?.sharedText;
+      delete entry.event?.occupants;
+      if (entry.notice !== undefined) entry.notice.text = undefined;
+    }
+}
+
+/** Visits the messages that a session may still be sent: those that are held for it, that it has not acknowledged, and
+ *  that were written during its login. Each keeps its place, so the counts of XEP-0198 stay right. */
+export function visitInQueues(kernel: Kernel, search: Search): void {
+  /** @returns by how many characters the stanza has grown */
+  const visit = (queued: Pick<Parcel, 'xml' | 'kind' | 'at'>): number => {
+    const { xml, kind, at = kernel.at } = queued;
+    if (kind.name === 'message') queued.xml = rewritten(search, xml, at) ?? xml;
+    return queued.xml.length - xml.length;
+  };
+  for (const { inbox, resources } of accountsOf(kernel, search))
+    for (const session of resources.values()) {
+      const { outbox, early } = session;
+      for (const { parcel } of inbox.waiting.stanzasFor(session)) visit(parcel);
+      for (const { message } of early?.messages ?? []) visit(message);
+      if (outbox === undefined) continue;
+      for (const parcel of [...outbox.written, ...outbox.waiting]) outbox.length += visit(parcel);
+      if (outbox.isDetached) countWaiting(kernel, outbox, outbox.length);
+    }
+}
+
+/** Visits the stored messages, if the store can find them.
  *  @throws StoreFailure */
-export function* visitInStore(kernel: Kernel, scope: OfflineScope, part: string, visit: Visitor): Task {
+export function* visitInStore(kernel: Kernel, scope: OfflineScope, { parts, visit }: Search): Task {
+  for (const part of parts) yield* visitStored(kernel, scope, part, visit);
+}
+
+function* visitStored(kernel: Kernel, scope: OfflineScope, part: string, visit: Visitor): Task {
   const isOfAll = scope.room !== undefined && scope.account === undefined;
   if (isOfAll && kernel.config.sharesEvents === true) yield* visitTexts(scope.room, part, visit);
   if (kernel.config.indexesOffline !== true) return;

@@ -32,7 +32,8 @@ import type { Jid } from '../stanzas/jid.ts';
 import { copier, deliverWritten } from '../routing/arrive.ts';
 import { answerHome, mayBelieve, presenceCopier, showNeighbours } from '../presence/neighbours.ts';
 import { hasGone } from '../presence/directed.ts';
-import { endMembership, takeErased } from '../rooms/account-updates.ts';
+import { endEvents, endMembership, takeErased } from '../rooms/account-updates.ts';
+import { eraseAtHome } from '../rooms/use-cases/erase.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { noRooms } from '../rooms/survey.ts';
 import { ask } from '../store/task.ts';
@@ -78,10 +79,7 @@ export const copiers: { readonly [K in Copying['type']]: (kernel: Kernel, reques
   'event.copy': eventCopier,
   'presence.copy': presenceCopier,
   'node.tell': (kernel, request) => nodesOf(kernel).copier(request),
-  'room.erased': (kernel, erasure) => (recipients) => {
-    for (const { bare } of recipients) takeErased(kernel, bare, erasure);
-    return kernel.untilStored();
-  },
+  'room.erased': (kernel, erasure) => (recipients) => takeErased(kernel, (recipients[0] as Jid).bare, erasure),
   // A repetition must not remove the invitation to a later membership.
   'membership.ended': (kernel, request) => (recipients) => {
     const { bare } = recipients[0] as Jid;
@@ -120,6 +118,8 @@ export const handlers: {
   'room.returned': (kernel, { key }) => takeRoomMessage(kernel, key),
   'events.recover': (kernel, { to, note }) => roomsOf(kernel)?.events.recovery.recover(to, note),
   'events.search': searchInboxes,
+  'versions.erase': eraseAtHome,
+  'room.ended': (kernel, { room }) => endEvents(kernel, room),
   'members.wake': ({ missed }, message) => missed.groups.take(message),
   'visit.connection'(kernel, { to, session, isDetached }) {
     const visit = roomsOf(kernel)?.loaded.get(to)?.sessions.get(session)?.sessions.get(session);

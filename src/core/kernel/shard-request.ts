@@ -90,6 +90,35 @@ export interface MissedMessage {
   readonly members: readonly GroupMember[];
 }
 
+/** The message that a retraction or a moderation names. */
+export interface WantedMessage {
+  readonly room: BareJid;
+  readonly id: string;
+  /** For a retraction, who must have written it. */
+  readonly author: Pick<Version, 'sender' | 'occupant'> | undefined;
+  /** The id is no stanza id, but one that the author has given. */
+  readonly isOwnName: boolean;
+}
+
+/** What links a room's message to its other versions. */
+export interface Version {
+  /** The room's stanza id. */
+  readonly id: string;
+  /** In milliseconds since the epoch. */
+  readonly at: number;
+  /** Its number, and its author's real address, if it was read from the archive. */
+  readonly number?: number;
+  readonly sender: BareJid | undefined;
+  /** Its author's occupant id, and address in the room. */
+  readonly occupant: string | undefined;
+  readonly from: string | undefined;
+  /** Its `id`; that with its origin id; and the `id` that it corrects. */
+  readonly name: string | undefined;
+  readonly names: readonly string[];
+  readonly corrects: string | undefined;
+  readonly mayBeUnread: boolean;
+}
+
 /** A message that a room has erased. */
 export interface RoomErasure {
   readonly room: BareJid;
@@ -285,6 +314,13 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'members.wake': { request: MissedMessage; reply: null };
   /** The accounts drop what they keep of a room's message; answered once the store has their earlier events. */
   'room.erased': { request: RoomErasure & Pick<Copies, 'recipients'>; reply: null };
+  /** A home looks for further versions of that message in all its memory, erases them too, and answers with all. */
+  'versions.erase': {
+    request: { readonly wanted: WantedMessage; readonly versions: readonly Version[] } & Pick<RoomErasure, 'marks'>;
+    reply: readonly Version[];
+  };
+  /** A room has left the store, so its events are no longer set aside. */
+  'room.ended': { request: { readonly room: BareJid }; reply: null };
   /** The accounts are no longer members of a room. */
   'membership.ended': { request: { readonly room: BareJid } & Pick<Copies, 'recipients'>; reply: null };
   /** A session in the room `to` has been detached or resumed. It takes its turn among the stanzas for that room. */

@@ -1,9 +1,10 @@
-/** Brings what accounts keep about a room up to date when a message is erased or a membership ends: their unread
- *  counts, waiting events and invitations. Spec: XEP-0424 §4, XEP-0045 §9.4, §10.9, THEOREMS T16. Not here: new
- *  messages (wake-rounds.ts). @module */
+/** Brings what accounts keep about a room up to date when a message is erased, or a membership or the room ends:
+ *  their unread counts, waiting events and invitations. Spec: XEP-0424 §4, XEP-0045 §9.4, §10.9, THEOREMS T16. Not
+ *  here: new messages (wake-rounds.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { eraseInInbox, eraseInStore } from '../erasure/room-events.ts';
+import { clear } from '../erasure/places.ts';
+import { eraserOf } from '../erasure/room-events.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { RoomErasure, ShardRequest } from '../kernel/shard-request.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -20,23 +21,34 @@ const audienceOf = (room: Room): ReadonlySet<BareJid> =>
     ...[...room.occupants.values()].map(({ user }) => user),
   ]);
 
-/** Ends when the store has no event with the text. The room doesn't wait for other homes, since one may be down.
- *  @throws StoreFailure */
-export function* tellErased(kernel: Kernel, room: Room, erasure: RoomErasure): Task {
-  const { own, asks } = split(kernel, audienceOf(room), { type: 'room.erased', ...erasure, recipients: [] });
-  for (const account of own) takeErased(kernel, account, erasure);
-  function* eraseLateEvents(): Task {
-    yield* unlessFailed(kernel.all(asks));
-    yield* eraseInStore(kernel, erasure);
-  }
-  if (asks.length > 0) kernel.run(unlessFailed(eraseLateEvents()));
-  yield* eraseInStore(kernel, erasure);
+/** How the accounts of a room's audience learn of an erasure: those of this home, and those of the others. */
+export function audienceUpdate(kernel: Kernel, room: Room, erasure: RoomErasure) {
+  const audience = erasure.stanzaIds.length > 0 ? audienceOf(room) : [];
+  const { own, asks } = split(kernel, audience, { type: 'room.erased', ...erasure, recipients: [] });
+  return { uncount: (): void => own.forEach((account) => uncount(kernel, account, erasure)), asks };
 }
 
-/** Takes an erasure at the home of an account. */
-export function takeErased(kernel: Kernel, account: BareJid, erasure: RoomErasure): void {
-  eraseInInbox(kernel, account, erasure);
-  for (const position of erasure.unread) kernel.missed.groups.retracted(account, erasure.room, position);
+/** Takes an erasure at the home of an account, and ends when the store has the account's earlier events. */
+export function* takeErased(kernel: Kernel, account: BareJid, erasure: RoomErasure): Task {
+  yield* clear(kernel, { ...eraserOf(erasure), account, uncount: () => uncount(kernel, account, erasure) });
+  yield* kernel.untilStored() ?? [];
+}
+
+function uncount({ missed }: Kernel, account: BareJid, { room, unread }: RoomErasure): void {
+  for (const position of unread) missed.groups.retracted(account, room, position);
+}
+
+/** Tells all homes if a step of a room has taken it out of the store. Call it before the room is saved. */
+export function tellEnded(kernel: Kernel, { unkept, jid: { bare: room } }: Room): void {
+  if (unkept !== 'remove' || kernel.config.roomSubscriptions !== true) return;
+  endEvents(kernel, room);
+  if (kernel.home !== undefined) kernel.run(unlessFailed(kernel.home.askOthers({ type: 'room.ended', room })));
+}
+
+/** Marks the events of a room in all inboxes of this home, as the store marks those that it has. */
+export function endEvents({ accounts }: Kernel, room: BareJid): void {
+  for (const { inbox } of accounts.values())
+    for (const { event } of inbox.entries()) if (event?.room === room) event.hasEnded = true;
 }
 
 /** Tells the accounts whose memberships a step of a room has ended. Call it before the room is saved. */

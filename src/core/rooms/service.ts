@@ -23,7 +23,7 @@ import { retentionOf } from '../features/archive-expiry.ts';
 import { refuse } from './state/answer.ts';
 import { answerLater } from './use-cases/archive.ts';
 import { isCreation } from './use-cases/backend.ts';
-import { tellErased, tellFormerMembers } from './account-updates.ts';
+import { tellEnded, tellFormerMembers } from './account-updates.ts';
 import { Archiving } from './archiving.ts';
 import { creatorRefusal, isCounted, limitRefusal, nameRefusal } from './creation.ts';
 import { RoomDirectory } from './directory.ts';
@@ -128,7 +128,6 @@ class Rooms implements Service, RoomsAtHome {
       },
       grantRefusal: (users) => grantRefusal(kernel, users),
       removalsOf: (user) => removalsOf(kernel.config, user),
-      erased: (room, erasure) => tellErased(kernel, room, erasure),
       // What the server does in its own name is reported as the command that has asked for it.
       audit: (actor, change) => void (actor.local !== undefined && audit(kernel, actor, change)),
     };
@@ -302,7 +301,7 @@ class Rooms implements Service, RoomsAtHome {
     if (to.local === undefined) return this.#answerForService(received);
     const room = this.#directory.loaded.get(to.bare);
     const isUnprepared = room !== undefined && !this.#prepared.has(received);
-    const task = isUnprepared ? retractionOf(room, received) ?? subscriptionOf(room, received) : undefined;
+    const task = isUnprepared ? retractionOf(this.#kernel, room, received) ?? subscriptionOf(room, received) : undefined;
     // What is said is archived before it goes out, and what others do then is told behind it.
     const isBehindArchive = this.#archiving.has(to.bare) && (stanza.attrs.type !== 'groupchat' || !!task);
     if (isBehindArchive || this.#inbox.isWaitingFor(to.bare)) return this.#inbox.wait(to.bare, received);
@@ -389,6 +388,7 @@ class Rooms implements Service, RoomsAtHome {
     this.#inbox.report(received, sent);
     if (received.stanza.attrs.type !== 'groupchat') noteOccupants(this.#kernel, room);
     tellFormerMembers(this.#kernel, room);
+    tellEnded(this.#kernel, room);
     const isKept = this.#directory.save(room, (isDurable) => {
       for (const each of sent) if (each.isResult === true) this.#inbox.send(isDurable ? [each] : refuse(received, 'internal-server-error'));
     });
@@ -402,6 +402,7 @@ class Rooms implements Service, RoomsAtHome {
     noteOccupants(this.#kernel, room);
     endIfEmpty(room);
     tellFormerMembers(this.#kernel, room);
+    tellEnded(this.#kernel, room);
     this.#directory.save(room);
     this.#inbox.send(sent);
   }

@@ -24,6 +24,8 @@ interface EventOrigin<R> {
   readonly number: number | undefined;
   /** The sessions that were in the room. Their copy is the message itself, which `write` writes for a full JID. */
   occupants?: { readonly sessions: readonly R[]; readonly write: (to: string) => string };
+  /** Its room has left the store since. */
+  hasEnded?: boolean;
   /** Its stored form, made once for all subscribers. Without it, the entry's own text is used. */
   sharedText?: () => SharedText | undefined;
 }

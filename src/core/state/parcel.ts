@@ -52,9 +52,9 @@ export interface Notice {
   readonly isCall: boolean;
   /** There is nothing for a person to read: only the app has to act. */
   readonly isSilent: boolean;
-  /** Who has sent it, and how it begins; only where push services may learn that. */
+  /** Who has sent it, and how it begins unless it is erased; only where push services may learn that. */
   readonly sender: string | undefined;
-  readonly text: string | undefined;
+  text: string | undefined;
   /** The devices that have acknowledged it or been notified, by name, and the nodes that were notified. */
   readonly settled: Set<string>;
 }

@@ -84,18 +84,23 @@ async function askRoomToErase(calls: Calls, room: BareJid, ...[id, ...versions]:
   await inTime(calls.make({ type: 'room.request', address: room, xml: serialize(iq) }));
 }
 
-/** A message that waits for an account refers to the archive for its text. */
+/** A stored message refers to the archive for its text, but the memory of an account has copies. */
 async function eraseInChat(context: Context, found: Found, name: string): Promise<void> {
   const { archives, from } = found;
   const { store } = archives;
   const [own, at] = [retractionIdOf(found), Date.now()];
   const marks = [new Element('retracted', { xmlns: NS.retraction, id: own, stamp: stampOf(at) })];
   // The copy that was named goes last: a repeated request finds the other by its content.
-  for (const copy of found.copies.toReversed())
+  for (const copy of found.copies.toReversed()) {
+    const { owner } = copy.conversation;
     for (const { archived, stanza } of unerasedOf(copy)) {
       const xml = serialize(tombstoneOf(stanza, marks));
-      await store.perform({ op: 'archive.replace', owner: copy.conversation.owner, id: archived.id, xml });
+      await store.perform({ op: 'archive.replace', owner, id: archived.id, xml });
     }
+    const numbers = [copy.original, ...copy.corrections].map(({ archived }) => archived.id);
+    const selection = { address: owner, from, ids: [], corrected: [], numbers };
+    await inTime(context.calls.make({ type: 'waiting.erase', ...selection, retraction: own }));
+  }
   if (found.copies.every(({ retraction }) => retraction !== undefined)) return;
   const canSend = isAccount(context, from) && !isPrivate(context, found) && !(await isOfRemoved(found));
   const target = canSend ? await nameOf(found) : undefined;

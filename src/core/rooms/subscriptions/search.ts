@@ -14,15 +14,16 @@ import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { attributeXml, serialize } from '../../xml/writer.ts';
 import { correctedBy } from '../../erasure/chat.ts';
+import { clear } from '../../erasure/places.ts';
 import { eraseIn, saidIn } from '../../erasure/room-events.ts';
-import { visitInInbox, visitInStore, type Visitor } from '../../erasure/waiting.ts';
+import type { Visitor } from '../../erasure/waiting.ts';
 
 type Search = Pick<ShardRequest<'events.search'>, 'call' | 'occupantIds'>;
 /** By stanza id. */
 type Versions = Map<string, WaitingVersion>;
 
-/** Carries out `waiting.find` or `waiting.erase` at the home of a room. The inboxes go first: an event that leaves one
- *  for the store is written before the store is searched.
+/** Carries out `waiting.find` or `waiting.erase` at the home of a room. Both go through the same places, and the first
+ *  changes nothing there.
  *  @returns the versions as they were before
  *  @throws StoreFailure */
 export function* searchEvents(kernel: Kernel, call: WaitingCall): Task<readonly WaitingVersion[]> {
@@ -30,19 +31,20 @@ export function* searchEvents(kernel: Kernel, call: WaitingCall): Task<readonly 
   // An event names its author only by an occupant id, and each account that has had her name had another.
   const [key, { length }] = [keyOf(kernel.config.secret ?? '', room), yield* removalsOf(kernel.config, from)];
   const search = { call, occupantIds: Array.from({ length: length + 1 }, (_, n) => occupantIdOf(key, from, n)) };
-  const found = searchInboxes(kernel, search);
-  if (kernel.home) found.push(...(yield* kernel.home.askOthers({ type: 'events.search', ...search })).flat());
-  const stored: Versions = new Map();
-  for (const id of ids)
-    yield* visitInStore(kernel, { room }, attributeXml('id', id), visitorOf(kernel, search, stored));
-  return [...new Map([...found, ...stored.values()].map((each) => [each.stanzaId, each])).values()];
+  const found: Versions = new Map();
+  function* askHomes(): Task {
+    const replies = (yield* kernel.home?.askOthers({ type: 'events.search', ...search }) ?? []) ?? [];
+    for (const each of replies.flat()) if (!found.has(each.stanzaId ?? '')) found.set(each.stanzaId ?? '', each);
+  }
+  const parts = ids.map((id) => attributeXml('id', id));
+  yield* clear(kernel, { parts, visit: visitorOf(kernel, search, found), tellHomes: askHomes, scope: { room } });
+  return [...found.values()];
 }
 
-/** Searches the inboxes of this home. */
-export function searchInboxes(kernel: Kernel, search: Search): WaitingVersion[] {
+/** Searches the memory of this home. */
+export function* searchInboxes(kernel: Kernel, search: Search): Task<readonly WaitingVersion[]> {
   const found: Versions = new Map();
-  const visit = visitorOf(kernel, search, found);
-  for (const account of kernel.accounts.keys()) visitInInbox(kernel, account, search.call.address, visit);
+  yield* clear(kernel, { parts: [search.call.address], visit: visitorOf(kernel, search, found) });
   return [...found.values()];
 }
 

@@ -1,180 +1,224 @@
-/** Removes the text of a message from all that a room replays: the history, the archive and the subject. Corrections
- *  repeat the text, so they go with it. Spec: XEP-0424 §4, §5, XEP-0425 §4. Not here: who may ask for that
- *  (retraction.ts). @module */
+/** Takes back a message of a room. Corrections repeat the text, so they go with it. Spec: XEP-0424 §4, §5, XEP-0425 §4.
+ *  Not here: who may ask for that (retraction.ts), from where the text is cleared (../../erasure/places.ts). @module */
 import { parse, type Element } from 'ltx';
-import { meaningOf, namesOf, tombstoneOf } from '../../messages/meaning.ts';
+import { isSameAccount } from '../../accounts/predecessors.ts';
+import { clear } from '../../erasure/places.ts';
+import { eraserOf } from '../../erasure/room-events.ts';
+import { isSameAuthor, VersionSearch, versionOf } from '../../erasure/versions.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { ShardRequest, Version } from '../../kernel/shard-request.ts';
 import { keptId } from '../../missed/unread.ts';
 import { childIn, ownText } from '../../stanzas/stanza.ts';
-import type { ArchiveQuery } from '../../store/archive-operations.ts';
-import { ask } from '../../store/task.ts';
-import type { Task } from '../../store/task.ts';
+import type { ArchivedMessage, ArchiveQuery } from '../../store/archive-operations.ts';
+import { ask, unlessFailed, type Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
+import { audienceUpdate } from '../account-updates.ts';
 import { isUnarchivedId, stanzaIdElement } from '../state/identifiers.ts';
-import { noteChange } from '../state/lifecycle.ts';
 import type { Occupant, Room } from '../state/room.ts';
 import { isSubjectChange } from '../state/subject.ts';
 import { fillHistory, numberOf } from './archive.ts';
-import { isSameAccount } from '../../accounts/predecessors.ts';
-import type { BareJid } from '../../../../machines/vocabulary.ts';
 
-/** How many archived messages of the same nick, before and after a message, are searched for its other versions. */
-const NEIGHBOURS = 250;
+/** An archive has no index of authors, and a nick may change. So many entries before and after a message are searched
+ *  for its other versions, a page at a time; beyond them, one page of those with its nick. */
+const NEIGHBOURS = 5_000;
+const PAGE = 250;
 
-/** A message that the room keeps. */
-interface Kept {
-  /** The room's stanza id. */
+export interface ErasureRequest {
+  /** Names the message. */
   readonly id: string;
-  /** The real JID in the archive, the occupant identifier in the history. */
-  readonly author: string | undefined;
-  readonly message: Element;
-}
-
-type Version = Pick<Kept, 'id'> & Partial<Kept>;
-
-interface Archived extends Kept {
-  readonly author: BareJid | undefined;
-  readonly at: number;
+  /** The stanza ids of corrections that the room may not find by itself. */
+  readonly versions?: readonly string[];
+  /** What is shown instead of the text. */
+  readonly marks: readonly Element[];
+  /** If given, only a message of this user is erased. */
+  readonly author?: Occupant | undefined;
 }
 
 /** Erases a message and its other versions. The room must take no other stanza until this ends.
- *  @param tombstone what the archive shows instead of the text
- *  @param author if given, only a message of this user is erased
- *  @returns whether the room had such a message */
-export function* erase(room: Room, named: string, tombstone: readonly Element[], author?: Occupant): Task<boolean> {
-  const id = issuedIdOf(room, named);
-  const isPermitted = (by: string | undefined): boolean =>
-    author === undefined || by === author.user || by === author.id;
-  const found = [
-    ...versionsOf(id, historyOf(room)),
-    ...versionsOf(id, yield* archivedAround(room, id, author !== undefined)),
-  ];
-  const versions = new Map(found.filter((each) => isPermitted(each.author)).map((each) => [each.id, each]));
-  // An unarchived message may have left the history while its events wait. Its author is unknown then.
-  const isForgotten = versions.size === 0 && author === undefined && isUnarchivedId(id);
-  yield* eraseInAccounts(room, isForgotten ? [{ id }] : [...versions.values()], tombstone);
-  for (const each of versions.values()) {
-    yield* replaceInArchive(room, each, tombstone);
-    room.history.forget(each.id);
+ *  @returns whether the room had such a message
+ *  @throws StoreFailure */
+export function* erase(kernel: Kernel, room: Room, request: ErasureRequest): Task<boolean> {
+  const erasure = new RoomErasure(kernel, room, request);
+  yield* erasure.search();
+  return yield* erasure.clear();
+}
+
+/** Does the part of a home that doesn't have the room.
+ *  @returns the versions that it knows then */
+export function* eraseAtHome(kernel: Kernel, request: ShardRequest<'versions.erase'>): Task<readonly Version[]> {
+  const search = new VersionSearch(request.wanted, request.versions);
+  yield* search.searchWaiting(kernel, false);
+  const { versions } = search;
+  const { room } = request.wanted;
+  const stanzaIds = versions.map(({ id }) => serialize(stanzaIdElement(room, id)));
+  yield* clear(kernel, eraserOf({ room, stanzaIds, marks: request.marks }));
+  yield* kernel.untilStored() ?? [];
+  return versions;
+}
+
+/** One request, at the home of its room. */
+class RoomErasure {
+  readonly #kernel: Kernel;
+  readonly #room: Room;
+  readonly #request: ErasureRequest;
+  readonly #search: VersionSearch;
+  /** By stanza id, what has been read from the archive. */
+  readonly #archived = new Map<string, Element>();
+
+  constructor(kernel: Kernel, room: Room, request: ErasureRequest) {
+    this.#kernel = kernel;
+    this.#room = room;
+    this.#request = request;
+    const id = this.#issued(request.id);
+    const author = request.author && { sender: request.author.user, occupant: request.author.id };
+    const isOwnName = author !== undefined && !isUnarchivedId(id) && room.archiveIds.numberOf(id) === undefined;
+    const history = room.history.all.map((said) => versionOf(parse(said.xml), said.id ?? '', said.at));
+    this.#search = new VersionSearch({ room: room.jid.bare, id, author, isOwnName }, history);
   }
-  const { subject } = room;
-  const isSubject =
-    subject !== undefined
-    && (subject.stanzaId === id
-      ? isPermitted(subject.by)
-      : found.some((each) => versions.has(each.id) && sets(each, subject)));
-  if (isSubject) {
-    room.subject = undefined;
-    noteChange(room);
+
+  /** Looks for the versions in all places of this home. */
+  *search(): Task {
+    const search = this.#search;
+    if (yield* this.#searchArchive(search.target?.id ?? search.wanted.id)) return yield* this.#searchWaiting();
+    yield* this.#searchWaiting();
+    const { target } = search;
+    if (target === undefined || !this.#room.state.hasTag('persistent')) return;
+    // The archive may have been switched on or off between two versions.
+    if (target.id === search.wanted.id || !(yield* this.#searchArchive(target.id))) yield* this.#searchAround(target);
+    yield* this.#searchWaiting();
   }
-  if (versions.size > 0) yield* fillHistory(room);
-  return versions.size > 0 || isSubject;
-}
 
-/** Erases exactly these archived messages. {@link erase} must follow, which fills the history again. */
-export function* eraseEach(room: Room, ids: readonly string[], tombstone: readonly Element[]): Task {
-  for (const id of ids) {
-    const number = yield* numberOf(room, id);
-    const [kept] = number === undefined ? [] : yield* read(room, { ids: [number], isLast: false });
-    if (kept !== undefined) yield* eraseInAccounts(room, [kept], tombstone);
-    if (kept !== undefined) yield* replaceInArchive(room, kept, tombstone);
-    room.history.forget(issuedIdOf(room, id));
+  /** @returns whether there was anything to clear */
+  *clear(): Task<boolean> {
+    const isSubject = this.#hasSetSubject();
+    const isKnown = this.#search.target !== undefined;
+    const { id, author } = this.#search.wanted;
+    // Only another home may have a message that is not archived.
+    if (isKnown || isSubject || author !== undefined || isUnarchivedId(id)) yield* this.#clear(isSubject);
+    if (isKnown) yield* fillHistory(this.#room);
+    return isKnown || isSubject;
   }
-}
 
-/** This goes before the archive, which tells a repeated request whether anything is left to do. */
-function* eraseInAccounts(room: Room, versions: readonly Version[], tombstone: readonly Element[]): Task {
-  if (versions.length === 0) return;
-  const { jid, archiveIds, surroundings } = room;
-  const stanzaIds = versions.map(({ id }) => serialize(stanzaIdElement(jid.bare, id)));
-  const unread = versions.flatMap(({ id, message }) =>
-    message && meaningOf(message).kind === 'message'
-      ? { id: keptId(message.attrs.id), number: archiveIds.numberOf(id) }
-      : [],
-  );
-  const marks = tombstone.map((mark) => serialize(mark));
-  yield* surroundings.erased?.(room, { room: jid.bare, stanzaIds, marks, unread }) ?? [];
-}
-
-/** An id as this room's archive issues it. In the replay of a trace, a request has only the number of the id. */
-function issuedIdOf({ archiveIds }: Room, id: string): string {
-  const number = archiveIds.numberOf(id);
-  return number === undefined ? id : archiveIds.idOf(number);
-}
-
-/** The stanza id of the message that an author names. Older clients name it by an id of their own (XEP-0359 §2.2). */
-export function stanzaIdFor(room: Room, { id: occupantId }: Occupant, name: string): string {
-  const isNamed = ({ id, author, message }: Kept): boolean =>
-    author === occupantId && [id, ...namesOf(message)].includes(name);
-  return historyOf(room).findLast(isNamed)?.id ?? name;
-}
-
-function historyOf({ history }: Room): readonly Kept[] {
-  return history.all.map(({ id = '', xml }) => {
-    const message = parse(xml);
-    return { id, author: childIn(message, 'occupant-id', NS.occupantIds)?.attrs.id, message };
-  });
-}
-
-/** An archived message, and the messages among which its other versions are.
- *  @param skipsRemoved whether a message of a removed account counts as missing */
-function* archivedAround(room: Room, id: string, skipsRemoved: boolean): Task<readonly Kept[]> {
-  const number = yield* numberOf(room, id);
-  if (number === undefined) return [];
-  const [target] = yield* read(room, { ids: [number], isLast: false });
-  if (target === undefined) return [];
-  const reading = target.author && room.surroundings.removalsOf?.(target.author);
-  const removals = reading === undefined ? [] : yield* reading;
-  if (skipsRemoved && !isSameAccount(removals, target.at)) return [];
-  const nick = target.message.attrs.from ?? room.jid.bare;
-  const isCorrection = correctedIdOf(target.message) !== undefined;
-  const earlier = isCorrection ? yield* read(room, { with: nick, before: number, isLast: true }) : [];
-  const later = yield* read(room, { with: nick, after: number, isLast: false });
-  return [...earlier, target, ...later].filter(({ at }) => isSameAccount(removals, at, target.at));
-}
-
-function* read(room: Room, query: Omit<ArchiveQuery, 'owner' | 'limit' | 'maxLength'>): Task<readonly Archived[]> {
-  const { jid, archiveIds, surroundings } = room;
-  const bounds = { limit: NEIGHBOURS, maxLength: surroundings.pageLength };
-  const page = yield* ask({ op: 'archive.read', owner: jid.bare, ...bounds, ...query });
-  return (page?.messages ?? []).map(({ sender, xml, ...archived }) => ({
-    id: archiveIds.idOfMessage(archived),
-    author: sender,
-    at: archived.at,
-    message: parse(xml),
-  }));
-}
-
-/** XEP-0308 §3. */
-const correctedIdOf = (message: Element): string | undefined => childIn(message, 'replace', NS.correction)?.attrs.id;
-
-/** A message with its original and all corrections, as far as they are among `messages`, which are in order. */
-function versionsOf(id: string, messages: readonly Kept[]): readonly Kept[] {
-  const target = messages.find((each) => each.id === id);
-  if (target === undefined) return [];
-  // Clients may use an id again, so an id stands for the latest message that had it.
-  const byId = new Map<string | undefined, Kept[]>();
-  let found: readonly Kept[] = [];
-  for (const each of messages.filter(({ author }) => author === target.author)) {
-    const corrected = correctedIdOf(each.message);
-    const versions = (corrected === undefined ? undefined : byId.get(corrected)) ?? [];
-    versions.push(each);
-    byId.set(each.message.attrs.id, versions);
-    if (corrected !== undefined) byId.set(corrected, versions);
-    if (each === target) found = versions;
+  #searchWaiting(): Task {
+    return this.#search.searchWaiting(this.#kernel, true);
   }
-  return found;
-}
 
-/** The first tombstone stays, so that an author can't hide that a moderator has removed the message. */
-function* replaceInArchive(room: Room, { id, message }: Kept, tombstone: readonly Element[]): Task {
-  const number = yield* numberOf(room, id);
-  if (number === undefined || childIn(message, 'retracted', NS.retraction) !== undefined) return;
-  const xml = serialize(tombstoneOf(message, tombstone));
-  yield* ask({ op: 'archive.replace', owner: room.jid.bare, id: number, xml });
-}
+  #clear(isSubject: boolean): Task {
+    const [kernel, room] = [this.#kernel, this.#room];
+    const { wanted, target, versions } = this.#search;
+    const others = [...(this.#request.versions ?? []).map((id) => this.#issued(id)), ...versions.map(({ id }) => id)];
+    // A moderator needs no proof of the author, so a home of an earlier release can erase by the id alone.
+    const named = target?.id ?? (wanted.author === undefined ? wanted.id : undefined);
+    const ids = [...new Set(others.filter((id) => id !== named)), ...(named === undefined ? [] : [named])];
+    const { marks } = this.#request;
+    const erased = {
+      room: wanted.room,
+      stanzaIds: ids.map((id) => serialize(stanzaIdElement(wanted.room, id))),
+      marks: marks.map((mark) => serialize(mark)),
+      unread: versions.flatMap(({ id, name, mayBeUnread }) =>
+        mayBeUnread ? { id: keptId(name), number: room.archiveIds.numberOf(id) } : [],
+      ),
+    };
+    const { uncount, asks } = audienceUpdate(kernel, room, erased);
+    const stored = { ...eraserOf(erased), scope: { room: wanted.room } };
+    const request = { type: 'versions.erase', wanted, versions, marks: erased.marks } as const;
+    // The room doesn't wait for other homes, since one may be down.
+    const tellHomes = (): undefined => {
+      if (kernel.home !== undefined) kernel.run(unlessFailed(this.#followHomes(request, asks, clear(kernel, stored))));
+    };
+    const own = { room, ids, archived: this.#archived, marks, isSubject };
+    return clear(kernel, { ...stored, uncount, tellHomes, own });
+  }
 
-/** Whether an archived message has set the current subject. */
-function sets({ author, message }: Kept, { by, texts }: NonNullable<Room['subject']>): boolean {
-  return isSubjectChange(message) && author === by && ownText(message, 'subject') === texts[0]?.subject;
+  /** Other homes may know further versions, and may have stored events meanwhile. A home of an earlier release fails
+   *  the request, and takes only the `asks`. */
+  *#followHomes(request: ShardRequest<'versions.erase'>, asks: readonly Task<unknown>[], clearStored: Task): Task {
+    const kernel = this.#kernel;
+    const searches = kernel.home?.otherShards.flatMap((shard) => kernel.home?.ask(shard, request) ?? []) ?? [];
+    function* learn(search: VersionSearch, asking: Task<readonly Version[]>): Task {
+      search.add(yield* asking);
+    }
+    const learning = searches.map((asking) => learn(this.#search, asking));
+    yield* kernel.all([...learning, ...asks].map((task) => unlessFailed<unknown>(task)));
+    yield* this.#searchWaiting();
+    const isNew = ({ id }: Version): boolean => request.versions.every((each) => each.id !== id);
+    yield* this.#search.versions.some(isNew) ? this.#clear(false) : clearStored;
+  }
+
+  /** An id as this room's archive issues it. In the replay of a trace, a request has only the number of the id. */
+  #issued(id: string): string {
+    const { archiveIds } = this.#room;
+    const number = archiveIds.numberOf(id);
+    return number === undefined ? id : archiveIds.idOf(number);
+  }
+
+  /** Reads an archived message, and those among which its other versions are.
+   *  @returns whether the archive has it */
+  *#searchArchive(id: string): Task<boolean> {
+    const { surroundings } = this.#room;
+    const number = yield* numberOf(this.#room, id);
+    const [found] = number === undefined ? [] : (yield* this.#read({ ids: [number], isLast: false })).messages;
+    if (found === undefined) return false;
+    const removals = (yield* (found.sender && surroundings.removalsOf?.(found.sender)) ?? []) ?? [];
+    const { author } = this.#search.wanted;
+    if (author !== undefined && !isSameAccount(removals, found.at)) return true;
+    const [target] = this.#take([found]);
+    // The named message is cleared last, so a repetition, or a request of somebody else, need not read on.
+    const isDone = childIn(parse(found.xml), 'retracted', NS.retraction) !== undefined;
+    if (target === undefined || (author !== undefined && (isDone || !isSameAuthor(target, author)))) return true;
+    yield* this.#searchAround(target, found.id, ({ at }) => isSameAccount(removals, at, found.at));
+    return true;
+  }
+
+  /** @param number that of the message in the archive; without one, its time tells where to begin */
+  *#searchAround(target: Version, number?: number, isOfAccount = (_: ArchivedMessage) => true): Task {
+    if (this.#room.surroundings.hasArchive !== true) return;
+    const mayBeHers = ({ sender, peer, xml }: ArchivedMessage): boolean =>
+      sender !== undefined && target.sender !== undefined
+        ? sender === target.sender
+        : peer === target.from || (target.occupant !== undefined && xml.includes(target.occupant));
+    for (const isLast of target.corrects === undefined ? [false] : [true, false]) {
+      const beyond = (id: number) => (isLast ? { before: id } : { after: id });
+      let range = number === undefined ? { [isLast ? 'end' : 'start']: target.at } : beyond(number);
+      for (let count = 0, more = true; more;) {
+        const nick = count >= NEIGHBOURS && { with: target.from ?? '' };
+        const page = yield* this.#read({ ...range, ...nick, isLast });
+        this.#take(page.messages.filter((each) => mayBeHers(each) && isOfAccount(each)));
+        const edge = page.messages.at(isLast ? 0 : -1);
+        more = page.more && !nick && edge !== undefined;
+        count += page.messages.length;
+        if (edge !== undefined) range = beyond(edge.id);
+      }
+    }
+  }
+
+  *#read(query: Omit<ArchiveQuery, 'owner' | 'limit' | 'maxLength'>) {
+    const { jid, surroundings } = this.#room;
+    const bounds = { limit: PAGE, maxLength: surroundings.pageLength };
+    return (yield* ask({ op: 'archive.read', owner: jid.bare, ...bounds, ...query })) ?? { messages: [], more: false };
+  }
+
+  #take(messages: readonly ArchivedMessage[]): readonly Version[] {
+    const versions = messages.map((archived) => {
+      const [id, message] = [this.#room.archiveIds.idOfMessage(archived), parse(archived.xml)];
+      this.#archived.set(id, message);
+      return { ...versionOf(message, id, archived.at, archived.sender), number: archived.id };
+    });
+    this.#search.add(versions);
+    return versions;
+  }
+
+  /** An archived subject has no stanza id in the room, and is known by its text. */
+  #hasSetSubject(): boolean {
+    const { subject } = this.#room;
+    const { wanted, versions } = this.#search;
+    if (subject === undefined) return false;
+    if (subject.stanzaId === wanted.id) return wanted.author === undefined || wanted.author.sender === subject.by;
+    const isSet = (message: Element | undefined): boolean =>
+      message !== undefined && isSubjectChange(message) && ownText(message, 'subject') === subject.texts[0]?.subject;
+    return versions.some(
+      ({ id, sender }) => id === subject.stanzaId || (sender === subject.by && isSet(this.#archived.get(id))),
+    );
+  }
 }

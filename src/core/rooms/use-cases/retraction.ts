@@ -2,6 +2,7 @@
  *  version. Spec: XEP-0424, XEP-0425. Not here: where the text is removed (erase.ts), what waits meanwhile
  *  (service.ts). @module */
 import { Element } from 'ltx';
+import type { Kernel } from '../../kernel/kernel.ts';
 import { childElements, childIn, ownChildren, ownText } from '../../stanzas/stanza.ts';
 import { stampOf } from '../../stanzas/time.ts';
 import type { Task } from '../../store/task.ts';
@@ -12,49 +13,52 @@ import { everybody, occupantJid, roleOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 import { subjectElement } from '../state/subject.ts';
 import { isFromServer, receiveBackend } from './backend.ts';
-import { erase, eraseEach, stanzaIdFor } from './erase.ts';
+import { erase, type ErasureRequest } from './erase.ts';
 import { broadcast, claimsModeration, receiveGroupchat } from './messages.ts';
 import { speakerAt } from '../state/subscribers.ts';
 
 /** The task for a retraction or a moderation; undefined for any other stanza. */
-export function retractionOf(room: Room, received: Received): Task<readonly Sent[]> | undefined {
+export function retractionOf(kernel: Kernel, room: Room, received: Received): Task<readonly Sent[]> | undefined {
   const { stanza, from, to } = received;
   if (to.resource !== undefined || room.isLocked) return undefined;
   if (stanza.name === 'iq' && stanza.attrs.type === 'set') {
     const [payload] = childElements(stanza);
-    if (payload?.attrs.xmlns === NS.roomsBackend) return retractionForBackend(room, received, payload);
+    if (payload?.attrs.xmlns === NS.roomsBackend) return retractionForBackend(kernel, room, received, payload);
     const request = requestIn(stanza, 'moderate', NS.moderation, NS.moderation0);
-    return request && moderateForOccupant(room, received, request);
+    return request && moderateForOccupant(kernel, room, received, request);
   }
   if (stanza.name !== 'message' || stanza.attrs.type !== 'groupchat') return undefined;
   const request = requestIn(stanza, 'retract', NS.retraction, NS.retraction0);
   const author = request && speakerAt(room, from);
   // A retraction that the room refuses to send to the occupants removes nothing.
   if (!request || author === undefined || roleOf(author) === 'visitor' || claimsModeration(stanza)) return undefined;
-  return retract(room, received, author, request);
+  return retract(kernel, room, received, author, request);
 }
 
-interface Request {
-  /** Names the message. */
-  readonly id: string;
+interface Request extends Pick<ErasureRequest, 'id' | 'versions'> {
   readonly reason: string;
-  /** The stanza ids of corrections that the room may not find by itself. */
-  readonly versions?: readonly string[];
 }
 
 /** Backend code retracts with a post in the author's name, and erases as a moderator. It has checked the author. */
-function retractionForBackend(room: Room, received: Received, payload: Element): Task<readonly Sent[]> | undefined {
+function retractionForBackend(
+  kernel: Kernel,
+  room: Room,
+  received: Received,
+  payload: Element,
+): Task<readonly Sent[]> | undefined {
   if (!isFromServer(room.surroundings, received)) return undefined;
   if (payload.name === 'erase') {
     const versions = ownChildren(payload, 'version').map(({ attrs }) => attrs.id ?? '');
     const { bare: user } = received.from;
     const moderator = { user, by: room.jid.bare, id: occupantIdOf(room.key, user) };
-    return moderate(room, received, { id: payload.attrs.id ?? '', reason: '', versions }, moderator);
+    return moderate(kernel, room, received, { id: payload.attrs.id ?? '', reason: '', versions }, moderator);
   }
   const [message] = payload.name === 'post' && 'author' in payload.attrs ? ownChildren(payload, 'message') : [];
   const request = message && requestIn(message, 'retract', NS.retraction, NS.retraction0);
   const send = (): readonly Sent[] => receiveBackend(room, received, payload);
-  return request && retractAndSend(room, request.id, retractedMark(message, received.at), send);
+  return (
+    request && retractAndSend(kernel, room, { id: request.id, marks: [retractedMark(message, received.at)] }, send)
+  );
 }
 
 /** The former versions wrap the request in `<apply-to/>`, which has the id (XEP-0422). */
@@ -67,40 +71,51 @@ function requestIn(stanza: Element, name: string, current: string, former: strin
 }
 
 /** The retraction goes to the occupants even if the room has no such message: they check its author (XEP-0424 §5). */
-function* retract(room: Room, received: Received, author: Occupant, { id }: Request): Task<readonly Sent[]> {
+function* retract(
+  kernel: Kernel,
+  room: Room,
+  received: Received,
+  author: Occupant,
+  { id }: Request,
+): Task<readonly Sent[]> {
   const { stanza, at } = received;
   stanza.attrs.id ??= messageIdOf(at, (room.identified += 1));
   const send = (): readonly Sent[] => receiveGroupchat(room, received);
-  return yield* retractAndSend(room, stanzaIdFor(room, author, id), retractedMark(stanza, at), send, author);
+  return yield* retractAndSend(kernel, room, { id, marks: [retractedMark(stanza, at)], author }, send);
 }
 
 const retractedMark = ({ attrs: { id } }: Element, at: number): Element =>
   new Element('retracted', { xmlns: NS.retraction, id, stamp: stampOf(at) });
 
 function* retractAndSend(
+  kernel: Kernel,
   room: Room,
-  id: string,
-  mark: Element,
+  request: ErasureRequest,
   send: () => readonly Sent[],
-  author?: Occupant,
 ): Task<readonly Sent[]> {
   const { subject } = room;
-  yield* erase(room, id, [mark], author);
+  yield* erase(kernel, room, request);
   return [...send(), ...(room.subject === subject ? [] : [newSubject(room)])];
 }
 
 /** `by` is the address under which the occupants see the moderator. */
 type Moderator = Pick<Occupant, 'user' | 'id'> & { readonly by: string };
 
-function* moderateForOccupant(room: Room, received: Received, request: Request): Task<readonly Sent[]> {
+function* moderateForOccupant(kernel: Kernel, room: Room, received: Received, request: Request): Task<readonly Sent[]> {
   const occupant = speakerAt(room, received.from);
   if (occupant === undefined || roleOf(occupant) !== 'moderator') return refuse(received, 'forbidden');
   const { user, id, nick } = occupant;
-  return yield* moderate(room, received, request, { user, id, by: occupantJid(room, nick) });
+  return yield* moderate(kernel, room, received, request, { user, id, by: occupantJid(room, nick) });
 }
 
 /** All occupants are told, and then the moderator gets the result (XEP-0425 §3). */
-function* moderate(room: Room, received: Received, request: Request, moderator: Moderator): Task<readonly Sent[]> {
+function* moderate(
+  kernel: Kernel,
+  room: Room,
+  received: Received,
+  request: Request,
+  moderator: Moderator,
+): Task<readonly Sent[]> {
   const { at } = received;
   const { by } = moderator;
   const { subject } = room;
@@ -115,8 +130,7 @@ function* moderate(room: Room, received: Received, request: Request, moderator: 
     return [current, former];
   };
   const marks = inBothVersions('retracted', noticeId, { stamp: stampOf(at) });
-  yield* eraseEach(room, request.versions ?? [], marks);
-  const isErased = yield* erase(room, request.id, marks);
+  const isErased = yield* erase(kernel, room, { ...request, marks });
   // An unarchived message may have left the history while occupants still show it.
   if (!isErased && !isUnarchivedId(request.id)) return refuse(received, 'item-not-found');
   const notice = new Element('message', { from: room.jid.bare, type: 'groupchat', id: noticeId });
