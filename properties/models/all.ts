@@ -1,5 +1,6 @@
 /** Every model that `npm run properties` plays. @module */
 import { tokensEnd } from './authority/logins.ts';
+import { privilegesAsGranted } from './authority/privileges.ts';
 import { nothingInherited } from './authority/removal.ts';
 import { rightsOfHolders } from './authority/rights.ts';
 import { nobodyLeftBelieving } from './beliefs/told.ts';
@@ -101,6 +102,7 @@ export const models: readonly Model[] = [
   nothingInherited,
   guestsLeaveNothing,
   tokensEnd,
+  privilegesAsGranted,
 
   // Operations
   operationsTakeEffect,
