@@ -4,6 +4,7 @@ import { ELSEWHERE, NAMES, VISITED } from '../../random/arbitrary/history.ts';
 import type { Act, AnyDeed, Deed, History } from '../../random/arbitrary/history.ts';
 import { turnsOf } from '../../random/arbitrary/turns.ts';
 import type { Turn } from '../../random/arbitrary/turns.ts';
+import { BURST } from './burst.ts';
 
 const actors = [...NAMES.flatMap((name) => [`${name}/a`, `${name}/b`]), `${VISITED}/a`];
 const addresses = [...NAMES, VISITED, ...actors].map((each) =>
@@ -15,6 +16,7 @@ const shortOf = (jid: string): string => (addresses.includes(jid) ? jid.replace(
 function textOf(deed: Turn['deed']): string {
   if (deed.do === 'message' || deed.do === 'subscription') return `${deed.type} ${shortOf(deed.to)}`;
   if (deed.do === 'directed') return `${deed.isAvailable ? 'available' : 'unavailable'} ${shortOf(deed.to)}`;
+  if (deed.do === 'burst') return `burst ${shortOf(deed.to)} ${deed.count}`;
   if (deed.do === 'remove') return `remove ${shortOf(deed.to)}`;
   if (deed.do === 'available') return `available ${deed.priority}`;
   return 'room' in deed ? `${deed.do} ${deed.room}` : deed.do;
@@ -38,6 +40,9 @@ const deeds: readonly AnyDeed[] = [
     ...directedTo(to),
     { do: 'remove', to },
   ]),
+  ...NAMES.flatMap((name) =>
+    Array.from({ length: BURST }, (_, index): AnyDeed => ({ do: 'burst', to: `${name}@localhost`, count: index + 1 })),
+  ),
 ];
 
 export const writeHistory = (history: History): string =>

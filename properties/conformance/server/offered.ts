@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { jidOf, racing } from '../../random/arbitrary/history.ts';
 import type { Act, Actor, AnyDeed, Deed, History } from '../../random/arbitrary/history.ts';
 import type { Theorem } from '../../random/theorem.ts';
+import { burstOf } from './burst.ts';
 import { isAway } from './client.ts';
 import { custodyFault, lateMessages, repetitionFault } from './custody.ts';
 import { sessionFault } from './ends.ts';
@@ -53,8 +54,7 @@ function actsOf(by: Actor) {
 const romeo = actsOf(sender);
 const [a, b] = [actsOf({ name: 'juliet', resource: 'a' }), actsOf({ name: 'juliet', resource: 'b' })];
 const write = act(sender, { do: 'message', to: 'juliet@localhost', type: 'chat' });
-/** More than two pages of a store that is read by the hundred. */
-const burst = act(sender, { do: 'burst', to: 'juliet@localhost', count: 210 });
+const burst = burstOf(sender, 'juliet@localhost');
 const wait = act(sender, { do: 'wait' });
 /** Romeo sees Juliet's presence, if the server has subscriptions. */
 const subscribe: History = [

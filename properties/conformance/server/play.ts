@@ -25,6 +25,8 @@ const partMs = 1_000;
 const longestDrainMs = 10_000;
 /** How long a server may take to read a burst. */
 const longestBurstMs = 60_000;
+/** So many messages of a burst go between two waits for a server behind sockets. */
+const burstPart = 15;
 /** The resource of those who log in at the end to see what was stored. */
 export const collector = 'collector';
 /** What every history ends with. */
@@ -224,7 +226,12 @@ class Play {
 
   /** A server may limit the rate of a client, so the burst lasts until a request behind it is answered. */
   async #burst(session: Client, { to, count }: { to: string; count: number }, name: string): Promise<void> {
-    for (let sent = 0; sent < count; sent += 1) await this.#do(session, { do: 'message', to, type: 'chat' }, name);
+    for (let sent = 1; sent <= count; sent += 1) {
+      await this.#do(session, { do: 'message', to, type: 'chat' }, name);
+      // There `advance` is such a request, which would time out behind the whole burst.
+      if (this.#patience !== undefined && sent % burstPart === 0) await this.#server.advance(settleMs);
+    }
+    if (this.#patience !== undefined) return;
     const id = `after-${this.#messages.length}`;
     await session.send(rosterGet(id));
     const isAnswered = (): boolean => session.heard.some((item) => item !== 'closed' && item.attrs.id === id);

@@ -6,6 +6,7 @@ import type { Element } from 'ltx';
 import { NAMES, actsOf, amongFriends, contact, histories, kind, oneOf } from '../../random/arbitrary/history.ts';
 import type { Actor, Deed, History } from '../../random/arbitrary/history.ts';
 import type { Run, Session } from '../../random/world/run.ts';
+import { burstOf, hasBurst } from './burst.ts';
 import { rewritten, sameEachTime, withoutPresence, wrongOutcome } from './discrepancy.ts';
 import type { Rule } from './discrepancy.ts';
 import { isElsewhere, historiesElsewhere, theoremsElsewhere } from './elsewhere.ts';
@@ -71,6 +72,9 @@ export const backlog: History = [
   { by: romeo, deed: { do: 'available', priority: 0 } },
   writes,
 ];
+
+/** More messages for an absent user than a small mailbox holds. Each must come, or be returned. */
+export const fullMailbox: History = [{ by: juliet, deed: connects }, burstOf(juliet, 'romeo@localhost')];
 
 /** What became of a message, by its number. */
 export function outcomeOf(run: Run, id: number): Outcome {
@@ -246,6 +250,8 @@ const sameChoice = (choices: Choices): ServerTheorem =>
       formula: '□ (in(m to u) ∧ ¬ ∃ r ∈ u : available(r) ⇒ fate(m) = choice(u))',
       spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.2.2.1'],
       premise: 'Somebody sends a message to the bare JID of an account that is not available.',
+      // A server that stores messages may return those for which it has no more room.
+      speaksOf: (history) => !hasBurst(history),
     },
     (message) =>
       !message.isDirect && hasWords(message) && (isConnectedOnly(message.situation) || message.situation === 'absent'),

@@ -38,11 +38,12 @@ export function courseOf(history: History): readonly Addressed[] {
     if (deed.do === 'connect') bySession[session] = 'silent';
     if (deed.do === 'available') bySession[session] = deed.priority < 0 ? 'negative' : 'available';
     if (deed.do === 'unavailable' && bySession[session] !== 'silent') bySession[session] = 'unavailable';
-    if (deed.do !== 'message') continue;
-    const { to, type } = deed;
+    if (deed.do !== 'message' && deed.do !== 'burst') continue;
+    const { to, type, count } = deed.do === 'burst' ? { ...deed, type: 'chat' } : { ...deed, count: 1 };
     const own = [...connected].filter(([other]) => bareOf(other) === bareOf(to)).map(([, place]) => bySession[place]);
-    const situation = precedence.find((each) => own.includes(each)) ?? 'absent';
-    messages.push({ id, by: jid, to, type, isDirect: to.includes('/'), isMatched: connected.has(to), situation });
+    const situation: Situation = precedence.find((each) => own.includes(each)) ?? 'absent';
+    const message = { by: jid, to, type, isDirect: to.includes('/'), isMatched: connected.has(to), situation };
+    for (let left = count; left > 0; left -= 1) messages.push({ id: id + 1 - left, ...message });
   }
   return messages;
 }

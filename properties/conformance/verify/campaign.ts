@@ -1,8 +1,9 @@
 /** Plays histories on a server, judges each by every theorem, and looks for the shortest dialogue that shows a fault.
  *  Not here: how a history reaches the server (remote-server.ts), what it is judged by
  *  (properties/conformance/server/profile.ts), how the outcome is told (report.ts). @module */
-import type { History } from '../../random/arbitrary/history.ts';
+import type { Act, History } from '../../random/arbitrary/history.ts';
 import { oneFate } from '../../message.property.ts';
+import { withShorterBursts } from '../server/burst.ts';
 import { notServed } from '../server/discrepancy.ts';
 import type { Discrepancy } from '../server/discrepancy.ts';
 import { readHistory, writeHistory } from '../server/notation.ts';
@@ -13,6 +14,7 @@ import {
   answers,
   backlog,
   dueAtOnce,
+  fullMailbox,
   historiesFor,
   isSame,
   outcomeOf,
@@ -164,7 +166,7 @@ async function judgeAll(campaign: Campaign): Promise<Outcomes> {
   const plays: readonly { readonly history: History; readonly only?: ServerTheorem | undefined }[] = replay
     ? [{ history: replay.history, only: theorems.at(-1) }]
     : [
-        ...[...histories, backlog, ...losing].map((history) => ({ history })),
+        ...[...histories, backlog, ...losing, fullMailbox].map((history) => ({ history })),
         ...theorems.flatMap((only) => (only.trials ?? []).map((history) => ({ history, only }))),
       ];
   for (const { history: drawn, only } of plays) {
@@ -302,7 +304,8 @@ class Player {
     if (this.#campaign.replay === undefined && (await judge(shortest, { ...patient, isBrief: true })) !== undefined) {
       const until = this.#played + (this.#campaign.search ?? 100);
       const goesOn = (): boolean => this.#played < until && this.#campaign.isOver?.() !== true;
-      shortest = await shrinkAsync(shortest, list(), async (each) => goesOn() && !!(await judge(each, hasty)));
+      const shape = { ...list<Act>(), simplerThan: withShorterBursts };
+      shortest = await shrinkAsync(shortest, shape, async (each) => goesOn() && !!(await judge(each, hasty)));
     }
     // A failure found with short timeouts must also occur with long ones.
     const shrunk = shortest === whole.history ? undefined : await judge(shortest, patient);

@@ -84,6 +84,8 @@ export class RemoteServer implements TestedServer {
   readonly #marks = new Map<string, () => void>();
   #marked = 0;
   #pending: PendingAct | undefined;
+  /** How many acts lie since the last barrier; a burst has several. */
+  #acts = 0;
   #received = 0;
   #changed = (): void => {};
   /** Clients that no mark has reached: there is nothing to wait for until they send presence. */
@@ -169,6 +171,7 @@ export class RemoteServer implements TestedServer {
         if (line.isOver || (xml === enableXml && features?.getChild('sm', NS.streamManagement) === undefined)) return;
         if (/ type="(un)?subscribed?"|jabber:iq:roster/.test(xml)) this.isMarked = true;
         this.#pending = { by: line, isSocial: !xml.startsWith('<message') };
+        this.#acts += 1;
         if (xml.startsWith('<presence')) this.#deaf.delete(line);
         if (xml.startsWith('<resume')) return this.#resume(line, xml);
         this.#send(line, this.#addresses.sent(xml));
@@ -197,8 +200,8 @@ export class RemoteServer implements TestedServer {
   }
 
   async advance(): Promise<void> {
-    const pending = this.#pending;
-    this.#pending = undefined;
+    const [pending, acts] = [this.#pending, this.#acts];
+    [this.#pending, this.#acts] = [undefined, 0];
     if (pending === undefined) return;
     const began = performance.now();
     const { isSocial } = pending;
@@ -214,7 +217,7 @@ export class RemoteServer implements TestedServer {
       ...others.map((from) => [from, by] as const),
     ]);
     await this.#quiet();
-    const stanzas = 2 * (others.length + 1);
+    const stanzas = 2 * (others.length + 1) + Math.max(0, acts - 1);
     const early = stanzas * this.#options.paceMs - (performance.now() - began);
     if (early > 0) await new Promise((resolve) => setTimeout(resolve, early));
   }

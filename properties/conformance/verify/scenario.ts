@@ -5,6 +5,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { History } from '../../random/arbitrary/history.ts';
 import { turnsOf, withClosing } from '../../random/arbitrary/turns.ts';
+import { withoutBursts } from '../server/burst.ts';
 import { isElsewhere } from '../server/elsewhere.ts';
 import type { Theorem } from '../../random/theorem.ts';
 import type { Shown } from '../../random/world/run.ts';
@@ -20,7 +21,7 @@ export function scenarioOf(
   fault: string,
   found: History,
 ): string | undefined {
-  const lines = (isElsewhere(found) ? linesElsewhere : linesHere)(withClosing(found));
+  const lines = (isElsewhere(found) ? linesElsewhere : linesHere)(withClosing(withoutBursts(found)));
   const head = [`# ${statement} (${spec.join(', ')})`, `# The server that was checked differs: ${fault}`];
   return lines && [...head, ...lines, ''].join('\n');
 }

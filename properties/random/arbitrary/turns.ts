@@ -1,6 +1,6 @@
 /** What the acts of a history come to, since whoever is not connected connects instead. Not here: clients that come
  *  back to a session, and accounts that are removed (`labelsOf` in history.ts). @module */
-import { jidOf } from './history.ts';
+import { deedOf, jidOf } from './history.ts';
 import type { Act, AnyDeed, History } from './history.ts';
 
 export interface Turn {
@@ -22,11 +22,12 @@ export function turnsOf(history: History): readonly Turn[] {
   return history.map((act) => {
     const jid = jidOf(act.by);
     const isOfStore = act.deed.do === 'hold' || act.deed.do === 'answer';
-    const deed = isOfStore || connected.has(jid) ? act.deed : ({ do: 'connect' } as const);
+    const deed = isOfStore || connected.has(jid) ? deedOf(act) : ({ do: 'connect' } as const);
     if (deed.do === 'connect') connected.set(jid, sessions++);
     const session = isOfStore ? -1 : (connected.get(jid) ?? -1);
     if (deed.do === 'close' || deed.do === 'cut') connected.delete(jid);
     if (deed.do === 'message') id += 1;
+    if (deed.do === 'burst') id += deed.count;
     return { act, jid, deed, session, connected: new Map(connected), id };
   });
 }

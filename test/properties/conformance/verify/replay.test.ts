@@ -7,7 +7,7 @@ import { noEcho, repeated } from '../../../../properties/conformance/server/disc
 import { inOrder, noLeak } from '../../../../properties/conformance/server/explained.ts';
 import { readHistory, writeHistory } from '../../../../properties/conformance/server/notation.ts';
 import { isTakenAsBroadcast, withBroadcasts } from '../../../../properties/conformance/server/own-bare-jid.ts';
-import { historiesFor } from '../../../../properties/conformance/server/profile.ts';
+import { fullMailbox, historiesFor } from '../../../../properties/conformance/server/profile.ts';
 import { accountsByName } from '../../../../properties/conformance/verify/accounts.ts';
 import { Addresses } from '../../../../properties/conformance/verify/addresses.ts';
 import { bugReportOf } from '../../../../properties/conformance/verify/bug-report.ts';
@@ -19,7 +19,7 @@ import type { Run } from '../../../../properties/random/world/run.ts';
 
 test('every history that verify plays is read back from its text', () => {
   const room = 'hall@rooms.localhost';
-  for (const history of [...historiesFor(60, 1, true), ...roomHistories(room)])
+  for (const history of [...historiesFor(60, 1, true), ...roomHistories(room), fullMailbox])
     expect(labelsOf(readHistory(writeHistory(history), room))).toEqual(labelsOf(history));
 });
 
@@ -28,6 +28,7 @@ test.for([
   ['echo:', '"" is no step'],
   ['echo: tybalt/a connect', 'is no step'],
   ['once: juliet/a connect, juliet/a chat admin@localhost', 'is no step'],
+  ['once: juliet/a connect, juliet/a burst romeo 100000', 'is no step'],
   ['echo: juliet/a unavailable', 'needs "connect" before it'],
   ['kept: juliet/a connect', 'none of the checks of --profile rfc6121'],
   ['room: juliet/a connect, juliet/a available room', 'needs --room'],

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { escapeXML, parse } from 'ltx';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { startServer } from '../../../../src/server/start.ts';
 import { checkTheorems, verifyServer } from '../../../../src/cli/commands/verify.ts';
 import type { VerifyContext, VerifyOptions } from '../../../../src/cli/commands/verify.ts';
@@ -151,6 +151,33 @@ test('a server that is wrong: the dialogue, a trace for the inspector, and a sce
     if (file.endsWith('.jsonl')) expect(decodeTrace(text).steps.at(-1)?.broken).toHaveLength(1);
     else await runScenario(readScenario(text).lines, new InProcess());
   }
+});
+
+describe('a mailbox of ten', () => {
+  test('that returns the other messages holds', async () => {
+    const settings = settingsOf(['c2s'], { memory: true, openRegistration: true, offline: { limit: 10 } });
+    const own = await startServer(settings, { log: quiet });
+    const options = { register: true, runs: 1 };
+    const { exitCode, printed } = await check(own.addresses.c2s ?? '', options).finally(() => own.stop());
+    expect([exitCode, printed]).toEqual([0, expect.stringMatching(/^holds +every message has one fate.*seen 2\d\d /m)]);
+  });
+
+  test('that drops them fails with a burst of eleven, which can be replayed', async () => {
+    const proxy = await startWrongProxy(Number(address.split(':')[1]), () => {
+      let stored = 0;
+      return (stanza) => (stanza.getChild('delay') && stanza.is('message') && ++stored > 10 ? [] : [String(stanza)]);
+    });
+    onTestFinished(() => proxy.stop());
+    const [traces, replay] = [join(directory, 'mailbox'), 'once: juliet/a connect, juliet/a burst romeo 11'];
+    const { exitCode, printed } = await check(proxy.address, { runs: 1, wait: 100, traces });
+    expect([exitCode, printed.match(/^fails +[^(]*/gm)]).toEqual([1, ['fails     every message has one fate ']]);
+    expect(printed).toContain(replay);
+    const scenario = readFileSync(join(traces, 'every-message-has-one-fate.txt'), 'utf8');
+    expect(scenario.match(/<message /g)).toHaveLength(11);
+    await runScenario(readScenario(scenario).lines, new InProcess());
+    const again = await check(proxy.address, { replay, wait: 100 });
+    expect([again.exitCode, again.printed]).toEqual([1, expect.stringMatching(/^# A chat message .* is lost /m)]);
+  });
 });
 
 test('with --stories, the report and the JUnit file tell the story that the trace has', async () => {
