@@ -4,11 +4,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
+import { editedMachine } from '../commands/edited.ts';
 import { readCommandLine, refuse } from '../support/command-line.ts';
 import { contradictionOf, holdsForLists } from './deliveries.ts';
+import { ADVICE, explanationOf, machinesOf, partWords } from './explanation.ts';
+import type { Explanation } from './explanation.ts';
 import { failingTrace } from './failing-trace.ts';
 import { prove } from './induction.ts';
-import type { Failing, Part } from './induction.ts';
+import type { Failing } from './induction.ts';
 import { MOST_ROOMS, dependenceOfRooms } from './rooms.ts';
 import { runTo } from './runs.ts';
 import { remembering, startSolver } from './solver.ts';
@@ -30,20 +33,16 @@ const { values } = readCommandLine({
   },
 });
 
-const parts: Readonly<Record<Part, string>> = {
-  initially: 'it holds at first',
-  preserved: 'every step preserves it',
-  implied: 'the theorem follows from it',
-};
-
 /** A row of the file that `--json` writes. */
-interface Outcome {
+interface Outcome extends Partial<Explanation> {
   readonly name: string;
   readonly ways: number;
   readonly proved: boolean;
-  /** Why it is not proved, in one line. */
-  readonly failure?: string;
-  /** The path of a trace that shows it. */
+  /** A run from the start breaks the theorem. Without one, it may hold although it is not proved. */
+  readonly refuted?: boolean;
+  /** What to do about a theorem that is neither proved nor refuted. */
+  readonly advice?: string;
+  /** The path of a trace: the run, or else the failing step. */
   readonly trace?: string;
 }
 const summary: Outcome[] = [];
@@ -58,6 +57,13 @@ function clock(): () => string {
   };
 }
 
+/** For a lemma or a comparison that fails, which has no step.
+ *  @param values for which the code does otherwise, if any are known */
+const codeDiffers = (values: string | undefined): Pick<Outcome, 'values' | 'advice'> => ({
+  ...(values !== undefined && { values }),
+  advice: 'Correct the code, or change what properties/prove says of it if you mean the change.',
+});
+
 /** Prints the proof of one theorem, and adds its outcome to the summary. */
 async function tryToProve(ask: Solver, theorem: ProvedTheorem, wrong: WrongServer | undefined): Promise<void> {
   const { name, statement, invariants, lemmas = [] } = theorem;
@@ -65,13 +71,13 @@ async function tryToProve(ask: Solver, theorem: ProvedTheorem, wrong: WrongServe
   for (const { words, formula } of invariants) console.log(`    ${words}\n      ${readable(formula)}`);
   const taken = clock();
   const { failing, ways } = await prove(ask, theorem, wrong, (part) =>
-    console.log(`  holds   ${parts[part]}   (${taken()})`),
+    console.log(`  holds   ${partWords[part]}   (${taken()})`),
   );
   let told = failing && tell(theorem, failing, wrong);
   for (const lemma of lemmas) {
     const contradiction = contradictionOf(lemma);
     const holds = contradiction === undefined && (await holdsForLists(ask, lemma));
-    if (!holds) told ??= { failure: `This does not hold: ${lemma.words}` };
+    if (!holds) told ??= { failure: `This does not hold: ${lemma.words}`, ...codeDiffers(contradiction) };
     console.log(`  ${holds ? 'holds ' : 'FAILED'}  ${lemma.words}   (${taken()})`);
     if (contradiction !== undefined) console.log(`    The code does otherwise for ${contradiction}.`);
   }
@@ -85,15 +91,17 @@ function tell(
   theorem: ProvedTheorem,
   failing: Failing,
   wrong: WrongServer | undefined,
-): Pick<Outcome, 'failure' | 'trace'> {
+): Omit<Outcome, 'name' | 'ways' | 'proved'> {
   const { part, label, transitions = [] } = failing;
   const trace = failingTrace(theorem, failing, wrong?.about);
-  console.log(`  FAILED  ${parts[part]}${label === undefined ? '' : `: not when ${label}`}`);
+  console.log(`  FAILED  ${partWords[part]}${label === undefined ? '' : `: not when ${label}`}`);
   for (const { label: what, note } of trace.steps) console.log(`    ${what}\n      ${note}`);
   if (transitions.length > 0) console.log(`  The transitions of that step:\n    ${transitions.join('\n    ')}`);
-  const machines = transitions.map((each) => each.slice(0, each.indexOf(':')));
-  const run = wrong === undefined ? runTo(theorem.name, machines) : wrong.runTo(theorem.name);
-  if (run === undefined) console.log('  The explorer knows no run that leads there.');
+  const explanation = explanationOf(failing, wrong === undefined ? editedMachine()?.name : undefined);
+  if (explanation.machine !== undefined) console.log(`  Of these machines, ${explanation.machine} was saved last.`);
+  const run = wrong === undefined ? runTo(theorem.name, machinesOf(failing)) : wrong.runTo(theorem.name);
+  if (run === undefined)
+    console.log(`  The explorer knows no run that leads there: not proved, and not refuted.\n  ${ADVICE}`);
   else
     console.log(
       `  A run from the start breaks ${run.header.theorem?.name}:\n`
@@ -101,8 +109,7 @@ function tell(
     );
   const file = save(run ?? trace, theorem.name);
   console.log(`  trace: ${file}\n  open it: npm run waystate -- inspect ${file}`);
-  const failure = label === undefined ? `Not so: ${parts[part]}.` : `It fails when ${label}. ${transitions.join('; ')}`;
-  return { failure, trace: file };
+  return { ...explanation, refuted: run !== undefined, ...(run === undefined && { advice: ADVICE }), trace: file };
 }
 
 function save(trace: Trace, name: string): string {
@@ -112,14 +119,15 @@ function save(trace: Trace, name: string): string {
   return file;
 }
 
-/** Compares the composition for one room with that for many; false when they differ. */
-function areRoomsIndependent(): boolean {
+/** Compares the composition for one room with that for many.
+ *  @returns the case in which they differ */
+function compareRooms(): string | undefined {
   const taken = clock();
   const dependence = dependenceOfRooms();
   const words = `each of up to ${MOST_ROOMS} rooms is treated as the only room of the proofs is`;
   console.log(`\nThe composition:\n  ${dependence === undefined ? 'holds ' : 'FAILED'}  ${words}   (${taken()})`);
   if (dependence !== undefined) console.log(`    The code does otherwise for ${dependence}.`);
-  return dependence === undefined;
+  return dependence;
 }
 
 function printAssumptions(chosen: readonly ProvedTheorem[]): void {
@@ -148,11 +156,12 @@ export async function run(): Promise<boolean> {
   for (const theorem of chosen) await tryToProve(ask, theorem, wrong);
   // A proof for one room says nothing about a composition that treats rooms differently.
   const isComposed = ({ isAboutMessage, isAboutVisit }: ProvedTheorem): boolean => !isAboutMessage && !isAboutVisit;
-  if (chosen.some(isComposed) && !areRoomsIndependent()) {
+  const dependence = chosen.some(isComposed) ? compareRooms() : undefined;
+  if (dependence !== undefined) {
     const failure = 'The composition does not treat each room as if it were the only one.';
     for (const [index, theorem] of chosen.entries())
       if (isComposed(theorem) && summary[index]?.proved === true)
-        summary[index] = { name: theorem.name, ways: 0, proved: false, failure };
+        summary[index] = { name: theorem.name, ways: 0, proved: false, failure, ...codeDiffers(dependence) };
   }
   const failed = summary.filter(({ proved }) => !proved).length;
   if (failed > 0) console.log(`\n${failed} can't be proved`);

@@ -1,8 +1,9 @@
 /** The step at which a proof fails, as a trace that the inspector opens and nobody can replay. It begins in a state
- *  that the invariant allows, to which no run need lead. Not here: a run from the start (wrong.ts), what a trace is
- *  (src/core/traces/trace.ts). @module */
+ *  that the invariant allows, to which no run need lead, so it marks no theorem as broken. Not here: a run from the
+ *  start (runs.ts), what a trace is (src/core/traces/trace.ts). @module */
 import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
+import { machinesOf, valueText } from './explanation.ts';
 import type { Failing, Proof, Values } from './induction.ts';
 
 /** Writes the failing step of a proof down.
@@ -10,7 +11,7 @@ import type { Failing, Proof, Values } from './induction.ts';
  *  @example
  *  writeFileSync(file, encodeTrace(failingTrace(theorem, failing))); */
 export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?: string): Trace {
-  const { name, statement, isAboutMessage } = theorem;
+  const { name, isAboutMessage } = theorem;
   const [of, begins] = isAboutMessage ? ['a message', 'is accepted'] : ['a resource', 'is bound'];
   const { part, label, before, after, broken } = failing;
   const first = label === undefined ? after : before;
@@ -26,7 +27,7 @@ export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?
   };
   const steps: readonly TraceStep[] =
     label === undefined
-      ? [{ ...begin, note: `${why} ${noteOf(first)}`, broken: [name] }]
+      ? [{ ...begin, note: `${why} ${noteOf(first)}` }]
       : [
           begin,
           {
@@ -34,10 +35,10 @@ export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?
             label,
             note: `${why} ${noteOf(after)}`,
             shown: [],
-            broken: [name],
             transitions: machinesIn(after).flatMap(([machine, to], index) => {
               const [, from] = machinesIn(before)[index] ?? [];
-              return JSON.stringify(from) === JSON.stringify(to)
+              // A machine that stays in its state may have changed its context.
+              return JSON.stringify(from) === JSON.stringify(to) && !machinesOf(failing).includes(machine)
                 ? []
                 : [{ machine, of, event: { type: label }, from, to, effects: [], ignored: false }];
             }),
@@ -48,8 +49,7 @@ export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?
       waystate: 'trace',
       version: TRACE_VERSION,
       kind: 'watched',
-      title: `The step at which the proof of ${name} fails`,
-      theorem: { name, statement },
+      title: `The step at which the proof of ${name} fails, which is no run from the start`,
       ...(fault !== undefined && { fault }),
       replay: {},
     },
@@ -75,6 +75,6 @@ function machinesIn(values: Values): readonly (readonly [string, unknown])[] {
 /** Everything that is known. */
 function noteOf(values: Values): string {
   return `Known: ${Object.entries(values)
-    .map(([name, value]) => `${name} is ${value.replace(`${name}.`, '').replace(/^\(- (\d+)\)$/, '-$1')}`)
+    .map(([name, value]) => `${name} is ${valueText(name, value)}`)
     .join(', ')}.`;
 }

@@ -40,3 +40,27 @@ export const equalLoginState: readonly Edit[] = [
     unacknowledged: {`,
   ],
 ];
+
+/** Gives the session a state `acknowledging` for a client that has enabled acknowledgements. The state takes them for
+ *  granted, which is true in every run, and which no invariant of the proofs says. */
+export const acknowledgingSession: readonly Edit[] = [
+  ["'acks.enabled': { meta", "'acks.enabled': { target: 'acknowledging', meta"],
+  [
+    '    resumable: {\n',
+    `    acknowledging: {
+      tags: 'connected',
+      description: 'The client acknowledges stanzas.',
+      meta: { spec: 'XEP-0198 §3' },
+      on: {
+        'acks.enabled': { meta: { spec: 'XEP-0198 §3' }, actions: 'noteAcknowledged' },
+        'resumption.enabled': { target: 'resumable', meta: { spec: 'XEP-0198 §3' } },
+        'stream.ended': { target: 'ended', meta: leaving, actions: [...draining, 'releaseQueue'] },
+        'stream.lost': { target: 'ended', meta: abandoning, actions: retiring },
+        'resource.replaced': { target: 'ended', meta: replacing, actions: retiring },
+        'session.abandoned': { target: 'ended', meta: { ...abandoning, ...embedded }, actions: retiring },
+      },
+    },
+    resumable: {
+`,
+  ],
+];

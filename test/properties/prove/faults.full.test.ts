@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { EditedCheckout } from '../../machines/edited-checkout.ts';
+import { acknowledgingSession } from '../../machines/harmless-edits.ts';
 
 const root = new URL('../../../', import.meta.url);
 
@@ -82,7 +83,7 @@ test('a delay that ends presence silently fails with its transition, and with a 
   expect([code, said]).toEqual([1, expect.stringContaining(transition)]);
   expect(said).toMatch(/A run from the start breaks T2\.b:\n.*connects\n.*presence\.available.*\n.*3000.* goes off/);
   expect(JSON.parse(copy.read('proofs.json'))).toMatchObject([
-    { proved: false, failure: expect.stringContaining(transition), trace: 'traces/proof-T2.b.jsonl' },
+    { proved: false, refuted: true, failure: expect.stringContaining(transition), trace: 'traces/proof-T2.b.jsonl' },
   ]);
 });
 
@@ -97,6 +98,23 @@ test('a failed proof does not give the run of another fault', async () => {
   const { code, said } = await copy.run('node properties/commands/prove.ts --theorem T2.c');
   expect([code, said]).toEqual([1, expect.stringContaining('The explorer knows no run')]);
   expect(copy.read('traces/proof-T2.c.jsonl')).toContain('The step at which the proof of T2.c fails');
+});
+
+test('a harmless state is not proved and not refuted, and the invariant of the guide proves it', async () => {
+  using copy = new EditedCheckout();
+  const prove = () => copy.run('node properties/commands/prove.ts --theorem T3.unacked --json proofs.json');
+  copy.save('machines/session.ts', ...acknowledgingSession);
+  expect(await prove()).toEqual({ code: 1, said: expect.stringContaining('not proved, and not refuted') });
+  const values = expect.stringMatching(/^session = acknowledging → ended, session.isAcknowledged = false/);
+  expect(JSON.parse(copy.read('proofs.json'))).toMatchObject([{ refuted: false, machine: 'session', values }]);
+
+  const [, invariant] = /```text\n(invariants: .*\n(?:.*\n)*?)```/.exec(copy.read('docs/guides/change-a-machine.md'))!;
+  const claim = "    step: both(\n      implies(both('acknowledges'";
+  copy.save('properties/prove/theorems.ts', [
+    `invariants: [...sessions, acknowledgements],\n${claim}`,
+    invariant + claim,
+  ]);
+  expect(await prove()).toMatchObject({ code: 0 });
 });
 
 test("a machine that can't be loaded ends the proofs without a stack trace", () => {

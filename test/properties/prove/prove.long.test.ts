@@ -71,12 +71,13 @@ describe('a proof that fails', () => {
     const theorem = theoremNamed('T2.a');
     const { failing } = await prove(ask, theorem, wrongServer('openfire-4.6.0-route-removed-on-unavailable'));
     const { header, steps } = decodeTrace(encodeTrace(failingTrace(theorem, failing ?? expect.fail('it is proved'))));
-    expect(header).toMatchObject({ kind: 'watched', theorem: { name: 'T2.a' } });
+    expect(header).toMatchObject({ kind: 'watched', title: expect.stringContaining('T2.a') });
+    // No run need reach that state, so the step refutes nothing.
+    expect([header.theorem, steps.flatMap(({ broken = [] }) => broken)]).toEqual([undefined, []]);
     expect(steps[0]?.begun).toContainEqual({ machine: 'route', of: 'a resource', state: 'open' });
     expect(steps[1]).toMatchObject({
       label: withdrawing,
-      broken: ['T2.a'],
-      transitions: [{ machine: 'route', from: 'open', to: 'closed' }],
+      transitions: expect.arrayContaining([expect.objectContaining({ machine: 'route', from: 'open', to: 'closed' })]),
     });
   });
 
