@@ -45,6 +45,9 @@ export function proofsText(proofs: ProofStatus | Unchecked): string {
   if ('fault' in proofs) return `The proofs could not run: ${proofs.fault}`;
   const failed = proofs.verdicts.filter(({ isHolding }) => !isHolding);
   if (failed.length === 0) return `All ${proofs.verdicts.length} proofs hold.`;
-  const lines = failed.map(({ statement, reason = '' }) => `Not proved: ${statement}. ${reason}`);
+  const lines = failed.flatMap(({ statement, trace, machine, reason = '', values, advice }) => [
+    `${trace ? 'Refuted' : 'Not proved'}: ${statement}${machine ? `, in ${machine}` : ''}. ${reason}`,
+    ...(trace ? [] : [values, advice].flatMap((text) => (text ? `  ${text}` : []))),
+  ]);
   return [...lines, 'To repeat it: npm run prove'].join('\n');
 }

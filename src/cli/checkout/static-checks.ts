@@ -1,15 +1,16 @@
 /** The checks of a checkout that run no server: the types of `machines/`, the exploration, and the proofs. @module */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LoadFault, ProofStatus, TypeStatus, Unchecked } from '../../inspector/data/checkout.ts';
+import type { LoadFault, ProofStatus, ProofVerdict, TypeStatus, Unchecked } from '../../inspector/data/checkout.ts';
 import { root } from '../../server/processes/built.ts';
 import type { Explored } from './exploration.ts';
 import type { Job } from './job.ts';
 
 /** A row of `npm run prove -- --json`. */
-interface Proof {
+interface Proof extends Pick<ProofVerdict, 'machine' | 'values' | 'advice'> {
   readonly name: string;
   readonly proved: boolean;
+  readonly refuted?: boolean;
   readonly failure?: string;
   /** The path of a file. */
   readonly trace?: string;
@@ -48,11 +49,14 @@ export async function checkProofs(job: Job, traces: Map<string, string>): Promis
   if (!existsSync(file)) throw new Error(stderr.trim() || `They have ended with code ${code}. Try npm run prove.`);
   const proofs = JSON.parse(readFileSync(file, 'utf8')) as readonly Proof[];
   for (const { name, trace } of proofs) if (trace !== undefined) traces.set(name, readFileSync(trace, 'utf8'));
-  const verdicts = proofs.map(({ name, proved, failure, trace }) => ({
+  const verdicts = proofs.map(({ name, proved, refuted, failure, trace, machine, values, advice }) => ({
     statement: name,
     isHolding: proved,
     ...(failure !== undefined && { reason: failure }),
-    ...(trace !== undefined && { trace: `guarantee:${name}` }),
+    ...(trace !== undefined && { [refuted === true ? 'trace' : 'step']: `guarantee:${name}` }),
+    ...(machine !== undefined && { machine }),
+    ...(values !== undefined && { values }),
+    ...(advice !== undefined && { advice }),
   }));
   return { verdicts };
 }

@@ -14,8 +14,19 @@ export interface Verdict {
   readonly isHolding: boolean;
   /** What was owed and never came, or why the guarantee could not be judged. */
   readonly reason?: string;
-  /** The id of the counterexample's trace. */
+  /** The id of the counterexample's trace, which is a run from the start. */
   readonly trace?: string;
+}
+
+/** The result of one proof, whose statement is the name of its theorem. Only a trace refutes it. */
+export interface ProofVerdict extends Verdict {
+  /** The edited machine, if it takes part in the failing step. */
+  readonly machine?: string;
+  /** The variables with which the proof fails. */
+  readonly values?: string;
+  readonly advice?: string;
+  /** The id of the trace of the failing step, where no run is known. */
+  readonly step?: string;
 }
 
 /** A run of the two guarantees. */
@@ -54,9 +65,9 @@ export interface TypeStatus {
   readonly errors: readonly LoadFault[];
 }
 
-/** A run of `npm run prove`. The statement of a verdict is the name of its theorem. */
+/** A run of `npm run prove`. */
 export interface ProofStatus {
-  readonly verdicts: readonly Verdict[];
+  readonly verdicts: readonly ProofVerdict[];
 }
 
 /** Why a check has ended without a result. */

@@ -3,25 +3,27 @@ import { h, hueOf, setText } from '../shared/dom.js';
 import { markFailing } from '../shared/failing-marks.js';
 import { addressOf, drawingStyle, eventName, isAutomatic } from '../shared/sheets.js';
 import { allTakenOf, isWithin } from '../shared/taken.js';
-import { answerOf, questions } from './questions.js';
+import { answerOf, captionOf, questions } from './questions.js';
 
 /** @import { MachineSheet } from '../../data/sheets.ts' */
 /** @import { Fired, Move } from './fired.js' */
 /** The states by machine, and the moves that have just led there. `wires`: those that are running, where that is
  *  known. `isTied`: where it is not, the route has been seen to follow presence. `earlier`: the moves of former
- *  steps, so that a machine at rest shows how it has come to its state.
+ *  steps, so that a machine at rest shows how it has come to its state. `owed`: the goodbyes that the route waits for,
+ *  where that is known.
  *  @typedef {{ readonly states: Readonly<Record<string, string>>, readonly moves: readonly Move[],
  *    readonly wires?: readonly Fired[] | undefined, readonly isTied?: true | undefined,
- *    readonly earlier?: readonly Move[] }} ResourceStep */
+ *    readonly earlier?: readonly Move[], readonly owed?: number }} ResourceStep */
 
 /** @param {MachineSheet} sheet */
 export function lifecycleFigure(sheet) {
   const { name } = sheet;
   const picture = h('div.resource-picture', { role: 'img', click: explain });
   const [answer, meaning, cause] = [h('b', {}), h('p.resource-meaning', {}), h('p.resource-cause', {})];
-  const question = h('small', {}, questions[name]?.text, ' ', answer);
+  const question = name in questions && h('small', {}, questions[name]?.text, ' ', answer);
+  const note = h('div.resource-caption', {});
   const caption = h('figcaption', {}, h('a', { href: `#/machines/${name}` }, name), ' ', question);
-  const element = h('figure', { class: hueOf(name), 'data-machine': name }, caption, picture, meaning, cause);
+  const element = h('figure', { class: hueOf(name), 'data-machine': name }, caption, note, picture, meaning, cause);
   let mark = () => {};
   let width = 0;
   // The layout is loaded when it is needed, to keep the first load of the live view small.
@@ -49,14 +51,15 @@ export function lifecycleFigure(sheet) {
   }
 
   /** @param {ResourceStep} step */
-  function show({ states, moves, earlier = [] }) {
+  function show({ states, moves, earlier = [], owed }) {
     const current = states[name];
     const own = moves.filter(({ machine, ignored }) => machine === name && !ignored);
     const changes = own.filter(({ from, to }) => from !== to);
     const former = earlier.findLast(({ machine, from, to }) => machine === name && from !== to && to === current);
     const last = changes.at(-1) ?? own.at(-1) ?? former;
     setText(answer, current === undefined ? '–' : answerOf(sheet, current));
-    element.classList.toggle('is-no', answer.textContent === 'no');
+    setText(note, captionOf(name, current, owed));
+    element.classList.toggle('is-no', name in questions && answer.textContent === 'no');
     element.classList.toggle('has-moved', own.length > 0);
     picture.setAttribute('aria-label', `${name}: ${current ?? 'not begun'}`);
     meaning.replaceChildren(...stateWords(sheet, current));

@@ -25,3 +25,13 @@ export function answerOf(sheet, path) {
   const { byTag = {}, otherwise = 'no' } = questions[sheet.name] ?? {};
   return Object.entries(byTag).find(([tag]) => hasTag(sheet, path, tag))?.[1] ?? otherwise;
 }
+
+/** What the name of a state doesn't tell. A client that is cut off may have the presence state `connected`, which is
+ *  RFC 6121's word for a resource that is not available.
+ *  @param {string} machine
+ *  @param {string | undefined} path of its state
+ *  @param {number} [owed] the goodbyes that the route waits for */
+export function captionOf(machine, path, owed = 0) {
+  if (machine === 'presence' && path === 'connected') return '“connected” means no presence';
+  return machine === 'route' && owed > 0 ? `waits for ${owed === 1 ? '1 goodbye' : `${owed} goodbyes`}` : '';
+}

@@ -1,21 +1,22 @@
 /** The lines of a checkout's bar: each failure as soon as it is known, and green only when all checks have passed.
- *  @module */
+ *  Red needs an error in the sources or a run from the start; a check that has come to no result is amber. @module */
 import { h } from './dom.js';
+import { refutationAddress } from './refutations.js';
 import { traceAddress } from './proofs.js';
 import { addressOf } from './sheets.js';
 
-/** @import { CheckoutStatus, Verdict } from '../../data/checkout.ts' */
+/** @import { CheckoutStatus, ProofVerdict, Verdict } from '../../data/checkout.ts' */
 /** @import { Child } from './dom.js' */
 /** @import { FailingRun } from './failing-run.js' */
 
 /** One mistake can cause many errors, which would push the view out of the window. */
 const MOST_ERRORS = 3;
 
-/** @type {(tone: 'good' | 'bad' | 'paused' | '', title: string, ...rest: Child[]) => HTMLElement} */
+/** @type {(tone: 'good' | 'bad' | 'open' | 'paused' | '', title: string, ...rest: Child[]) => HTMLElement} */
 const line = (tone, title, ...rest) => h('p', { 'data-tone': tone }, h('b', {}, title), ' ', ...rest);
 
 /** @type {(title: string, fault: string | undefined) => HTMLElement[]} */
-const faultLines = (title, fault) => (fault === undefined ? [] : [line('bad', title, h('samp', {}, fault))]);
+const faultLines = (title, fault) => (fault === undefined ? [] : [line('open', title, h('samp', {}, fault))]);
 
 /** @type {(parts: readonly Child[]) => Child[]} */
 const listed = (parts) => parts.flatMap((part) => [', ', part]).slice(1);
@@ -34,7 +35,7 @@ export function linesOf(status, run) {
     ...explorationLines(exploration),
     ...testLines(tests),
     ...checkLines(check),
-    ...proofLines(proofs),
+    ...proofLines(proofs, run !== undefined),
     ...typeLines(types),
   ];
   if (run !== undefined) failures.push(runLine(run));
@@ -58,10 +59,13 @@ const pendingIn = ({ exploration, types, tests, proofs, check }) =>
     check?.isRunning !== false && 'guarantees',
   ].filter(Boolean);
 
-/** @param {FailingRun} run */
+/** A run of several machines doesn't tell which is at fault, so only the edited one is named then.
+ *  @param {FailingRun} run */
 function runLine({ machine, end, words }) {
+  const red = 'The failing run is red in the diagrams. ';
+  if (machine === undefined) return h('p', {}, red);
   const link = h('a', { href: addressOf(machine, end ?? '') }, end === undefined ? machine : `${machine}: ${words}`);
-  return h('p', {}, 'The failing run is red in the diagrams. ', end === undefined ? 'See ' : 'It ends at ', link);
+  return h('p', {}, red, end === undefined ? 'See ' : 'It ends at ', link);
 }
 
 /** @param {NonNullable<CheckoutStatus['edited']>} edited */
@@ -80,7 +84,7 @@ function testLines(tests) {
 /** @param {CheckoutStatus['exploration']} exploration */
 const explorationLines = (exploration) => [
   ...(exploration?.verdicts ?? []).map(({ statement, reason, trace = '' }) =>
-    line('bad', `Refuted: ${statement}.`, reason, ' ', h('a', { href: traceAddress(trace) }, 'See the run')),
+    line('bad', `Refuted: ${statement}.`, reason, ' ', h('a', { href: refutationAddress(trace) }, 'See the run')),
   ),
   ...faultLines('The exploration could not end.', exploration?.fault),
 ];
@@ -93,20 +97,41 @@ const checkLines = (check) => [
 
 /** @param {Verdict} verdict */
 function guaranteeLine({ statement, reason, trace }) {
-  if (trace === undefined) return line('bad', 'Not judged:', `${statement}.`, h('samp', {}, reason));
-  const link = h('a', { href: traceAddress(trace), title: reason }, 'See the story');
+  if (trace === undefined) return line('open', 'Not judged:', `${statement}.`, h('samp', {}, reason));
+  const link = h('a', { href: refutationAddress(trace), title: reason }, 'See the story');
   return line('bad', 'Broken:', `${statement}. `, link);
 }
 
-/** One mistake fails many proofs, so only the first reason is written out. @param {CheckoutStatus['proofs']} proofs */
-function proofLines(proofs) {
+/** One mistake fails many proofs, so only the first reason is written out.
+ *  @param {CheckoutStatus['proofs']} proofs
+ *  @param {boolean} hasRun a run shows a fault already, which tells more than a failing step */
+function proofLines(proofs, hasRun) {
   if (proofs === undefined || 'fault' in proofs) return faultLines('The proofs could not run.', proofs?.fault);
   const failed = proofs.verdicts.filter(({ isHolding }) => !isHolding);
-  if (failed.length === 0) return [];
-  const nameOf = (/** @type {Verdict} */ { statement, reason, trace }) =>
-    trace === undefined ? statement : h('a', { href: traceAddress(trace), title: reason }, statement);
-  const { reason } = failed.find((each) => each.reason !== undefined) ?? {};
-  return [line('bad', 'Not proved:', ...listed(failed.map(nameOf)), reason && h('samp', {}, reason))];
+  const refuted = failed.filter(({ trace }) => trace !== undefined);
+  const open = failed.filter(({ trace }) => trace === undefined);
+  const { reason, values, advice } = open[0] ?? {};
+  const details = [
+    '. No run from the start is known to break it.',
+    h('span.checkout-detail', {}, reason),
+    values && h('samp', {}, values),
+    advice && h('span.checkout-detail', {}, h('strong', {}, 'What to do: '), advice),
+  ];
+  return [
+    ...(refuted.length > 0 ? [line('bad', 'Refuted:', ...namesOf(refuted))] : []),
+    ...(open.length > 0 ? [line('open', 'Not proved:', ...namesOf(open), ...(hasRun ? [] : details))] : []),
+  ];
+}
+
+/** The theorems, each with a link to what shows its failure, and the edited machine if that has a part in one.
+ *  @param {readonly ProofVerdict[]} verdicts */
+function namesOf(verdicts) {
+  const names = verdicts.map(({ statement, reason, trace, step }) => {
+    const href = trace === undefined ? step && traceAddress(step) : refutationAddress(trace);
+    return href === undefined ? statement : h('a', { href, title: reason }, statement);
+  });
+  const { machine } = verdicts.find((each) => each.machine !== undefined) ?? {};
+  return [...listed(names), ...(machine ? [', in ', h('a', { href: addressOf(machine, '') }, machine)] : [])];
 }
 
 /** @param {CheckoutStatus['types']} types */

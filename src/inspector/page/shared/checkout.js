@@ -5,8 +5,9 @@ import { ask } from './answers.js';
 import { linesOf } from './checkout-lines.js';
 import { h } from './dom.js';
 import { setFailingRun } from './failing-marks.js';
-import { failingRunOf } from './failing-run.js';
+import { failingRunOf, refutationsIn } from './failing-run.js';
 import { traceAddress } from './proofs.js';
+import { refutationAddress, refutations } from './refutations.js';
 
 /** @import { CheckoutStatus } from '../../data/checkout.ts' */
 
@@ -15,15 +16,13 @@ const { dataset } = document.documentElement;
 const lines = h('div', { role: 'status' });
 const recorded = 'The counts below are recorded. After an edit, npm run counts renews them.';
 let shown = '';
-/** Whether the user has left the page alone since the last save. Only then does a story open by itself. */
-let isIdle = true;
 
 /** Starts to follow.
  *  @returns {Promise<void>} resolves when the page knows which revision it shows */
 export function followCheckout() {
   const bar = h('section.checkout', { 'aria-label': 'Your checkout' }, lines, h('p.checkout-recorded', {}, recorded));
   document.getElementById('main')?.before(bar);
-  for (const type of ['pointerdown', 'keydown']) addEventListener(type, () => (isIdle = false));
+  for (const type of ['pointerdown', 'keydown']) addEventListener(type, () => (refutations.isIdle = false));
   return poll();
 }
 
@@ -46,18 +45,18 @@ async function poll() {
 }
 
 /** @param {CheckoutStatus} status */
-function follow({ revision, check }) {
+function follow(status) {
+  const story = status.check?.verdicts.find(({ trace }) => trace !== undefined)?.trace;
+  const best = story ?? refutationsIn(status)[0];
+  const isNew = best !== refutations.best;
+  Object.assign(refutations, { best, isStory: story !== undefined });
   const before = dataset['revision'];
-  dataset['revision'] = String(revision);
-  if (before !== String(revision)) {
-    isIdle = true;
+  dataset['revision'] = String(status.revision);
+  if (before !== undefined && before !== dataset['revision']) {
+    refutations.isIdle = true;
     // A counterexample ends with the sources that it refutes.
-    if (before !== undefined && location.hash.startsWith(traceAddress('guarantee:')))
+    if ([traceAddress, refutationAddress].some((addressOf) => location.hash.startsWith(addressOf('guarantee:'))))
       history.replaceState(null, '', '#/guarantees');
-    if (before !== undefined) dispatchEvent(new Event('machineschange'));
-  }
-  const trace = check?.verdicts.find((each) => each.trace !== undefined)?.trace;
-  if (trace === undefined || !isIdle || !/^(#\/?)?$|^#\/guarantees/.test(location.hash)) return;
-  isIdle = false;
-  location.hash = traceAddress(trace);
+    dispatchEvent(new Event('machineschange'));
+  } else if (isNew) dispatchEvent(new Event('refutationschange'));
 }

@@ -7,19 +7,26 @@ import { allTakenOf, isWithin } from './taken.js';
 /** @import { TraceStep } from '../../../core/traces/trace.ts' */
 /** @import { CheckoutStatus } from '../../data/checkout.ts' */
 
-/** `marked` has `MACHINE ID` of each transition. `machine` is the edited one if that has moved, or else the last one.
- *  Where it is the only one, `end` is the id of its last transition, or of the state that has ignored the last event,
- *  and `words` name that.
- *  @typedef {{ marked: ReadonlySet<string>, machine: string, end: string | undefined, words: string }} FailingRun */
+/** `marked` has `MACHINE ID` of each transition. `machine` is the edited one if that has moved, or else the only one
+ *  that has. Where it is the only one, `end` is the id of its last transition, or of the state that has ignored the
+ *  last event, and `words` name that.
+ *  @typedef {{ marked: ReadonlySet<string>, machine: string | undefined, end: string | undefined,
+ *    words: string }} FailingRun */
+
+/** The ids of the runs from the start that break something, the explorer's first.
+ *  @param {CheckoutStatus} status */
+export const refutationsIn = ({ exploration, proofs, check }) =>
+  [exploration, proofs, check]
+    .flatMap((each) => (each && 'verdicts' in each ? each.verdicts : []))
+    .flatMap(({ trace }) => trace ?? []);
 
 /** The run of the first check that has one with transitions; the explorer's is the shortest.
  *  @param {CheckoutStatus} status
  *  @returns {Promise<FailingRun | undefined>} */
-export async function failingRunOf({ exploration, proofs, check, edited }) {
-  const verdicts = [exploration, proofs, check].flatMap((each) => (each && 'verdicts' in each ? each.verdicts : []));
-  for (const id of verdicts.flatMap(({ trace }) => trace ?? [])) {
+export async function failingRunOf(status) {
+  for (const id of refutationsIn(status)) {
     // The next save may have removed the trace.
-    const run = await runOf(id, edited?.name).catch(() => undefined);
+    const run = await runOf(id, status.edited?.name).catch(() => undefined);
     if (run !== undefined) return run;
   }
   return undefined;
@@ -33,7 +40,7 @@ async function runOf(id, edited) {
   const moves = lines.flatMap((line) => /** @type {TraceStep} */ (JSON.parse(line)).transitions.map(moveOf));
   /** @typedef {(typeof moves)[number]} Move */
   const allOf = (/** @type {Move} */ { machine }) => sheets.get(machine)?.transitions ?? [];
-  // A trace of the joined machines or of a proof has no events, so it can't tell two transitions of one arrow apart.
+  // A trace of the joined machines has no events, so it can't tell two transitions of one arrow apart.
   const isExact = (/** @type {Move} */ move) =>
     move.ignored || allOf(move).some(({ event }) => event === move.event.type);
   const takenIn = (/** @type {Move} */ move) => {
@@ -51,5 +58,6 @@ async function runOf(id, edited) {
     ? (takenIn(last)[0]?.id ?? from)
     : undefined;
   if (end !== undefined) marked.add(`${machine} ${end}`);
-  return { marked, machine, end, words: `${from}, ${eventName(event.type)}` };
+  const isNamed = machine === edited || moves.every((each) => each.machine === machine);
+  return { marked, machine: isNamed ? machine : undefined, end, words: `${from}, ${eventName(event.type)}` };
 }

@@ -27,6 +27,8 @@ export interface Outcome {
   readonly read: readonly string[];
   /** The last that the client has read of the room is that it is in there. */
   readonly isShownInRoom: boolean;
+  /** The goodbyes of rooms that the route has been told to wait for. */
+  readonly owed: number;
   readonly broken: readonly Guarantee[];
   /** What the user can do next. */
   readonly possible: readonly Action[];
@@ -42,6 +44,14 @@ const makePersistent =
   + '<field var="muc#roomconfig_persistentroom"><value>1</value></field></x>'
   + '</query></iq>';
 
+/** A transition has no context, so the route's count is kept from its events. */
+function owedAfter(owed: number, { machine, event, to, ignored }: Transition): number {
+  if (machine !== 'route' || ignored) return owed;
+  if (hasTag('route', statePath(to), 'closed')) return 0;
+  if (event.type === 'answer.owed') return owed + 1;
+  return event.type === 'answer.settled' ? Math.max(0, owed - 1) : owed;
+}
+
 export class PlayedUser {
   readonly server: PlayServer;
   readonly #name: User;
@@ -50,6 +60,7 @@ export class PlayedUser {
   #transitions: Transition[] = [];
   #judgedLines = 0;
   #messages = 0;
+  #owed = 0;
   #isHiding = false;
   /** The user has asked to join the room, and has done nothing since that leaves it. */
   #hasJoined = false;
@@ -105,9 +116,11 @@ export class PlayedUser {
     // The core forgets a session at its end, so the last states are only in the transitions.
     const reached = Object.fromEntries(transitions.map(({ machine, to }) => [machine, statePath(to)]));
     this.#states = { ...this.#states, ...reached, ...states };
+    this.#owed = transitions.reduce(owedAfter, this.#owed);
     const broken = this.#brokenBy(arrived, read);
     const possible = isHere ? this.#possible() : (['login'] as const);
-    return { states: this.#states, transitions, read, isShownInRoom: this.#judge.rooms.length > 0, broken, possible };
+    const isShownInRoom = this.#judge.rooms.length > 0;
+    return { states: this.#states, transitions, read, isShownInRoom, owed: this.#owed, broken, possible };
   }
 
   #brokenBy(arrived: readonly Element[], read: readonly string[]): Guarantee[] {

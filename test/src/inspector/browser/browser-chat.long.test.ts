@@ -114,6 +114,7 @@ describe.runIf(isInstalled)('the demo in a browser', () => {
     await romeo.getByText('arrived without presence').waitFor();
     await press(romeo, 'Cut the connection');
     await isIn(romeo, 'session: detached', 'route: detached');
+    await romeo.getByText('“connected” means no presence').waitFor();
     await say(juliet, 'Two');
     await check(page, 'chat-cut', false);
     await press(romeo, 'Reconnect');

@@ -64,12 +64,16 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
         expect(steps).toBeGreaterThan(1);
         expect(steps).toBeLessThanOrEqual(6);
       }
-      await statusOf(page).getByText('Not proved:').first().waitFor(slowly);
+      await statusOf(page).getByRole('link', { name: /^T\d/ }).first().waitFor(slowly);
       // The joined machines' run has no events, so the bar names no single transition.
       await statusOf(page).getByText('The failing run is red in the diagrams. See route').waitFor();
       await check(page, 'exercise');
+      await statusOf(page).getByRole('link', { name: 'See the run' }).click();
+      await page.locator('.story-claim', { hasText: 'Refuted' }).waitFor();
+      await page.getByRole('img', { name: 'route: closed' }).waitFor();
+      await check(page, 'exercise-run');
       const proof = await statusOf(page).getByRole('link', { name: /^T\d/ }).first().getAttribute('href');
-      expect(await served(proof?.slice(1) ?? '')).toContain('"waystate":"trace"');
+      expect(await served(`/traces/${proof?.split('/').at(-1)}`)).toContain('"kind":"explorer"');
       await expect.poll(() => copy.said()).toContain('Broken: A route closes only');
 
       copy.save(WIRES);
@@ -110,6 +114,49 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     await check(page, 'refuted');
     copy.save(file);
     await marked.first().waitFor({ state: 'detached' });
+  });
+
+  test('a refutation plays on the first screen, and the cases that keep the guarantees are not green', async () => {
+    const file = 'machines/messages/delivery.ts';
+    const page = await open(`${copy.address}#/guarantees`);
+    const kept = page.getByRole('cell', { name: 'Kept' }).first();
+    const colourOfKept = () => kept.evaluate<string>((cell) => cell.computedStyleMap().get('color').toString());
+    const green = await colourOfKept();
+    copy.save(file, ["['cancelLimit', 'deliverUnreceived']", "'cancelLimit'"]);
+    onTestFinished(() => copy.save(file));
+    await page.locator('.story-claim', { hasText: /Refuted: .*T1\.e/ }).waitFor();
+    await page.getByRole('button', { name: 'Back' }).click();
+    await page.getByRole('img', { name: 'delivery: postponed' }).waitFor();
+    await check(page, 'refutation');
+    await page.reload();
+    await page.getByRole('img', { name: 'delivery: postponed' }).waitFor();
+
+    await page.getByRole('button', { name: 'Leaving a remote room' }).click();
+    expect([await kept.innerText(), await colourOfKept()]).toEqual([
+      'Kept in this story',
+      expect.not.stringContaining(green),
+    ]);
+    await page.getByRole('button', { name: 'The refutation' }).click();
+    await page.getByRole('img', { name: 'delivery: live' }).waitFor();
+    copy.save(file);
+    await expect.poll(colourOfKept, { timeout: 120_000 }).toBe(green);
+    expect(await page.getByRole('button', { name: 'The refutation' }).count()).toBe(0);
+    expect(complaints).toEqual([]);
+  });
+
+  test('a proof that fails without a run is amber, with the edited machine, values and advice', slowly, async () => {
+    const page = await open(`${copy.address}#/guarantees`);
+    // The explorer's routes are owed three goodbyes at most.
+    copy.save(ROUTE, ['context.owed + 1', 'Math.min(3, context.owed + 1)']);
+    onTestFinished(() => copy.save(ROUTE));
+    const verdict = statusOf(page).locator('[data-tone="open"]');
+    await verdict.waitFor(slowly);
+    expect(await verdict.innerText()).toMatch(/^Not proved: T2\.c, in route\.[^]*route\.owed = 3[^]*What to do: /);
+    expect(await page.locator('[data-tone="bad"], [data-tone="good"], .is-failing').count()).toBe(0);
+    await check(page, 'not-proved');
+    await verdict.getByRole('link', { name: 'T2.c' }).click();
+    await page.getByRole('heading', { name: 'no run from the start' }).waitFor();
+    expect(await page.locator('.failure, .breach, .is-broken').count()).toBe(0);
   });
 
   test('a dropped tag is refuted with its state, and fails a scenario', slowly, async () => {

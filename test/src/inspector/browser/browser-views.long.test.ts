@@ -64,6 +64,15 @@ describe.runIf(isInstalled)('the views of the inspector', () => {
     }
   });
 
+  test('the first screen shows the goodbye that is owed, until it is read', async () => {
+    const page = await open(`${address}#/guarantees/close/waystate/2`);
+    const owed = () => page.locator('.journey em, [data-machine="route"] .resource-caption').allInnerTexts();
+    await page.getByRole('columnheader', { name: 'In this story' }).waitFor();
+    expect(await owed()).toEqual(['goodbye owed', 'goodbye still owed', 'waits for 1 goodbye']);
+    await click(page, 'Next step');
+    expect(await owed()).toEqual(['goodbye still owed', '']);
+  });
+
   test('playing by hand is one click away, and its steps are in the address', async () => {
     const page = await open(`${address}#/guarantees/room/waystate/0`);
     for (const name of ['Play by hand', 'Close the stream', 'Let the deadline pass']) await click(page, name);

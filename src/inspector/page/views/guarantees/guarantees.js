@@ -1,9 +1,11 @@
 /** The view Guarantees: two users on two servers, played step by step under Waystate's rule and Openfire's. The address
  *  has the case, the rule and the step: `#/guarantees/room/openfire/3`. While somebody plays by hand, `/hand`
- *  follows, and then any steps of their own, as in `/Juliet.close`.
+ *  follows, and then any steps of their own, as in `/Juliet.close`. In a checkout, a failing run of the checks is one
+ *  more case: `#/guarantees/refutation/ID/2`.
  *  Not here: the servers (src/inspector/play/guarantees). @module */
 import { resourceDiagrams } from '../../resource/diagrams.js';
 import { h } from '../../shared/dom.js';
+import { REFUTATION, refutationAddress, refutations } from '../../shared/refutations.js';
 import { machines } from '../../shared/sheets.js';
 import { guaranteesCode } from '../play/play-code.js';
 import { moveOf } from '../traces/timeline.js';
@@ -21,11 +23,14 @@ const FIRST_CASE = 'room';
 /** Each action plays all steps again. */
 const MOST_STEPS = 100;
 
+/** An address without a step opens at the end. */
+const stepIn = (/** @type {string} */ text) => (/^\d+$/.test(text) ? Number(text) : Infinity);
+
 /** @type {View} */
 export function showGuarantees(main, part) {
   document.title = 'Guarantees · Waystate inspector';
   const place = h('p.hint', {}, 'Starting two servers on this page…');
-  const lead = 'A route is a server’s way to a client.';
+  const lead = 'A route leads from server to client.';
   main.append(
     h('div.guarantees', {}, h('header', {}, h('h1', {}, 'Unavailable is not unreachable'), h('p', {}, lead)), place),
   );
@@ -34,6 +39,8 @@ export function showGuarantees(main, part) {
     const screen = screenOf(code, sheets, leaving.signal);
     await screen.open(part);
     place.replaceWith(...screen.parts);
+    screen.offerRefutation();
+    addEventListener('refutationschange', screen.offerRefutation, { signal: leaving.signal });
     return screen;
   });
   return { follow: (next) => void ready.then(({ open }) => open(next)), leave: () => leaving.abort() };
@@ -50,11 +57,16 @@ function screenOf(code, sheets, signal) {
   /** @type {{ rule: Rule, at: number, whose: User, isByHand: boolean }} */
   const view = { rule: 'waystate', at: 0, whose: 'Juliet', isByHand: false };
 
+  /** Aborted when another case or refutation is opened. */
+  let opening = new AbortController();
+
   const cases = choice(
     'Case',
     code.cases.map(({ id, title }) => [id, title]),
     (id) => open(`${id}/${view.rule}/0${view.isByHand ? '/hand' : ''}`).then(remember),
   );
+  const refuted = h('button.is-refuted', { type: 'button', hidden: true, click: goToRefutation }, '✕ The refutation');
+  cases.element.append(refuted);
   const steps = stepBar((at) => change({ at }), signal);
   const rules = rulesPanel(code, sheets, (rule) => change({ rule }));
   const owners = choice(
@@ -84,18 +96,59 @@ function screenOf(code, sheets, signal) {
   users.element.append(hint);
   users.element.toggleAttribute('data-by-hand');
   const top = h('div.guarantees-cases', {}, cases.element, byHand);
-  return { open, parts: [top, steps.element, warning, rules.element, rules.verdicts, stage] };
+  const ofCase = [steps.element, warning, rules.element, rules.verdicts, stage];
+  const body = h('div.guarantees-body', {}, ...ofCase);
+  return { open, offerRefutation, parts: [top, body] };
+
+  /** A case in which both guarantees are kept must not hide that the checks know a run in which one is not. */
+  function offerRefutation() {
+    const { best, isStory, isIdle } = refutations;
+    refuted.hidden = best === undefined;
+    rules.verdicts.classList.toggle('is-refuted', best !== undefined);
+    const showsFault = !steps.element.isConnected || rules.showsFault();
+    if (isIdle && (isStory || !showsFault)) goToRefutation();
+  }
+
+  function goToRefutation() {
+    if (refutations.best !== undefined) location.hash = refutationAddress(refutations.best);
+  }
+
+  /** @param {string} id of a trace
+   *  @param {string} at the step; the last unless it is a number
+   *  @param {AbortSignal} signal
+   *  @returns {Promise<boolean>} false if the trace has ended with its sources */
+  async function openRefutation(id, at, signal) {
+    const { refutationView } = await import('./refutation.js');
+    const moved = (/** @type {number} */ step) => history.replaceState(null, '', `${refutationAddress(id)}/${step}`);
+    const shown = await refutationView({ id, sheets, signal, moved });
+    if (shown === undefined || signal.aborted) return signal.aborted;
+    body.replaceChildren(shown.element);
+    shown.go(stepIn(at));
+    cases.show(undefined);
+    refuted.ariaPressed = 'true';
+    byHand.hidden = true;
+    byHand.ariaPressed = null;
+    return true;
+  }
 
   /** @param {string} part of the address */
   async function open(part) {
-    const [id, rule, at = '', hand, ...own] = part.split('/');
+    const [id, rule = '', at = '', hand, ...own] = part.split('/');
+    opening.abort();
+    const opened = AbortSignal.any([signal, (opening = new AbortController()).signal]);
+    if (id === REFUTATION && (await openRefutation(rule, at, opened))) return;
     const [found] = [id, FIRST_CASE].flatMap((wanted) => code.cases.filter((each) => each.id === wanted));
     const given = /** @type {Case} */ (found);
     const shared = own.length === 0 ? undefined : await playShared(code, given, own);
-    [played, comparison] = shared ?? [given, await code.compare(given)];
+    const result = shared ?? /** @type {const} */ ([given, await code.compare(given)]);
+    if (opened.aborted) return;
+    [played, comparison] = result;
+    if (!body.contains(stage)) body.replaceChildren(...ofCase);
+    refuted.ariaPressed = 'false';
+    byHand.hidden = false;
     view.isByHand = hand === 'hand';
     view.rule = rule === 'openfire' ? rule : 'waystate';
-    view.at = Math.min(played.steps.length, /^\d+$/.test(at) ? Number(at) : Infinity);
+    view.at = Math.min(played.steps.length, stepIn(at));
     view.whose = 'Juliet';
     show();
     if (own.length > 0 && shared === undefined) warn('The steps in this address can’t be played.');
@@ -131,13 +184,13 @@ function screenOf(code, sheets, signal) {
   function show() {
     const { rule, at, whose } = view;
     const frames = comparison[rule].slice(0, at + 1);
-    const { states = {}, transitions = [] } = frames[at]?.[whose] ?? {};
+    const { states = {}, transitions = [], owed = 0 } = frames[at]?.[whose] ?? {};
     cases.show(code.cases.includes(played) ? played.id : undefined);
     steps.show(stepsOf(comparison, rule), at);
     rules.show(comparison, view);
     owners.show(whose);
     const earlier = frames.flatMap((frame) => frame[whose].transitions.map(moveOf));
-    diagrams.show({ states, moves: transitions.map(moveOf), earlier, wires: code.wiresUnder(rule).wires });
+    diagrams.show({ states, moves: transitions.map(moveOf), earlier, owed, wires: code.wiresUnder(rule).wires });
     users.show(frames);
     byHand.ariaPressed = String(view.isByHand);
     warn(at < MOST_STEPS ? '' : `A case has at most ${MOST_STEPS} steps. Go back, or choose a case.`);

@@ -17,6 +17,18 @@ const fates = /** @type {const} */ ({
   lost: [0, 'lost'],
 });
 
+/** The room owes Juliet a goodbye from its welcome on. It is missed if it has found no way to her. */
+const goodbyes = { owed: 'goodbye owed', missed: 'goodbye still owed' };
+
+/** Judged by what her client has read, so that it is true under a wrong rule too.
+ *  @type {(frames: readonly Frame[]) => keyof typeof goodbyes | undefined} */
+function goodbyeIn(frames) {
+  const own = frames.map(({ Juliet }) => Juliet);
+  const outside = own.findLastIndex(({ isShownInRoom }) => !isShownInRoom);
+  if (outside === own.length - 1) return undefined;
+  return own.slice(outside + 1).some(({ broken }) => broken.includes('goodbye')) ? 'missed' : 'owed';
+}
+
 /** Outlines in a square of 24 pixels. */
 const icons = {
   client: 'M8 2h8q2 0 2 2v16q0 2-2 2H8q-2 0-2-2V4q0-2 2-2zM11 18.5h2',
@@ -52,6 +64,7 @@ function journeyIn(code, frames) {
 export function journeyPicture(code, frames, hasRoute) {
   const { xml, fate, hops = [] } = journeyIn(code, frames) ?? {};
   const [at, word] = fate === undefined ? [] : fates[fate];
+  const goodbye = goodbyeIn(frames);
   const isOfRoom = xml?.includes(code.ROOM) ?? frames.at(-1)?.Romeo.isShownInRoom;
   /** @type {(icon: keyof typeof icons, name: string) => HTMLElement} */
   const station = (icon, name) => h('div.journey-station', {}, iconOf(icon), name);
@@ -61,8 +74,10 @@ export function journeyPicture(code, frames, hasRoute) {
       { 'data-taken': hops.includes(index), 'data-closed': index === 0 && !hasRoute },
       index === at && h('b', {}, iconOf('stanza'), word),
       index === 0 && h('small', {}, hasRoute ? 'route' : 'no route'),
+      index === 0 && goodbye && h('em', { 'data-goodbye': goodbye }, goodbyes[goodbye]),
     );
-  const label = xml === undefined ? 'No stanza is under way' : `${code.meaningOf(xml)}: ${word}`;
+  const stanza = xml === undefined ? 'No stanza is under way' : `${code.meaningOf(xml)}: ${word}`;
+  const label = goodbye ? `${stanza}; ${goodbyes[goodbye]}` : stanza;
   return h(
     'div.journey',
     { role: 'img', 'aria-label': label, 'data-fate': fate },

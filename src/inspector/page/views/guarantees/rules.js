@@ -44,7 +44,7 @@ export function rulesPanel(code, sheets, choose) {
     };
   });
   const rows = h('tbody', {});
-  const heads = [rules[0][1], 'Guarantee', rules[1][1]].map((text) => h('th', { scope: 'col' }, text));
+  const heads = [rules[0][1], 'In this story', rules[1][1]].map((text) => h('th', { scope: 'col' }, text));
   return {
     verdicts: h('table.guarantees-verdicts', {}, h('thead', {}, h('tr', {}, ...heads)), rows),
     element: h(
@@ -52,6 +52,8 @@ export function rulesPanel(code, sheets, choose) {
       { role: 'radiogroup', 'aria-label': 'Rule' },
       ...sides.map(({ element }) => element),
     ),
+    /** Whether the step that is shown has broken a guarantee under Waystate's rule. */
+    showsFault: () => rows.querySelector('.is-broken:first-child') !== null,
     /** @param {Comparison} comparison
      *  @param {{ readonly rule: Rule, readonly at: number, readonly whose: User }} view */
     show(comparison, { rule: chosen, at, whose }) {
@@ -128,7 +130,9 @@ const verdictRows = (comparison, at) =>
       const step = comparison[rule].findIndex(({ Juliet, Romeo }) =>
         [...Juliet.broken, ...Romeo.broken].includes(name),
       );
-      return step < 0 || step > at ? h('td', {}, 'Kept') : h('td.is-broken', {}, `Broken in step ${step}`);
+      return step < 0 || step > at
+        ? h('td', {}, 'Kept', h('span', {}, ' in this story'))
+        : h('td.is-broken', {}, `Broken in step ${step}`);
     });
     return h('tr', {}, left, h('th', { scope: 'row' }, statement), right);
   });

@@ -1,4 +1,5 @@
 /** A row of the list: the name, where its machines are, how long it has been there, what waits for it. @module */
+import { captionOf } from '../../resource/questions.js';
 import { age, chip, h, hueOf, keyed, setText } from '../../shared/dom.js';
 
 /** @import { Row } from '../../../views/view.ts' */
@@ -40,6 +41,7 @@ export function rowOf(item, now) {
       setText(waiting, `${next.waiting} waiting ${next.waitingFor ?? ''}`);
       keyed(states, Object.entries(next.states).filter(([slot]) => item.key.startsWith('actor ') || shown.has(machineOf(slot))).slice(0, most), ([slot, state]) => `${slot} ${state}`, ([slot, state]) => {
         const made = chip(machineOf(slot), state, slot.slice(machineOf(slot).length + 1));
+        made.title = captionOf(machineOf(slot), state) || made.title;
         if (row.isConnected) made.classList.add('fresh', hueOf(machineOf(slot)) || 'plain');
         return made;
       });
