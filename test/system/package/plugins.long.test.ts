@@ -10,7 +10,7 @@ import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { main, spawnServer } from '../../src/cli/server-process.ts';
 import { nameAt, patience } from '../../src/cluster/workers/serving.ts';
-import { chat, drain, embedded, ports, temporaryFolder, until } from '../../src/embedded/embedded.ts';
+import { chat, drain, embedded, joining, ports, temporaryFolder, until } from '../../src/embedded/embedded.ts';
 import { causeEvents, reporter } from '../../src/server/plugins/reporter.ts';
 import { Connection } from '../../support/world/connection.ts';
 import { codeBlocks } from '../docs/pages.ts';
@@ -144,6 +144,41 @@ test('with two workers each event comes once, a late answer arrives, and each in
   const reported = log.filter(({ plugin }) => plugin === 'all.mjs').map(({ msg }) => msg);
   const more = ['accountCreated c@localhost', 'stopped, leader: true', 'stopped, leader: false'];
   expect(reported.sort()).toEqual([...expected, ...more].sort());
+}, 180_000);
+
+test("a filter's refusal reaches a room of the other worker, and the status has both workers' logins", async () => {
+  const staff = `
+    import { StanzaError, passwordAuthenticator } from 'waystate';
+    const stanza = (_host, { from, to }) => (to?.resource && from.local[0] !== 'b' ? new StanzaError('gone') : undefined);
+    export const extensions = [{ name: 'staff', stanza }];
+    const check = async (_name, password) => password === 'secret' || Promise.reject(new Error('502'));
+    export const authenticator = (store) => passwordAuthenticator(check, { store });`;
+  const keys = { workers: 2, memory: false, openRegistration: false };
+  const { addresses, config } = serve({ 'staff.mjs': staff }, keys);
+  async function logIn(name: string, password = 'secret') {
+    const client = await Connection.open((await addresses)['c2s'], 'plain');
+    onTestFinished(() => client.drop());
+    await client.logIn(name, password);
+    return client;
+  }
+  const name = nameAt(1, 'hall', 'rooms.localhost');
+  const request = (payload: string) => `<iq type="set" id="q" to="${name}@rooms.localhost">${payload}</iq>`;
+  const boss = await logIn(nameAt(0, 'boss'));
+  const form = '<x xmlns="jabber:x:data" type="submit"/>';
+  boss.send(joining(name, 'Boss') + request(`<query xmlns="http://jabber.org/protocol/muc#owner">${form}</query>`));
+  await until(boss, 'type="result"');
+  for (const outsider of [await logIn(nameAt(0, 'a')), await logIn(nameAt(1, 'a'))])
+    expect(String(await outsider.ask(request('<query xmlns="urn:xmpp:mam:2"/>')))).toContain('<gone');
+
+  const command = (...words: string[]) => {
+    const { stdout, stderr } = spawnSync(process.execPath, [installed(), ...words, '--config', config]);
+    return `${String(stdout)}${String(stderr)}`;
+  };
+  for (const each of ['a', 'b', 'c']) await expect(logIn(each, 'down')).rejects.toThrow('temporary-auth-failure');
+  expect(command('status')).toContain('Nobody can log in: the authenticator of the plugin staff.mjs');
+  await logIn('a');
+  expect(command('status')).not.toContain('Nobody can log in');
+  expect(command('account', 'passwd', 'a@localhost', '--generate')).toContain('has to be set there');
 }, 180_000);
 
 test('a start that fails in the workers stops the server', async () => {
