@@ -9,6 +9,7 @@ type Input = 'stanza.handled' | 'ack.requested';
 
 interface Stream {
   readonly volunteersCount: boolean;
+  now(): number;
   /** Steps the outbox. */
   take(input: Input): void;
   /** Writes `<a/>` with the present count. */
@@ -23,8 +24,9 @@ export class Answers {
   readonly #stream: Stream;
   /** The client's stanzas and requests that wait until its earlier messages are safe. */
   readonly #pending: { isDue: boolean; readonly type: Input }[] = [];
-  /** Each is present while its timer runs: for a request that waits, and for a count that the client has not had. */
-  #cancelPatience: (() => void) | undefined;
+  /** Present while a request has no answer. */
+  #patience: { readonly since: number; readonly cancel: () => void } | undefined;
+  /** Present while the client has not had its count. */
   #cancelUnasked: (() => void) | undefined;
 
   constructor(stream: Stream) {
@@ -49,14 +51,15 @@ export class Answers {
   request(): void {
     if (!this.isPending) return this.#stream.take('ack.requested');
     this.#pending.push({ isDue: true, type: 'ack.requested' });
-    this.#cancelPatience ??= this.#stream.startTimer(COUNT_PATIENCE_MS, () => this.#stream.sendCount());
+    // A stream without timers learns only from the next request that one is overdue.
+    if (this.#stream.now() - this.#beginPatience() >= COUNT_PATIENCE_MS) this.#stream.sendCount();
   }
 
   /** The client is being sent its count. */
   noteTold(): void {
-    this.#cancelPatience?.();
+    this.#patience?.cancel();
     this.#cancelUnasked?.();
-    this.#cancelPatience = this.#cancelUnasked = undefined;
+    this.#patience = this.#cancelUnasked = undefined;
   }
 
   /** The client sends again what `<resumed/>` doesn't count, so that must not be counted later. */
@@ -76,7 +79,13 @@ export class Answers {
       stream.take(next.type);
     }
     if (!this.isPending) stream.drained();
-    else if (hasAnswered && this.#pending.some(({ type }) => type === 'ack.requested'))
-      this.#cancelPatience ??= stream.startTimer(COUNT_PATIENCE_MS, () => stream.sendCount());
+    else if (hasAnswered && this.#pending.some(({ type }) => type === 'ack.requested')) this.#beginPatience();
+  }
+
+  /** @returns since when a request has been waiting */
+  #beginPatience(): number {
+    const stream = this.#stream;
+    this.#patience ??= { since: stream.now(), cancel: stream.startTimer(COUNT_PATIENCE_MS, () => stream.sendCount()) };
+    return this.#patience.since;
   }
 }

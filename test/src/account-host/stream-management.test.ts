@@ -26,6 +26,17 @@ test.for([
   expect([written.join().includes('waystate-padding'), vi.getTimerCount()]).toEqual([isPadded, 0]);
 });
 
+test('without a clock, a request that the store holds up is answered when the client asks again', () => {
+  const { stream, written } = enabled();
+  stream.accept();
+  const counts = [0, 4_000, 1_000].map((ms) => {
+    vi.advanceTimersByTime(ms);
+    stream.receive('r', {});
+    return written.filter((xml) => xml.endsWith('h="0"/>')).length;
+  });
+  expect([counts, vi.getTimerCount()]).toEqual([[0, 0, 1], 0]);
+});
+
 test('close ends all timers, and none starts later', () => {
   const { stream } = enabled({ onSilent() {} });
   stream.write('<message/>', 1);
