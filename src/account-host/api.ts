@@ -34,7 +34,8 @@ export interface AccountsStore<Message> {
     after: number,
     limit: number,
   ): readonly AccountStoredMessage<Message>[] | PromiseLike<readonly AccountStoredMessage<Message>[]>;
-  /** Deletes the messages above `after` and up to `upTo` of each range. `upTo` may be 2⁵³ - 1. */
+  /** Deletes the messages above `after` and up to `upTo` of each range. For `removeUser`, the last one ends at
+   *  2⁵³ - 1. */
   delete(user: string, ranges: readonly SequenceRange[]): unknown;
   /** Adds a resource to `had` of those messages, and creates `had` where there is none. */
   setAside(user: string, ranges: readonly SequenceRange[], resource: string): unknown;
