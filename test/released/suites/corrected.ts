@@ -8,6 +8,13 @@ const newNick = ['rooms-nicks-and-sessions.txt', 'rooms-registration.txt'];
 
 const ofPrograms: readonly Difference[] = [
   {
+    reason:
+      'createStreamManagement sent no count unasked or at the end, so clients repeated delivered messages. These tests '
+      + 'expect no `<a/>` before the stream error, or have a client that counts one as a stanza.',
+    commits: ['1eae53bf'],
+    tests: { 'examples/xmpp-server': ['hears first that it has left its room', 'leaves out 40 answers'] },
+  },
+  {
     reason: 'A store with a replaced `perform` inherited `pagesAccounts`, which overlooked the accounts of a wrapper.',
     commits: ['bb8e8f81'],
     tests: { 'operations/whole-store': ['a server with groups reads neither'] },
