@@ -3,9 +3,10 @@
 import type { Element } from 'ltx';
 import { accept } from '../messages/accept.ts';
 import { invariant } from '../invariant.ts';
+import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
-import { maySpeakFor, parseAddress, withSource } from '../kernel/authority.ts';
+import { maySpeakFor, withSource } from '../kernel/authority.ts';
 import { deliver, isLocal } from '../kernel/destination.ts';
 import { pack } from '../xml/packed.ts';
 
@@ -14,8 +15,8 @@ import { pack } from '../xml/packed.ts';
  *  @throws InvariantViolation when it is none, or an address is malformed or somebody else's */
 export function submit(kernel: Kernel, stanza: Element): void {
   const { name, attrs } = stanza;
-  const from = parseAddress(kernel, attrs.from ?? kernel.config.domain);
-  const to = parseAddress(kernel, attrs.to ?? '');
+  const from = parseJid(attrs.from ?? kernel.config.domain);
+  const to = parseJid(attrs.to ?? '');
   if (attrs.xmlns === NS.client) delete attrs.xmlns;
   invariant(name === 'message' || name === 'presence' || name === 'iq', `<${name}/> is not a stanza`);
   invariant(attrs.xmlns === undefined, `<${name}/> is of ${attrs.xmlns}, not of ${NS.client}`);
