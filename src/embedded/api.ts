@@ -21,8 +21,16 @@ type SharedApi = Omit<PluginServer, 'log' | 'isLeader'>;
 export function apiOf(parts: OperatedServer & Pick<Listened, 'hearsRemoval'>, addresses: Addresses): SharedApi {
   const config = parts.config();
   const { domain } = config;
-  const { calls, engine } = parts;
+  const { calls, engine, log } = parts;
   const observe: SharedApi['observe'] = (observer) => engine.driven.core.observe?.(observer) ?? (() => {});
+  // An observer runs within a step of the core, which its error would break off.
+  const guarded = (hook: string, method: (seen: unknown) => unknown) => async (seen: unknown) => {
+    try {
+      await method(seen);
+    } catch (error) {
+      log.error({ err: error, hook }, 'an observer has failed');
+    }
+  };
   return {
     domain,
     addresses,
@@ -34,7 +42,7 @@ export function apiOf(parts: OperatedServer & Pick<Listened, 'hearsRemoval'>, ad
     sendMessage: (message) => sendMessage(domain, calls, message),
     send: (stanza) => parts.runtime.send(unlessJoin(stanzaOf(stanza), config)),
     on: (event: string, listener: (value: never) => unknown) => listen({ ...parts, domain, observe }, event, listener),
-    observe,
+    observe: (observer) => observe(withMethods(observer, guarded)),
     async metrics() {
       if (engine.driven.metrics === undefined)
         throw new Error('Pass metrics: true to createServer. For waystate serve, set health.port.');
@@ -47,17 +55,8 @@ export function apiOf(parts: OperatedServer & Pick<Listened, 'hearsRemoval'>, ad
 export function pluginApiOf(parts: OperatedServer, addresses: Addresses): PluginServer {
   const { engine, log } = parts;
   const api = apiOf({ ...parts, hearsRemoval: (account) => engine.isHomeOf?.(account) !== false }, addresses);
-  // An observer runs within a step of the core, which its error would break off.
-  const guarded = (hook: string, method: (seen: unknown) => unknown) => async (seen: unknown) => {
-    try {
-      await method(seen);
-    } catch (error) {
-      log.error({ err: error, hook }, 'an observer has failed');
-    }
-  };
   return {
     ...api,
-    observe: (observer) => api.observe(withMethods(observer, guarded)),
     log,
     isLeader: () => engine.isFirst?.() !== false,
   };

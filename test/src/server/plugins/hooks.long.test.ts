@@ -309,3 +309,11 @@ test('a command may refuse later', async () => {
   stage.hooks['run'] = async () => new StanzaError('not-acceptable', 'It has shipped.');
   expect(await asking(execute)(stage)).toMatch(/^<iq type="error".*It has shipped/);
 });
+
+test("a program's observer that fails keeps no message from its recipient", async () => {
+  const { server, online, logged } = await embedded();
+  const juliet = await online('juliet');
+  server.observe({ onMessage: fail });
+  juliet.send(chat('juliet', 'Hi'));
+  expect([await drain(juliet), logged('error')]).toEqual([expect.stringContaining('Hi'), ['an observer has failed']]);
+});
