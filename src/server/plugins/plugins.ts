@@ -9,9 +9,8 @@ import type { Store } from '../../core/store/store.ts';
 import type { Log, LogLine } from '../../runtime/log.ts';
 import type { RunningServer } from '../../runtime/server.ts';
 import { within } from '../calls/deadline.ts';
-import type { Program } from '../program-parts.ts';
 import { OwnLogins } from './authenticator.ts';
-import { extensionsOf } from './extensions.ts';
+import { extensionsOf, type ExtensionOptions } from './extensions.ts';
 import { guarded } from './guard.ts';
 import { loadPlugins, type Plugin } from './load.ts';
 
@@ -28,7 +27,7 @@ export class Plugins {
 
   /** @param program what the program around the server adds, which comes behind the plugins under the same rules
    *  @throws (rejects) Error for a plugin that doesn't load, or an authenticator that is none or not the only one */
-  static async load(config: Config, log: Log, store: Store, program: Program | undefined): Promise<Plugins> {
+  static async load(config: Config, log: Log, store: Store, program?: ExtensionOptions): Promise<Plugins> {
     const plugins = await loadPlugins(config.plugins ?? [], log);
     const [first, second] = [
       ...plugins.filter(({ exports }) => exports.authenticator).map(({ name }) => `the plugin ${name}`),
