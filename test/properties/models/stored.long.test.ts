@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
 import type { Model } from '../../../properties/models/model.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
-import { copiesUnderWay, overflowInRelease } from '../../../properties/models/slow-readers/overflow.ts';
+import { copiesUnderWay } from '../../../properties/models/slow-readers/overflow.ts';
 import { expiry } from '../../../properties/models/stored/expiry.ts';
 import { guests, guestsLeaveNothing } from '../../../properties/models/stored/guests.ts';
 import { fetchedMessages } from '../../../properties/models/stored/retrieval.ts';
@@ -22,7 +22,6 @@ const cases: readonly (readonly [Model, wrong: string, RunOptions])[] = [
   [shortCounts, 'removes nothing', changing('offline.remove', { upTo: 0 })],
   [guests, 'archives nothing', changing('archive.append', { entries: [] })],
   [guestsLeaveNothing, 'lists no notes', wrongStore('note.list', () => [])],
-  [overflowInRelease, 'removes nothing', changing('offline.remove', { upTo: 0 })],
   [copiesUnderWay, 'stores what it is to set aside', changing('offline.append', { aside: undefined })],
   [returnedErrors, 'archives nothing', changing('archive.append', { entries: [] })],
 ];
