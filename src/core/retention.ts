@@ -8,6 +8,10 @@ export const forever = Number.MAX_SAFE_INTEGER;
  *  @param days false for ever */
 export const retentionMs = (days: number | false): number => (days === false ? forever : days * 86_400_000);
 
+/** For how many milliseconds messages are kept; 30 days unless the configuration says otherwise. */
+export const retentionOf = ({ archive }: { readonly archive?: { readonly time?: number } }): number =>
+  archive?.time ?? retentionMs(30);
+
 /** The pause after a batch of removals, in milliseconds: users have the store for four fifths of the time. It has a
  *  bound, since a batch also seems long when the store was away or the clock has jumped.
  *  @param tookMs how long the batch has taken */

@@ -1,18 +1,13 @@
 /** Removes from the archives what is older than it may be, in batches with pauses that leave the store to users. Spec:
  *  XEP-0313 §3.2. @module */
-import type { CoreConfig } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { forever, pauseAfter } from '../retention.ts';
+import { forever, pauseAfter, retentionOf } from '../retention.ts';
 import { PRE_AUTH } from '../shards.ts';
 import { isWaiting } from '../stanzas/time.ts';
 
 /** Milliseconds between two times that it is looked for. */
 const PAUSE = 600_000;
-const MONTH = 2_592_000_000;
 const TIMER = 'expiry';
-
-/** For how many milliseconds messages are kept. */
-export const retentionOf = ({ archive }: CoreConfig): number => archive?.time ?? MONTH;
 
 /** Looks for what is too old, unless that was done a while ago. Whatever anybody sends is an occasion: messages grow
  *  old also where no new ones are archived. */

@@ -19,7 +19,7 @@ import type { RoomBatch } from '../state/removal.ts';
 import type { Task } from '../store/task.ts';
 import { isAdmin, isServer, sourceOf } from '../kernel/authority.ts';
 import { audit } from '../kernel/audit.ts';
-import { retentionOf } from '../features/archive-expiry.ts';
+import { retentionOf } from '../retention.ts';
 import { refuse } from './state/answer.ts';
 import { answerLater } from './use-cases/archive.ts';
 import { isCreation } from './use-cases/backend.ts';
