@@ -6,12 +6,11 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Version, WantedMessage } from '../kernel/shard-request.ts';
 import { meaningOf, namesOf } from '../messages/meaning.ts';
-import { stanzaIdElement } from '../rooms/state/identifiers.ts';
 import { childIn } from '../stanzas/stanza.ts';
 import type { Task } from '../store/task.ts';
 import { REDACTED } from '../watching/sealed.ts';
 import { NS } from '../xml/namespaces.ts';
-import { attributeXml, serialize } from '../xml/writer.ts';
+import { attributeXml } from '../xml/writer.ts';
 import { saidIn } from './room-events.ts';
 import { visitInInboxes, visitInQueues, visitInStore, type Visitor } from './waiting.ts';
 
@@ -80,7 +79,9 @@ export class VersionSearch {
     let found: readonly Version[] = [];
     for (const each of this.#inOrder().filter((other) => target !== undefined && isSameAuthor(other, target))) {
       const earlier = byName.get(each.corrects ?? each.name) ?? [];
-      const isLateOriginal = earlier.every(({ corrects, at }) => corrects === each.name && each.at - at < TOLERANCE_MS);
+      const isLateOriginal = earlier.every(
+        ({ corrects, at }) => corrects !== undefined && corrects === each.name && each.at - at < TOLERANCE_MS,
+      );
       const versions = each.corrects !== undefined || isLateOriginal ? earlier : [];
       versions.push(each);
       byName.set(each.name, versions).set(each.corrects ?? each.name, versions);
@@ -113,10 +114,9 @@ export class VersionSearch {
     return undefined;
   };
 
-  /** What the XML of a further version would contain. A trace shows an attribute, but not the id in an element. */
+  /** What the XML of a further version would contain. */
   #parts(): readonly string[] {
-    const { room, id, isOwnName } = this.wanted;
-    if (this.target === undefined) return [isOwnName ? attributeXml('id', id) : serialize(stanzaIdElement(room, id))];
+    if (this.target === undefined) return [this.wanted.part];
     const names = new Set(this.versions.flatMap(({ name, corrects }) => [name, corrects]));
     return [...names].flatMap((name) => (name === undefined ? [] : attributeXml('id', name)));
   }

@@ -96,8 +96,8 @@ export interface WantedMessage {
   readonly id: string;
   /** For a retraction, who must have written it. */
   readonly author: Pick<Version, 'sender' | 'occupant'> | undefined;
-  /** The id is no stanza id, but one that the author has given. */
-  readonly isOwnName: boolean;
+  /** What the XML of that message contains. */
+  readonly part: string;
 }
 
 /** What links a room's message to its other versions. */

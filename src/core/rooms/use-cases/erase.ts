@@ -1,7 +1,7 @@
 /** Takes back a message of a room. Corrections repeat the text, so they go with it. Spec: XEP-0424 §4, §5, XEP-0425 §4.
  *  Not here: who may ask for that (retraction.ts), from where the text is cleared (../../erasure/places.ts). @module */
 import { parse, type Element } from 'ltx';
-import { isSameAccount } from '../../accounts/predecessors.ts';
+import { isSameAccount, type RemovalTimes } from '../../accounts/predecessors.ts';
 import { clear } from '../../erasure/places.ts';
 import { eraserOf } from '../../erasure/room-events.ts';
 import { isSameAuthor, VersionSearch, versionOf } from '../../erasure/versions.ts';
@@ -12,12 +12,13 @@ import { childIn, ownText } from '../../stanzas/stanza.ts';
 import type { ArchivedMessage, ArchiveQuery } from '../../store/archive-operations.ts';
 import { ask, unlessFailed, type Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
-import { serialize } from '../../xml/writer.ts';
+import { attributeXml, serialize } from '../../xml/writer.ts';
 import { audienceUpdate } from '../account-updates.ts';
 import { isUnarchivedId, stanzaIdElement } from '../state/identifiers.ts';
 import type { Occupant, Room } from '../state/room.ts';
 import { isSubjectChange } from '../state/subject.ts';
 import { fillHistory, numberOf } from './archive.ts';
+import { ownCopiesOf } from './own-copies.ts';
 
 /** An archive has no index of authors, and a nick may change. So many entries before and after a message are searched
  *  for its other versions, a page at a time; beyond them, one page of those with its nick. */
@@ -39,7 +40,7 @@ export interface ErasureRequest {
  *  @returns whether the room had such a message
  *  @throws StoreFailure */
 export function* erase(kernel: Kernel, room: Room, request: ErasureRequest): Task<boolean> {
-  const erasure = new RoomErasure(kernel, room, request);
+  const erasure = new MessageErasure(kernel, room, request);
   yield* erasure.search();
   return yield* erasure.clear();
 }
@@ -58,7 +59,7 @@ export function* eraseAtHome(kernel: Kernel, request: ShardRequest<'versions.era
 }
 
 /** One request, at the home of its room. */
-class RoomErasure {
+class MessageErasure {
   readonly #kernel: Kernel;
   readonly #room: Room;
   readonly #request: ErasureRequest;
@@ -73,8 +74,10 @@ class RoomErasure {
     const id = this.#issued(request.id);
     const author = request.author && { sender: request.author.user, occupant: request.author.id };
     const isOwnName = author !== undefined && !isUnarchivedId(id) && room.archiveIds.numberOf(id) === undefined;
+    // A trace shows an attribute, and hides the id within an element.
+    const part = isOwnName ? attributeXml('id', id) : serialize(stanzaIdElement(room.jid.bare, id));
     const history = room.history.all.map((said) => versionOf(parse(said.xml), said.id ?? '', said.at));
-    this.#search = new VersionSearch({ room: room.jid.bare, id, author, isOwnName }, history);
+    this.#search = new VersionSearch({ room: room.jid.bare, id, author, part }, history);
   }
 
   /** Looks for the versions in all places of this home. */
@@ -127,7 +130,7 @@ class RoomErasure {
     const tellHomes = (): undefined => {
       if (kernel.home !== undefined) kernel.run(unlessFailed(this.#followHomes(request, asks, clear(kernel, stored))));
     };
-    const own = { room, ids, archived: this.#archived, marks, isSubject };
+    const own = ownCopiesOf({ room, ids, archived: this.#archived, marks, isSubject });
     return clear(kernel, { ...stored, uncount, tellHomes, own });
   }
 
@@ -135,15 +138,15 @@ class RoomErasure {
    *  the request, and takes only the `asks`. */
   *#followHomes(request: ShardRequest<'versions.erase'>, asks: readonly Task<unknown>[], clearStored: Task): Task {
     const kernel = this.#kernel;
-    const searches = kernel.home?.otherShards.flatMap((shard) => kernel.home?.ask(shard, request) ?? []) ?? [];
-    function* learn(search: VersionSearch, asking: Task<readonly Version[]>): Task {
-      search.add(yield* asking);
+    const search = this.#search;
+    function* learn(shard: number): Task {
+      search.add((yield* kernel.home?.ask(shard, request) ?? []) ?? []);
     }
-    const learning = searches.map((asking) => learn(this.#search, asking));
-    yield* kernel.all([...learning, ...asks].map((task) => unlessFailed<unknown>(task)));
+    const tasks = [...(kernel.home?.otherShards ?? []).map(learn), ...asks];
+    yield* kernel.all(tasks.map((task) => unlessFailed<unknown>(task)));
     yield* this.#searchWaiting();
     const isNew = ({ id }: Version): boolean => request.versions.every((each) => each.id !== id);
-    yield* this.#search.versions.some(isNew) ? this.#clear(false) : clearStored;
+    yield* search.versions.some(isNew) ? this.#clear(false) : clearStored;
   }
 
   /** An id as this room's archive issues it. In the replay of a trace, a request has only the number of the id. */
@@ -167,12 +170,13 @@ class RoomErasure {
     // The named message is cleared last, so a repetition, or a request of somebody else, need not read on.
     const isDone = childIn(parse(found.xml), 'retracted', NS.retraction) !== undefined;
     if (target === undefined || (author !== undefined && (isDone || !isSameAuthor(target, author)))) return true;
-    yield* this.#searchAround(target, found.id, ({ at }) => isSameAccount(removals, at, found.at));
+    yield* this.#searchAround(target, found.id, removals);
     return true;
   }
 
-  /** @param number that of the message in the archive; without one, its time tells where to begin */
-  *#searchAround(target: Version, number?: number, isOfAccount = (_: ArchivedMessage) => true): Task {
+  /** @param number that of the message in the archive; without one, its time tells where to begin
+   *  @param removals those of its author's name */
+  *#searchAround(target: Version, number?: number, removals: RemovalTimes = []): Task {
     if (this.#room.surroundings.hasArchive !== true) return;
     const mayBeHers = ({ sender, peer, xml }: ArchivedMessage): boolean =>
       sender !== undefined && target.sender !== undefined
@@ -184,7 +188,7 @@ class RoomErasure {
       for (let count = 0, more = true; more;) {
         const nick = count >= NEIGHBOURS && { with: target.from ?? '' };
         const page = yield* this.#read({ ...range, ...nick, isLast });
-        this.#take(page.messages.filter((each) => mayBeHers(each) && isOfAccount(each)));
+        this.#take(page.messages.filter((each) => mayBeHers(each) && isSameAccount(removals, each.at, target.at)));
         const edge = page.messages.at(isLast ? 0 : -1);
         more = page.more && !nick && edge !== undefined;
         count += page.messages.length;

@@ -156,22 +156,31 @@ test('the subject of a room without an archive can be removed after a restart', 
   expect(await replayed(venue)).not.toContain('secret');
 });
 
-test('a redacted trace of retractions in a room without an archive replays as it was recorded', async () => {
+test.each([
+  ['without an archive', unarchived, false],
+  ['without an archive, whose events wait', unarchived, true],
+  ['with an archive, whose events wait', archived, true],
+])('a redacted trace of retractions in a room %s replays as it was recorded', async (_, options, hasSubscriber) => {
   const venue = new Venue();
   const step = vi.spyOn(venue.world.core, 'step');
-  await venue.send('juliet', enter('juliet'), configure(unarchived));
+  await venue.send('juliet', enter('juliet'), configure(archived));
+  if (hasSubscriber) await venue.send('nurse', to.subscribe('Nurse')).then(() => venue.logOut('nurse'));
+  await venue.send('juliet', configure(options));
   for (const [name, request] of [
     ['body', retract],
     ['body', moderate],
     ['subject', moderate],
   ] as const) {
     venue.world.now += 1;
-    await venue.send('juliet', request(stanzaIdIn(await venue.send('juliet', groupchat(`<${name}>secret</${name}>`)))));
+    await venue.send(
+      'juliet',
+      request(stanzaIdIn(await venue.send('juliet', groupchat(`<${name}>secret</${name}>`, `m${venue.world.now}`)))),
+    );
   }
   await venue.send('paris', enter('paris'));
   const hidden = (value: unknown) => redacted(value, { keepBodies: false });
-  const config = { ...worldConfig, archive: {}, indexesRooms: true, secret: 'redacted', isRedacted: true };
-  const core = createCore(config, to.features);
+  const config = { ...worldConfig, archive: {}, secret: 'redacted', isRedacted: true };
+  const core = createCore(config, to.features, venue.world.store);
   const effects = step.mock.calls.flatMap(([recorded, at]) => {
     const input = hidden(recorded) as { element?: string };
     return core.step({ ...input, ...(input.element && { element: parse(input.element) }) } as never, at);

@@ -1,17 +1,18 @@
 /** Clears a text from what a room replays: its archive, its history and its subject. Spec: XEP-0424 §4, XEP-0425 §4.
- *  Not here: the order, and the other places (places.ts). @module */
+ *  Not here: the order, and the other places (../../erasure/places.ts). @module */
 import { parse, type Element } from 'ltx';
-import { tombstoneOf } from '../messages/meaning.ts';
-import { noteChange } from '../rooms/state/lifecycle.ts';
-import type { Room } from '../rooms/state/room.ts';
-import { numberOf } from '../rooms/use-cases/archive.ts';
-import { childIn } from '../stanzas/stanza.ts';
-import { ask, type Task } from '../store/task.ts';
-import { NS } from '../xml/namespaces.ts';
-import { serialize } from '../xml/writer.ts';
+import type { OwnCopies } from '../../erasure/places.ts';
+import { tombstoneOf } from '../../messages/meaning.ts';
+import { noteChange } from '../state/lifecycle.ts';
+import type { Room } from '../state/room.ts';
+import { numberOf } from './archive.ts';
+import { childIn } from '../../stanzas/stanza.ts';
+import { ask, type Task } from '../../store/task.ts';
+import { NS } from '../../xml/namespaces.ts';
+import { serialize } from '../../xml/writer.ts';
 
 /** The versions of a message in their room. */
-export interface OwnCopies {
+interface Versions {
   readonly room: Room;
   /** Their stanza ids. That of the message which the request names is the last. */
   readonly ids: readonly string[];
@@ -23,8 +24,14 @@ export interface OwnCopies {
   readonly isSubject: boolean;
 }
 
+export const ownCopiesOf = (versions: Versions): OwnCopies => ({
+  clearArchive: () => clearArchive(versions),
+  clearHistory: () => clearHistory(versions),
+  clearSubject: () => clearSubject(versions),
+});
+
 /** The first tombstone stays, so that an author can't hide that a moderator has removed the message. */
-export function* clearArchive({ room, ids, archived, marks }: OwnCopies): Task {
+function* clearArchive({ room, ids, archived, marks }: Versions): Task {
   const owner = room.jid.bare;
   function* read(number: number): Task<Element | undefined> {
     const page = yield* ask({ op: 'archive.read', owner, ids: [number], isLast: false, limit: 1, maxLength: 1 });
@@ -39,11 +46,11 @@ export function* clearArchive({ room, ids, archived, marks }: OwnCopies): Task {
   }
 }
 
-export function clearHistory({ room, ids }: OwnCopies): void {
+function clearHistory({ room, ids }: Versions): void {
   for (const id of ids) room.history.forget(id);
 }
 
-export function clearSubject({ room, isSubject }: OwnCopies): void {
+function clearSubject({ room, isSubject }: Versions): void {
   if (!isSubject) return;
   room.subject = undefined;
   noteChange(room);
