@@ -18,6 +18,8 @@ export interface StanzaHostContact {
   readonly subscription: 'none' | 'to' | 'from' | 'both';
   /** The contact has asked for the user's presence, and waits for her answer. */
   readonly isAsking?: boolean | undefined;
+  /** The XML of that request, if you have kept it, since it may have a nickname or a text. */
+  readonly request?: string | undefined;
 }
 
 /** What a stanza host takes. Lengths count characters of XML. */
@@ -104,8 +106,11 @@ export interface StanzaHost<Element extends XmlElement> {
    *  @returns false if it is not a well-formed stanza with a `to`, or is beyond the limits; `onError` is told why
    *  @throws Error before `start` */
   deliver(stanza: Element, onSafe?: () => void): boolean;
-  /** A user's sessions, such as for a roster push. `presence` is what her subscribers see of one, if anything. */
-  sessionsOf(user: string): readonly { readonly jid: string; readonly presence: Element | undefined }[];
+  /** A user's sessions. One that `isInterested` has asked for the roster, and is owed its pushes. `presence` is what
+   *  her subscribers see of it, which you send to a new one. */
+  sessionsOf(
+    user: string,
+  ): readonly { readonly jid: string; readonly isInterested: boolean; readonly presence: Element | undefined }[];
   /** Ends a user's sessions with their goodbyes, and deletes her stored messages. Refuse her logins first, and have
    *  `hasUser` deny her. It rejects if the store fails, and may be called again. */
   removeUser(user: string): Promise<void>;

@@ -75,8 +75,8 @@ export function stanzaHostOn<Element extends XmlElement>(
     attach: (user, connection) => host.attach(user, connection),
     deliver: (stanza, onSafe) => host.deliver(stanza, onSafe),
     sessionsOf: (user) =>
-      router.sessions.of(bareOf(user)).map(({ jid, presence }) => {
-        return { jid, presence: presence && options.parse(serialize(presence)) };
+      router.sessions.of(bareOf(user)).map(({ jid, isInterested = false, presence }) => {
+        return { jid, isInterested, presence: presence && options.parse(serialize(presence)) };
       }),
     removeUser: (user) => host.removeUser(bareOf(user)),
     stop: () => host.stop(),

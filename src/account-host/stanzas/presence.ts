@@ -11,7 +11,7 @@ import { receiveFromRoom } from './rooms.ts';
 import type { Router } from './router.ts';
 import { askedAhead } from './sender-queues.ts';
 import type { DirectedState, Session } from './session.ts';
-import { serialize, stanza, withAttributes } from './xml.ts';
+import { readElement, serialize, stanza, withAttributes } from './xml.ts';
 
 type Roster = readonly StanzaHostContact[];
 
@@ -46,9 +46,18 @@ export function receivePresence(router: Router, presence: XmlElement, to: Addres
   const from = addressOf(presence.attrs['from'] ?? router.domain);
   if (from === undefined || receiveFromRoom(router, presence, from, to)) return;
   if (presence.attrs['type'] === 'probe') return receiveProbe(router, sender, from, to, presence);
-  if (to.resource === undefined) return listenersOf(router, to.bare).forEach((each) => router.write(each, presence));
-  const session = router.sessions.at(to.bare, to.resource);
-  if (session !== undefined) router.write(session, presence);
+  for (const session of recipientsOf(router, presence, to)) router.write(session, presence);
+}
+
+/** The news of a subscription goes to who has asked for the roster (RFC 6121 §3.1.6, §3.2.3, §3.3.3). */
+function recipientsOf(router: Router, { attrs: { type = '' } }: XmlElement, { bare, resource }: Address): Session[] {
+  if (resource !== undefined)
+    return router.sessions
+      .of(bare)
+      .filter((each) => each.resource === resource)
+      .slice(0, 1);
+  if (!['subscribed', 'unsubscribe', 'unsubscribed'].includes(type)) return listenersOf(router, bare);
+  return router.sessions.of(bare).filter(({ isInterested }) => isInterested);
 }
 
 /** Tells the user's other sessions and her subscribers. A goodbye also ends what the session has told by name.
@@ -102,13 +111,14 @@ export function endDirected(
 }
 
 /** Routes a client's presence for somebody who is not known as a room. */
-export function sendDirected(router: Router, session: Session, presence: XmlElement, { jid }: Address): void {
-  const { directed, user, subscribers = [] } = session;
+export function sendDirected(router: Router, session: Session, presence: XmlElement, { jid, bare }: Address): void {
+  const { directed, user } = session;
   const isAvailable = presence.attrs['type'] === undefined;
-  const hasRoom = directed.has(jid) || directed.size < router.limits.directed;
-  if (isAvailable && !hasRoom) return router.refuse(presence, 'resource-constraint');
-  // A withdrawal is worth remembering only where a broadcast would say it again.
-  if (!isAvailable && (!hasRoom || !subscribers.includes(jid))) directed.delete(jid);
+  const isFull = (): boolean => !directed.has(jid) && directed.size >= router.limits.directed;
+  if (isFull()) for (const [address, state] of directed) if (state.hasTag('withdrawn')) directed.delete(address);
+  if (isAvailable && isFull()) return router.refuse(presence, 'resource-constraint');
+  // A withdrawal is worth remembering only where a broadcast may say it again.
+  if (!isAvailable && (isFull() || jid !== bare || session.presence === undefined)) directed.delete(jid);
   else advanceDirected(session, jid, { type: isAvailable ? 'directed.available' : 'directed.unavailable' });
   sendPresence(router, user, presence, presence.attrs['to'] ?? jid);
 }
@@ -138,11 +148,13 @@ export function sendProbes(router: Router, session: Session): void {
 
 /** Sends a session the requests for a subscription that wait for the user's answer (RFC 6121 §3.1.3). */
 export function deliverRequests(router: Router, session: Session): void {
-  const { user } = session;
+  const [{ user }, { options, limits }] = [session, router];
   const use = (roster: Roster): void => {
-    for (const { jid: from, isAsking } of roster)
-      if (isAsking === true && session.ending === undefined)
-        router.write(session, stanza('presence', { from, type: 'subscribe' }), user);
+    for (const { jid: from, isAsking, request } of session.ending === undefined ? roster : []) {
+      if (isAsking !== true) continue;
+      const [kept] = request === undefined ? [stanza('presence', {})] : readElement(options.parse(request), limits);
+      router.write(session, withAttributes(kept, { from, type: 'subscribe' }), user);
+    }
   };
   router.queues.add(user, { ask: () => rosterOf(router, user), use });
 }

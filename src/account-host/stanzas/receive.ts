@@ -10,7 +10,7 @@ import { sendToRoom } from './rooms.ts';
 import { requestKeyOf } from './router.ts';
 import type { Envelope, Router } from './router.ts';
 import type { Session } from './session.ts';
-import { PING, resultOf, withAttributes } from './xml.ts';
+import { PING, ROSTER, resultOf, withAttributes } from './xml.ts';
 
 const INVISIBLE = 'urn:xmpp:invisible:1';
 const subscriptionTypes: ReadonlySet<unknown> = new Set(['subscribe', 'subscribed', 'unsubscribe', 'unsubscribed']);
@@ -31,46 +31,55 @@ export function receiveStanza(router: Router, session: Session, given: XmlElemen
     for (const asker of isForServer ? [session.user, router.domain] : [attrs['to']])
       session.requests.delete(requestKeyOf(asker, attrs['id']));
   }
-  // A goodbye adds work only for what earlier presence has begun.
-  if (router.queues.isFull(session.user) && !(isBroadcast && attrs['type'] === 'unavailable'))
-    return router.refuse(stanza, 'resource-constraint', envelope.onSafe);
+  if (router.queues.isFull(session.user)) return router.refuse(stanza, 'resource-constraint', envelope.onSafe);
   if (name === 'presence') receivePresence(router, session, envelope);
   else if (name === 'iq') receiveIq(router, session, envelope, isForServer);
   else router.send(envelope);
 }
 
+/** Acts on a stanza after the client's earlier ones (RFC 6120 §10.1), unless its session has ended meanwhile. */
+function inTurn(router: Router, session: Session, { sender, length, onSafe }: Envelope, act: () => void): void {
+  const use = (): void => {
+    if (session.ending === undefined || !hasEnded(router, session)) act();
+    onSafe?.();
+  };
+  router.queues.add(sender, { length, use });
+}
+
+const hasEnded = (router: Router, session: Session): boolean =>
+  (router.stateOf(session)?.session.value ?? 'ended') === 'ended';
+
 function receiveIq(router: Router, session: Session, envelope: Envelope, isForServer: boolean): void {
-  const { stanza, sender, length, onSafe } = envelope;
+  const { stanza } = envelope;
+  const { type } = stanza.attrs;
   if (iqFaultOf(stanza) !== undefined)
-    return router.queues.add(sender, { length, use: () => router.refuse(stanza, 'bad-request', onSafe) });
+    return inTurn(router, session, envelope, () => router.refuse(stanza, 'bad-request'));
   const isSession = isSessionRequest(stanza);
   if (!isAnswer(stanza) && !isSession && childIn(stanza, 'ping', PING) === undefined)
     router.tell(session, { type: 'request.received' });
+  if (isForServer && type === 'get' && childIn(stanza, 'query', ROSTER)) session.isInterested = true;
   const command = childIn(stanza, 'invisible', INVISIBLE) ?? childIn(stanza, 'visible', INVISIBLE);
-  if (!isForServer || stanza.attrs['type'] !== 'set' || (!isSession && !command)) return router.send(envelope);
-  if (command?.name === 'visible') router.tell(session, { type: 'presence.visible' });
-  else if (command !== undefined)
-    router.tell(session, { type: 'presence.invisible', probe: ['true', '1'].includes(command.attrs['probe'] ?? '') });
-  router.write(session, resultOf(stanza));
-  onSafe?.();
+  if (!isForServer || type !== 'set' || (!isSession && !command)) return router.send(envelope);
+  inTurn(router, session, envelope, () => {
+    const { probe = 'false' } = command?.attrs ?? {};
+    if (!['true', '1', 'false', '0'].includes(probe)) return router.refuse(stanza, 'bad-request');
+    if (command?.name === 'visible') router.tell(session, { type: 'presence.visible' });
+    else if (command) router.tell(session, { type: 'presence.invisible', probe: probe === 'true' || probe === '1' });
+    router.write(session, resultOf(stanza));
+  });
 }
 
 function receivePresence(router: Router, session: Session, envelope: Envelope): void {
-  const { stanza, onSafe } = envelope;
+  const { stanza } = envelope;
   const { to, type } = stanza.attrs;
   const address = to === undefined ? undefined : addressOf(to);
-  const priority = priorityOf(stanza);
   if (to !== undefined && (address === undefined || type === 'probe' || type === 'error')) return router.send(envelope);
   if (subscriptionTypes.has(type) && address !== undefined) return router.pass('handle', envelope);
-  if (type === undefined ? priority === undefined : type !== 'unavailable')
-    return router.refuse(stanza, 'bad-request', onSafe);
-  if (address === undefined)
-    router.tell(
-      session,
-      type ? { type: 'presence.unavailable' } : { type: 'presence.available', priority: priority ?? 0 },
-      stanza,
-    );
-  else if (session.rooms.has(address.bare) || isJoin(stanza)) sendToRoom(router, session, stanza, address);
-  else sendDirected(router, session, stanza, address);
-  onSafe?.();
+  inTurn(router, session, envelope, () => {
+    const priority = type === 'unavailable' ? 0 : priorityOf(stanza);
+    if (priority === undefined || (type !== undefined && type !== 'unavailable')) router.refuse(stanza, 'bad-request');
+    else if (address === undefined) router.tell(session, { type: `presence.${type ?? 'available'}`, priority }, stanza);
+    else if (session.rooms.has(address.bare) || isJoin(stanza)) sendToRoom(router, session, stanza, address);
+    else sendDirected(router, session, stanza, address);
+  });
 }

@@ -1,14 +1,10 @@
 /** Presence between a session and a room, as the events of its visit. Spec: XEP-0045 §7.2, §7.14. @module */
-import type { ResourceState } from '../../../machines/resource/api.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { answerOf } from '../../../machines/stanzas/presence.ts';
 import { bareOf } from './address.ts';
 import type { Address } from './address.ts';
 import type { Router } from './router.ts';
 import type { Session } from './session.ts';
-
-const stateOf = ({ accounts }: Router, { user, id }: Session): ResourceState | undefined =>
-  accounts.sessionsOf(user).find(({ session }) => session === id)?.state;
 
 export function sendToRoom(router: Router, session: Session, presence: XmlElement, to: Address): void {
   const { rooms } = session;
@@ -36,7 +32,7 @@ export function receiveFromRoom(router: Router, presence: XmlElement, from: Addr
 /** A join without `<x/>` has passed for directed presence, and becomes a visit now. Anybody can send a welcome that
  *  nothing has asked for, so those count towards the limit too. */
 function admitsWelcome(router: Router, session: Session, { bare: room, resource: nick }: Address): boolean {
-  const inside = (stateOf(router, session)?.visits ?? []).filter(
+  const inside = (router.stateOf(session)?.visits ?? []).filter(
     ({ room: other, visit: { value } }) =>
       other !== room && typeof value === 'object' && (!('outside' in value) || value.outside === 'unrequested'),
   );
@@ -49,5 +45,5 @@ function admitsWelcome(router: Router, session: Session, { bare: room, resource:
 
 function forgetIfLeft(router: Router, session: Session, room: string): void {
   if (!session.rooms.has(room)) return;
-  if (stateOf(router, session)?.rooms.some((each) => each.room === room) !== true) session.rooms.delete(room);
+  if (router.stateOf(session)?.rooms.some((each) => each.room === room) !== true) session.rooms.delete(room);
 }

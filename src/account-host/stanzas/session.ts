@@ -27,6 +27,8 @@ export interface Session {
   /** What its subscribers see, and who these were at the last broadcast. */
   presence?: XmlElement | undefined;
   subscribers?: readonly string[];
+  /** It has asked for the roster (RFC 6121 §2.2). */
+  isInterested?: true;
   /** Why it ends. From then on its stanzas are ignored. */
   ending?: Ending;
 }

@@ -9,6 +9,7 @@ export const CLIENT = 'jabber:client';
 export const BIND = 'urn:ietf:params:xml:ns:xmpp-bind';
 export const SM = 'urn:xmpp:sm:3';
 export const PING = 'urn:xmpp:ping';
+export const ROSTER = 'jabber:iq:roster';
 const STREAM_ERRORS = 'urn:ietf:params:xml:ns:xmpp-streams';
 
 type Attributes = XmlElement['attrs'];
