@@ -12,6 +12,14 @@
  *      juliet is cut off                the connection breaks
  *      the wires are cut                the connections between two servers break; these may connect again
  *      juliet logs in                   and binds no resource: she may ask for a session that she had
+ *      juliet sends 2000 times          or: receives 2000 times
+ *
+ *  In `faults` also:
+ *
+ *      5 seconds pass
+ *      the store hangs                  or: is taken, is late, answers (`Controls`)
+ *      the server stops
+ *      account juliet is removed
  *
  *  What is written must be there: attributes, text, children in their order; what is not written may
  *  be there as well. `*` stands for any value, `{juliet}` for juliet's full JID, `{here}` and `{there}` for the
@@ -22,7 +30,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { DOMAIN } from '../support/world/world.ts';
-import type { Client, Place, World } from '../support/world/world.ts';
+import type { Client, Controls, Place, World } from '../support/world/world.ts';
 
 /** One line of a scenario, with the XML that follows it. */
 interface Line {
@@ -65,12 +73,13 @@ export async function runScenario(lines: readonly Line[], world: World, tell: (l
 
 async function runLine({ words, xml }: Line, world: World, clients: Map<string, Client>, places: Map<string, Place>, sessions: Map<string, string>, tell: (line: string) => void): Promise<void> {
   const [who = '', ...rest] = words.split(' ');
+  if (await control(words, world)) return tell(words);
   if (who === 'account') {
     const [account = '', , place = 'here'] = rest;
     places.set(account, place as Place);
     return world.account(account, place as Place);
   }
-  const what = rest.join(' ');
+  const [, what = '', times = '1'] = /^(.*?)(?: (\d+) times)?$/.exec(rest.join(' ')) ?? [];
   if (who === 'the' && what === 'wires are cut') {
     world.cutWires?.();
     return tell(words);
@@ -90,9 +99,9 @@ async function runLine({ words, xml }: Line, world: World, clients: Map<string, 
   switch (what) {
     case 'sends':
       tell(`${who} → ${fill(xml).trim()}`);
-      return client.send(fill(xml).replaceAll('>\n<', '><').trim());
+      return client.send(fill(xml).replaceAll('>\n<', '><').trim().repeat(Number(times)));
     case 'receives':
-      for (const expected of stanzasOf(fill(xml))) {
+      for (const expected of stanzasOf(fill(xml).repeat(Number(times)))) {
         const got = await hear(client, who, tell);
         must(got, expected);
         if (got.name === 'enabled') sessions.set(who, got.attrs.id ?? '');
@@ -116,6 +125,19 @@ async function runLine({ words, xml }: Line, world: World, clients: Map<string, 
     default:
       throw new Error('nobody knows what this means');
   }
+}
+
+/** @returns false unless the line is about the server, its store or the time */
+async function control(words: string, { controls }: World): Promise<boolean> {
+  const form = /^(?:(\d+) seconds? pass(?:es)?|the store (hangs|is taken|is late|answers)|account (\S+) is removed|the server stops)$/;
+  const [line, seconds, state, name] = form.exec(words) ?? [];
+  if (line === undefined) return false;
+  if (controls === undefined) throw new Error('this line works only in test/scenarios/faults');
+  if (seconds !== undefined) await controls.pass(Number(seconds) * 1_000);
+  else if (state !== undefined) await controls.setStore(state as Parameters<Controls['setStore']>[0]);
+  else if (name !== undefined) await controls.remove(name);
+  else controls.stop();
+  return true;
 }
 
 function clientOf(clients: ReadonlyMap<string, Client>, name: string): Client {

@@ -34,5 +34,19 @@ export interface World {
   connect(name: string, resource: string | undefined, place: Place): Promise<Client>;
   /** Breaks the connections between two servers. */
   cutWires?(): void;
+  /** Only the worlds of test/scenarios/faults have this. */
+  readonly controls?: Controls;
   dispose(): Promise<void>;
+}
+
+/** What happens to a server beside its clients. */
+export interface Controls {
+  pass(ms: number): Promise<void>;
+  /** `hangs`: no call is answered. `is taken`: a newer process has it, and each write fails. `is late`: the next
+   *  deletion of messages stays under way, while later calls pass it. `answers`: all that has waited is carried out. */
+  setStore(state: 'hangs' | 'is taken' | 'is late' | 'answers'): Promise<void>;
+  /** Begins an orderly stop. */
+  stop(): void;
+  /** Removes an account, and tries again until that succeeds. */
+  remove(name: string): Promise<void>;
 }

@@ -28,7 +28,7 @@ import { stanzaHostOn } from '../../../../src/account-host/stanzas/host.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { slowed } from '../../../system/examples/xmpp-server/source.ts';
 import type { MakeAccounts } from './faults.ts';
-import { Rooms } from './rooms.ts';
+import { Rooms } from '../../../support/world/embedder-rooms.ts';
 
 const XMPP = 'urn:ietf:params:xml:ns:xmpp';
 

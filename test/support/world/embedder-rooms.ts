@@ -1,6 +1,6 @@
 /** The least of a room that an embedder has: it welcomes, says goodbye, and passes on what is said. @module */
 import { Element } from 'ltx';
-import { bareOf } from '../../../../src/account-host/stanzas/address.ts';
+import { bareOf } from '../../../src/account-host/stanzas/address.ts';
 
 export class Rooms {
   /** The full JID behind each address in a room. */
@@ -29,6 +29,8 @@ export class Rooms {
       'http://jabber.org/protocol/muc#user',
     );
     this.#send(x.c('status', { code: '110' }).root());
+    if (own === undefined)
+      this.#send(new Element('message', { from: bareOf(to), to: from, type: 'groupchat' }).c('subject').root());
   }
 
   /** Puts everybody out of the rooms of a domain. */

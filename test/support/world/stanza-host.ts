@@ -1,0 +1,177 @@
+/** A stanza host in this process, on SQLite in memory and a simulated clock. Its embedder has subscriptions, and rooms
+ *  that only welcome, pass on and say goodbye. @module */
+import { DatabaseSync } from 'node:sqlite';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
+import { NEWEST_EDITION } from '../../../machines/editions.ts';
+import { createStanzaHost, sqliteAccountsStore } from '../../../machines/index.ts';
+import type { AccountsStore, StanzaHost, StanzaHostOptions, StoredStanza } from '../../../machines/index.ts';
+import { BIND } from '../../../src/account-host/stanzas/xml.ts';
+import { Contacts } from './embedder-contacts.ts';
+import { Rooms } from './embedder-rooms.ts';
+import { SteppedClock } from './stepped-clock.ts';
+import { DOMAIN } from './world.ts';
+import type { Client, Controls, World } from './world.ts';
+
+const CLOSING_TAG = '</stream:stream>';
+
+export interface StanzaHostWorldOptions extends Partial<StanzaHostOptions<Element>> {
+  /** The embedder's callbacks answer in a later turn. */
+  readonly isLate?: boolean;
+  /** That of an earlier host. */
+  readonly database?: DatabaseSync;
+}
+
+export class StanzaHostWorld implements World, Controls {
+  readonly domains = { here: DOMAIN };
+  readonly controls = this;
+  readonly host: StanzaHost<Element>;
+  readonly database: DatabaseSync;
+  readonly errors: unknown[] = [];
+  readonly clock = new SteppedClock();
+  readonly #users = new Set<string>();
+  readonly #contacts = new Contacts(() => this.host);
+  #storeState: Parameters<Controls['setStore']>[0] = 'answers';
+  readonly #held: (() => void)[] = [];
+  /** How many late callbacks have not answered. */
+  #open = 0;
+  #acts = Promise.resolve();
+
+  static async start(options: StanzaHostWorldOptions = {}): Promise<StanzaHostWorld> {
+    const world = new StanzaHostWorld(options);
+    await world.host.start();
+    return world;
+  }
+
+  private constructor({ isLate = false, database = new DatabaseSync(':memory:'), ...options }: StanzaHostWorldOptions) {
+    const rooms = new Rooms((stanza) => this.host.deliver(stanza));
+    const answer = <Value>(give: () => Value): Value | Promise<Value> => {
+      if (!isLate) return give();
+      this.#open += 1;
+      return nextTurn().then(() => ((this.#open -= 1), give()));
+    };
+    this.database = database;
+    this.host = createStanzaHost({
+      edition: NEWEST_EDITION,
+      domain: DOMAIN,
+      parse,
+      clock: this.clock,
+      store: this.#controlled(sqliteAccountsStore(database, { clock: this.clock })),
+      hasUser: (user) => answer(() => this.#users.has(user)),
+      rosterOf: (user) => answer(() => this.#contacts.rosterOf(user)),
+      route: (stanza) => answer(() => stanza.attrs.to?.includes(`@rooms.${DOMAIN}`) === true && rooms.take(stanza)),
+      handle: (stanza) => answer(() => this.#contacts.handle(stanza)),
+      onReplaced: () => this.host.stop(),
+      onError: (error) => this.errors.push(error),
+      ...options,
+    });
+  }
+
+  #controlled(store: AccountsStore<StoredStanza>): AccountsStore<StoredStanza> {
+    const methods = Object.entries(store).map(([name, method]) => {
+      const call = (...args: unknown[]): unknown => {
+        const isLate = this.#storeState === 'is late' && name === 'delete' && this.#held.length === 0;
+        if (!isLate && this.#storeState !== 'hangs') return method(...args);
+        return new Promise<void>((done) => this.#held.push(done)).then(() => method(...args));
+      };
+      return [name, call];
+    });
+    return Object.fromEntries(methods);
+  }
+
+  async account(name: string): Promise<void> {
+    this.#users.add(`${name}@${DOMAIN}`);
+  }
+
+  async logIn(name: string): Promise<Client> {
+    await this.settle();
+    const jid = `${name}@${DOMAIN}`;
+    const read: (Element | 'closed')[] = [];
+    const client = this.host.attach(jid, {
+      send: (xml) => read.push(parse(xml)),
+      close: () => (read.push('closed'), queueMicrotask(client.lost)),
+      destroy() {},
+    });
+    return {
+      jid,
+      send: (xml) =>
+        this.#inTurn(() => {
+          for (const element of parse(`<all>${xml.replace(CLOSING_TAG, '')}</all>`).getChildElements())
+            client.receive(element);
+          if (xml.endsWith(CLOSING_TAG)) client.end();
+        }),
+      next: async () => {
+        if (read.length === 0) await this.settle();
+        return read.shift() ?? Promise.reject(new Error(`${jid} receives nothing more`));
+      },
+      close: () => this.#inTurn(() => client.end()),
+      drop: () => this.#inTurn(client.lost),
+    };
+  }
+
+  async connect(name: string, resource = ''): Promise<Client> {
+    const client = await this.logIn(name);
+    client.send(`<iq id="bind" type="set"><bind xmlns="${BIND}"><resource>${resource}</resource></bind></iq>`);
+    const bound = await client.next();
+    const jid = bound === 'closed' ? undefined : bound.getChild('bind')?.getChildText('jid');
+    if (typeof jid !== 'string') throw new Error(`${name} could not bind: ${String(bound)}`);
+    await this.settle();
+    return { ...client, jid };
+  }
+
+  /** A scenario's lines don't race: each waits for the callbacks that the last one has caused. */
+  #inTurn(act: () => void): void {
+    this.#acts = this.#acts.then(() => this.#rest()).then(act);
+  }
+
+  async #rest(): Promise<void> {
+    do await nextTurn();
+    while (this.#open > 0);
+  }
+
+  /** Waits for the callbacks, and for the timers of 0 ms. */
+  settle(): Promise<void> {
+    return this.pass(0);
+  }
+
+  async pass(ms: number): Promise<void> {
+    await this.#acts;
+    await this.clock.pass(ms, () => this.#rest());
+  }
+
+  async setStore(state: Parameters<Controls['setStore']>[0]): Promise<void> {
+    await this.settle();
+    this.#storeState = state;
+    if (state === 'is taken') await sqliteAccountsStore(this.database).restore({ onReplaced() {} });
+    if (state === 'answers') for (const done of this.#held.splice(0)) done();
+    await this.settle();
+  }
+
+  stop(): void {
+    this.#inTurn(() => void this.host.stop());
+  }
+
+  async remove(name: string): Promise<void> {
+    const user = `${name}@${DOMAIN}`;
+    await this.settle();
+    this.#users.delete(user);
+    for (let attempt = 0; attempt < 10; attempt += 1) {
+      let isRemoved = false;
+      this.host.removeUser(user).then(
+        () => (isRemoved = true),
+        () => {},
+      );
+      await this.settle();
+      if (!isRemoved) await this.pass(30_000);
+      if (isRemoved) return;
+    }
+    throw new Error(`${user} is not removed`);
+  }
+
+  async dispose(): Promise<void> {
+    this.stop();
+    await this.pass(60_000);
+    await this.host.stop();
+  }
+}
