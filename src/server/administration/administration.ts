@@ -27,7 +27,7 @@ import type { RunningConsole, SharedWithConsole } from './start-console.ts';
 import { throttleOptionsOf } from '../network/start-runtime.ts';
 
 /** What there is of a server before its ports are open. */
-export interface AdministeredParts extends Pick<EngineParts, 'atStop'>, Pick<OperatedServer, 'isEmbedded'> {
+export interface AdministeredParts extends Pick<EngineParts, 'atStop'>, Pick<OperatedServer, 'isEmbedded' | 'plugins'> {
   readonly store: OpenedStore;
   readonly engine: Engine;
   readonly log: ReturnType<typeof withWarnings>;
@@ -112,7 +112,7 @@ export class Administration {
       logins,
       machine: this.#machine,
     });
-    const { log, isEmbedded } = this.#parts;
+    const { log, isEmbedded, plugins } = this.#parts;
     return {
       ...own,
       config: () => this.#config,
@@ -123,6 +123,7 @@ export class Administration {
       groups,
       ldap,
       isEmbedded,
+      plugins,
       log,
     };
   }

@@ -11,6 +11,7 @@ import type { Calls } from '../calls/calls.ts';
 import type { AuditTrail } from '../changes/audit.ts';
 import type { LastLogins } from '../monitoring/last-logins.ts';
 import type { NodeQueries } from '../monitoring/queries.ts';
+import type { LoadedPlugin } from '../plugins/load.ts';
 import type { ServerParts } from '../server-parts.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
 import type { RunningLdap } from '../logins/start-ldap.ts';
@@ -31,6 +32,7 @@ export interface OperatedServer extends ServerParts {
   readonly jwt?: RunningJwt | undefined;
   /** Whether the server runs inside a program or has plugins, whose code may cause warnings. */
   readonly isEmbedded?: boolean | undefined;
+  readonly plugins?: readonly LoadedPlugin[] | undefined;
   readonly log: Log;
 }
 

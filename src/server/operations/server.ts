@@ -67,6 +67,13 @@ const health = object(
         limit: integer('The value of the key.'),
       }),
     ),
+    plugins: listOf(
+      'The plugins that the answering process has loaded, in their order. Absent without any.',
+      object({
+        name: text('The name of its file.'),
+        exports: listOf('What it adds.', text('filter, authenticator, extensions or start.')),
+      }),
+    ),
     webhooks: webhookStatus,
     lastBackup: object({
       time: time('When the last waystate store backup began that succeeded.'),
@@ -163,6 +170,7 @@ export const serverOperations = {
         limits,
         ...(expires !== undefined && { certificateExpires: timeText(expires) }),
         ...(lastBackup && { lastBackup }),
+        ...(Boolean(context.plugins?.length) && { plugins: context.plugins }),
         ...(webhooks && { webhooks }),
       };
     },

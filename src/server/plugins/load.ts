@@ -14,6 +14,12 @@ export interface Plugin {
   readonly exports: ExtensionOptions & { readonly start?: ((server: unknown) => unknown) | undefined };
 }
 
+/** A plugin, as administrators see it. */
+export interface LoadedPlugin {
+  readonly name: string;
+  readonly exports: readonly string[];
+}
+
 const checks = { ...extensionChecks, start: [(value: unknown) => typeof value === 'function', 'a function'] } as const;
 
 /** How long a module may take with its top-level `await`, in seconds. */

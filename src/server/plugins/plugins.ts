@@ -12,7 +12,7 @@ import { within } from '../calls/deadline.ts';
 import { OwnLogins } from './authenticator.ts';
 import { extensionsOf, type ExtensionOptions } from './extensions.ts';
 import { guarded } from './guard.ts';
-import { loadPlugins, type Plugin } from './load.ts';
+import { loadPlugins, type LoadedPlugin, type Plugin } from './load.ts';
 
 const limitSeconds = { start: 20, stop: 5 } as const;
 
@@ -55,6 +55,14 @@ export class Plugins {
       ...plugins.flatMap(({ name, exports }) => guarded(extensionsOf(exports, name), name, log, send)),
       ...guarded(ofProgram, undefined, log, send),
     ];
+  }
+
+  /** What each plugin adds, in their order. */
+  get loaded(): readonly LoadedPlugin[] {
+    return this.#plugins.map(({ name, exports }) => ({
+      name,
+      exports: (['filter', 'authenticator', 'extensions', 'start'] as const).filter((key) => exports[key]),
+    }));
   }
 
   /** Whether a plugin exports `start`. */

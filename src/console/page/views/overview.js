@@ -81,6 +81,12 @@ const limitColumns = [
   ['In use', ({ used, limit }) => `${count(used)} of ${count(limit)}`],
 ];
 
+/** @type {readonly Column<NonNullable<Health['plugins']>[number]>[]} */
+const pluginColumns = [
+  ['File', ({ name }) => h('code', {}, name)],
+  ['Exports', ({ exports }) => exports.join(', ')],
+];
+
 /** @param {readonly [Health, Output<'server.check'>]} answers */
 function healthOf([health, { findings }]) {
   const { nodes, sessions, connections, certificateExpires, storage, lastBackup } = health;
@@ -113,6 +119,7 @@ function healthOf([health, { findings }]) {
     ),
     nodes.length > 1 && table('Nodes', nodeColumns, nodes),
     health.limits && section('Limits', table('Limits', limitColumns, health.limits)),
+    health.plugins && section('Plugins', table('Plugins', pluginColumns, health.plugins)),
     health.webhooks && webhooksOf(health.webhooks),
     section('Checks', table('Checks', findingColumns, findings)),
   ];

@@ -170,3 +170,11 @@ test('a second authenticator, or one that is none, stops the start', async () =>
   for (const wrong of [() => undefined, async () => fail()])
     await expect(served({ authenticator: wrong as never })).rejects.toThrow('must return an Authenticator');
 });
+
+test('health lists the plugins with what they add, and nothing of the program', async () => {
+  const plugins = [fileOf({ filter: () => {}, start: () => {} })];
+  const { server } = await embedded({ plugins, extensions: [{ name: 'mine' }] });
+  expect((await server.admin.server.health()).plugins).toEqual([{ name: 'own.mjs', exports: ['filter', 'start'] }]);
+  const { server: plain } = await embedded({ extensions: [{ name: 'mine' }] });
+  expect(await plain.admin.server.health()).not.toHaveProperty('plugins');
+});
