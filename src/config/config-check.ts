@@ -25,13 +25,16 @@ const mostFaults = 50;
 export function checkAgainst(source: ConfigSource, schema: SchemaNode, root: KeyPath = []): void {
   const found = faultsOf(source.value, schema).slice(0, mostFaults).map((fault) => mistakeOf(fault, source, root));
   const [first] = found.sort(([, one], [, other]) => order(one) - order(other));
-  if (first) throw new ConfigError(...first);
+  if (first) throw new ConfigError({ ...first[0], key: keyIn(source, first[0].key) }, first[1]);
 }
 
 /** Reports that a key, right on its own, can't stand beside another. */
 export function conflict(source: ConfigSource, path: KeyPath, problem: string, hint: string): never {
-  throw new ConfigError({ code: 'config-conflict', key: pathText(path), problem, hint }, source.place(path, 'key'));
+  const key = keyIn(source, pathText(path));
+  throw new ConfigError({ code: 'config-conflict', key, problem, hint }, source.place(path, 'key'));
 }
+
+const keyIn = ({ root = [] }: ConfigSource, key: string): string => [pathText(root), key].filter(Boolean).join('.');
 
 const order = (place: Place): number => (place.line ?? 0) * 1e6 + (place.column ?? 0);
 

@@ -103,11 +103,9 @@ function refuseSharedDomains(domain: string, rooms: string | false, components: 
   }
 }
 
-/** A component needs a port to come in by and a secret, a port somebody who may come in. */
+/** A component needs a port to come in by, and a secret. */
 function refuseLonelyComponents({ components, ports }: WrittenDomains, sources: readonly ConfigSource[]): void {
   const source = sources.findLast(({ value }) => value['components'] !== undefined);
-  const portSource = sources.findLast(({ value }) => (value['ports'] as JsonObject | undefined)?.['component'] !== undefined);
-  if (ports.component !== false && components.length === 0 && portSource) conflict(portSource, ['ports', 'component'], 'needs components too', 'List the components that may connect.');
   if (source === undefined) return;
   if (ports.component === false && components.length > 0) conflict(source, ['components'], 'needs ports.component too', 'Set the port to which the components connect.');
   for (const [index, { secret, secretFile }] of components.entries()) {

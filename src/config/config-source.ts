@@ -22,6 +22,8 @@ export interface ConfigSource {
   readonly none: string;
   /** Whether other users of the machine can read it, as they can a command line. */
   readonly isPublic?: true;
+  /** Where the settings stand in a larger source, as an entry of `domains` does. */
+  readonly root?: KeyPath;
   /** The place of the value at a path, or of the key itself. */
   place(path: KeyPath, part?: 'key' | 'value'): Place;
 }

@@ -123,6 +123,8 @@ export function configOf(
     const hint = 'Remove it; to use more cores, run your program several times with nodes.';
     conflict(sourceOf('workers'), ['workers'], "is for waystate serve, since a library can't fork your program", hint);
   }
+  if (config.domains !== undefined)
+    conflict(sourceOf('domains'), ['domains'], 'is for waystate serve', 'Call createServer once for each domain.');
   for (const key of ['ldap', 'jwt'] as const)
     if (authenticator !== undefined && config[key] !== undefined)
       conflict(sourceOf(key), [key], 'contradicts authenticator', 'Keep one of them.');

@@ -42,6 +42,7 @@ export const consumed = ['$schema', 'inspector.enabled', 'console.enabled'];
 
 /** The keys whose values are converted, or have a type of the core or the runtime. */
 export const ownTypes: Readonly<Record<string, string>> = {
+  domains: 'readonly Config[]',
   host: 'readonly string[]',
   httpHost: 'readonly string[]',
   componentHost: 'readonly string[]',
@@ -67,6 +68,7 @@ export const ownTypes: Readonly<Record<string, string>> = {
 /** What the doc comment of a completed key says beyond the schema. */
 export const notes: Readonly<Record<string, string>> = {
   domain: 'It is prepared (RFC 7622 §3.2).',
+  domains: 'Here each is a whole configuration. It is absent where there is one domain.',
   host: 'Here they are IPv4 or IPv6 addresses, never names.',
   'ports.s2s': 'It is false where there are no other servers.',
   'ports.s2sTls': 'It is false where there are no other servers.',

@@ -35,6 +35,9 @@ function partOf([key, { name, about }]: readonly [string, { name: string; about:
   return interfaceOf(name, about, membersOf(key, node));
 }
 
+// `createServer` serves one domain.
+const { domains: _domains, siblingServices: _services, ...programKeys } = configSchema.properties ?? {};
+
 export const settingsSource = (): string => `import type { ChatEventType } from '../core/chat-event.ts';
 import type { AccountLimits, ContactAddresses, PrivacyLimits, RoomLimits, RoomsConfig } from '../core/config.ts';
 import type { Groups } from '../core/groups.ts';
@@ -43,7 +46,7 @@ import type { Limits } from '../runtime/limits.ts';
 import type { ProxyProtocolOptions } from '../runtime/listeners/listener.ts';
 
 /** The keys of the configuration file, as they are written. docs/reference/config.md has the allowed values. */
-export interface ServerSettings ${objectOf(configSchema)}
+export interface ServerSettings ${objectOf({ ...configSchema, properties: programKeys })}
 
 /** A port to listen on; 0 is any free one, false is none. */
 export type Port = number | false;
