@@ -172,9 +172,9 @@ test('a second authenticator, or one that is none, stops the start', async () =>
 });
 
 test('health lists the plugins with what they add, and nothing of the program', async () => {
-  const plugins = [fileOf({ filter: () => {}, start: () => {} })];
+  const plugins = [fileOf({ extensions: [], start: () => {} })];
   const { server } = await embedded({ plugins, extensions: [{ name: 'mine' }] });
-  expect((await server.admin.server.health()).plugins).toEqual([{ name: 'own.mjs', exports: ['filter', 'start'] }]);
+  expect((await server.admin.server.health()).plugins).toEqual([{ name: 'own.mjs', exports: ['extensions', 'start'] }]);
   const { server: plain } = await embedded({ extensions: [{ name: 'mine' }] });
   expect(await plain.admin.server.health()).not.toHaveProperty('plugins');
 });
