@@ -108,7 +108,7 @@ function prepare(database: SqliteConnection, prefix: string) {
     trim: database.prepare(`DELETE FROM ${stored} WHERE sequence IN
       (SELECT sequence FROM ${stored} WHERE user = ? AND had IS NOT NULL ORDER BY sequence DESC LIMIT -1 OFFSET ?)`),
     load: database.prepare(`SELECT sequence, message, had FROM ${stored}
-      WHERE user = ? AND sequence > ? AND (expires IS NULL OR expires > ?) ORDER BY sequence LIMIT ?`),
+      WHERE user = ? AND sequence > ? AND (expires IS NULL OR expires > ?) ORDER BY sequence LIMIT ? + 0`),
     delete: database.prepare(`DELETE FROM ${stored} WHERE ${within}`),
     setAside: database.prepare(`UPDATE ${stored} SET had = json_insert(coalesce(had, '[]'), '$[#]', ?)
       WHERE ${within} AND ? NOT IN (SELECT value FROM json_each(had))`),

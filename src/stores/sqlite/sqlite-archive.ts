@@ -95,12 +95,12 @@ function reading(database: DatabaseSync, known: IdCache): OperationsOf<'archive'
       const page =
         'SELECT id, (SELECT jid FROM peer WHERE id = archive.peer) AS peer, '
         + `resource, sender, xml, former_id, ${messageTimeSql} AS at FROM ${path} AND ${inPeriod} ORDER BY id`;
-      const count = `SELECT count(*) AS count FROM (SELECT 1 FROM ${path} AND ${inPeriod} LIMIT ?)`;
+      const count = `SELECT count(*) AS count FROM (SELECT 1 FROM ${path} AND ${inPeriod} LIMIT ? + 0)`;
       return [
         name,
         {
-          oldest: database.prepare(`${page} LIMIT ?`),
-          newest: database.prepare(`${page} DESC LIMIT ?`),
+          oldest: database.prepare(`${page} LIMIT ? + 0`),
+          newest: database.prepare(`${page} DESC LIMIT ? + 0`),
           count: database.prepare(count),
         },
       ];
@@ -197,7 +197,11 @@ export function archiveRemoval(database: DatabaseSync, known: IdCache): (owner: 
 function clearing(database: DatabaseSync, known: IdCache): (limit: number) => number {
   const find = database.prepare('SELECT id FROM owner WHERE jid IS NULL LIMIT 1');
   const forget = database.prepare('DELETE FROM owner WHERE id = ?');
-  const remove = removing(database, known, 'SELECT id FROM archive INDEXED BY archive_owner WHERE owner = ? LIMIT ?');
+  const remove = removing(
+    database,
+    known,
+    'SELECT id FROM archive INDEXED BY archive_owner WHERE owner = ? LIMIT ? + 0',
+  );
   return (limit) => {
     let count = 0;
     for (let row = find.get(); row !== undefined && count < limit; row = find.get()) {
@@ -220,8 +224,12 @@ function expiring(
   // The items of deleted accounts are cleared in the same batches.
   const clearNodes = nodeClearing(database);
   const expireTexts = textExpiry(database);
-  const remove = removing(database, known, 'SELECT id FROM archive WHERE id < ? ORDER BY id LIMIT ?');
-  const removeByTime = removing(database, known, 'SELECT id FROM archive WHERE accepted < ? ORDER BY accepted LIMIT ?');
+  const remove = removing(database, known, 'SELECT id FROM archive WHERE id < ? ORDER BY id LIMIT ? + 0');
+  const removeByTime = removing(
+    database,
+    known,
+    'SELECT id FROM archive WHERE accepted < ? ORDER BY accepted LIMIT ? + 0',
+  );
   return ({ before, limit }) => {
     const messages = clear(limit);
     const cleared = messages + clearNodes(limit - messages);

@@ -69,7 +69,7 @@ function paging(database: DatabaseSync, peersOf: Operations['conversation.peers'
   );
   const readRows = database.prepare(`
     SELECT address, rank, summary FROM conversation INDEXED BY conversation_rank
-    WHERE account = ? AND rank > ? AND address NOT IN (SELECT value FROM json_each(?)) ORDER BY rank LIMIT ?`);
+    WHERE account = ? AND rank > ? AND address NOT IN (SELECT value FROM json_each(?)) ORDER BY rank LIMIT ? + 0`);
   return ({ account, terms, also, after, limit }) => {
     const list = readList.get(account) as { id: number; terms: string; up_to: number; total: number } | undefined;
     if (list === undefined) return null;
@@ -124,7 +124,7 @@ export function missedOperations(database: DatabaseSync): OperationsOf<'missed'>
   const readDocument = database.prepare(`SELECT xml ${document}`);
   const removeDocument = database.prepare(`DELETE ${document}`);
   const read = database.prepare(
-    `SELECT key, state FROM missed WHERE account = ${accountId} AND key > :after ORDER BY key LIMIT :limit`,
+    `SELECT key, state FROM missed WHERE account = ${accountId} AND key > :after ORDER BY key LIMIT :limit + 0`,
   );
   const remove = database.prepare(`DELETE FROM missed WHERE account = ${accountId} AND key = :key`);
   const write = database.prepare(`

@@ -24,14 +24,14 @@ export function sqliteOutbox(database: DatabaseSync): SqliteOutbox {
   const read = database.prepare('SELECT number, at, lines FROM event ORDER BY number');
   const remove = database.prepare('DELETE FROM event WHERE number IN (SELECT value FROM json_each(?))');
   const expire = database.prepare(`
-    DELETE FROM event WHERE at < ? AND number IN (SELECT number FROM event ORDER BY number LIMIT ?)`);
+    DELETE FROM event WHERE at < ? AND number IN (SELECT number FROM event ORDER BY number LIMIT ? + 0)`);
   const addBatch = database.prepare(`
     INSERT INTO event_batch (id, at, events, bytes, body) VALUES (?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`);
   const listBatches = database.prepare('SELECT id, at, events, bytes FROM event_batch ORDER BY at');
   const readBatch = database.prepare('SELECT body FROM event_batch WHERE id = ?');
   const removeBatch = database.prepare('DELETE FROM event_batch WHERE id = ?');
   const expireBatches = database.prepare(`
-    DELETE FROM event_batch WHERE id IN (SELECT id FROM event_batch WHERE at < ? LIMIT ?)`);
+    DELETE FROM event_batch WHERE id IN (SELECT id FROM event_batch WHERE at < ? LIMIT ? + 0)`);
   let pending: { readonly at: number; lines: string } | undefined;
   const flush = (): void => {
     if (pending !== undefined) insert.run(firstAt(pending.at), pending.at, pending.lines);

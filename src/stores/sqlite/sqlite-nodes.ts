@@ -97,7 +97,9 @@ export function nodeRemoval(database: DatabaseSync, batchSize: number): (owner: 
  *  @internal */
 export function nodeClearing(database: DatabaseSync): (limit: number) => number {
   const find = database.prepare("SELECT id FROM node WHERE owner = '' LIMIT 1");
-  const remove = database.prepare('DELETE FROM item WHERE number IN (SELECT number FROM item WHERE node = ? LIMIT ?)');
+  const remove = database.prepare(
+    'DELETE FROM item WHERE number IN (SELECT number FROM item WHERE node = ? LIMIT ? + 0)',
+  );
   const forget = database.prepare('DELETE FROM node WHERE id = ?');
   return (limit) => {
     let count = 0;
@@ -135,7 +137,10 @@ function reading(database: DatabaseSync): OperationsOf<'item'>['item.read'] {
     const page =
       'SELECT number, id, publisher, at, xml FROM item WHERE node = :node AND '
       + `${number} > :after AND ${number} < :before ${among} ORDER BY ${number}`;
-    return { oldest: database.prepare(`${page} LIMIT :limit`), newest: database.prepare(`${page} DESC LIMIT :limit`) };
+    return {
+      oldest: database.prepare(`${page} LIMIT :limit + 0`),
+      newest: database.prepare(`${page} DESC LIMIT :limit + 0`),
+    };
   };
   // With a plus SQLite looks up the names, and doesn't read the whole node in the order of its numbers.
   const [all, some] = [pages('number'), pages('+number', 'AND id IN (SELECT value FROM json_each(:ids))')];

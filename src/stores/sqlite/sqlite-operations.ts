@@ -1,6 +1,7 @@
 /** The operations of the store as SQL statements, prepared once. Each is carried out inside a
  *  transaction that sqlite-batch.ts opens; the tables are in schema.ts. Not here: messages that wait
- *  (sqlite-offline.ts), those that are archived (sqlite-archive.ts), nodes (sqlite-nodes.ts). @module */
+ *  (sqlite-offline.ts), those that are archived (sqlite-archive.ts), nodes (sqlite-nodes.ts).
+ *  All these files write `LIMIT ? + 0`: with a bare parameter, SQLite compiles a statement anew at each call. @module */
 import type { DatabaseSync } from 'node:sqlite';
 import { exemptSql } from '../conversations.ts';
 import { staleRows } from './sqlite-stale.ts';
@@ -75,7 +76,7 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
     SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? AND id IN (SELECT account FROM roster WHERE jid = ?) ORDER BY jid`);
   const matching = `FROM account WHERE substr(jid, -length(:suffix)) = :suffix AND offline_waiting >= :waiting
     AND instr(jid, :search) BETWEEN 1 AND length(jid) - length(:suffix) - length(:search) + 1`;
-  const page = database.prepare(`SELECT jid ${matching} AND jid > :after ORDER BY jid LIMIT :limit`);
+  const page = database.prepare(`SELECT jid ${matching} AND jid > :after ORDER BY jid LIMIT :limit + 0`);
   const count = database.prepare(`SELECT count(*) AS total ${matching}`);
   const countAll = database.prepare('SELECT ifnull(sum(count), 0) AS total FROM account_count WHERE domain = ?');
   const create = database.prepare(`

@@ -35,7 +35,7 @@ export function roomOperations(database: DatabaseSync, removeArchive: Removal, s
   const ofUser = "WHERE jid = :user AND room > :after AND substr(room, instr(room, '@') + 1) = :domain";
   const knowing = database.prepare(`
     SELECT room FROM room_member INDEXED BY room_member_user ${ofUser}
-    UNION SELECT room FROM room_affiliation INDEXED BY room_affiliation_user ${ofUser} ORDER BY room LIMIT :limit`);
+    UNION SELECT room FROM room_affiliation INDEXED BY room_affiliation_user ${ofUser} ORDER BY room LIMIT :limit + 0`);
   return {
     ...listingOperations(database),
     ...writingOperations(database, removeArchive, stale),
@@ -117,7 +117,7 @@ function listingOperations(database: DatabaseSync): ListingOperations {
     return {
       count: counter(pagedRooms[index].kinds),
       page: database.prepare(
-        `SELECT ${listingSql} AS listing ${rooms} AND domain = ? AND jid > ? ORDER BY jid LIMIT ?`,
+        `SELECT ${listingSql} AS listing ${rooms} AND domain = ? AND jid > ? ORDER BY jid LIMIT ? + 0`,
       ),
       before: database.prepare(
         `SELECT count(*) AS rooms FROM (SELECT 1 ${rooms} AND domain = ? AND jid <= ? LIMIT ${mostCountedBefore + 1})`,
@@ -127,7 +127,7 @@ function listingOperations(database: DatabaseSync): ListingOperations {
   const oldest = (index: string, condition: string) =>
     database.prepare(`
       SELECT ${listingSql} AS listing FROM room_listing INDEXED BY ${index}
-      WHERE ${condition} AND domain = ? ORDER BY destroyed, jid LIMIT ?`);
+      WHERE ${condition} AND domain = ? ORDER BY destroyed, jid LIMIT ? + 0`);
   const [all, shown, countDestroyed] = [pager('all'), pager('public'), counter("'destroyed'")];
   const ofAll = oldest('room_listing_destroyed', 'destroyed IS NOT NULL');
   const ofCreator = oldest('room_listing_destroyer', "kind = 'destroyed' AND creator = ?");

@@ -39,7 +39,7 @@ export function textEnding(database: DatabaseSync): (room: BareJid) => void {
 export function textExpiry(database: DatabaseSync): (before: number, limit: number) => number {
   const find = database.prepare('SELECT id FROM offline_text WHERE expiry_at < max(?, 0) ORDER BY expiry_at LIMIT 1');
   const remove = database.prepare(
-    'DELETE FROM offline WHERE rowid IN (SELECT rowid FROM offline WHERE shared = ? AND room IS NOT NULL LIMIT ?)',
+    'DELETE FROM offline WHERE rowid IN (SELECT rowid FROM offline WHERE shared = ? AND room IS NOT NULL LIMIT ? + 0)',
   );
   const finish = database.prepare('UPDATE offline_text SET expiry_at = NULL WHERE id = ?');
   return (before, limit) => {

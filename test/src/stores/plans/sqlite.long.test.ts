@@ -77,6 +77,14 @@ test('plans: every scan of a growing table has its reason, and every reason its 
   });
 });
 
+// SQLite plans with the value of a bare parameter in LIMIT, and so compiles the statement anew at each call.
+test('plans: a parameter in LIMIT is part of a sum, so that the statement is compiled once', () => {
+  const statements = [serverStore(), hubStore()].flatMap((store) => store.statements);
+  const limited = statements.filter((statement) => /LIMIT\s+[?:]/.test(statement));
+  expect(limited.length).toBeGreaterThan(10);
+  expect(limited.filter((statement) => /LIMIT\s+(\?|:\w+\b)(?! \+ 0)/.test(statement))).toEqual([]);
+});
+
 test.each([
   ['offline_archived', 'offline'],
   ['idempotency_at', 'idempotency'],
