@@ -120,8 +120,10 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     const file = 'machines/messages/delivery.ts';
     const page = await open(`${copy.address}#/guarantees`);
     const kept = page.getByRole('cell', { name: 'Kept' }).first();
-    const colourOfKept = () => kept.evaluate<string>((cell) => cell.computedStyleMap().get('color').toString());
-    const green = await colourOfKept();
+    const colourOfKept = () =>
+      kept.evaluate((cell): string => cell.ownerDocument.defaultView.getComputedStyle(cell).color);
+    const green = 'rgb(10, 107, 75)';
+    await expect.poll(colourOfKept, { timeout: 120_000 }).toBe(green);
     copy.save(file, ["['cancelLimit', 'deliverUnreceived']", "'cancelLimit'"]);
     onTestFinished(() => copy.save(file));
     await page.locator('.story-claim', { hasText: /Refuted: .*T1\.e/ }).waitFor();
