@@ -39,7 +39,7 @@ test('an entry inherits no people, logins, code or secrets', () => {
     components: [{ domain: 'irc.example.org', secret: 'secret' }],
     webhooks: { url: 'https://app.example.org/hook', secret: `whsec_${'A'.repeat(44)}` },
     console: { port: 5284 },
-    openRegistration: true,
+    archiveOnly: ['bot@example.org'],
   };
   const { components } = top;
   expect(club({}, { ...top, ports })).toEqual(club({}, { ports, components }));
