@@ -36,7 +36,8 @@ export interface StanzaHostLimits {
   readonly directed: number;
   /** How long a stanza waits for your callbacks, in milliseconds, with its wait behind earlier ones: 10,000. */
   readonly waitMs: number;
-  /** What may wait for callbacks from one sender: 4,194,304. A stanza counts for 512 more than its length. */
+  /** What may wait for callbacks from one sender, and as much again for the store: 4,194,304. A stanza counts for 512
+   *  more than its length. Further ones are returned with `resource-constraint`. */
   readonly waitingLength: number;
   /** What may wait from all senders together: 67,108,864. */
   readonly totalWaitingLength: number;

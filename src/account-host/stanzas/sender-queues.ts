@@ -1,5 +1,5 @@
-/** Keeps what each sender causes in order while the embedder's callbacks answer late, and bounds that in time and size.
- *  Spec: RFC 6120 §10.1. @module */
+/** Keeps what each sender causes in order while the embedder's callbacks answer late, and bounds what waits for them
+ *  or for the store. Spec: RFC 6120 §10.1. @module */
 import type { HubClock } from '../../hub/platform.ts';
 import type { StanzaHostLimits } from './api.ts';
 
@@ -48,6 +48,32 @@ export function askedAhead<Value>(lookUp: () => Value | PromiseLike<Value>): () 
     return () => {
       throw error;
     };
+  }
+}
+
+/** Bounds the messages that the accounts hold in memory while their store is slow or away. */
+export class UnsafeMessages {
+  readonly #lengths = new Map<string, number>();
+  readonly #limits: StanzaHostLimits;
+  #length = 0;
+
+  constructor(limits: StanzaHostLimits) {
+    this.#limits = limits;
+  }
+
+  /** @returns what to call once the message is safe; undefined if it must be refused */
+  admit(sender: string, length = 0): (() => void) | undefined {
+    const { waitingLength, totalWaitingLength } = this.#limits;
+    if ((this.#lengths.get(sender) ?? 0) >= waitingLength || this.#length >= totalWaitingLength) return undefined;
+    this.#count(sender, length + OVERHEAD);
+    return () => this.#count(sender, -length - OVERHEAD);
+  }
+
+  #count(sender: string, change: number): void {
+    const length = (this.#lengths.get(sender) ?? 0) + change;
+    this.#length += change;
+    if (length === 0) this.#lengths.delete(sender);
+    else this.#lengths.set(sender, length);
   }
 }
 
