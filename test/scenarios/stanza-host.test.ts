@@ -1,5 +1,5 @@
 /** Every scenario against a stanza host, unless its line `# Needs:` names a feature that is the embedder's. @module */
-import { readFileSync, readdirSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { StanzaHostWorld } from '../support/world/stanza-host.ts';
 import { readScenario, runScenario } from './scenario.ts';
@@ -10,12 +10,10 @@ const features = [
   ...['privacy lists', 'private storage', 'push', 'rooms', 'roster changes'],
 ];
 
-const scenarios = readdirSync(import.meta.dirname)
-  .filter((name) => name.endsWith('.txt'))
-  .map((file) => {
-    const text = readFileSync(`${import.meta.dirname}/${file}`, 'utf8');
-    return { file, needs: /^# Needs: (.*)/m.exec(text)?.[1]?.split(', ') ?? [], ...readScenario(text) };
-  });
+const scenarios = globSync(['*.txt', 'federated/*.txt'], { cwd: import.meta.dirname }).map((file) => {
+  const text = readFileSync(`${import.meta.dirname}/${file}`, 'utf8');
+  return { file, needs: /^# Needs: (.*)/m.exec(text)?.[1]?.split(', ') ?? [], ...readScenario(text) };
+});
 
 describe.each([
   ['at once', false],

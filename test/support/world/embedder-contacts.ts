@@ -13,13 +13,13 @@ const subscriptionOf = ({ value }: State) =>
   /^(none|to|from|both)/.exec(value)?.[0] as StanzaHostContact['subscription'];
 
 export class Contacts {
-  readonly #host: () => StanzaHost<Element>;
+  readonly #hostOf: (jid: string) => StanzaHost<Element>;
   readonly #rosters = new Map<string, Map<string, State>>();
   /** The XML of each last request, by user and contact. */
   readonly #requests = new Map<string, string>();
 
-  constructor(host: () => StanzaHost<Element>) {
-    this.#host = host;
+  constructor(hostOf: (jid: string) => StanzaHost<Element>) {
+    this.#hostOf = hostOf;
   }
 
   rosterOf(user: string): StanzaHostContact[] {
@@ -40,11 +40,11 @@ export class Contacts {
     const query = new Element('iq', { id, type: 'result', to: from }).c('query', ROSTER);
     for (const [jid, state] of this.#rosters.get(bareOf(from)) ?? [])
       if (state.context.approved || !/^none(PendingIn)?$/.test(state.value)) query.cnode(itemOf(jid, state));
-    return this.#host().deliver(query.root());
+    return this.#hostOf(from).deliver(query.root());
   }
 
   #step(user: string, contact: string, direction: 'inbound' | 'outbound', stanza: Element): void {
-    const host = this.#host();
+    const host = this.#hostOf(user);
     const roster = this.#rosters.get(user) ?? new Map<string, State>();
     const event = { type: `${direction}.${stanza.attrs.type}` } as SubscriptionEvent;
     const { state, effects } = stepSubscription(roster.get(contact) ?? stepSubscription.initial, event);
@@ -63,10 +63,8 @@ export class Contacts {
         host.deliver(copy(stanza, { from: contact, to: user }));
       else if (type === 'sendAvailable') seen.push(...shown);
       else if (type === 'sendUnavailable')
-        for (const {
-          attrs: { from },
-        } of shown)
-          host.deliver(new Element('presence', { from, to: contact, type: 'unavailable' }));
+        for (const { attrs } of shown)
+          host.deliver(new Element('presence', { from: attrs.from, to: contact, type: 'unavailable' }));
       else if (type === 'pushItem')
         for (const { jid: to } of interested)
           host.deliver(

@@ -1,20 +1,23 @@
-/** A stanza host in this process, on SQLite in memory and a simulated clock. Its embedder has subscriptions, and rooms
- *  that only welcome, pass on and say goodbye. @module */
+/** A stanza host in this process, on SQLite in memory and a simulated clock, and a second one for the place `there`.
+ *  Their embedder has subscriptions, a link between the two, and rooms that only welcome, pass on and say goodbye.
+ *  @module */
 import { DatabaseSync } from 'node:sqlite';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NEWEST_EDITION } from '../../../machines/editions.ts';
-import { createStanzaHost, sqliteAccountsStore } from '../../../machines/index.ts';
+import { createStanzaHost, memoryAccountsStore, sqliteAccountsStore } from '../../../machines/index.ts';
 import type { AccountsStore, StanzaHost, StanzaHostOptions, StoredStanza } from '../../../machines/index.ts';
+import { addressOf } from '../../../src/account-host/stanzas/address.ts';
 import { BIND } from '../../../src/account-host/stanzas/xml.ts';
 import { Contacts } from './embedder-contacts.ts';
 import { Rooms } from './embedder-rooms.ts';
 import { SteppedClock } from './stepped-clock.ts';
 import { DOMAIN } from './world.ts';
-import type { Client, Controls, World } from './world.ts';
+import type { Client, Controls, Place, World } from './world.ts';
 
 const CLOSING_TAG = '</stream:stream>';
+const THERE = 'mantua.test';
 
 export interface StanzaHostWorldOptions extends Partial<StanzaHostOptions<Element>> {
   /** The embedder's callbacks answer in a later turn. */
@@ -24,14 +27,15 @@ export interface StanzaHostWorldOptions extends Partial<StanzaHostOptions<Elemen
 }
 
 export class StanzaHostWorld implements World, Controls {
-  readonly domains = { here: DOMAIN };
+  readonly domains = { here: DOMAIN, there: THERE, 'rooms.here': `rooms.${DOMAIN}`, 'rooms.there': `rooms.${THERE}` };
   readonly controls = this;
   readonly host: StanzaHost<Element>;
   readonly database: DatabaseSync;
   readonly errors: unknown[] = [];
   readonly clock = new SteppedClock();
+  readonly #there: StanzaHost<Element>;
   readonly #users = new Set<string>();
-  readonly #contacts = new Contacts(() => this.host);
+  readonly #contacts = new Contacts((jid) => this.#hostOf(jid));
   #storeState: Parameters<Controls['setStore']>[0] = 'answers';
   readonly #held: (() => void)[] = [];
   /** How many late callbacks have not answered. */
@@ -40,32 +44,47 @@ export class StanzaHostWorld implements World, Controls {
 
   static async start(options: StanzaHostWorldOptions = {}): Promise<StanzaHostWorld> {
     const world = new StanzaHostWorld(options);
+    await world.#there.start();
     await world.host.start();
     return world;
   }
 
   private constructor({ isLate = false, database = new DatabaseSync(':memory:'), ...options }: StanzaHostWorldOptions) {
-    const rooms = new Rooms((stanza) => this.host.deliver(stanza));
+    const deliver = (stanza: Element): boolean => this.#hostOf(stanza.attrs.to ?? '').deliver(stanza);
+    const rooms = new Rooms(deliver);
+    const route = (stanza: Element): unknown => {
+      const domain = addressOf(stanza.attrs.to ?? '')?.domain ?? '';
+      if (!Object.values(this.domains).includes(domain)) return false;
+      return domain.startsWith('rooms.') ? rooms.take(stanza) : deliver(stanza);
+    };
     const answer = <Value>(give: () => Value): Value | Promise<Value> => {
       if (!isLate) return give();
       this.#open += 1;
       return nextTurn().then(() => ((this.#open -= 1), give()));
     };
-    this.database = database;
-    this.host = createStanzaHost({
+    const shared: Omit<StanzaHostOptions<Element>, 'domain' | 'store'> = {
       edition: NEWEST_EDITION,
-      domain: DOMAIN,
       parse,
       clock: this.clock,
-      store: this.#controlled(sqliteAccountsStore(database, { clock: this.clock })),
       hasUser: (user) => answer(() => this.#users.has(user)),
       rosterOf: (user) => answer(() => this.#contacts.rosterOf(user)),
-      route: (stanza) => answer(() => stanza.attrs.to?.includes(`@rooms.${DOMAIN}`) === true && rooms.take(stanza)),
+      route: (stanza) => answer(() => route(stanza)),
       handle: (stanza) => answer(() => this.#contacts.handle(stanza)),
-      onReplaced: () => this.host.stop(),
       onError: (error) => this.errors.push(error),
+    };
+    this.database = database;
+    this.#there = createStanzaHost({ ...shared, domain: THERE, store: memoryAccountsStore() });
+    this.host = createStanzaHost({
+      ...shared,
+      domain: DOMAIN,
+      store: this.#controlled(sqliteAccountsStore(database, { clock: this.clock })),
+      onReplaced: () => this.host.stop(),
       ...options,
     });
+  }
+
+  #hostOf(jid: string): StanzaHost<Element> {
+    return addressOf(jid)?.domain === THERE ? this.#there : this.host;
   }
 
   #controlled(store: AccountsStore<StoredStanza>): AccountsStore<StoredStanza> {
@@ -80,15 +99,15 @@ export class StanzaHostWorld implements World, Controls {
     return Object.fromEntries(methods);
   }
 
-  async account(name: string): Promise<void> {
-    this.#users.add(`${name}@${DOMAIN}`);
+  async account(name: string, place: Place = 'here'): Promise<void> {
+    this.#users.add(`${name}@${this.domains[place]}`);
   }
 
-  async logIn(name: string): Promise<Client> {
+  async logIn(name: string, place: Place = 'here'): Promise<Client> {
     await this.settle();
-    const jid = `${name}@${DOMAIN}`;
+    const jid = `${name}@${this.domains[place]}`;
     const read: (Element | 'closed')[] = [];
-    const client = this.host.attach(jid, {
+    const client = this.#hostOf(jid).attach(jid, {
       send: (xml) => read.push(parse(xml)),
       close: () => (read.push('closed'), queueMicrotask(client.lost)),
       destroy() {},
@@ -110,8 +129,8 @@ export class StanzaHostWorld implements World, Controls {
     };
   }
 
-  async connect(name: string, resource = ''): Promise<Client> {
-    const client = await this.logIn(name);
+  async connect(name: string, resource = '', place: Place = 'here'): Promise<Client> {
+    const client = await this.logIn(name, place);
     client.send(`<iq id="bind" type="set"><bind xmlns="${BIND}"><resource>${resource}</resource></bind></iq>`);
     const bound = await client.next();
     const jid = bound === 'closed' ? undefined : bound.getChild('bind')?.getChildText('jid');
@@ -171,7 +190,8 @@ export class StanzaHostWorld implements World, Controls {
 
   async dispose(): Promise<void> {
     this.stop();
+    this.#inTurn(() => void this.#there.stop());
     await this.pass(60_000);
-    await this.host.stop();
+    await Promise.all([this.host.stop(), this.#there.stop()]);
   }
 }
