@@ -8,7 +8,7 @@ export class Rooms {
   readonly #send: (stanza: Element) => unknown;
   readonly #silentRoom: string | undefined;
 
-  /** @param silentRoom never says goodbye */
+  /** @param silentRoom only welcomes: it has no subject, and never says goodbye */
   constructor(send: (stanza: Element) => unknown, silentRoom?: string) {
     [this.#send, this.#silentRoom] = [send, silentRoom];
   }
@@ -29,7 +29,7 @@ export class Rooms {
       'http://jabber.org/protocol/muc#user',
     );
     this.#send(x.c('status', { code: '110' }).root());
-    if (own === undefined)
+    if (own === undefined && bareOf(to) !== this.#silentRoom)
       this.#send(new Element('message', { from: bareOf(to), to: from, type: 'groupchat' }).c('subject').root());
   }
 

@@ -1,5 +1,5 @@
 /** Stories of docs/examples/xmpp-server.ts, and its answers to bad input. Not here: random histories
- *  (xmpp-server.long.test.ts, test/properties/guarantees/guarantees.test.ts). @module */
+ *  (xmpp-server.long.test.ts, xmpp-server-guarantees.long.test.ts). @module */
 import { parse } from 'ltx';
 import { expect, test } from 'vitest';
 import { bindOf, loginOf, simulated } from './xmpp-server/adapter.ts';

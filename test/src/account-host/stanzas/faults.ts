@@ -1,5 +1,5 @@
 /** Mistakes between a stanza host and its accounts, which the checks must refute. @module */
-import { createAccounts } from '../../../../machines/index.ts';
+import { createAccounts, hearsPresence } from '../../../../machines/index.ts';
 import type { AccountSession, AccountsEffect, AccountsEvent, AccountsOptions } from '../../../../machines/index.ts';
 import type { AccountsStore, ResourceState, StoredStanza, XmlElement } from '../../../../machines/index.ts';
 
@@ -60,3 +60,27 @@ export const sending =
       },
     };
   };
+
+/** Wrong hosts, each with the guarantee that refutes it, and the obligation that fails. */
+export const refuted: [string, 'first' | 'second', MakeAccounts, RegExp][] = [
+  [
+    'writes only to who has sent presence',
+    'first',
+    skipping(({ type }, { state }) => type === 'write' && !hearsPresence(state!)),
+    /^arrivals/,
+  ],
+  ['stores nothing', 'first', storing(() => ({ append: (_, messages) => messages.map(() => true) })), /^arrivals/],
+  [
+    'resends what is acknowledged',
+    'first',
+    sending((event) => (event.type === 'messages.received' ? undefined : event)),
+    /^not again/,
+  ],
+  [
+    'keeps a room’s goodbye from who logs out',
+    'second',
+    skipping(({ type }, { state }) => type === 'deliverAnswer' && (state?.route.value ?? 'closed') === 'closed'),
+    /^goodbyes of rooms/,
+  ],
+  ['does not speak for a silent room', 'second', skipping(({ type }) => type === 'speakForRoom'), /^goodbyes of rooms/],
+];

@@ -2,11 +2,9 @@
  *  @module */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { hearsPresence } from '../../../../machines/index.ts';
 import { delivery, farewell, first, second } from '../../../../properties/guarantees.property.ts';
 import { check } from '../../../../properties/guarantees/check.ts';
-import { sending, skipping, storing } from './faults.ts';
-import type { MakeAccounts } from './faults.ts';
+import { refuted } from './faults.ts';
 import { onStanzaHosts } from './world.ts';
 
 test.for([
@@ -28,29 +26,9 @@ test.for([
   expect([...obligations.counts].filter(([kind, count]) => count === 0 && !absent.includes(kind))).toEqual([]);
 });
 
-test.for<[string, typeof first, MakeAccounts, RegExp]>([
-  [
-    'writes only to who has sent presence',
-    first,
-    skipping(({ type }, { state }) => type === 'write' && !hearsPresence(state!)),
-    /^arrivals/,
-  ],
-  ['stores nothing', first, storing(() => ({ append: (_, messages) => messages.map(() => true) })), /^arrivals/],
-  [
-    'resends what is acknowledged',
-    first,
-    sending((event) => (event.type === 'messages.received' ? undefined : event)),
-    /^not again/,
-  ],
-  [
-    'keeps a room’s goodbye from who logs out',
-    second,
-    skipping(({ type }, { state }) => type === 'deliverAnswer' && (state?.route.value ?? 'closed') === 'closed'),
-    /^goodbyes of rooms/,
-  ],
-  ['does not speak for a silent room', second, skipping(({ type }) => type === 'speakForRoom'), /^goodbyes of rooms/],
-])('random histories refute a host that %s', async ([, property, makeAccounts, fault]) => {
+test.for(refuted)('random histories refute a host that %s', async ([, guarantee, makeAccounts, fault]) => {
   const options = { seed: 1, numRuns: 15, unbiased: true, endOnFailure: true };
+  const property = { first, second }[guarantee];
   const { errorInstance } = await fc.check(property({ start: onStanzaHosts({ makeAccounts }) }), options);
   expect((errorInstance as Error | null)?.message).toMatch(fault);
 });

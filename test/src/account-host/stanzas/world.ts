@@ -1,34 +1,24 @@
-/** Two stanza hosts in the simulated world of the two guarantees, in place of both servers. The real `ws` runs over the
- *  simulated lines. The scheduler decides when stores and callbacks answer, and when the link delivers. @module */
+/** Two stanza hosts in the simulated world of the two guarantees, in place of both servers. The scheduler decides
+ *  when stores and callbacks answer, and when the link delivers. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { WebSocketServer } from 'ws';
 import type { WebSocket } from 'ws';
 import { NEWEST_EDITION } from '../../../../machines/editions.ts';
-import { createAccounts, initialAccount, memoryAccountsStore } from '../../../../machines/index.ts';
+import { createAccounts, memoryAccountsStore } from '../../../../machines/index.ts';
 import type { AccountsStore, StanzaClient, StanzaHost, StoredStanza } from '../../../../machines/index.ts';
 import type { StanzaHostContact } from '../../../../machines/index.ts';
-import type { Trait } from '../../../../properties/guarantees/client.ts';
 import { USERS } from '../../../../properties/guarantees/history.ts';
 import type { Contact } from '../../../../properties/guarantees/history.ts';
-import { logInClients } from '../../../../properties/guarantees/servers.ts';
 import type { ServersOptions } from '../../../../properties/guarantees/servers.ts';
 import { SILENT_ROOM } from '../../../../properties/guarantees/silent-room.ts';
-import { Random } from '../../../../properties/random/world/random.ts';
-import { ClientStream } from '../../../../properties/simulator/client/stream.ts';
-import { Line } from '../../../../properties/simulator/environment/line.ts';
-import type { End } from '../../../../properties/simulator/environment/line.ts';
-import { EPOCH, upgrade } from '../../../../properties/simulator/environment/server.ts';
-import type { Peer, Server } from '../../../../properties/simulator/environment/server.ts';
-import { SimulatedSocket } from '../../../../properties/simulator/environment/socket.ts';
-import { plainSettings } from '../../../../properties/simulator/generator/settings.ts';
-import { DOMAINS, World } from '../../../../properties/simulator/world.ts';
+import { DOMAINS } from '../../../../properties/simulator/world.ts';
 import { addressOf } from '../../../../src/account-host/stanzas/address.ts';
 import { stanzaHostOn } from '../../../../src/account-host/stanzas/host.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
+import { Rooms } from '../../../support/world/embedder-rooms.ts';
+import { WebSocketWorld } from '../../../support/world/websocket-world.ts';
 import { slowed } from '../../../system/examples/xmpp-server/source.ts';
 import type { MakeAccounts } from './faults.ts';
-import { Rooms } from '../../../support/world/embedder-rooms.ts';
 
 const XMPP = 'urn:ietf:params:xml:ns:xmpp';
 
@@ -49,11 +39,7 @@ function rosterOf(user: string, contacts: readonly Contact[]): StanzaHostContact
   });
 }
 
-class Hosts extends World {
-  readonly #clock = this.loop.clock(() => 0);
-  readonly #random = new Random(1);
-  readonly #webSockets = new WebSocketServer({ noServer: true });
-  readonly #sockets: SimulatedSocket[] = [];
+class Hosts extends WebSocketWorld {
   readonly #hosts = new Map<string, StanzaHost<Element>>();
   readonly #stores = new Map<string, AccountsStore<StoredStanza>>();
   readonly #link: Element[] = [];
@@ -62,8 +48,7 @@ class Hosts extends World {
   readonly #options: HostsOptions;
 
   constructor(contacts: readonly Contact[], options: HostsOptions) {
-    // A world of histories has one or two of Waystate's servers. This one needs only their clients.
-    super({ ...plainSettings, seed: 1, servers: 0 as never, profiles: [] }, {});
+    super();
     [this.#contacts, this.#options] = [contacts, options];
     for (const domain of DOMAINS) {
       const store = slowed(memoryAccountsStore<StoredStanza>(), (run) => this.loop.io(1, run));
@@ -81,11 +66,7 @@ class Hosts extends World {
       domain,
       parse,
       store: this.#stores.get(domain) as AccountsStore<StoredStanza>,
-      clock: {
-        setTimeout: this.#clock.setTimeout,
-        clearTimeout: this.#clock.clearTimeout as never,
-        now: () => EPOCH + this.loop.now,
-      },
+      clock: this.hostClock,
       hasUser: (user) => answer(() => USERS.includes(user)),
       rosterOf: (user) => answer(() => rosterOf(user, this.#contacts)),
       route: (stanza) => answer(() => this.#send(stanza)),
@@ -113,7 +94,7 @@ class Hosts extends World {
   }
 
   /** Takes any password. The host gets no client state (XEP-0352), which it does not offer. */
-  #accept(socket: WebSocket, domain: string): void {
+  protected accept(socket: WebSocket, domain: string): void {
     const host = this.#hosts.get(domain) as StanzaHost<Element>;
     let user: string | undefined;
     let client: StanzaClient<Element> | undefined;
@@ -135,43 +116,13 @@ class Hosts extends World {
       if (user) client = host.attach(user, { send, close, destroy: () => socket.terminate() });
     });
   }
-
-  override connect(domain: string, peer: Peer): ClientStream {
-    const accept = (end: End): SimulatedSocket => {
-      const socket = new SimulatedSocket(end);
-      this.#sockets.push(socket);
-      this.#webSockets.handleUpgrade(upgrade, socket, Buffer.alloc(0), (each) => this.#accept(each, domain));
-      return socket;
-    };
-    const line = new Line(this.loop, this.#random, this.settings, true);
-    return new ClientStream(line, { accept } as unknown as Server, peer, (fault) => this.errors.log.push(fault));
-  }
-
-  /** @throws Error if a host has reported one */
-  override async end(): Promise<void> {
-    await super.end();
-    this.#clock.stop();
-    const [error] = [...this.errors.log, ...this.errors.count];
-    for (const socket of this.#sockets) socket.destroy();
-    if (error !== undefined) throw new Error(error);
-  }
 }
-
-/** These hosts have only WebSockets, and neither carbons nor SASL2. */
-const traitsOf = (traits: readonly Trait[] = []): Trait[] => [
-  ...traits.filter((trait) => trait !== 'carbons' && trait !== 'sasl2'),
-  'websocket',
-];
-
-/** A stop waits for acknowledgements, for the rooms, and for the sockets. */
-const LONGEST_WAIT_MS = initialAccount().settings.drainTimeout + 4_000;
 
 /** The option `start` of the two guarantees. */
 export function onStanzaHosts(hosts: HostsOptions = {}): NonNullable<ServersOptions['start']> {
   return async (jids, options) => {
     const world = new Hosts(options.contacts ?? [], hosts);
-    const traits = Object.fromEntries(jids.map((jid) => [jid, traitsOf(options.traits?.[jid])]));
-    const servers = await logInClients(world, jids, { ...options, traits }, LONGEST_WAIT_MS);
+    const servers = await world.logIn(jids, options);
     return { ...servers, stop: (domain: string) => world.stop(domain) };
   };
 }
