@@ -8,8 +8,9 @@ import type { Ranges, SequenceRange } from '../ranges.ts';
 export interface StoredMessage {
   /** Increases with each message of the account, and is never reused. */
   readonly sequence: number;
-  /** Present if the message is set aside. `had` lists the resourceparts that have received it. */
-  readonly aside?: { readonly had: readonly string[] } | undefined;
+  /** Present if the message is set aside. `had` lists the resourceparts that have received it. `at` is since
+   *  when, in milliseconds since the epoch, if the host's store knows. */
+  readonly aside?: { readonly had: readonly string[]; readonly at?: number } | undefined;
 }
 
 /** A cursor as JSON. */
@@ -33,6 +34,9 @@ export interface Stored {
 }
 
 export class StoreCursor {
+  /** When a resourcepart that had had no stored message got the first of several pages. Only the core's store has
+   *  times to compare with it, so only the core saves it. */
+  protected firstPageAt: number | undefined;
   readonly #stored: Stored;
   #seen = 0;
   #had = NO_RANGES;
@@ -118,6 +122,16 @@ export class StoreCursor {
 
   noteLastHad(sequence: number): void {
     this.#lastHad = Math.max(this.#lastHad, sequence);
+  }
+
+  noteFirstPage(at: number): void {
+    this.firstPageAt = at;
+  }
+
+  /** Whether a message was set aside before the session's first page. It would have been skipped on that page, so it
+   *  is skipped on any other. */
+  wasAsideAtFirstPage({ aside }: StoredMessage): boolean {
+    return aside?.at !== undefined && this.firstPageAt !== undefined && aside.at < this.firstPageAt;
   }
 
   /** A stored message that was written will not reach the client. */

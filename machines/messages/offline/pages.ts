@@ -41,6 +41,7 @@ function sendPage(host: Host, session: Session, page: Page, { version, mark }: R
   const { account, cursor } = session;
   const { messages, more, start = readsBehindCursor(session) ? cursor.seen : 0 } = page;
   if (skipsSetAside(session)) findLastHad(host, session, page);
+  if (skipsSetAside(session) && cursor.lastHad === 0 && more) cursor.noteFirstPage(host.at);
   const had: SequenceRange[] = [];
   for (const [index, message] of messages.entries()) {
     // Sequence numbers can have gaps. Include the gap before each message, so that adjacent ranges merge.
@@ -98,6 +99,7 @@ function send(host: Host, session: Session, message: StoredMessage, mark: number
   if (includes(cursor.had, message.sequence) || isNamedIn(message, session)) return true;
   if (isLeftToFetch(session, message)) return false;
   if (!isOwedWithoutPresence(message, cursor.lastHad) && skipsSetAside(session)) return false;
+  if (cursor.wasAsideAtFirstPage(message) && skipsSetAside(session)) return false;
   // The client may have it from the archive. Check that last, so that the result is the same if the store skips it.
   if (cursor.hasHad(message)) return true;
   return host.ports.writeStored(session, message, mark) !== 'withheld' || !readsBehindCursor(session);

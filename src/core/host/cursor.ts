@@ -52,6 +52,7 @@ export class CoreCursor extends StoreCursor implements SessionCursor {
       seenAvailable: Math.min(end, seenAvailable),
       ...(had && { sparse: { seen, seenAvailable, had } }),
       lastHad,
+      ...(this.firstPageAt !== undefined && { firstPageAt: this.firstPageAt }),
       isUpToDate: upTo === session.account.inbox.storedVersion && !session.isHeldBack,
       since: hasJoined(session) ? renumber(since) : undefined,
       lastSent: renumber(lastSent),
@@ -64,6 +65,7 @@ export class CoreCursor extends StoreCursor implements SessionCursor {
     const { seen, seenAvailable = 0, isUpToDate = false, since, lastSent = 0, lastHad, sparse } = saved;
     const upTo = isUpToDate ? storedVersion : 0;
     this.state = { ...this.state, seen, seenAvailable, upTo, since, lastSent, lastHad, ...sparse };
+    this.firstPageAt = saved.firstPageAt;
     for (const [name] of [...(saved.had ?? []), ...(saved.copied ?? [])]) this.#remember(name, offlineLimit);
     if (saved.fetched !== undefined) this.noteFetched(...saved.fetched);
   }

@@ -16,6 +16,7 @@ export interface SavedCursor {
   /** Their whole values, where there is such a message. */
   readonly sparse?: Pick<CursorState, 'seen' | 'seenAvailable' | 'had'>;
   readonly lastHad?: number | undefined;
+  readonly firstPageAt?: number;
   /** The session has been sent all that is stored. Without this its next message would wait for another read. */
   readonly isUpToDate?: boolean;
   /** Absent or -1 where the session has not joined. */

@@ -117,6 +117,21 @@ test('a new name that has begun to read goes on, though another client reads its
   expect(await heard(slow)).toEqual(['1', '2']);
 });
 
+test.for([1, 262_144])('a new name skips a kept message that lies behind others (page: %i)', async (pageLength) => {
+  await begin({ pageLength });
+  const OPT_OUT = '<presence><priority>-1</priority></presence>';
+  const [phone, desk] = [await logIn('phone', ACKS), await logIn('desk')];
+  await say('1');
+  for (const client of [phone, desk]) client.send(OPT_OUT);
+  await say('2', '3');
+  // The phone has never acknowledged the first message, which is set aside only now.
+  for (const client of [phone, desk]) client.close();
+  await world.settle();
+  world.now += 1;
+  expect(await visit('new')).toBe('2,3');
+  expect(await visit('laptop', '<presence/>')).toBe('2,3,1');
+});
+
 test('a store without ranges gets none, and repeats kept messages rather than lose them', async () => {
   await begin({ offlineRanges: false });
   await say('1');
