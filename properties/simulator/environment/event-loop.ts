@@ -13,6 +13,10 @@ const TASKS_PER_IDLE_SECOND = 10;
 /** The processor time that passes between two readings of a clock, so that turns and shares run out. */
 const READING_MS = 0.02;
 
+/** Under a scheduler, a timeout of at most so many milliseconds races with I/O. Clients would otherwise always outrun
+ *  the store's pause between two commits. */
+const RACING_TIMEOUT_MS = 10;
+
 /** The tasks have no end. */
 export class Livelock extends Error {}
 
@@ -79,11 +83,13 @@ export class EventLoop {
       setTimeout: (run, delayMs) => {
         const timeout: Timeout = { unref: () => {} };
         timeouts.add(timeout);
-        this.#agenda.after(Math.max(1, Math.ceil(delayMs)) + latenessMs(), () => {
+        const fire = (): void => {
           if (!timeouts.delete(timeout) || isStopped) return;
           this.#hasRun = true;
           run();
-        });
+        };
+        if (this.scheduler !== undefined && delayMs <= RACING_TIMEOUT_MS) this.io(delayMs, fire);
+        else this.#agenda.after(Math.max(1, Math.ceil(delayMs)) + latenessMs(), fire);
         return timeout;
       },
       clearTimeout: (timeout) => void (timeout && timeouts.delete(timeout)),
