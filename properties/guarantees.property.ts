@@ -9,12 +9,14 @@
 import fc from 'fast-check';
 import type { Allowance } from './support/allowances.ts';
 import { Obligations, guarantee } from './guarantees/check.ts';
+import { deployedHistories } from './guarantees/deployments/histories.ts';
+import { BUILT_IN, NEED_OWN_STORE } from './guarantees/deployments/parts.ts';
 import { ROOMS, histories } from './guarantees/history.ts';
-import type { History } from './guarantees/history.ts';
+import type { History, Mostly } from './guarantees/history.ts';
 import { isOver, play } from './guarantees/play.ts';
 import type { Message, Rest, Session, Speech } from './guarantees/play.ts';
 import { contentOf, eventsOf, isDelayed, knows, messagesOf, presenceFrom, readersOf } from './guarantees/reading.ts';
-import { deferringOf } from './guarantees/reading.ts';
+import { deferringOf, isWithheld } from './guarantees/reading.ts';
 import { receivedBefore, roomsOf, timesHeard, timesRequeued, usersWith, wasWithAnother } from './guarantees/reading.ts';
 import type { ServersOptions } from './guarantees/servers.ts';
 import { SILENT_ROOM } from './guarantees/silent-room.ts';
@@ -23,9 +25,15 @@ import { withoutPresence } from './guarantees/without-presence.ts';
 const ofMessages = ['arrivals', 'unchanged', 'once', 'not again', 'in order', 'independent'] as const;
 export const delivery = new Obligations(...ofMessages, 'carbons', 'said in rooms', 'subscribed', 'at every client');
 
+/** Another server has no such deployments, and a program's store takes the place of SQLite. */
+function historiesFor(mostly: Mostly, { start, store, deployments = BUILT_IN }: ServersOptions = {}) {
+  const drawn = deployments.drawn.filter((part) => store === undefined || !NEED_OWN_STORE.includes(part));
+  return start === undefined ? deployedHistories(mostly, { ...deployments, drawn }) : histories(mostly);
+}
+
 /** A history is played with its presence and without. Both times all arrives, and the same users have the same. */
 export const first = (options?: ServersOptions) =>
-  fc.asyncProperty(histories('messages'), fc.scheduler(), async (history, scheduler) => {
+  fc.asyncProperty(historiesFor('messages', options), fc.scheduler(), async (history, scheduler) => {
     delivery.beginPlay('with presence');
     const one = await deliver(history, { ...options, scheduler });
     delivery.beginPlay('without presence');
@@ -43,7 +51,7 @@ export const first = (options?: ServersOptions) =>
 
 /** The guarantee at its plainest: each message to a user arrives. */
 const arrivals = (options?: ServersOptions) =>
-  fc.asyncProperty(histories('messages'), fc.scheduler(), async (history, scheduler) => {
+  fc.asyncProperty(historiesFor('messages', options), fc.scheduler(), async (history, scheduler) => {
     await deliver(history, { ...options, scheduler }, allArrive);
   });
 
@@ -116,7 +124,7 @@ function reachesSubscribers({ id, subscribers, willingNicks, isStored }: Speech,
     if (taker && isStored) delivery.expect('subscribed', { id, to: user, taker }, readers.length).toBeGreaterThan(0);
     else if (readers.length === 0) delivery.allow(taker ? 'later-login' : absenceOf(sessions), id, user);
     for (const session of sessions.filter((each) => willingNicks.includes(each.nick)))
-      if (isReachable(session))
+      if (isReachable(session) && !session.isCutShort)
         delivery.expect('at every client', { id, to: session }, timesRead(session)).toBeGreaterThan(0);
       else delivery.allow('connection-lost', session.nick);
     for (const session of readers) {
@@ -157,13 +165,14 @@ function readsWhatWasSent(session: Session, rest: Rest): void {
   for (const id of receivedBefore(session, rest))
     if (session.hasBeenAvailable) delivery.allow('kept-for-presence', id, session.nick);
     else if (timesRequeued(id, rest) > 0) delivery.allow('requeued', id, session.nick);
+    else if (isWithheld(id, session, rest)) delivery.allow('withheld', id, session.nick);
     else delivery.expect('not again', { id, to: session }, knows(session, id)).toBe(false);
 }
 
 /** A session reads what is said in its rooms. With carbons, it reads the chats of its user's other clients. */
 function readsCopies(session: Session, rest: Rest): void {
   const { messages, speeches } = rest;
-  if (!isReachable(session)) return delivery.allow('connection-lost', session.nick);
+  if (!isReachable(session) || session.isCutShort) return delivery.allow('connection-lost', session.nick);
   for (const { id } of speeches.filter(({ listeners }) => listeners.includes(session.nick)))
     delivery.expect('said in rooms', { id, to: session }, timesHeard(session, id)).toBe(1);
   const chats = messages.filter(({ type, withCarbons }) => type === 'chat' && withCarbons.includes(session.nick));
@@ -179,7 +188,7 @@ export const farewell = new Obligations('welcomes', 'goodbyes of rooms', 'echoes
 
 /** Each session reads exactly what it is owed of itself and of its place in each room. At the end, all log out. */
 export const second = (options?: ServersOptions, judge = isToldAll) =>
-  fc.asyncProperty(histories('visits'), fc.scheduler(), async (history, scheduler) => {
+  fc.asyncProperty(historiesFor('visits', options), fc.scheduler(), async (history, scheduler) => {
     await play(history, {
       ...options,
       scheduler,
@@ -239,9 +248,10 @@ function answersOf(room: string, session: Session): Answer[] {
     const hasLeft = room === SILENT_ROOM ? step.isEnd : !step.rooms.includes(room);
     if (hasLeft && owed.at(-1) === 'welcomes') owed.push('goodbyes of rooms');
   }
-  if (session.state !== 'replaced' || owed.length === 0) return owed;
-  // A replaced session waits for no room: one goodbye stands for all the answers that are still under way.
-  farewell.allow('replaced', session.nick, room);
+  const why = session.state === 'replaced' ? 'replaced' : session.mayBeDisplaced ? 'displaced' : undefined;
+  if (why === undefined || owed.length === 0) return owed;
+  // Such a session waits for no room: one goodbye stands for all the answers that are still under way.
+  farewell.allow(why, session.nick, room);
   const answered = Math.max(0, presenceFrom(session, `${room}/${session.nick}`).length - 1);
   return [...owed.slice(0, -1).slice(0, answered), 'goodbyes of rooms'];
 }

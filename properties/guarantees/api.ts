@@ -100,6 +100,8 @@ export interface PlayHistoryOptions extends Omit<SimulatedServersOptions, 'trait
 export interface GuaranteeOptions extends SimulatedParts {
   /** The same seed plays the same histories; 1 unless given. */
   readonly seed?: number;
+  /** Plays only the shrunk history of a failure. Give it with the `seed`, both as that failure has printed them. */
+  readonly path?: string;
   /** The number of histories; 30 unless given. */
   readonly runs?: number;
 }
@@ -107,7 +109,8 @@ export interface GuaranteeOptions extends SimulatedParts {
 /** One of the two guarantees. */
 export interface Guarantee {
   readonly statement: string;
-  /** Checks it over random histories. A failure is shrunk, and its trace is saved in `traces/`.
+  /** Checks it over random histories, each of which draws its deployment. A failure is shrunk,
+   *  and its trace is saved in `traces/`.
    *  @returns how many obligations of each kind were judged
    *  @throws (rejects) Error with the story of a failure, or if too little was judged; TypeError or RangeError for a
    *    wrong option */

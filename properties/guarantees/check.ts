@@ -5,20 +5,24 @@ import { bareOf } from '../../src/judges/presence.ts';
 import { listAllowances } from '../support/allowances.ts';
 import type { Allowance } from '../support/allowances.ts';
 import type { Ending } from '../random/story/narrator.ts';
-import type { Guarantee, GuaranteeOptions, SimulatedParts } from './api.ts';
-import { describe, describeContacts } from './history.ts';
+import type { Guarantee, GuaranteeOptions } from './api.ts';
+import { describe, describePremises } from './history.ts';
 import type { History } from './history.ts';
 import { matchersOf } from './matchers.ts';
 import type { Matchers } from './matchers.ts';
 import { endingOf, nameOf } from './owed.ts';
 import type { Kind, Owed, Subject } from './owed.ts';
+import { pathFault } from './path.ts';
 import { startServers } from './servers.ts';
+import type { ServersOptions } from './servers.ts';
+import { followPath, shrinkHistory } from './shrinking.ts';
 import { endingOfAssertion, tell, titleOf } from './story.ts';
-
-const { WAYSTATE_PROGRESS } = process.env;
 
 /** So many histories have obligations of every kind. Fewer need only have some. */
 const HISTORIES_FOR_ALL_KINDS = 30;
+
+/** After a failure, so many histories are searched for a plainer one. */
+const PLAINER_HISTORIES = 30;
 
 export type Property = fc.IAsyncPropertyWithHooks<[History, fc.Scheduler]>;
 
@@ -82,11 +86,13 @@ export class Obligations<Counted extends Kind> {
   }
 }
 
-const print = (text: string): void => void (WAYSTATE_PROGRESS && process.stdout.write(text));
+const printProgress = (text: string): void => void (process.env['WAYSTATE_PROGRESS'] && process.stdout.write(text));
 
 /** A client that neither acts nor is written to only logs in and out, and is left out of the story. */
 function hasPart({ rounds }: History, client: string, { about }: Ending): boolean {
-  const named = rounds.flat().flatMap((step) => ('to' in step ? [step.by, bareOf(step.to)] : step.by));
+  const named = rounds
+    .flat()
+    .flatMap((step) => [step.by, ...('to' in step ? [bareOf(step.to)] : 'of' in step ? [step.of] : [])]);
   return about === undefined || [about, ...named].some((jid) => jid === client || jid === bareOf(client));
 }
 
@@ -104,63 +110,117 @@ export const tellHistory = (
     file,
     endingOf: (thrown) => obligations.endingOf(thrown),
     hasPart: (client, ending) => hasPart(values[0], client, ending),
-    premises: describeContacts(values[0]),
+    premises: describePremises(values[0]),
   });
 
+type Case = [History, fc.Scheduler];
+
+/** @returns what the property throws for one case; undefined if it holds */
+async function errorOf(property: Property, values: Case): Promise<Error | undefined> {
+  await property.runBeforeEach();
+  const result = await property.run(values);
+  await property.runAfterEach();
+  return result !== null && 'error' in result ? (result.error as Error) : undefined;
+}
+
+/** Draws one case of a run again. Each play needs that, since two clones of a scheduler choose different orders. */
+const caseAt = (property: Property, seed: number, place: number): Case =>
+  fc.sample(property, { seed, path: `${place}`, numRuns: 1, unbiased: true })[0] as Case;
+
+interface Failure {
+  readonly property: Property;
+  readonly history: History;
+  readonly title: string;
+  /** The place of the drawn history, and the way from it to the shrunk one. */
+  readonly path: readonly [number, ...number[]];
+}
+
 /** Checks a property, and shrinks one counterexample: that of its plainer part, if that has one. */
-async function search(whole: Property, plainer: Property | undefined, numRuns: number, seed: number) {
+async function search(whole: Property, plainer: Property | undefined, runs: number, seed: number) {
   // A bias would keep most of these few histories short.
-  const options = { seed, numRuns, unbiased: true };
-  const found = await fc.check(whole, { ...options, endOnFailure: plainer !== undefined });
-  if (plainer === undefined || found.counterexamplePath === null) return { property: whole, details: found };
-  const details = await fc.check(plainer, options);
-  if (details.failed) return { property: plainer, details };
-  const shrunk = await fc.check(whole, { ...options, path: found.counterexamplePath });
-  return { property: whole, details: { ...shrunk, numRuns: found.numRuns } };
+  const options = { seed, unbiased: true, endOnFailure: true };
+  const found = await fc.check(whole, { ...options, numRuns: runs });
+  if (!found.failed) return undefined;
+  if (found.counterexamplePath === null)
+    throw new Error(`Most histories owe nothing: ${fc.defaultReportMessage(found)}`);
+  // The histories before the failing one have passed the whole.
+  const numRuns = Math.min(PLAINER_HISTORIES, runs - found.numRuns + 1);
+  const plain = plainer && (await fc.check(plainer, { ...options, path: found.counterexamplePath, numRuns }));
+  const [property, details] = plainer && plain?.counterexample ? [plainer, plain] : [whole, found];
+  const place = Number(details.counterexamplePath);
+  const { history, path } = await shrinkHistory(caseAt(whole, seed, place)[0], async (smaller) => {
+    return (await errorOf(property, [smaller, caseAt(whole, seed, place)[1]])) !== undefined;
+  });
+  const title = titleOf({ numRuns: place + 1, seed, numShrinks: path.length });
+  return { property, history, title, path: [place, ...path] } satisfies Failure;
+}
+
+/** Plays only the history that a path leads to. */
+async function replay(whole: Property, plainer: Property | undefined, path: string, seed: number) {
+  const [place = 0, ...way] = path.split(':').map(Number);
+  const history = followPath(caseAt(whole, seed, place)[0], way);
+  const title = `The history of seed ${seed} at the given path fails:`;
+  for (const property of plainer === undefined ? [whole] : [plainer, whole])
+    if (await errorOf(property, [history, caseAt(whole, seed, place)[1]]))
+      return { property, history, title, path: [place, ...way] } satisfies Failure;
+  return undefined;
+}
+
+interface CheckOptions {
+  readonly name?: string;
+  readonly seed?: number;
+  readonly path?: string | undefined;
+  /** Says how to play a failure again. */
+  readonly again?: ((seed: number, path: string) => string) | undefined;
+  /** Takes a dot for each history, and the counts. */
+  readonly print?: ((text: string) => void) | undefined;
 }
 
 /** `fc.assert`, whose report would list each task of the scheduler.
  *  @param plainer a part of the property. If both fail, its counterexample is shown: the whole may shrink to a fault
- *    that says less, such as a lost welcome in place of a lost goodbye.
+ *  that says less, such as a lost welcome in place of a lost goodbye.
  *  @throws (rejects) Error with the shrunk history if the property fails, or if it has judged too little */
 export async function check(
   whole: Property,
   obligations: Obligations<Kind>,
   plainer?: Property,
   runs = HISTORIES_FOR_ALL_KINDS,
-  { name = 'a property', seed = 1 } = {},
+  { name = 'a property', seed = 1, path, again = asOptions, print = printProgress }: CheckOptions = {},
 ): Promise<void> {
   const { counts, allowances } = obligations;
   allowances.clear();
   for (const kind of counts.keys()) counts.set(kind, 0);
   print(`${name}\n  `);
   for (const each of [whole, plainer]) each?.beforeEach(() => obligations.beginPlay()).afterEach(() => print('.'));
-  const { property, details } = await search(whole, plainer, runs, seed);
-  const { failed, counterexample, errorInstance } = details;
-  print(failed ? '\n  FAILS\n\n' : '\n');
-  if (failed && counterexample === null)
-    throw new Error(`Most histories owe nothing: ${fc.defaultReportMessage(details)}`);
-  if (counterexample !== null) {
-    const error = errorInstance as Error;
-    const [history] = counterexample;
+  const failure = await (path === undefined ? search(whole, plainer, runs, seed) : replay(whole, plainer, path, seed));
+  print(failure ? '\n  FAILS\n\n' : '\n');
+  if (failure !== undefined) {
+    const { property, history, title, path: way } = failure;
+    const values = (): Case => [history, caseAt(whole, seed, way[0])[1]];
     property.afterEach(() => {});
     const file = `guarantee-${/\w{2,}/.exec(name.toLowerCase())?.[0]}-${seed}`;
-    const story = await tellHistory(property, obligations, counterexample, name, file);
-    const untold = [...describe(history), error.message].map((line) => `  ${line}`).join('\n');
-    throw new Error(`${titleOf(details)}\n${story ?? untold}`);
+    const untold = async (): Promise<string> => {
+      const fault =
+        (await errorOf(property, values()))?.message ?? 'It holds this time, so something is not repeatable.';
+      return [...describe(history), fault].map((line) => `  ${line}`).join('\n');
+    };
+    const story = (await tellHistory(property, obligations, values(), name, file)) ?? (await untold());
+    throw new Error(`${title}\n${story}\n  again: ${again(seed, way.join(':'))}`);
   }
   print(`  obligations judged: ${[...counts].map(([kind, count]) => `${count} ${kind}`).join(', ')}\n`);
   print(`  allowances (properties/support/allowances.ts): ${listAllowances(allowances)}\n\n`);
-  const unjudged = [...counts.keys()].filter((kind) => counts.get(kind) === 0);
+  const unjudged = path === undefined ? [...counts.keys()].filter((kind) => counts.get(kind) === 0) : [];
   if (unjudged.length === counts.size || (unjudged.length > 0 && runs >= HISTORIES_FOR_ALL_KINDS))
     throw new Error(`No obligation was judged of: ${unjudged.join(', ')}`);
 }
 
+const asOptions = (seed: number, path: string): string => `{ seed: ${seed}, path: '${path}' }`;
+
 interface Definition {
-  readonly property: (parts: SimulatedParts) => Property;
+  readonly property: (parts: ServersOptions) => Property;
   readonly obligations: Obligations<Kind>;
   /** As for {@link check}. */
-  readonly plainer?: (parts: SimulatedParts) => Property;
+  readonly plainer?: (parts: ServersOptions) => Property;
 }
 
 const OPTIONS: readonly string[] = [
@@ -168,22 +228,38 @@ const OPTIONS: readonly string[] = [
   'store',
   'tamper',
   'seed',
+  'path',
   'runs',
 ] satisfies (keyof GuaranteeOptions)[];
 
+/** What the commands and tests of the package can choose besides. */
+type Setup = Pick<ServersOptions, 'deployments' | 'config' | 'postgres' | 'plugins'>
+  & Pick<CheckOptions, 'again' | 'print'>;
+
+export interface OwnGuarantee extends Guarantee {
+  readonly checkWith: (setup: Setup, options?: GuaranteeOptions) => ReturnType<Guarantee['check']>;
+}
+
 /** Makes a guarantee of a property. Its checks run one after the other, because they share the obligations. */
-export function guarantee(statement: string, { property, obligations, plainer }: Definition): Guarantee {
-  const run = async ({ seed = 1, runs = HISTORIES_FOR_ALL_KINDS, ...parts }: GuaranteeOptions = {}) => {
+export function guarantee(statement: string, { property, obligations, plainer }: Definition): OwnGuarantee {
+  const run = async ({ again, print, ...setup }: Setup, options: GuaranteeOptions = {}) => {
+    const { seed = 1, runs = HISTORIES_FOR_ALL_KINDS, path, ...own } = options;
     // With a misspelt option the check would pass, on servers without the program's parts.
-    const unknown = Object.keys(parts).find((key) => !OPTIONS.includes(key));
+    const unknown = Object.keys(own).find((key) => !OPTIONS.includes(key));
     if (unknown !== undefined) throw new TypeError(`"${unknown}" is none of the options: ${OPTIONS.join(', ')}`);
     if (!Number.isInteger(runs) || runs < 1) throw new RangeError(`runs is ${runs}; it must be an integer above 0`);
     if (!Number.isInteger(seed)) throw new RangeError(`seed is ${seed}; it must be an integer`);
+    const fault = pathFault(path, seed);
+    if (fault !== undefined) throw new RangeError(fault);
+    const parts = { ...own, ...setup };
     // A server that can't start is no counterexample.
-    if (parts.store ?? parts.extensions) await (await startServers([], parts))[Symbol.asyncDispose]();
-    await check(property(parts), obligations, plainer?.(parts), runs, { name: statement, seed });
+    if (parts.store ?? parts.extensions ?? parts.config) await (await startServers([], parts))[Symbol.asyncDispose]();
+    const chosen = { name: statement, seed, path, again, print };
+    await check(property(parts), obligations, plainer?.(parts), runs, chosen);
     return Object.fromEntries(obligations.counts);
   };
   let last: ReturnType<typeof run> | undefined;
-  return { statement, check: (options) => (last = Promise.allSettled([last]).then(() => run(options))) };
+  const checkWith: OwnGuarantee['checkWith'] = (setup, options) =>
+    (last = Promise.allSettled([last]).then(() => run(setup, options)));
+  return { statement, check: (options) => checkWith({}, options), checkWith };
 }

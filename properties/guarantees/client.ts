@@ -10,6 +10,7 @@ import type { Heard } from '../simulator/client/stream.ts';
 import { plainProfile } from '../simulator/generator/settings.ts';
 import type { Profile } from '../simulator/generator/settings.ts';
 import { close, speeds } from '../simulator/perform/clients.ts';
+import type { Site } from '../simulator/environment/site.ts';
 import type { World } from '../simulator/world.ts';
 import type { Narrator } from '../random/story/narrator.ts';
 import { isStanza } from '../random/world/acknowledging.ts';
@@ -28,9 +29,25 @@ const profiles = {
   unnamed: { isUnnamed: true },
   deaf: { asksForSession: true, bindPauseMs: SLOW_ACT_MS },
   websocket: { transport: 'websocket' },
+  bosh: { transport: 'bosh', bosh: { usesAcks: true, mishaps: 0, retryMs: 1 } },
+  miscounts: { uncounted: 'answers' },
+  withholds: { uncounted: 'all' },
+  push: { push: true },
 } satisfies Record<Trait, Partial<Profile>>;
 
-export type Trait = ClientTrait;
+/** The last four are not for programs: they need what only the guarantees' own histories provide. */
+export type Trait = ClientTrait | 'bosh' | 'miscounts' | 'withholds' | 'push';
+
+/** How a stream ends other than by the closing tag alone, and what a story calls that. */
+const endings = {
+  'stream error': 'ends the stream with an error',
+  'bad XML': 'sends XML that is not well-formed',
+  'wrong count': 'acknowledges more than was sent',
+  operator: 'is logged out by the operator',
+};
+
+export type Ending = keyof typeof endings;
+export const ENDINGS = Object.keys(endings) as Ending[];
 
 /** What one session has brought. A resumption continues it. */
 export interface Stream {
@@ -89,6 +106,9 @@ export class Client {
               hasClosingTag: false,
               hasEnded: false,
             });
+          // A session may be resumed after its server has hung up for a restart.
+          const own = this.#streams.get(session) as Stream;
+          own.hasEnded = own.hasClosingTag;
           if (traits.includes('slow')) stream.readAt(speeds.crawling);
         },
         heard: (session, heard) => this.#hear(session, heard),
@@ -123,7 +143,7 @@ export class Client {
   /** Nothing is under way, so the server has handled all that the client has sent. */
   noteRest(): void {
     const stream = this.#device.session && this.#streams.get(this.#device.session);
-    if (stream !== undefined) stream.received = stream.read.length;
+    if (stream !== undefined && !this.traits.includes('withholds')) stream.received = stream.read.length;
     this.#isUnconfirmed = false;
   }
 
@@ -156,6 +176,25 @@ export class Client {
       this.#closing = session;
       close(this.#world, session, this.traits.includes('halfCloses') ? 'half-close' : 'tag');
     });
+  }
+
+  /** Has its stream end in another way, and reads on until the server has hung up. */
+  endBy(how: Ending): void {
+    this.#enqueue(endings[how], (session) => {
+      // The server reads nothing behind the cause of such an end.
+      this.#confirm(session, () => {
+        this.#closing = session;
+        if (how === 'wrong count') return session.stream.send(`<a xmlns="${NS.streamManagement}" h="1000000"/>`);
+        if (how !== 'operator') return close(this.#world, session, how);
+        const { calls } = (this.#world.siteOf(this.jid) as Site).server.operated;
+        void calls.make({ type: 'session.end', address: session.jid }).catch(() => {});
+      });
+    });
+  }
+
+  /** Its connection dies while nothing is under way. */
+  cut(how: 'reset' | 'silence'): void {
+    this.#device.session?.stream.cut(how);
   }
 
   /** Binds its full JID anew over a second connection, and reads on over the first (RFC 6120 §7.7.2.2). */
@@ -206,8 +245,8 @@ export class Client {
     else if (heard === 'disconnected') stream.hasEnded ||= !session.stream.wasDeaf;
     else if (!stream.hasEnded && isStanza(heard.name)) stream.read.push(heard);
     if (heard !== 'disconnected' || session !== this.#closing) return;
-    // A client that acknowledges can't do so behind its closing tag.
-    if (session.counts === undefined) stream.received = stream.read.length;
+    // A client that acknowledges can't do so behind its closing tag, and no request confirms the last answers of BOSH.
+    if (session.counts === undefined && !this.traits.includes('bosh')) stream.received = stream.read.length;
     this.#closing = undefined;
     this.#isUnconfirmed = false;
     this.#finishAct();

@@ -1,21 +1,27 @@
-/** The histories of the two guarantees: what four clients are like, and what they do. @module */
+/** The histories of the two guarantees that any server can play: what four clients are like, and what they do.
+ *  Not here: what Waystate's own servers play besides (deployments/histories.ts). @module */
 import fc from 'fast-check';
 import { addressOf } from '../../src/core/traces/stanza-words.ts';
 import { bareOf } from '../../src/judges/presence.ts';
-import type { Trait } from './client.ts';
+import type { Ending, Trait } from './client.ts';
 import { contents } from './contents.ts';
 import type { Content } from './contents.ts';
+import type { Incident } from './deployments/incidents.ts';
+import { describeDeployment } from './deployments/parts.ts';
+import type { Deployment } from './deployments/parts.ts';
 import { SILENT_ROOM } from './silent-room.ts';
 
-const PHONE = 'juliet@verona.test/phone';
+export const PHONE = 'juliet@verona.test/phone';
 export const CLIENTS = [PHONE, 'romeo@verona.test/phone', 'juliet@verona.test/desk', 'nurse@mantua.test/desk'];
 export const USERS = ['romeo@verona.test', 'juliet@verona.test', 'nurse@mantua.test'];
-const GARDEN = 'garden@rooms.verona.test';
+export const GARDEN = 'garden@rooms.verona.test';
 export const ROOMS = ['hall@rooms.mantua.test', GARDEN, SILENT_ROOM];
 /** By room, the users who have subscribed to it. They get its messages, and may speak, without joining. */
 export const SUBSCRIBERS: Readonly<Record<string, readonly string[]>> = {
   [GARDEN]: ['romeo@verona.test', 'juliet@verona.test'],
 };
+
+export const domainOf = (jid: string): string => bareOf(jid).replace(/^.*@(rooms\.)?/, '');
 
 /** The first client does most and gets most, so that its steps meet. */
 const by = fc.oneof(fc.constant(PHONE), fc.constantFrom(...CLIENTS));
@@ -25,7 +31,7 @@ const to = fc.oneof(
   fc.constantFrom(PHONE, bareOf(PHONE)),
 );
 
-const message = fc.record({
+export const message = fc.record({
   by: fc.constantFrom(...CLIENTS),
   does: fc.constant('message'),
   to,
@@ -39,7 +45,7 @@ const message = fc.record({
 });
 const show = fc.constantFrom<{ show?: string }>({}, ...['away', 'xa', 'dnd', 'chat'].map((each) => ({ show: each })));
 const available = fc.record({ by, does: fc.constant('available'), priority: fc.constantFrom(0, 1, -1) });
-const presence = fc.oneof(
+export const presence = fc.oneof(
   fc.tuple(available, show).map(([step, more]) => ({ ...step, ...more })),
   // `invisible` is the article's way: unavailable presence, a privacy list, and presence that nobody is shown.
   // `hide` and `reveal` are the commands of XEP-0186.
@@ -47,7 +53,7 @@ const presence = fc.oneof(
 );
 const visit = fc.record({ by, does: fc.constantFrom('join', 'join', 'leave'), room: fc.constantFrom(...ROOMS) });
 /** Without `content` it is text. */
-const speech = fc.record(
+export const speech = fc.record(
   {
     by,
     does: fc.constant('speak'),
@@ -65,11 +71,21 @@ const connection = fc.record({
 const stop = fc.record({ by: fc.constant('verona.test'), does: fc.constant('stop') });
 
 type ValueOf<Arbitrary> = Arbitrary extends fc.Arbitrary<infer Value> ? Value : never;
+/** A backend's message is `by` a domain. */
 export type MessageStep = ValueOf<typeof message>;
 export type Step =
-  MessageStep | ValueOf<typeof presence | typeof visit | typeof speech | typeof connection | typeof stop>;
+  | MessageStep
+  | ValueOf<typeof presence | typeof visit>
+  | (Omit<ValueOf<typeof speech>, 'content'> & { readonly content?: Content | 'subject' })
+  | (ValueOf<typeof connection> & { readonly how?: Ending })
+  | Incident;
+
+/** The most frequent kind of step. */
+export type Mostly = 'messages' | 'visits';
 
 export interface History {
+  /** The simplest one unless given. */
+  readonly deployment?: Deployment;
   /** By full JID. */
   readonly traits: Readonly<Record<string, readonly Trait[]>>;
   /** Each first user has a subscription to the presence of the second from the start. */
@@ -80,7 +96,7 @@ export interface History {
 
 export type Contact = readonly [subscriber: string, user: string];
 
-const contacts = fc.subarray(
+export const contacts = fc.subarray(
   USERS.flatMap((one) => USERS.flatMap((other): Contact[] => (one === other ? [] : [[one, other]]))),
 );
 
@@ -148,8 +164,8 @@ function separable(steps: fc.Arbitrary<Step[]>, length = 2): fc.Arbitrary<Step[]
   return fc.tuple(areKept, steps).map(([kept, all]) => all.filter((_, index) => kept[index]));
 }
 
-/** Histories with all kinds of steps, and most of one kind. */
-export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> {
+/** A round with all kinds of steps, and most of one kind. */
+export function roundOf(mostly: Mostly): fc.Arbitrary<Step[]> {
   const step = fc.oneof(
     { weight: mostly === 'messages' ? 7 : 1, arbitrary: message },
     { weight: mostly === 'messages' ? 1 : 6, arbitrary: visit },
@@ -163,14 +179,17 @@ export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> 
     { weight: mostly === 'messages' ? 4 : 0, arbitrary: separable(messageAfterPresence) },
     { weight: mostly === 'messages' ? 1 : 0, arbitrary: separable(speechAfterPresence) },
   );
-  const round = fc.oneof(
+  return fc.oneof(
     { weight: 7, arbitrary: fc.array(steps, { maxLength: 12 }).map((lists) => lists.flat()) },
     fc.tuple(stop),
     { weight: mostly === 'messages' ? 2 : 0, arbitrary: separable(alertAmidLoss, 5) },
   );
+}
+
+export function histories(mostly: Mostly): fc.Arbitrary<History> {
   return fc
     .record({
-      rounds: fc.array(round, { maxLength: 7 }),
+      rounds: fc.array(roundOf(mostly), { maxLength: 7 }),
       traits: fc.record(Object.fromEntries(CLIENTS.map((jid) => [jid, traits]))),
       contacts,
     })
@@ -180,12 +199,17 @@ export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> 
     }));
 }
 
-export const describeContacts = ({ contacts = [] }: Pick<History, 'contacts'>): string[] =>
-  contacts.map(([subscriber, user]) => `${addressOf(subscriber)} may see the presence of ${addressOf(user)}`);
+/** What is so from the start: the deployment, and each contact. */
+export const describePremises = ({ contacts = [], deployment }: Omit<History, 'traits' | 'rounds'>): string[] => [
+  ...describeDeployment(deployment),
+  ...contacts.map(([subscriber, user]) => `${addressOf(subscriber)} may see the presence of ${addressOf(user)}`),
+];
 
-/** A history in words: a line for each client with traits, each contact and each round. */
+const valuesOf = (step: Step): string => Object.values(step).join(' ').trimEnd();
+
+/** A history in words: a line for each premise, each client with traits, and each round. */
 export const describe = ({ traits, rounds, ...rest }: History): string[] => [
-  ...describeContacts(rest),
+  ...describePremises(rest),
   ...Object.entries(traits).flatMap(([jid, list]) => (list.length > 0 ? `${jid}: ${list.join(', ')}` : [])),
-  ...rounds.map((steps, number) => `round ${number}: ${steps.map((step) => Object.values(step).join(' ')).join('; ')}`),
+  ...rounds.map((steps, number) => `round ${number}: ${steps.map(valuesOf).join('; ')}`),
 ];

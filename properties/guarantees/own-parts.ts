@@ -1,11 +1,18 @@
-/** Prepares a program's extensions and stores for the simulated servers. @module */
+/** Prepares a program's extensions, plugins and stores for the simulated servers. @module */
+import type { Element } from 'ltx';
 import { NEWEST_EDITION } from '../../machines/editions.ts';
 import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
 import { defaultTimeoutMs } from '../../src/core/kernel/promised.ts';
 import { requireGuarantees } from '../../src/core/store/capabilities.ts';
 import type { Store } from '../../src/core/store/store.ts';
+import { extensionsOf as exportedBy } from '../../src/server/plugins/extensions.ts';
+import { guarded } from '../../src/server/plugins/guard.ts';
+import type { Plugin } from '../../src/server/plugins/load.ts';
 import type { EventLoop } from '../simulator/environment/event-loop.ts';
+import { logTo } from '../simulator/environment/server.ts';
+import type { ServerParts } from '../simulator/environment/server.ts';
 import { DOMAINS } from '../simulator/world.ts';
+import type { World } from '../simulator/world.ts';
 import { within } from '../conformance/verify/stream.ts';
 import type { SimulatedParts } from './api.ts';
 
@@ -48,5 +55,20 @@ export function extensionsOf(given: SimulatedParts['extensions'] = [], loopOf: (
         .then(() => verdict);
     };
     return extension.stanza === undefined ? extension : Object.create(extension, { stanza: { value: stanza } });
+  });
+}
+
+/** The extensions and filters of plugins for one start of a server, under the guard of a real one. */
+export function pluginsOf(plugins: readonly Plugin[], worldOf: () => World): AsyncFeature[] {
+  const log = logTo((_, sentence) => worldOf().errors.log.push(sentence), {
+    removed: new Set(),
+  } as ServerParts['disk']);
+  const send = async (element: Element): Promise<void> => {
+    const site = worldOf().siteOf(element.attrs.from ?? '') ?? worldOf().sites[0];
+    site?.server.driver.feed({ type: 'stanza.submitted', element });
+  };
+  return plugins.flatMap(({ name, exports }) => {
+    const awaited = extensionsOf(exportedBy(exports, name) as AsyncFeature[], () => worldOf().loop);
+    return guarded(awaited, name, log, send);
   });
 }

@@ -1,12 +1,14 @@
 /** Plays a history, and tells at each rest what the clients have sent and read. Nothing is judged here. @module */
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Client, Stream, Trait } from './client.ts';
-import { CLIENTS, SUBSCRIBERS, possibleFor } from './history.ts';
+import { isIncident } from './deployments/incidents.ts';
+import type { Deployment } from './deployments/parts.ts';
+import { CLIENTS, SUBSCRIBERS, domainOf, possibleFor } from './history.ts';
 import type { History, MessageStep, Step } from './history.ts';
 import { startServers } from './servers.ts';
 import type { ServersOptions } from './servers.ts';
-import { AT_LOGIN, ends, outcomesOf, statusOf } from './status.ts';
-import type { Outcome, Status } from './status.ts';
+import { AT_LOGIN, ends, outcomesOf, stateAfter, statusOf, stepsBySession } from './status.ts';
+import type { Outcome, State, Status } from './status.ts';
 import { perform, send } from './steps.ts';
 import type { Sent } from './steps.ts';
 
@@ -18,10 +20,13 @@ export interface Session extends Stream, Status {
   readonly user: string;
   /** No other session has it, so a room's late answer to a former session is told from one to this. */
   readonly nick: string;
-  /** What its client has done in it, and the stops of servers meanwhile. */
+  /** What its client has done in it, and the incidents meanwhile. */
   readonly steps: readonly Outcome[];
-  /** `detached`: it has lost its connection, and has not resumed yet. `lost`: its server has stopped meanwhile. */
-  readonly state: 'connected' | 'detached' | 'closed' | 'replaced' | 'stopped' | 'lost';
+  readonly state: State;
+  /** It was detached, and has ended before it could read all that had waited for it. */
+  readonly isCutShort: boolean;
+  /** It has ended along with another session of its server, and only one route may drain there. */
+  readonly mayBeDisplaced: boolean;
   readonly hasBeenAvailable: boolean;
   readonly hasEverOptedOut: boolean;
 }
@@ -29,7 +34,7 @@ export interface Session extends Stream, Status {
 /** A message that a client has sent. */
 export interface Message extends MessageStep, Sent {
   readonly user: string;
-  /** The nick of the session that has sent it. */
+  /** The nick of the session that has sent it, or the domain of a backend. */
   readonly sender: string;
   /** The user's clients that had one session throughout the message's round, and those of them without an opt-out. */
   readonly steady: readonly string[];
@@ -60,6 +65,7 @@ export interface Speech {
 
 /** All that has happened before a rest. */
 export interface Rest {
+  readonly deployment: Deployment;
   readonly messages: readonly Message[];
   readonly speeches: readonly Speech[];
   readonly sessions: readonly Session[];
@@ -69,28 +75,10 @@ export const isOver = ({ state }: Session): boolean => state !== 'connected' && 
 const latestOf = ({ sessions }: Rest, jid: string) => sessions.findLast(({ client }) => client === jid) as Session;
 const nickOf = (client: string, session: number): string => `${client.replace(/@.*\//, '-')}-${session}`;
 
-/** The steps of a client, session by session. A replacement begins the next session at once. */
-function stepsBySession(steps: readonly Step[], client: string): Outcome[][] {
-  const sessions: Outcome[][] = [[]];
-  for (const step of outcomesOf(steps, client)) {
-    const isAway = sessions.at(-1)?.at(-1)?.isEnd === true;
-    if (step.by !== client && (step.does !== 'stop' || isAway)) continue;
-    if (isAway) sessions.push([]);
-    sessions.at(-1)?.push(step);
-    if (step.does === 'replace') sessions.push([]);
-  }
-  return sessions;
-}
+/** The nicks of the sessions that have ended in these two ways. */
+type Ends = Readonly<Record<'cutShort' | 'crowded', Set<string>>>;
 
-function stateAfter(steps: readonly Outcome[]): Session['state'] {
-  const last = steps.findLast(({ does }) => does !== 'stop')?.does;
-  if (last === 'close') return 'closed';
-  if (last === 'replace') return 'replaced';
-  if (steps.at(-1)?.isEnd === true) return last === 'disconnect' ? 'lost' : 'stopped';
-  return last === 'disconnect' ? 'detached' : 'connected';
-}
-
-function sessionsOf(client: Client, done: readonly Step[]): Session[] {
+function sessionsOf(client: Client, done: readonly Step[], { cutShort, crowded }: Ends): Session[] {
   return stepsBySession(done, client.jid).map((steps, number) => {
     return {
       ...(client.streams[number] as Stream),
@@ -100,6 +88,8 @@ function sessionsOf(client: Client, done: readonly Step[]): Session[] {
       nick: nickOf(client.jid, number),
       steps,
       state: stateAfter(steps),
+      mayBeDisplaced: crowded.has(nickOf(client.jid, number)),
+      isCutShort: cutShort.has(nickOf(client.jid, number)),
       ...statusOf(steps.at(-1) ?? AT_LOGIN),
       hasBeenAvailable: steps.some(({ does }) => does === 'available' || does === 'invisible'),
       hasEverOptedOut: steps.some((step) => step.hasOptedOut),
@@ -148,13 +138,21 @@ function listenersOf(room: string, before: Rest, round: readonly Step[], index: 
   return CLIENTS.filter((jid) => !staysOf(jid).includes(false, jid === speaker ? index : 0));
 }
 
-/** A stop ends a detached session, which may have had the only copy of a message. From then on that message is owed
- *  like one to a user who was away. */
-function afterStop(message: Message, stop: Step, { sessions }: Rest): Message {
-  const isLost = ({ user, client, state }: Session) =>
-    user === message.user && state === 'detached' && ends(stop, client);
-  return sessions.some(isLost) ? { ...message, steady: [], willing: [], hasRaced: true } : message;
-}
+/** The detached sessions that a step ends before they have read what waits for them. Their own steps do so only if
+ *  that takes several pages. */
+const endedUnread = (step: Step, { sessions, deployment }: Rest): Session[] =>
+  isIncident(step) || deployment.includes('pages')
+    ? sessions.filter(({ client, state }) => state === 'detached' && ends(step, client))
+    : [];
+
+/** Such a session may have had the only copy of a message. That is then owed like one to a user who was away. */
+const afterEndOf = ({ user }: Session, message: Message): Message =>
+  user === message.user ? { ...message, steady: [], willing: [], hasRaced: true } : message;
+
+/** Whether a client logs out in a round in which another session of its server ends. */
+const endsAmidOthers = (step: Step, round: readonly Step[]): boolean =>
+  step.does === 'close'
+  && round.some((other) => other !== step && ends(other, other.by) && domainOf(other.by) === domainOf(step.by));
 
 /** Where a server can't be stopped, its clients log out instead. */
 const withoutStop = (step: Step): Step[] =>
@@ -169,20 +167,23 @@ export interface PlayOptions extends ServersOptions {
 /** @returns the last rest
  *  @throws (rejects) what `atRest` or `Servers.settle` throws */
 export async function play(history: History, { lastStep, atRest, ...options }: PlayOptions): Promise<Rest> {
-  const { traits, contacts = [], rounds } = history;
+  const { traits, contacts = [], deployment = [], rounds } = history;
   const rooms = [...new Set(rounds.flat().flatMap((step) => ('room' in step ? step.room : [])))];
   // Another server need not have subscriptions.
   const subscribers = options.start === undefined ? SUBSCRIBERS : {};
   const start = options.start ?? startServers;
-  await using servers = await start(CLIENTS, { ...options, traits, contacts, rooms, subscribers });
+  await using servers = await start(CLIENTS, { ...options, traits, contacts, rooms, subscribers, deployment });
   const done: Step[] = [];
   let messages: Message[] = [];
   const speeches: Speech[] = [];
-  const nickNow = (client: string): string => nickOf(client, stepsBySession(done, client).length - 1);
+  const ended: Ends = { cutShort: new Set(), crowded: new Set() };
+  const nickNow = (by: string, ...next: Step[]): string =>
+    CLIENTS.includes(by) ? nickOf(by, stepsBySession([...done, ...next], by).length - 1) : by;
   const restOf = (): Rest => ({
+    deployment,
     messages,
     speeches,
-    sessions: servers.clients.flatMap((client) => sessionsOf(client, done)),
+    sessions: servers.clients.flatMap((client) => sessionsOf(client, done, ended)),
   });
   const lastRound = (rest: Rest): Step[] =>
     CLIENTS.flatMap((by) => {
@@ -193,6 +194,7 @@ export async function play(history: History, { lastStep, atRest, ...options }: P
     const before = restOf();
     const round = (rounds[number] ?? lastRound(before)).flatMap((step) => (servers.stop ? step : withoutStop(step)));
     for (const [index, step] of round.entries()) {
+      if (deployment.includes('draining') && endsAmidOthers(step, round)) ended.crowded.add(nickNow(step.by, step));
       done.push(step);
       const [nick, id] = [nickNow(step.by), `s${speeches.length + 1}`];
       if (step.does === 'message') {
@@ -200,18 +202,21 @@ export async function play(history: History, { lastStep, atRest, ...options }: P
         messages.push(...send(servers, step, messages.length).map((each) => ({ ...facts, ...each })));
       } else perform(servers, step, nick, id);
       if (step.does === 'speak') {
-        const listeners = listenersOf(step.room, before, round, index).map(nickNow);
+        const listeners = listenersOf(step.room, before, round, index).map((each) => nickNow(each));
         const users = subscribers[step.room] ?? [];
         const owed = listeners.length > 0 || users.includes(bareOf(step.by)) ? users : [];
         const willingNicks = owed.flatMap((to) => circumstancesOf({ by: step.by, to }, before, round).willingNicks);
         speeches.push({ id, listeners, subscribers: owed, willingNicks, isStored: step.content !== 'marker' });
       }
-      if (step.does === 'stop') messages = messages.map((message) => afterStop(message, step, before));
+    }
+    for (const session of round.flatMap((step) => endedUnread(step, before))) {
+      ended.cutShort.add(session.nick);
+      messages = messages.map((message) => afterEndOf(session, message));
     }
     await servers.settle();
     const rest = restOf();
     for (const { stanza, sender } of messages)
-      stanza.attrs.from = rest.sessions.find(({ nick }) => nick === sender)?.jid ?? '';
+      stanza.attrs.from = rest.sessions.find(({ nick }) => nick === sender)?.jid ?? sender;
     atRest(rest);
   }
   return restOf();

@@ -24,9 +24,13 @@ const has = ({ read, user }: Session, id: string): boolean =>
 export const knows = ({ read, user }: Session, id: string): boolean =>
   read.some((stanza) => messageIn(stanza, user)?.message.attrs.id === id && stanza.attrs.type !== 'error');
 
+/** Whether a message is of a room's history. The room stamps that (XEP-0045 §7.2.13); a server, what it has held. */
+const isHistory = (message: Element): boolean =>
+  message.getChildren('delay', NS.delay).some(({ attrs }) => attrs.from?.includes('@rooms.'));
+
 /** How often a session has read what was said in a room, apart from the room's history. */
 export const timesHeard = ({ read }: Session, id: string): number =>
-  read.filter((stanza) => stanza.attrs.id === id && stanza.attrs.type === 'groupchat' && !isDelayed(stanza)).length;
+  read.filter((stanza) => stanza.attrs.id === id && stanza.attrs.type === 'groupchat' && !isHistory(stanza)).length;
 
 /** The events in which a session has read what was said in a room. */
 export const eventsOf = ({ read }: Session, id: string): Element[] =>
@@ -43,11 +47,13 @@ export const receivedBefore = (session: Session, { sessions }: Rest): string[] =
 /** The sessions that have a message. */
 export const readersOf = ({ id }: Message, { sessions }: Rest): Session[] => sessions.filter((each) => has(each, id));
 
-/** Whether another session has read a message too, or was its addressee and has lost a connection. */
-export const wasWithAnother = ({ id, to }: Message, reader: Session, { sessions }: Rest): boolean =>
+/** Whether another session has read a message too, or may have had it while it was without a connection: as its
+ *  addressee, or as one that was never resumed. */
+export const wasWithAnother = ({ id, to, cut }: Message, reader: Session, { sessions }: Rest): boolean =>
   sessions.some((each) => {
-    const wasCut = each.steps.some(({ does }) => does === 'disconnect');
-    return each !== reader && (has(each, id) || (each.client === to && wasCut));
+    const wasCut = each.steps.some(({ isDetached }) => isDetached);
+    const mayHave = each.client === to || (each.state === 'lost' && cut.includes(each.client));
+    return each !== reader && (has(each, id) || (wasCut && mayHave));
   });
 
 /** The bare JIDs of the users who have a message. */
@@ -103,4 +109,13 @@ export function deferringOf(message: Message, { messages }: Rest): readonly stri
   const isNewer = (other: Message): boolean =>
     other.content === 'typing' && other.number > number && other.by === by && other.to === to;
   return messages.some(isNewer) ? [...inactive, ...cut] : inactive;
+}
+
+/** Whether a session under a new name has read a message behind a stored one, while another client of its user withheld
+ *  its count of it. The server keeps such a message back, and can't tell the new name from a device that lacks it. */
+export function isWithheld(id: string, session: Session, { sessions }: Rest): boolean {
+  const isBehindStored = messagesOf(session).findIndex(({ attrs }) => attrs.id === id) > 0;
+  const isHolder = (each: Session): boolean =>
+    each.client !== session.client && each.traits.includes('withholds') && has(each, id);
+  return session.traits.includes('unnamed') && isBehindStored && sessions.some(isHolder);
 }

@@ -1,27 +1,47 @@
-/** The simulated world, as a plain property needs it: two real servers with the default configuration, and clients that
- *  send and read stanzas. Nothing fails, and nothing is judged here. @module */
+/** The simulated world, as a plain property needs it: two real servers in some deployment, and clients that send
+ *  and read stanzas. No server, store or link fails, and nothing is judged here. @module */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { parse } from 'ltx';
 import { openfireWires } from '../../machines/openfire-wires.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { rewire } from '../../src/core/server.ts';
+import { roomNodes } from '../../src/core/stanzas/room-event.ts';
+import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
+import type { Plugin } from '../../src/server/plugins/load.ts';
 import { bounds } from '../simulator/bounds.ts';
 import type { CoreWrapper } from '../simulator/environment/server.ts';
 import { plainSettings } from '../simulator/generator/settings.ts';
+import type { Settings } from '../simulator/generator/settings.ts';
 import { startRecording } from '../simulator/recording.ts';
 import type { Recording } from '../simulator/recording.ts';
-import { World } from '../simulator/world.ts';
+import { DOMAINS, World } from '../simulator/world.ts';
 import type { Narrator } from '../random/story/narrator.ts';
 import { writeContact, writeRoom } from '../random/world/contents.ts';
 import type { SimulatedServers, SimulatedServersOptions } from './api.ts';
 import { Client } from './client.ts';
+import type { Trait } from './client.ts';
+import { cause, wordsOf } from './deployments/incidents.ts';
+import type { Incident } from './deployments/incidents.ts';
+import { settingsOf } from './deployments/parts.ts';
+import type { Deployment, Deployments } from './deployments/parts.ts';
+import { WorldWithWorkers } from './deployments/workers.ts';
 import type { Contact } from './history.ts';
-import { extensionsOf, openStores } from './own-parts.ts';
+import { extensionsOf, openStores, pluginsOf } from './own-parts.ts';
 import { SILENT_ROOM, connectSilentRoom } from './silent-room.ts';
 
 export { Client };
 
 /** `SILENT_ROOM` may be among the `rooms`. */
-export interface ServersOptions extends SimulatedServersOptions {
+export interface ServersOptions extends Omit<SimulatedServersOptions, 'traits'> {
+  readonly traits?: Readonly<Record<string, readonly Trait[]>>;
+  /** That of these servers, and those from which the histories of a run draw theirs. */
+  readonly deployment?: Deployment;
+  readonly deployments?: Deployments;
+  /** Keys of the configuration, by their dotted names. */
+  readonly config?: Settings['config'];
+  readonly plugins?: readonly Plugin[];
+  /** Opens the stores of a deployment with the part `postgres`. */
+  readonly postgres?: SimulatedServersOptions['store'];
   /** By room, the bare JIDs of the users who are subscribed to its messages from the start. */
   readonly subscribers?: Readonly<Record<string, readonly string[]>>;
   /** The subscriptions to presence that exist from the start. */
@@ -35,6 +55,10 @@ export interface Servers extends SimulatedServers {
   client(jid: string): Client;
   /** Stops the server of a domain in order, and starts it again, while the servers settle. */
   readonly stop?: (domain: string) => void;
+  /** The same for any other incident. */
+  readonly cause?: (incident: Incident) => void;
+  /** Sends in the name of the first domain, as an embedding program does. */
+  readonly backend?: Pick<Client, 'send'>;
 }
 
 /** With the errors that the servers have logged, such as those that an extension throws. */
@@ -71,6 +95,32 @@ async function writeContacts(world: World, contacts: readonly Contact[]): Promis
   }
 }
 
+/** The request that stores a room. With the part `subjects`, its subscribers may change the subject, and hear of it. */
+function roomRequest(room: string, subscribers: readonly string[] | undefined, deployment: Deployment) {
+  const request = writeRoom(room, 'prince@verona.test' as BareJid, undefined, subscribers);
+  if (request.op !== 'room.write' || !deployment.includes('subjects')) return request;
+  const { record } = request;
+  const affiliations = record.affiliations.map(({ subscription, ...rest }) => {
+    return { ...rest, ...(subscription && { subscription: { ...subscription, nodes: roomNodes } }) };
+  });
+  const options = { ...record.options, 'muc#roomconfig_changesubject': ['1'] };
+  return { ...request, record: { ...record, affiliations, options } };
+}
+
+const passingFilter: AsyncFeature = { name: 'filter', stanza: async () => undefined };
+
+/** A backend's messages keep their order, and race with the acts of clients. */
+function backendOf(world: World, narrator: Narrator | undefined): Pick<Client, 'send'> {
+  const queue: (() => void)[] = [];
+  const submit = (xml: string, does = ''): void => {
+    if (does !== '') narrator?.begin(`A backend ${does}`);
+    const element = parse(xml);
+    element.attrs.from = DOMAINS[0];
+    world.siteOf(DOMAINS[0])?.server.driver.feed({ type: 'stanza.submitted', element });
+  };
+  return { send: (xml, does) => world.loop.io(1, (queue.push(() => submit(xml, does)), () => queue.shift()?.())) };
+}
+
 /** `startServers` of index.ts, with all that the clients and servers can do. */
 export async function startServers(
   jids: readonly string[],
@@ -81,45 +131,65 @@ export async function startServers(
     rooms = [],
     subscribers = {},
     contacts = [],
+    deployment = [],
+    config,
     extensions,
-    store,
+    plugins = [],
+    postgres,
+    store = deployment.includes('postgres') ? postgres : undefined,
   }: ServersOptions = {},
 ): Promise<Servers> {
   const stray = jids.find((jid) => !/^[a-z\d]+@(verona|mantua)\.test\/\w+$/.test(jid));
   if (stray !== undefined) throw new Error(`${stray} is not like juliet@verona.test/phone or romeo@mantua.test/desk`);
   const wrapCore = tamper ? tampered(tamper) : process.env['WAYSTATE_OPENFIRE'] ? asOpenfire : undefined;
   // The batched store keeps the order of its requests by itself, so the scheduler may delay any of its answers.
-  const settings = { ...plainSettings, seed: 1, servers: 2, store: 'batched', profiles: [] } as const;
+  const plain = { ...plainSettings, seed: 1, servers: 2, store: 'batched', profiles: [] } as const;
+  const drawn = settingsOf(deployment);
+  // Only what clients read is judged, so the monitors would watch in vain.
+  const keys = { monitors: false, 'bosh.enabled': true, ...drawn.config, ...config };
+  const settings = { ...plain, ...drawn, config: keys };
+  const filter = deployment.includes('filter') ? [passingFilter] : [];
   const recording = recordings.getStore() && startRecording(settings.servers, wrapCore);
-  const world: World = new World(settings, {
+  const world: World = new (deployment.includes('workers') ? WorldWithWorkers : World)(settings, {
     ...(recording ?? (wrapCore && { wrapCore })),
     ...(store && { stores: await openStores(store) }),
-    extensions: () => extensionsOf(extensions, () => world.loop),
+    extensions: () => [
+      ...pluginsOf(plugins, () => world),
+      ...[extensions, filter].flatMap((each) => extensionsOf(each, () => world.loop)),
+    ],
   });
   if (recording) recordings.getStore()?.push({ ...recording, logged: world.errors.log });
   world.hasDefaultRooms = true;
   for (const jid of jids) await world.siteOf(jid)?.addAccount(jid.replace(/\/.*/, ''));
   await writeContacts(world, contacts);
   for (const room of rooms.filter((each) => each !== SILENT_ROOM))
-    await world
-      .siteOf(room)
-      ?.disk.direct.perform(writeRoom(room, 'prince@verona.test' as BareJid, undefined, subscribers[room]));
+    await world.siteOf(room)?.disk.direct.perform(roomRequest(room, subscribers[room], deployment));
   await world.loop.rest(bounds.restMs.value);
   if (rooms.includes(SILENT_ROOM)) connectSilentRoom(world);
+  if (Object.values(traits).flat().includes('push')) world.connectPushServices();
   const options = { traits, ...(scheduler && { scheduler }) };
-  // A drain is the longest wait without I/O; that for stored messages is shorter.
-  const servers = await logInClients(world, jids, options, world.config.drainTimeoutMs, recording?.narrator).catch(
-    async (error: unknown) => {
-      await world.end();
-      throw error;
-    },
-  );
+  const narrator = recording?.narrator;
+  const longestWaitMs = Math.max(world.config.drainTimeoutMs, Number(world.config.offline.waitMs ?? 0));
+  const servers = await logInClients(world, jids, options, longestWaitMs, narrator).catch(async (error: unknown) => {
+    await world.end();
+    throw error;
+  });
   const stop = (domain: string): void => {
     const site = world.siteOf(domain);
     if (site === undefined) throw new Error(`${domain} is neither verona.test nor mantua.test`);
-    site.restart('SIGTERM', () => recording?.narrator.begin(`The server of ${domain} stops, and starts again`));
+    narrator?.begin(wordsOf({ by: domain, does: 'stop' }));
+    if (world instanceof WorldWithWorkers && domain === DOMAINS[0]) world.restart();
+    else site.restart('SIGTERM', () => {});
   };
-  return { ...servers, stop };
+  return {
+    ...servers,
+    stop,
+    backend: backendOf(world, narrator),
+    cause(incident) {
+      narrator?.begin(wordsOf(incident));
+      cause(world, incident, servers.client);
+    },
+  };
 }
 
 /** Logs a client in for each full JID, and gives the world to the scheduler.

@@ -4,6 +4,7 @@ import type { Element } from 'ltx';
 import { actionOf, addressOf, roomOf } from '../../src/core/traces/stanza-words.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { BURST, contents } from './contents.ts';
+import { isIncident } from './deployments/incidents.ts';
 import { CLIENTS } from './history.ts';
 import type { MessageStep, Step } from './history.ts';
 import type { Servers } from './servers.ts';
@@ -24,6 +25,7 @@ function xmlOf({ type, content }: MessageStep, id: string, to: string): string {
  *  @param id that of what it says in a room */
 export function perform(servers: Servers, step: Exclude<Step, MessageStep>, nick: string, id: string): void {
   if (step.does === 'stop') return servers.stop?.(step.by);
+  if (isIncident(step)) return servers.cause?.(step);
   const client = servers.client(step.by);
   const command = (name: string): string => `<iq type="set" id="${name}"><${name} xmlns="${NS.invisible}"/></iq>`;
   const privacy = (name: string, xml: string): void =>
@@ -47,7 +49,8 @@ export function perform(servers: Servers, step: Exclude<Step, MessageStep>, nick
       return client.send(command('visible'), 'sends the visible command');
     case 'speak': {
       const { room, content } = step;
-      const xml = `<message to="${room}" type="groupchat" id="${id}">${contents[content ?? 'text'](id)}</message>`;
+      const children = content === 'subject' ? `<subject>${id}</subject>` : contents[content ?? 'text'](id);
+      const xml = `<message to="${room}" type="groupchat" id="${id}">${children}</message>`;
       return client.send(xml, `says ${id} in ${roomOf(room)}${content === undefined ? '' : ` (${content})`}`);
     }
     case 'join':
@@ -57,6 +60,8 @@ export function perform(servers: Servers, step: Exclude<Step, MessageStep>, nick
     case 'active':
     case 'inactive':
       return client.indicate(step.does);
+    case 'close':
+      return step.how === undefined ? client.close() : client.endBy(step.how);
     default:
       return client[step.does]();
   }
@@ -79,13 +84,13 @@ export interface Sent {
 
 /** Sends the messages of a step, whose ids go on from a number. */
 export function send(servers: Servers, step: MessageStep, count: number): Sent[] {
-  const client = servers.client(step.by);
+  const client = CLIENTS.includes(step.by) ? servers.client(step.by) : servers.backend;
   const to = CLIENTS.includes(step.to) ? servers.client(step.to).address : step.to;
   return Array.from({ length: step.content === 'burst' ? BURST.messages : 1 }, (_, index) => {
     const number = count + index + 1;
     const id = `m${number}`;
     const xml = xmlOf(step, id, to);
-    client.send(xml, index === 0 ? wordsOf(step, number) : '');
+    client?.send(xml, index === 0 ? wordsOf(step, number) : '');
     return { number, id, stanza: parse(xml) };
   });
 }

@@ -3,7 +3,12 @@
 import { test } from 'vitest';
 import { guarantees } from '../guarantees.property.ts';
 
-const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '6' } = process.env;
+const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '6', WAYSTATE_PATH: path, WAYSTATE_OPENFIRE } = process.env;
 
-for (const { statement, check } of guarantees)
-  test(statement, () => check({ seed: Number(WAYSTATE_SEED), runs: Number(WAYSTATE_RUNS) }));
+const again = (seed: number, at: string): string =>
+  `npm run guarantees -- ${WAYSTATE_OPENFIRE ? '--openfire ' : ''}--seed ${seed} --path ${at}`;
+
+for (const { statement, checkWith } of guarantees)
+  test(statement, () =>
+    checkWith({ again }, { seed: Number(WAYSTATE_SEED), runs: Number(WAYSTATE_RUNS), ...(path && { path }) }),
+  );

@@ -1,5 +1,6 @@
 /** The twin of a history, with which the first guarantee compares it. @module */
 import { bareOf } from '../../src/judges/presence.ts';
+import { isIncident } from './deployments/incidents.ts';
 import { SUBSCRIBERS } from './history.ts';
 import type { History, Step } from './history.ts';
 import { outcomesOf } from './status.ts';
@@ -13,6 +14,7 @@ export function withoutPresence(history: History): History {
     const { by, does } = step;
     const hadOptedOut = hasOptedOut(by);
     done.push(step);
+    if (isIncident(step)) return step;
     if (step.does === 'speak' && SUBSCRIBERS[step.room]?.includes(bareOf(by))) return step;
     const isPresence = 'room' in step || ['available', 'unavailable', 'invisible', 'hide', 'reveal'].includes(does);
     if (!isPresence || (does === 'available' && hasOptedOut(by))) return step;

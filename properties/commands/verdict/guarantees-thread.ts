@@ -8,12 +8,12 @@ type Job = GuaranteesJob & { readonly traces: string };
 
 async function perform({ seed, runs, traces }: Job): Promise<Outcome> {
   process.env['WAYSTATE_TRACES'] = traces;
-  for (const { statement, check } of guarantees) {
+  const again = (_: number, path: string): string => `npm run guarantees -- --seed ${seed} --path ${path}`;
+  for (const { statement, checkWith } of guarantees) {
     try {
-      await check({ seed, runs });
+      await checkWith({ again }, { seed, runs });
     } catch (error) {
-      const again = `again: npm run guarantees -- --seed ${seed}`;
-      return { failure: `FAILED  the two guarantees\n\n${statement}\n${(error as Error).message}\n  ${again}` };
+      return { failure: `FAILED  the two guarantees\n\n${statement}\n${(error as Error).message}` };
     }
   }
   const both = [delivery, farewell];

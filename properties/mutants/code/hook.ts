@@ -3,12 +3,12 @@
 import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { accountFaults } from './account-faults.ts';
+import { deploymentFaults } from './deployment-faults.ts';
 import { codeFaults, pathOf, withFault } from './fault.ts';
 
 const name = process.env['WAYSTATE_CODE_FAULT'];
-const fault = [...codeFaults, ...accountFaults].find((each) => each.name === name);
-if (fault === undefined)
-  throw new Error(`WAYSTATE_CODE_FAULT names no fault of faults.json or account-faults.ts: ${name}`);
+const fault = [...codeFaults, ...accountFaults, ...deploymentFaults].find((each) => each.name === name);
+if (fault === undefined) throw new Error(`WAYSTATE_CODE_FAULT names no fault of this folder: ${name}`);
 const target = pathToFileURL(pathOf(fault)).href;
 
 registerHooks({

@@ -208,7 +208,7 @@ test.for([
       if (!holds && rounds.length > 0) throw new Error(name);
     });
   const checked = check(propertyOf('whole', false), new Obligations('welcomes'), propertyOf('part', isHolding));
-  await expect(checked).rejects.toThrow(new RegExp(`times:\\n  round 0: \\n  ${fault.source}$`));
+  await expect(checked).rejects.toThrow(new RegExp(`times:\\n  round 0: [^;\\n]+\\n  ${fault.source}\\n  again: `));
 });
 
 test('an alert is owed to a desk without presence while the phone is detached, and its wait is counted', async () => {

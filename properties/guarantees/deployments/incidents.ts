@@ -1,0 +1,105 @@
+/** What happens to sessions without an act of their clients. Each incident is a round of its own, so the steps before
+ *  it tell whose sessions it ends. Not here: when one is drawn and possible (scenes.ts, possible.ts). @module */
+import { parse } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { addressOf, roomOf } from '../../../src/core/traces/stanza-words.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Site } from '../../simulator/environment/site.ts';
+import type { World } from '../../simulator/world.ts';
+import type { Client } from '../client.ts';
+import { SMALL_QUEUE } from './parts.ts';
+
+export type Incident = {
+  /** The domain of the server. */
+  readonly by: string;
+  /** The clients whose sessions it ends, and those that it leaves to resume. A stop without these ends all. */
+  readonly ends?: readonly string[] | undefined;
+  readonly detaches?: readonly string[] | undefined;
+} & (
+  | { readonly does: 'stop' }
+  /** The time for a resumption passes. */
+  | { readonly does: 'wait' }
+  /** The operator changes a user's password, or removes the account and makes it anew. */
+  | { readonly does: 'revoke' | 'remove'; readonly of: string }
+  /** A client's connection dies, and the server learns of it at once, or only when it gets no answer. */
+  | { readonly does: 'reset' | 'silence'; readonly of: string }
+  /** More comes for a detached client than the server keeps. */
+  | { readonly does: 'overflow'; readonly of: string }
+  /** The operator bans a user from a room, and lifts the ban. */
+  | { readonly does: 'ban'; readonly of: string; readonly room: string }
+);
+
+/** For so long after a removal the server chooses the resourceparts of that name's sessions. */
+const RENAMING_MS = 60_000;
+
+const kinds: readonly string[] = [
+  ...(['stop', 'wait', 'revoke', 'remove', 'reset', 'silence', 'overflow', 'ban'] satisfies Incident['does'][]),
+];
+
+export const isIncident = <Step extends { readonly does: string }>(step: Step): step is Step & Incident =>
+  kinds.includes(step.does);
+
+export function wordsOf(incident: Incident): string {
+  switch (incident.does) {
+    case 'stop':
+      return `The server of ${incident.by} stops, and starts again`;
+    case 'wait':
+      return 'The time for a resumption passes';
+    case 'revoke':
+      return `The operator changes the password of ${addressOf(incident.of)}`;
+    case 'remove':
+      return `The operator removes the account of ${addressOf(incident.of)}, and makes it anew`;
+    case 'reset':
+      return `The connection of ${addressOf(incident.of)} is reset`;
+    case 'silence':
+      return `The connection of ${addressOf(incident.of)} falls silent, until the server gives it up`;
+    case 'overflow':
+      return `More comes for ${addressOf(incident.of)} than the server keeps`;
+    case 'ban':
+      return `The operator bans ${addressOf(incident.of)} from ${roomOf(incident.room)}, and lifts the ban`;
+  }
+}
+
+/** Causes an incident, other than a stop, while the servers settle. The judges go by what clients
+ *  read, so the answer to a call doesn't matter. */
+export function cause(world: World, incident: Incident, clientOf: (jid: string) => Client): void {
+  const site = world.siteOf(incident.by) as Site;
+  const pass = (ms: number): void => world.loop.io(ms, () => {}, true);
+  // Clients ignore the result of no request, and it ends with the session that it names.
+  const fill = (client: string, length: number): void => {
+    const attributes = `from="${site.domain}" to="${clientOf(client).address}" type="result" id="fill"`;
+    const element = parse(`<iq ${attributes}><fill xmlns="urn:example:fill">${'x'.repeat(length)}</fill></iq>`);
+    site.server.driver.feed({ type: 'stanza.submitted', element });
+  };
+  switch (incident.does) {
+    case 'wait':
+      return pass(world.pushResumptionMs + 10_000);
+    case 'revoke':
+      return site.server.driver.feed({ type: 'password.changed', account: incident.of as BareJid });
+    case 'remove':
+      pass(RENAMING_MS + 10_000);
+      return void site.server.operated.runtime
+        .removeAccount(incident.of as BareJid)
+        .then(() => world.loop.thread(site.addAccount(incident.of)));
+    case 'reset':
+      return clientOf(incident.of).cut('reset');
+    case 'silence': {
+      const { silenceMs = 0, answerMs = 0 } = site.config.limits;
+      clientOf(incident.of).cut('silence');
+      fill(incident.of, 1);
+      return pass(silenceMs + answerMs + 20_000);
+    }
+    case 'overflow':
+      return fill(incident.of, 2 * SMALL_QUEUE);
+    case 'ban': {
+      const affiliate = (affiliation: string): Promise<unknown> => {
+        const item = `<item jid="${incident.of}" affiliation="${affiliation}"/>`;
+        const xml = `<iq type="set"><query xmlns="${NS.mucAdmin}">${item}</query></iq>`;
+        return site.server.operated.calls.make({ type: 'room.request', address: incident.room as BareJid, xml });
+      };
+      return void affiliate('outcast')
+        .then(() => affiliate('none'))
+        .catch(() => {});
+    }
+  }
+}

@@ -1,0 +1,91 @@
+/** The parts by which a deployment differs from the simplest one: one process for each domain, the memory store, no
+ *  plugin, and the default limits. Not here: the steps that reach their code (scenes.ts). @module */
+import fc from 'fast-check';
+import type { Settings } from '../../simulator/generator/settings.ts';
+
+interface Definition extends Partial<Pick<Settings, 'config' | 'sizes' | 'store' | 'links'>> {
+  /** What a story says behind "the servers have". */
+  readonly words: string;
+  /** In how many of ten histories it is drawn; five unless given. */
+  readonly often?: number;
+}
+
+/** Characters that fill a small queue. No history without bursts writes so many to one client. */
+export const SMALL_QUEUE = 40_000;
+
+const definitions = {
+  sqlite: { words: 'SQLite', store: 'sqlite', often: 7 },
+  // Only a run that is given a database draws it.
+  postgres: { words: 'PostgreSQL' },
+  workers: { words: 'two workers', often: 2 },
+  filter: { words: 'an asynchronous filter that passes everything' },
+  draining: { words: 'accounts.drainingLimit 1', config: { 'accounts.drainingLimit': 1 } },
+  pages: {
+    words: 'pages and batches of one message',
+    sizes: { pageLength: 1, recoveryPage: 1, releaseBatch: 1, requestAccounts: 1, wakeBatch: 1 },
+  },
+  windows: {
+    words: 'windows and backlogs of one stanza',
+    sizes: { clientWindow: 1, serverWindow: 1, socketCopies: 1, notedMessages: 1 },
+    config: { 'accounts.backlogLimit': 1 },
+  },
+  queue: { words: `resumption.queueBytes ${SMALL_QUEUE}`, config: { 'resumption.queueBytes': SMALL_QUEUE }, often: 3 },
+  waiting: {
+    words: `resumption.waitingBytes ${2 * SMALL_QUEUE}`,
+    config: { 'resumption.waitingBytes': 2 * SMALL_QUEUE },
+    often: 2,
+  },
+  subjects: { words: 'subscriptions to all nodes of a room' },
+  restarts: { words: 'resumption.acrossRestarts', config: { 'resumption.acrossRestarts': true }, often: 3 },
+  noArchive: { words: 'no archives', config: { 'archive.accounts': false, 'archive.rooms': false }, often: 2 },
+  noWait: { words: 'offline.waitMs 0', config: { 'offline.waitMs': 0 }, often: 2 },
+  noAside: { words: 'offline.asideDays 0', config: { 'offline.asideDays': 0 }, often: 2 },
+  dialback: { words: 'links by dialback', links: 'dialback', often: 2 },
+} satisfies Record<string, Definition>;
+
+export type Part = keyof typeof definitions;
+export type Deployment = readonly Part[];
+
+const parts: Readonly<Record<Part, Definition>> = definitions;
+
+/** The deployments of a run. */
+export interface Deployments {
+  /** The parts of every history, and those that each draws. */
+  readonly fixed?: Deployment;
+  readonly drawn: Deployment;
+  /** The servers offer no resumption, or no stream management at all. */
+  readonly lacks?: 'resumption' | 'management' | undefined;
+}
+
+/** Those that need no other program. */
+export const BUILT_IN: Deployments = { drawn: (Object.keys(parts) as Part[]).filter((part) => part !== 'postgres') };
+
+/** These choose the store, or need more of it than a program's own must have. */
+export const NEED_OWN_STORE: Deployment = ['sqlite', 'workers', 'restarts'];
+
+/** Each part is drawn by itself. */
+export function deploymentOf({ fixed = [], drawn }: Deployments): fc.Arbitrary<Deployment> {
+  const choices = drawn.map((part) => {
+    const { often = 5 } = parts[part];
+    return fc.constantFrom(...Array.from({ length: 10 }, (_, index) => (index < 10 - often ? undefined : part)));
+  });
+  return fc.tuple(...choices).map((chosen) => {
+    const all = [...fixed, ...chosen.filter((part) => part !== undefined)];
+    return all.filter((part) => part !== 'sqlite' || !all.includes('postgres'));
+  });
+}
+
+/** What a deployment changes in the settings of a world. */
+export function settingsOf(deployment: Deployment): Omit<Definition, 'words' | 'often'> {
+  return deployment.reduce<Omit<Definition, 'words' | 'often'>>((sum, part) => {
+    const { config, sizes, store, links } = parts[part];
+    const chosen = { ...(store && { store }), ...(links && { links }) };
+    return { ...sum, ...chosen, config: { ...sum.config, ...config }, sizes: { ...sum.sizes, ...sizes } };
+  }, {});
+}
+
+const list = new Intl.ListFormat('en', { type: 'conjunction' });
+
+/** A clause for a story; none for the simplest deployment. */
+export const describeDeployment = (deployment: Deployment = []): string[] =>
+  deployment.length === 0 ? [] : [`the servers have ${list.format(deployment.map((part) => parts[part].words))}`];

@@ -1,0 +1,89 @@
+/** Keeps of a drawn history what its deployment and its clients can do, and notes whose sessions each incident ends.
+ *  The judges know only the ends that are steps, so no other step may reach a limit. @module */
+import { bareOf } from '../../../src/judges/presence.ts';
+import type { Trait } from '../client.ts';
+import { CLIENTS, domainOf, possibleFor } from '../history.ts';
+import type { History, Step } from '../history.ts';
+import { outcomesOf, stateAfter, stepsBySession } from '../status.ts';
+import { isIncident } from './incidents.ts';
+import type { Incident } from './incidents.ts';
+import type { Deployment } from './parts.ts';
+
+const hasSmallQueue = (deployment: Deployment): boolean =>
+  deployment.includes('queue') || deployment.includes('waiting');
+
+function possibleAct(step: Step, traits: readonly Trait[] = [], deployment: Deployment): Step[] {
+  if (step.does === 'message' && step.content === 'burst' && hasSmallQueue(deployment))
+    return [{ ...step, content: 'text' }];
+  if (step.does === 'speak' && step.content === 'subject' && !deployment.includes('subjects'))
+    return [{ by: step.by, does: 'speak', room: step.room }];
+  // A BOSH session outlives its connections.
+  if ((step.does === 'disconnect' || step.does === 'reconnect') && traits.includes('bosh')) return [];
+  const counts = traits.includes('acknowledges') || traits.includes('resumes');
+  if (step.does === 'close' && step.how === 'wrong count' && !counts) return [{ by: step.by, does: 'close' }];
+  return possibleFor(step, traits);
+}
+
+/** @param done the steps before it */
+function possibleIncident(drawn: Incident, done: readonly Step[], { traits, deployment = [] }: History): Step[] {
+  const incident = { ...drawn, ends: undefined, detaches: undefined };
+  const latestOf = (client: string) => stepsBySession(done, client).at(-1) ?? [];
+  const inState = (state: string): string[] => CLIENTS.filter((client) => stateAfter(latestOf(client)) === state);
+  const [connected, detached] = [inState('connected'), inState('detached')];
+  const open = [...connected, ...detached];
+  const resumes = (client: string): boolean => traits[client]?.includes('resumes') === true;
+  const cutting = (clients: readonly string[]): Step[] => [
+    { ...incident, ends: clients.filter((each) => !resumes(each)), detaches: clients.filter(resumes) },
+  ];
+  switch (incident.does) {
+    case 'stop':
+      return deployment.includes('restarts')
+        ? cutting(open.filter((each) => domainOf(each) === incident.by))
+        : [incident];
+    case 'wait':
+      return [{ ...incident, ends: detached }];
+    case 'revoke':
+    case 'remove':
+      return [{ ...incident, ends: open.filter((each) => bareOf(each) === incident.of) }];
+    case 'reset':
+    case 'silence':
+      return connected.includes(incident.of) && !traits[incident.of]?.includes('bosh') ? cutting([incident.of]) : [];
+    case 'overflow': {
+      // The limit for all detached sessions would end the others first, in an order that the steps don't tell.
+      const isFirst = !deployment.includes('waiting') || detached.length === 1;
+      const isPossible = hasSmallQueue(deployment) && isFirst && detached.includes(incident.of);
+      return isPossible ? [{ ...incident, ends: [incident.of] }] : [];
+    }
+    case 'ban':
+      return [incident];
+  }
+}
+
+/** A session that has been detached for so many rounds is resumed, or its time would run out between two steps. */
+const MOST_DETACHED_ROUNDS = 12;
+
+/** Some incidents take as long as several rounds. */
+const lengthOf = ([step]: readonly Step[]): number => (step?.does === 'silence' || step?.does === 'remove' ? 5 : 1);
+
+/** The history as it can be played. A round that has become empty is left out. */
+export function possibleIn(history: History): History {
+  const { traits, deployment = [] } = history;
+  const rounds: Step[][] = [];
+  const detachedFor = new Map<string, number>();
+  for (const round of history.rounds) {
+    const overdue = CLIENTS.filter((client) => (detachedFor.get(client) ?? 0) >= MOST_DETACHED_ROUNDS);
+    if (overdue.length > 0) rounds.push(overdue.map((by) => ({ by, does: 'logIn' })));
+    const steps = round.flatMap((step) =>
+      isIncident(step)
+        ? possibleIncident(step, rounds.flat(), history)
+        : possibleAct(step, traits[step.by], deployment),
+    );
+    if (steps.length > 0) rounds.push(steps);
+    for (const client of CLIENTS) {
+      const isDetached = outcomesOf(rounds.flat(), client).at(-1)?.isDetached === true;
+      const before = overdue.includes(client) ? 0 : (detachedFor.get(client) ?? 0);
+      detachedFor.set(client, isDetached ? before + (steps.length > 0 ? lengthOf(steps) : 0) : 0);
+    }
+  }
+  return { ...history, rounds };
+}

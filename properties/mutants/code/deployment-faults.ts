@@ -1,0 +1,144 @@
+/** Model-written faults that only some deployment, client or incident shows. The two guarantees must find each
+ *  (test/properties/guarantees/faults.full.test.ts). @module */
+import type { CodeFault } from './fault.ts';
+
+const fault = (name: string, theorem: 'T1' | 'T2', harm: string, file: string, old: string, wrong: string) =>
+  ({ name, theorem, harm, file, old, new: wrong }) satisfies CodeFault;
+
+export const deploymentFaults: readonly CodeFault[] = [
+  fault(
+    'displaced-route-is-abandoned',
+    'T2',
+    'Beyond the limit of draining routes, the oldest closes without its goodbyes.',
+    'end.ts',
+    "kernel.advance(oldest, { type: 'route.displaced' })",
+    "kernel.advance(oldest, { type: 'route.abandoned' })",
+  ),
+  fault(
+    'ping-needs-presence',
+    'T1',
+    'A client that withholds its count gets only one page without presence.',
+    'write.ts',
+    'if (!session.isReachable) return;',
+    'if (!session.isReachable || !session.isAvailable) return;',
+  ),
+  fault(
+    'sqlite-skips-events-without-presence',
+    'T1',
+    "With SQLite, a room's stored events wait for presence.",
+    'sqlite-aside.ts',
+    `FROM aside WHERE account = :id AND sequence > :after AND sequence <= coalesce((
+      SELECT sequence FROM offline WHERE account = :id AND sequence > :after AND sequence <= :upTo`,
+    `FROM offline WHERE account = :id AND sequence > :after AND sequence <= coalesce((
+      SELECT sequence - 1 FROM offline WHERE account = :id AND sequence > :after AND sequence <= :upTo
+        AND shared IS NULL`,
+  ),
+  fault(
+    'padding-needs-presence',
+    'T1',
+    'A client that miscounts gets its messages again at each login without presence.',
+    'write.ts',
+    'if (!session.isReachable || session.isDraining) return;',
+    'if (!session.isReachable || session.isDraining || !session.isAvailable) return;',
+  ),
+  fault(
+    'next-page-needs-presence',
+    'T1',
+    'Only the first page of stored messages comes without presence.',
+    'removals.ts',
+    '(isDone || account.canSetAside) && takesStored(session);',
+    '(isDone || account.canSetAside) && takesStored(session) && session.isAvailable;',
+  ),
+  fault(
+    'filter-drops-for-the-unavailable',
+    'T1',
+    'Behind an asynchronous filter, a message for a client that has become unavailable is lost.',
+    'intercept.ts',
+    'const rest = proceed(yield* verdict);',
+    `const said = yield* verdict;
+    const own = [...(kernel.accounts.get(entering.to?.bare)?.resources.values() ?? [])];
+    const isGone = own.length > 0 && own.every(({ presence }) => presence.value === 'unavailable');
+    const rest = proceed(isGone && entering.stanza.name === 'message' ? null : said);`,
+  ),
+  fault(
+    'overflow-forgets-without-presence',
+    'T1',
+    'What waits for a detached session without presence is lost when its queue overflows.',
+    'write.ts',
+    '  if (isTooLong(host, outbox))\n',
+    `  if (isTooLong(host, outbox) && !session.isAvailable) settleReceived(host, { length: 0 }, outbox.waiting.splice(0));
+  if (isTooLong(host, outbox))\n`,
+  ),
+  fault(
+    'expiry-forgets-without-presence',
+    'T1',
+    'What waits for a detached session without presence is lost when nobody resumes it.',
+    'end.ts',
+    '  markDisplaced(kernel, outbox);',
+    `  if (!resource.isAvailable && kernel.at - outbox.detachedAt > 500_000)
+    for (const parcel of outbox.waiting.splice(0)) parcel.receipt?.(true);
+  markDisplaced(kernel, outbox);`,
+  ),
+  fault(
+    'subject-needs-presence',
+    'T1',
+    "A room's subject reaches only the subscribers who are available.",
+    'delivery.ts',
+    '  const event = eventFor(publication, to.bare);',
+    `  const own = [...(kernel.accounts.get(to.bare)?.resources.values() ?? [])];
+  if (publication.node === 'subject' && !own.some((each) => each.isAvailable)) return undefined;
+  const event = eventFor(publication, to.bare);`,
+  ),
+  fault(
+    'restored-session-needs-presence',
+    'T1',
+    'After a restart, a saved session without presence gets no stored message.',
+    'cursor.ts',
+    'this.firstPageAt = saved.firstPageAt;',
+    'this.noteAvailable = this.invalidate; this.state = { ...this.state, seen: 1_000, had: [] };',
+  ),
+  fault(
+    'goodbye-skips-a-detached-client',
+    'T2',
+    "A room's goodbye that comes during a disconnection is not queued.",
+    'events.ts',
+    'kernel.advance(session, { ...answer, room, nick }, { deliver });',
+    `const isDropped = session.isDetached && answer.type === 'room.left';
+  kernel.advance(session, { ...answer, room, nick }, { deliver: isDropped ? () => {} : deliver });`,
+  ),
+  fault(
+    'removal-abandons-the-route',
+    'T2',
+    'The sessions of a removed account close without the goodbyes of other servers.',
+    'expel.ts',
+    "{ type: 'route.displaced' }",
+    "{ type: 'route.abandoned' }",
+  ),
+  fault(
+    'leaving-home-abandons-the-route',
+    'T2',
+    'A worker that stops closes its routes without the goodbyes that they wait for.',
+    'leaving.ts',
+    "{ type: 'route.displaced' }",
+    "{ type: 'route.abandoned' }",
+  ),
+  fault(
+    'dismissal-says-no-goodbye',
+    'T2',
+    'A session that the server ends gets no goodbye.',
+    'kernel.ts',
+    "    else this.wiring.stream(resource.stream, { type: 'stream.failed', ...error });",
+    `    else {
+      this.wiring.stream(resource.stream, { type: 'stream.failed', ...error });
+      if (!resource.isClosed) this.advance(resource, { type: 'route.abandoned' });
+    }`,
+  ),
+  fault(
+    'replaced-session-forgets-other-homes',
+    'T2',
+    'With two workers, a replaced session gets no goodbye of a room at the other one.',
+    'binding.ts',
+    "kernel.advance(resource, { type: 'session.replacing', room });",
+    'resource.visits.delete(room);',
+  ),
+];
