@@ -68,7 +68,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
 ];
 
 /** The simulation of the whole server and its commands. They run the real runtime, stores and configuration, so they may
- *  import all of `src`, and of Node; nothing else in `src` or `properties` may import them. */
+ *  import all of `src`, and of Node; of the rest, only the command `guarantees` may import them. */
 export const simulation = [
   'properties/checker/schedules', 'properties/commands/campaign', 'properties/commands/check.ts',
   'properties/commands/explore.ts', 'properties/commands/mutants.ts', 'properties/commands/run.ts',

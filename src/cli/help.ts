@@ -43,6 +43,16 @@ other option or WAYSTATE__ variable.
 SIGTERM and SIGINT close all sessions and stop the server; a second signal stops
 it at once. SIGHUP reloads the configuration file and the certificates.`;
 
+/** Under the help of `guarantees`. */
+export const guaranteesText = `
+The command opens no port and no store, so a running server is not disturbed. It
+loads your plugins, and gives their filters and extensions the messages of test
+users. A failure is told as a story, and saved in ./traces; the exit code is 1.
+
+Examples:
+  waystate guarantees --config /etc/waystate.json
+  waystate guarantees --config /etc/waystate.json --seed 7 --path 3:0:2`;
+
 /** Under the help of `status`. */
 export const statusText = `
 Run the command on the machine of any node, as the user of the server. The exit code

@@ -54,9 +54,10 @@ describe('imports', () => {
     expect(importsAgainstOrder(file, ['src/server/new/part.ts'])).toEqual(['src/server/new/part.ts']);
   });
 
-  test('no entry point but waystate/guarantees imports the simulation of the whole server', () => {
+  test('only waystate/guarantees and the command of that name import the simulation of the whole server', () => {
     const others = modules.filter((file) => isIn(file, 'machines', 'src', 'properties') && !isIn(file, ...simulation));
-    expect(others.filter((file) => importsOf(file).some((target) => isIn(target, ...simulation)))).toEqual([]);
+    expect(others.filter((file) => importsOf(file).some((target) => isIn(target, ...simulation))))
+      .toEqual(['src/cli/commands/guarantees.ts']);
   });
 
   test('each part of the core builds on those before it, and on what all share', () => {

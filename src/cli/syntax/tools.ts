@@ -2,13 +2,15 @@
  *  @module */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { ExportOptions } from '../commands/export.ts';
-import { exportText, inspectText, replayText, verifyText } from '../help.ts';
+import type { GuaranteesOptions } from '../commands/guarantees.ts';
+import { addConfigOptions, configArguments } from '../../config/options.ts';
+import { exportText, guaranteesText, inspectText, replayText, verifyText } from '../help.ts';
 import { answerFrom } from '../commands/keys.ts';
 import { type Outcome } from '../terminal/outcome.ts';
 import type { VerifyOptions } from '../commands/verify.ts';
 import { print, report, warn } from '../terminal/output.ts';
 
-/** Adds `replay`, `inspect`, `verify` and `export`. */
+/** Adds `replay`, `inspect`, `verify`, `guarantees` and `export`. */
 export function addToolCommands(program: Command): void {
   program
     .command('replay')
@@ -105,6 +107,24 @@ export function addToolCommands(program: Command): void {
     .option('--i-run-this-server', 'Confirm that you run this server. Required if it is on another machine.')
     .addHelpText('after', verifyText)
     .action((server: string, options: VerifyOptions) => report(checkServer(server, options)));
+
+  addConfigOptions(
+    program
+      .command('guarantees')
+      .summary('check the two guarantees with your configuration')
+      .description('Checks the two guarantees in random histories, on simulated servers with your configuration.'),
+    [],
+  )
+    .addOption(new Option('--runs <number>', 'The number of histories for each.').default(100).argParser(countOf))
+    .addOption(
+      new Option('--seed <number>', 'Play the same histories as the run that printed this seed.').argParser(countOf),
+    )
+    .option('--path <path>', 'Play only the shrunk history of a failure. It needs the seed of that run.')
+    .addHelpText('after', guaranteesText)
+    .action(async (options: GuaranteesOptions, command: Command) =>
+      // Loaded only here: this command brings the simulation with it.
+      report((await import('../commands/guarantees.ts')).checkGuarantees(configArguments(command), options)),
+    );
 
   program
     .command('export')
