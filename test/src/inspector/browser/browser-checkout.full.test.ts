@@ -53,6 +53,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
       await page.locator('.tie', { hasText: 'no influence' }).waitFor();
 
       copy.save(WIRES, [anchor, anchor + bug]);
+      onTestFinished(() => copy.save(WIRES));
       await page.getByRole('region', { name: 'Waystate' }).getByText('going unavailable closes the route').waitFor();
       await page.locator('.story-ending').waitFor(slowly);
       const stories = statusOf(page).getByRole('link', { name: 'See the story' });
@@ -68,9 +69,9 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
       // The joined machines' run has no events, so the bar names no single transition.
       await statusOf(page).getByText('The failing run is red in the diagrams. See route').waitFor();
       await check(page, 'exercise');
-      await statusOf(page).getByRole('link', { name: 'See the run' }).click();
+      await statusOf(page).getByRole('link', { name: 'T2.a' }).click();
       await page.locator('.story-claim', { hasText: 'Refuted' }).waitFor();
-      await page.getByRole('img', { name: 'route: closed' }).waitFor();
+      await page.getByRole('img', { name: 'presence: connected' }).waitFor();
       await check(page, 'exercise-run');
       const proof = await statusOf(page).getByRole('link', { name: /^T\d/ }).first().getAttribute('href');
       expect(await served(`/traces/${proof?.split('/').at(-1)}`)).toContain('"kind":"explorer"');

@@ -34,6 +34,8 @@ export function showGuarantees(main, part) {
   main.append(
     h('div.guarantees', {}, h('header', {}, h('h1', {}, 'Unavailable is not unreachable'), h('p', {}, lead)), place),
   );
+  // An address that names a refutation is the reader's choice, which no other one replaces.
+  if (part.startsWith(REFUTATION)) refutations.isIdle = false;
   const leaving = new AbortController();
   const ready = Promise.all([guaranteesCode(), machines()]).then(async ([code, sheets]) => {
     const screen = screenOf(code, sheets, leaving.signal);

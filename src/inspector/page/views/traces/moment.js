@@ -23,11 +23,12 @@ export function momentOf(timeline, number, sheets) {
   const { label, note, at, transitions, shown, input, broken = [] } = step;
   const before = timeline.queuesAt(number - 1);
   const queues = timeline.queuesAt(number);
+  const unmoved = timeline.machines.size > 0 ? 'No machine changes in this step.' : 'This trace records no machines.';
   return [
     h('header', {}, h('p.hint', {}, `Step ${number}`, at !== undefined && ` · ${timeText(at, timeline.times[0] ?? at)}${at > 1e12 && at < 8e15 ? ` after the first · ${new Date(at).toISOString().replace('T', ' ')}` : ''}`), h('h2.happens', {}, label)),
     note !== undefined && h('p.note', { role: 'note' }, noted(note)),
     ...broken.map((name) => breach(timeline, name, number)),
-    ...part('Machines', transitions, (each) => doneBy(each, sheets), 'No machine changes in this step.'),
+    ...part('Machines', transitions, (each) => doneBy(each, sheets), unmoved),
     ...part('Output', shown, ({ to, what }) => h('li.out', {}, h('span.jid', {}, to), h('code.xml', {}, cut(what)))),
     ...(queues.length > 0 || before.length > 0 ? part('Waiting', queuesOf(queues, before), queueItem) : []),
     input !== undefined && h('details.input', {}, h('summary', {}, 'Input'), h('pre', {}, cut(inputText(input)))),
