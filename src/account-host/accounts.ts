@@ -10,7 +10,7 @@ import { embedderTable } from '../../machines/resource/rules.ts';
 import { saveResource } from '../../machines/resource/saved.ts';
 import { randomPrefix, report, systemClock } from '../hub/platform.ts';
 import type { HubClock } from '../hub/platform.ts';
-import type { AccountsEvent, AccountsHost, AccountsOptions, AccountsRecord } from './api.ts';
+import type { AccountsEvent, AccountsHostWithCounts, AccountsOptions, AccountsRecord } from './api.ts';
 import { CallLimit } from './call-limit.ts';
 import { EndedCounts } from './ended-counts.ts';
 import type { UserCount } from './ended-counts.ts';
@@ -46,7 +46,7 @@ const methods = ['append', 'load', 'delete', 'setAside', 'save', 'restore'] as c
  *  await accounts.stop(); */
 export function createAccounts<Message, Cause = undefined>(
   options: AccountsOptions<Message, Cause>,
-): AccountsHost<Message, Cause> {
+): AccountsHostWithCounts<Message, Cause> {
   if (typeof options?.perform !== 'function') throw new TypeError('createAccounts needs the function `perform`.');
   if (options.onReplaced !== undefined && typeof options.onReplaced !== 'function')
     throw new TypeError('The `onReplaced` of createAccounts must be a function.');

@@ -125,7 +125,7 @@ export interface Accounts<Message, Cause = undefined> {
   close(): Promise<void>;
 }
 
-/** What `createAccounts` gives: the accounts, and the ways to end their sessions. */
+/** The accounts, and the ways to end their sessions. */
 export interface AccountsHost<Message, Cause = undefined> extends Accounts<Message, Cause> {
   /** Ends the user's sessions with their goodbyes, and deletes her stored messages. Those that are not stored yet are
    *  returned. Refuse her logins and new messages first. It rejects if the store fails, and may be called again. */
@@ -135,6 +135,10 @@ export interface AccountsHost<Message, Cause = undefined> extends Accounts<Messa
    *  @param options `ackTimeout`: for up to so many milliseconds, a user's sessions first go on until they have
    *  acknowledged their messages, which would otherwise come again. 0 unless given. Take no stanzas meanwhile */
   stop(options?: { readonly ackTimeout?: number | undefined }): Promise<void>;
+}
+
+/** What `createAccounts` gives. It is a type of its own, since a program may implement `AccountsHost`. */
+export interface AccountsHostWithCounts<Message, Cause = undefined> extends AccountsHost<Message, Cause> {
   /** Keeps how many stanzas of an ended session were handled, also across a restart: for two days, and for a user's
    *  last ten sessions. Call it from `keepCount` of `createStreamManagement`. After `close` it does nothing.
    *  @throws TypeError unless `h` is a count of XEP-0198 */

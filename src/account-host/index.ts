@@ -18,6 +18,7 @@ export type {
   AccountsEffect,
   AccountsEvent,
   AccountsHost,
+  AccountsHostWithCounts,
   AccountsOptions,
   AccountsRecord,
   AccountsStore,
