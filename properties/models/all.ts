@@ -6,6 +6,7 @@ import { rightsOfHolders } from './authority/rights.ts';
 import { nobodyLeftBelieving } from './beliefs/told.ts';
 import { boshRequests } from './bosh/requests.ts';
 import { decisions } from './decisions/all.ts';
+import { takenBack } from './erasure/taken-back.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from './homes/moved.ts';
 import { goodbyesAfterRestart } from './homes/recovered.ts';
 import { requestsInOrder } from './homes/requests.ts';
@@ -61,6 +62,7 @@ export const models: readonly Model[] = [
   guests,
   shortCounts,
   fetchedMessages,
+  takenBack,
 
   // Slow readers
   fullSocket,
