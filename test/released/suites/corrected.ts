@@ -8,6 +8,11 @@ const newNick = ['rooms-nicks-and-sessions.txt', 'rooms-registration.txt'];
 
 const ofPrograms: readonly Difference[] = [
   {
+    reason: 'A fresh certificate for a few days made the server degraded. Now one does whose renewal is overdue.',
+    commits: ['b6b4fd04', 'bb8e8f81', 'fe710d23', '57bea4d0', '1eae53bf'],
+    tests: { 'operations/live': ['a certificate that expires within a week'] },
+  },
+  {
     reason:
       'createStreamManagement sent no count unasked or at the end, so clients repeated delivered messages. These tests '
       + 'expect no `<a/>` before the stream error, or have a client that counts one as a stanza.',
@@ -148,6 +153,11 @@ const ofOtherServers: readonly Difference[] = [
 ];
 
 const ofRooms: readonly Difference[] = [
+  {
+    reason: 'A room kept the limit under which it was made as its size, also after the limit was raised.',
+    commits: ['1eae53bf'],
+    tests: { 'embedded/room-creation': ['a room that nobody configures keeps its first message'] },
+  },
   {
     reason:
       'A new nick was announced with the role `none` (XEP-0045 §7.6), and the members of a private group did not hear '

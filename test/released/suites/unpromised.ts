@@ -93,7 +93,7 @@ export const unpromised: readonly Difference[] = [
   },
   {
     reason: 'The test imports a source file of the bundle, which the package has only as a built script.',
-    commits: ['57bea4d0'],
+    commits: ['57bea4d0', '1eae53bf'],
     tests: { 'embedded/editions': ['the bundle refuses an unknown edition'] },
   },
   {

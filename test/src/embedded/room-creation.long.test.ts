@@ -70,7 +70,7 @@ test('with rooms.defaults.archived, a room that nobody configures keeps its firs
   await first.server.stop();
   const { server } = await embedded({ data });
   expect((await server.archive.ofRoom('hall')).messages).toMatchObject([{ body: 'First!' }]);
-  expect((await server.rooms.describe('hall'))?.settings).toMatchObject({ persistent: true, maxUsers: 5 });
+  expect((await server.rooms.describe('hall'))?.settings).toMatchObject({ persistent: true, maxUsers: 50 });
 });
 
 test('a persistent room that opens while the rooms are listed is stored, and stays in the list', async () => {
