@@ -10,6 +10,7 @@ import { WebSocketServer, type WebSocket } from 'ws';
 
 const NS = 'urn:ietf:params:xml:ns:xmpp';
 const STREAMS = 'http://etherx.jabber.org/streams';
+const ROSTER = 'jabber:iq:roster';
 const ROOM_DELAY_MS = 200;
 /** This room never says goodbye, so the server must say it. */
 const SILENT_ROOM = 'tomb@rooms.localhost';
@@ -32,8 +33,8 @@ function start(store: AccountsStore<StoredStanza>, inspect?: Inspect): Promise<v
       bare(stanza.attrs.to).endsWith('@rooms.localhost') && setTimeout(hostRoom, ROOM_DELAY_MS, stanza),
     handle(stanza) {
       const { id, type, from } = stanza.attrs;
-      if (type !== 'get' || stanza.getChild('query', 'jabber:iq:roster') === undefined) return false;
-      return host.deliver(new Element('iq', { id, type: 'result', to: from }).c('query', 'jabber:iq:roster').root());
+      if (type !== 'get' || stanza.getChild('query', ROSTER) === undefined) return false;
+      return host.deliver(new Element('iq', { id, type: 'result', to: from }).c('query', { xmlns: ROSTER }).root());
     },
   });
   return host.start();
@@ -106,7 +107,7 @@ function hostRoom(stanza: Element): unknown {
 }
 
 function tell(to: string, from: string, type?: string, code?: string): void {
-  const x = new Element('presence', { from, to, type }).c('x', 'http://jabber.org/protocol/muc#user');
+  const x = new Element('presence', { from, to, type }).c('x', { xmlns: 'http://jabber.org/protocol/muc#user' });
   x.c('item', { affiliation: 'none', role: type === undefined ? 'participant' : 'none' });
   if (code !== undefined) x.c('status', { code });
   host.deliver(x.root());
@@ -114,7 +115,7 @@ function tell(to: string, from: string, type?: string, code?: string): void {
 
 function bounce({ name, attrs: { id, from, to, type } }: Element, condition: string): void {
   const error = new Element(name, { id, from: to, to: from, type: 'error' }).c('error', { type: 'cancel' });
-  if (type !== 'error' && type !== 'result') host.deliver(error.c(condition, `${NS}-stanzas`).root());
+  if (type !== 'error' && type !== 'result') host.deliver(error.c(condition, { xmlns: `${NS}-stanzas` }).root());
 }
 
 export function sqliteStore(database: DatabaseSync): AccountsStore<StoredStanza> {

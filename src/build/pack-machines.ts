@@ -38,6 +38,13 @@ const renamed = (text: string): string =>
     .replaceAll(/waystate\/machines\b/g, manifest.name)
     .replaceAll(/waystate(?=\/(accounts|hub|client)[`' ])/g, manifest.name);
 
+/** The compiler indents by four spaces, which are a seventh of its output. A file in which a line has an odd number of
+ *  backticks stays as it is, since that may begin a text of several lines. */
+function withTabs(text: string): string {
+  if (text.split('\n').some((line) => line.split('`').length % 2 === 0)) return text;
+  return text.replaceAll(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
+}
+
 function assemble(folder: string): void {
   checkMachines();
   const sources = entries.map(([, entry]) => join(root, entry['waystate-source']));
@@ -49,10 +56,12 @@ function assemble(folder: string): void {
     entries.map(([, entry]) => entry),
   );
   for (const file of declarations) if (!needed.has(file)) rmSync(file);
+  for (const name of globSync('dist/**/*.{js,ts}', { cwd: folder })) change(join(folder, name), withTabs);
   const copies = {
     LICENSE: 'LICENSE',
     'README.md': 'machines/README.md',
     'examples/xmpp-server.ts': 'docs/examples/xmpp-server.ts',
+    'examples/node-xmpp-server.js': 'docs/examples/node-xmpp-server.js',
   };
   for (const [name, source] of Object.entries(copies)) {
     cpSync(join(root, source), join(folder, name));
