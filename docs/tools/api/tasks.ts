@@ -37,7 +37,7 @@ other chat.`,
   },
   {
     title: 'Embed the machines',
-    text: `- {@link createAccounts} and {@link stepAccount}, for your own XMPP server
+    text: `- {@link createStanzaHost}, for your own XMPP server
 - {@link createHub}, for a chat without XMPP
 - {@link createServer}, for a Node program that needs an XMPP server
 
@@ -59,13 +59,14 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
   'Recommended ways to embed': [
     {
       title: 'Build your own XMPP server',
-      about: "`createAccounts` runs your users' sessions and messages; `stepAccount` is the pure step below it.",
+      about: '`createStanzaHost` serves your clients; `createAccounts` and `stepAccount` are the layers below it.',
       guide: 'guides/embed-machine.md',
-      first: ['createAccounts', 'stepAccount', 'initialAccount'],
+      first: ['createStanzaHost', 'createAccounts', 'stepAccount', 'initialAccount'],
       paths: [
         'src/account-host/',
         'machines/account/api.ts',
         'machines/account/step.ts',
+        'machines/stanzas/element.ts',
         'properties/conformance/store/accounts-contract.ts',
       ],
     },

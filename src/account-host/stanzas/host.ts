@@ -48,7 +48,7 @@ const SOCKET_WAIT_MS = 2_000;
  *  });
  *  client.receive(parse('<iq type="set" id="1"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"/></iq>'));
  *  client.receive(parse('<message type="chat"><body>A note to herself, without presence</body></message>'));
- *  read; // ['iq', 'message']
+ *  read.join(); // 'iq,message'
  *  await host.stop(); */
 export function createStanzaHost<Element extends XmlElement>(options: StanzaHostOptions<Element>): StanzaHost<Element> {
   return stanzaHostOn(createAccounts, options);

@@ -45,7 +45,7 @@ const others: Readonly<Record<string, string>> = {
 
 const scripts: Readonly<Record<string, string>> = packageFile.scripts;
 /** What npm does without a script. */
-const ofNpm: ReadonlySet<string> = new Set(['ci', 'init', 'install', 'ls', 'pack', 'update']);
+const ofNpm: ReadonlySet<string> = new Set(['ci', 'init', 'install', 'ls', 'pack', 'pkg', 'update']);
 
 /** The usage and the options of each command, by its words: the page is the help of them all (test/src/cli/help.long.test.ts). */
 const helps = new Map([...(pages.find(({ path }) => path === 'docs/reference/cli.md')?.text ?? '').matchAll(/^```text\nUsage: waystate((?: [a-z]+)*)(.*?)^```/gms)]

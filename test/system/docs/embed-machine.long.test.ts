@@ -1,5 +1,5 @@
 /** The recipes of docs/guides/embed-machine.md on deployments and on XState, run as they are printed. Not here: its
- *  first program (ways-to-embed.long.test.ts), its example server (test/system/examples). @module */
+ *  example servers (test/system/examples). @module */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -26,14 +26,15 @@ function run(code: string) {
 test('the older of two processes returns a new message and exits, and the newer one stops at SIGTERM', async () => {
   const file = JSON.stringify(join(temporaryFolder(), 'messages.sqlite'));
   const code = `${blockWith('onReplaced').replace("'messages.sqlite'", file)}
-    process.stdin.on('data', () => accounts.send('juliet', { type: 'message.accepted', message: 'Hi', from: 'romeo' }));
+    const message = '<message from="romeo@mantua.test" to="juliet@localhost"><body>Hi</body></message>';
+    process.stdin.on('data', () => host.deliver(parse(message)));
     console.log('started');`;
   const older = run(code);
   await older.started;
   const newer = run(code);
   await newer.started;
   older.child.stdin.write('\n');
-  expect(await older.ended).toEqual({ exitCode: 0, output: expect.stringContaining("type: 'return'") });
+  expect(await older.ended).toEqual({ exitCode: 0, output: expect.stringMatching(/to="romeo@.*service-unavailable/) });
   newer.child.kill('SIGTERM');
   expect(await newer.ended).toEqual({ exitCode: 0, output: 'started\n' });
 });

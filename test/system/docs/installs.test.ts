@@ -28,8 +28,9 @@ test.for(withInstalls)('%s installs what its own code and its copied examples im
   const blocks = codeBlocks.filter(({ page }) => page === path);
   const copied = blocks
     .flatMap(({ code }) => commandsIn(code))
-    .filter(([program, from]) => program === 'cp' && from?.startsWith('node_modules/waystate/'))
-    .flatMap(([, from = '']) => globSync(from.replace('node_modules/waystate/', ''), { cwd: root }));
+    .flatMap(([program, from = '']) => (program === 'cp' ? from.replace('waystate-machines/', 'waystate/docs/') : []))
+    .filter((from) => from.startsWith('node_modules/waystate/'))
+    .flatMap((from) => globSync(from.replace('node_modules/waystate/', ''), { cwd: root }));
   const imported = [...blocks.map(({ code }) => code), ...copied.map((file) => read(file))]
     .flatMap((code) => [...code.matchAll(/^import (?!type ).* from '((?:@[\w-]+\/)?\w[\w.-]*)[/']/gm)])
     .flatMap(([, name = '']) => (name === 'waystate' ? [] : name));

@@ -86,7 +86,7 @@ describe('site: the API pages', () => {
     expect(headingsIn(contentOf('index.html')).slice(0, 4))
       .toEqual(['See the machines', 'Run the property tests', 'Embed the machines', 'Recommended ways to embed']);
     const firsts = taskPages.map((page) => listedOn(page)[0]);
-    expect(firsts.slice(0, 3)).toEqual(['createAccounts', 'createHub', 'createServer']);
+    expect(firsts.slice(0, 3)).toEqual(['createStanzaHost', 'createHub', 'createServer']);
   });
 
   test('every export is on the page of one task, and an export without a task is an error', () => {

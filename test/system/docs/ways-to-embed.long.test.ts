@@ -51,8 +51,9 @@ beforeEach(() => {
 });
 
 test.each<[Way, string]>([
-  ['createAccounts', 'README.md'],
-  ['createAccounts', 'machines/README.md'],
+  ['createStanzaHost', 'README.md'],
+  ['createStanzaHost', 'machines/README.md'],
+  ['createAccounts', 'docs/reference/accounts.md'],
   ['initialAccount', 'docs/reference/embedding.md'],
   ['createHub', 'docs/guides/hub.md'],
   ['createServer', 'docs/guides/embed-server.md'],

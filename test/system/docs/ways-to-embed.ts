@@ -2,11 +2,13 @@
  *  chooses the ports, the log, and where effects go. @module */
 import * as net from 'node:net';
 import { setImmediate as turn } from 'node:timers/promises';
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
 import { expect, onTestFinished } from 'vitest';
 import { createHubClient } from '../../../src/hub/client.ts';
 import * as waystate from '../../../src/index.ts';
 import type { AccountEffect, AccountEvent, AccountState, AccountsEvent, AccountsOptions } from '../../../src/index.ts';
-import type { BareJid, ServerOptions } from '../../../src/index.ts';
+import type { BareJid, ServerOptions, StanzaHostOptions } from '../../../src/index.ts';
 import { chat, drain, ports } from '../../src/embedded/embedded.ts';
 import { KeptLog } from '../../src/runtime/running.ts';
 import { Connection } from '../../support/world/connection.ts';
@@ -123,6 +125,33 @@ async function overAccount(start: (perform: Perform) => Tell | Promise<Tell>): P
 
 /** By the name of the constructor. Each takes the code that calls it. */
 export const ways = {
+  async createStanzaHost(code) {
+    const printed: StanzaHostOptions<Element> = await optionsIn(code, 'createStanzaHost');
+    const host = waystate.createStanzaHost(printed);
+    await host.start();
+    onTestFinished(() => host.stop());
+    const deliver = (body: string) => new Promise<void>((onSafe) => host.deliver(parse(chat('juliet', body)), onSafe));
+    return {
+      send: async (bodies) => void (await Promise.all(bodies.map(deliver))),
+      async logIn() {
+        const read: string[] = [];
+        const bot = host.attach('juliet@localhost', {
+          send: (xml) => /^<(message|stream:error)/.test(xml) && read.push(parse(xml).getChildText('body') ?? xml),
+          close: () => bot.lost(),
+          destroy: () => bot.lost(),
+        });
+        bot.receive(parse('<iq type="set" id="b"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"/></iq>'));
+        bot.receive(parse(`<enable ${SM}/>`));
+        return async (last) => {
+          for (let h = -1; h < read.length || !read.includes(last); await turn())
+            bot.receive(parse(`<a ${SM} h="${(h = read.length)}"/>`));
+          bot.end();
+          return read;
+        };
+      },
+    };
+  },
+
   createAccounts: (code) => overAccount(async (perform) => hosted(await optionsIn(code, 'createAccounts'), perform)),
 
   async initialAccount(code) {

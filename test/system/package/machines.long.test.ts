@@ -27,10 +27,9 @@ test('its README, its hub and its client compile without the types of Node, and 
     console.log(typeof createHub, typeof createHubClient);`;
   writeFileSync(join(project, 'use.ts'), shown + others);
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
-  run(process.execPath, tsc, '--strict', '--noEmit', '--module', 'nodenext', 'use.ts');
-  expect(run(process.execPath, 'use.ts')).toMatch(
-    /write Are you there\?.*deliverAnswer\s+closeRoute.*function function/s,
-  );
+  cpSync(join(root, 'src/ltx.d.ts'), join(project, 'ltx.d.ts'));
+  run(process.execPath, tsc, '--strict', '--noEmit', '--module', 'nodenext', 'use.ts', 'ltx.d.ts');
+  expect(run(process.execPath, 'use.ts')).toMatch(/<body>Are you there\?.*system-shutdown.*function function/s);
 });
 
 test('the folder of its entry point works alone, as when a program serves it to browsers', () => {

@@ -3,7 +3,7 @@ package waystate;
 import com.google.gson.JsonObject;
 import java.util.List;
 
-/** What a server does for a user. Each record has the name of its effect in docs/guides/embed-machine.md. */
+/** What a server does for a user. Each record has the name of its effect in docs/reference/accounts.md. */
 public sealed interface Effect {
   /** An effect of a newer bundle, with all its fields. */
   record Unknown(String type, JsonObject fields) implements Effect {}

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What happens to a user: docs/guides/embed-machine.md. {@link #of} makes an event that has no method here. */
+/** What happens to a user: docs/reference/accounts.md. {@link #of} makes an event that has no method here. */
 public record Event(Map<String, Object> fields) {
   public Event {
     fields = Map.copyOf(fields);
