@@ -27,6 +27,8 @@ export interface RunningServer {
   readonly inspector?: string;
   /** Where the console is. On loopback it has a token too. */
   readonly console?: string;
+  /** The pages of the further domains, where there are any. */
+  readonly domains?: readonly (Links & { readonly domain: string })[];
   /** Settles, with the reason, when the store has ended by itself, without which nothing can be served. */
   readonly failure?: Promise<Error>;
   /** The first step of `stop`, during which the server still takes calls; absent unless a plugin has `start`. */

@@ -28,7 +28,7 @@ import { createDriver } from '../../../src/runtime/driver/driver.ts';
 import type { StartableDriver } from '../../../src/runtime/driver/driver.ts';
 import { FileHandler } from '../../../src/runtime/files/handler.ts';
 import { memoryFiles } from '../../../src/runtime/files/memory.ts';
-import { surroundingsOf } from '../../../src/runtime/listeners/listener.ts';
+import { surroundingsOf } from '../../../src/runtime/listeners/site.ts';
 import { Liveness } from '../../../src/runtime/connection/liveness.ts';
 import type { Log } from '../../../src/runtime/log.ts';
 import { loginThrottle } from '../../../src/runtime/logins/throttle.ts';

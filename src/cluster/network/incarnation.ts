@@ -106,7 +106,7 @@ export class Incarnation {
     this.wake();
   }
 
-  async leave(): Promise<void> {
+  async leave(awaitSiblings?: () => Promise<void>): Promise<void> {
     const shards = this.#shards;
     this.#state = 'leaving';
     if (shards === undefined) return;
@@ -115,6 +115,8 @@ export class Incarnation {
     let table = await this.#readTable();
     while (table !== undefined && (await shards.shed(table))) table = await this.#readTable();
     await shards.shut(async () => {
+      // First, so that the other nodes keep this domain's homes for the clients of siblings here.
+      await awaitSiblings?.();
       this.#state = 'drained';
       // Homes that still drain have goodbyes for this node's homes.
       const isDraining = (seen: MembershipTable): boolean =>

@@ -93,9 +93,9 @@ export class Membership implements Cluster {
     if (failure !== undefined) throw failure;
   }
 
-  leave(): Promise<void> {
+  leave(awaitSiblings?: () => Promise<void>): Promise<void> {
     this.#leaving.abort();
-    return (this.#left ??= this.#incarnation.leave());
+    return (this.#left ??= this.#incarnation.leave(awaitSiblings));
   }
 
   end(): Promise<void> {

@@ -46,8 +46,10 @@ export interface Cluster {
   send(to: string, frame: string): void;
   /** Joins the cluster, once the ports are open. Settles once the member has joined. */
   begin(member: Member): Promise<void>;
-  /** Drains, closes and gives up the shards of a process that stops. Frames are still carried. */
-  leave(): Promise<void>;
+  /** Drains, closes and gives up the shards of a process that stops. Frames are still carried.
+   *  @param awaitSiblings called when the clients have left, where the whole server stops and has several domains; the
+   *  homes close when it has settled */
+  leave(awaitSiblings?: () => Promise<void>): Promise<void>;
   /** Ends the membership and the transport, once no client is left. The store is closed afterwards. */
   end(): Promise<void>;
 }

@@ -70,7 +70,7 @@ export class HostedCore {
     this.core = core;
     this.sender = new RequestSender(context, address);
     this.#streams = new HostedStreams(context, address, {
-      acceptsStreams: () => this.#state.hasTag('serving'),
+      acceptsStreams: (isOfSibling) => this.#state.hasTag('serving') || (isOfSibling && this.#servesSiblings),
       feed: (input) => this.feed(input),
       run: (request) => this.run(request),
       store: (request, operation) => this.#request({ type: 'store', request, operation }),
@@ -181,6 +181,13 @@ export class HostedCore {
         this.sender.announce(type === 'writeHandoffState' ? 'moved' : 'moving');
       if (Object.hasOwn(requestOf, type)) this.run({ type: requestOf[type as keyof typeof requestOf] });
     }
+  }
+
+  /** When the whole server stops there is no next home to wait for, and the clients of siblings need the goodbyes of
+   *  this domain's rooms. */
+  get #servesSiblings(): boolean {
+    const { value, context } = this.#state;
+    return (value === 'draining' || value === 'drained') && (!context.isMoving || context.isLast === true);
   }
 
   get #isAtRest(): boolean {

@@ -28,7 +28,7 @@ interface HostedStream {
 
 /** What the streams need of their core. */
 export interface StreamsHost {
-  acceptsStreams(): boolean;
+  acceptsStreams(isOfSibling: boolean): boolean;
   feed(input: Input | AnyOrder): void;
   run(request: ShardRequest): void;
   /** Passes a store request on, now that the output before it has left the edge. */
@@ -182,8 +182,9 @@ export class HostedStreams {
   /** @returns undefined unless the message begins a stream, and the core accepts streams */
   #admit(id: StreamId, node: string, message: FromEdge): HostedStream | undefined {
     const isClient = message.type === 'newcomer';
-    const isNew = isClient || (message.type === 'input' && message.input.type === 'stream.opened');
-    if (!isNew || !this.#host.acceptsStreams()) return undefined;
+    const opened = message.type === 'input' && message.input.type === 'stream.opened' ? message.input : undefined;
+    const isNew = isClient || opened !== undefined;
+    if (!isNew || !this.#host.acceptsStreams(opened?.channel.isSibling === true)) return undefined;
     const hosted = { node, stream: message.stream, isClient, sent: 0 };
     this.#streams.set(id, hosted);
     if (isClient) {

@@ -98,5 +98,7 @@ function undiscovered(host: Host, { payload, account, from }: IqRequest, about: 
   if (about === 'info') return new StanzaError('service-unavailable');
   const query = new Element('query', { xmlns: NS.discoItems, ...(node !== undefined && { node }) });
   if (account === undefined) for (const { domain, name } of host.services.values()) if (name !== undefined) query.c('item', { jid: domain, name });
+  const shared = account === undefined ? kernelOf(host).config.federation?.siblingServices : undefined;
+  for (const jid of shared ?? []) query.c('item', { jid });
   return query;
 }

@@ -180,9 +180,16 @@ export const handlers: {
   'motd.keep': (kernel, { message }) => motdOf(kernel).adopt(kernel, message),
   'motd.tell': (kernel) => motdOf(kernel).sendToAll(kernel),
   'home.open': (kernel, _, notes) => recover(kernel, notes),
-  'home.close': (kernel, _, notes) => noteReceived(kernel, notes),
+  // A home is asked to close or to settle only when no sibling waits for its links.
+  'home.close'(kernel, _, notes) {
+    kernel.areSiblingsDrained = true;
+    return noteReceived(kernel, notes);
+  },
   'home.part': (kernel) => advanceShutdown(kernel, { type: 'move.requested' }),
-  'home.settle': (kernel) => advanceShutdown(kernel, { type: 'close.requested' }),
+  'home.settle'(kernel) {
+    kernel.areSiblingsDrained = true;
+    advanceShutdown(kernel, { type: 'close.requested' });
+  },
   'home.hurry': expireDrains,
   'home.pack': (kernel, _, notes) => writeHandoffState(kernel, notes),
   'stream.admit': (kernel, { stream, newcomer }) => admitStream(kernel, stream, newcomer),

@@ -4,7 +4,7 @@
 import type { Element } from 'ltx';
 import { STORE_RETRY_MS } from '../../../machines/resource/clock.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { isOfDomain, isRemote, mayFederate } from '../kernel/destination.ts';
+import { isOfDomain, isRemote, isSibling, mayFederate } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';
 import { childIn, ownChildren } from '../stanzas/stanza.ts';
@@ -19,15 +19,20 @@ const knownToServices = new WeakSet<Account>();
 export const isAnonymous = ({ stream, account }: Resource): boolean => stream.isAnonymous && account.exists === false;
 
 /** The address on another server that an anonymous user's stanza must not reach, if it names one. She may answer a
- *  request. A room would pass her invitation on, with its text. */
+ *  request, and write to a sibling. A room would pass her invitation on, with its text, also a sibling's room. */
 export function forbiddenRecipientOf(kernel: Kernel, stanza: Element, to: Jid): Jid | undefined {
   const { name, attrs } = stanza;
   const isAnswer = name === 'iq' && (attrs.type === 'result' || attrs.type === 'error');
-  if (isAnswer || kernel.config.federation?.allowAnonymous === true) return undefined;
-  const x = to.domain === kernel.config.rooms?.domain ? childIn(stanza, 'x', NS.mucUser) : undefined;
+  const { federation, rooms } = kernel.config;
+  if (isAnswer || federation?.allowAnonymous === true) return undefined;
+  const isToSibling = isSibling(federation, to.domain);
+  const x = isToSibling || to.domain === rooms?.domain ? childIn(stanza, 'x', NS.mucUser) : undefined;
   const invitees =
     x === undefined ? [] : ownChildren(x, 'invite').flatMap((each) => parseJid(each.attrs.to ?? '') ?? []);
-  return [to, ...invitees].find((jid) => isRemote(kernel, jid) && mayFederate(kernel, jid.domain));
+  return [to, ...invitees].find(
+    (jid) =>
+      isRemote(kernel, jid) && !isSibling(federation, jid.domain) && (isToSibling || mayFederate(kernel, jid.domain)),
+  );
 }
 
 /** To be called before a stanza of an anonymous user is routed. */

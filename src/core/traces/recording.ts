@@ -164,6 +164,7 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'config.changed': () => 'the operator reloads the configuration',
   'password.changed': ({ account, isDisabled }) =>
     (isDisabled === true ? `the operator disables ${account}` : `the operator gives ${account} another password`),
+  'siblings.drained': () => 'the clients of the other domains have left',
   'server.starting': () => 'the server is starting',
   'server.stopped': () => 'the server has stopped',
   'server.stopping': () => 'the server is stopping',

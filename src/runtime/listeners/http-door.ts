@@ -52,16 +52,22 @@ export interface PageHandler {
   answer(request: IncomingMessage, response: ServerResponse, given: PageRequest): void;
 }
 
+/** What one domain serves over HTTP, beside streams. */
+export interface Content {
+  readonly domain: string;
+  readonly files?: FileHandler | undefined;
+  /** Never for a program's HTTP server, whose own routes may have the same paths. */
+  readonly pages?: PageHandler | undefined;
+}
+
 /** What a door is made with. */
-export interface HttpDoorOptions {
+export interface HttpDoorOptions extends Content {
   readonly webSocket: WebSocketOptions;
   readonly maxStanzaBytes: number;
   /** How long a peer may take to read up to the closing frame; half a minute unless given. */
   readonly lingerMs?: number;
-  readonly domain: string;
-  readonly files?: FileHandler;
-  /** Never for a program's HTTP server, whose own routes may have the same paths. */
-  readonly pages?: PageHandler | undefined;
+  /** The domain that a request is for, where the process has several; the door's own where it gives none. */
+  readonly contentOf?: ((request: IncomingMessage, path: string) => Content | undefined) | undefined;
   /** Only where BOSH is served; `url` is the address that clients are told, if one is configured. */
   readonly bosh?: { readonly endpoint: BoshEndpoint; readonly url: string | undefined };
   /** Whether nobody else can reach this socket: it may be served without TLS. */
@@ -101,16 +107,17 @@ export class HttpDoor {
    *  @returns false, with nothing done, when it is for something else, or nobody would be let in */
   answer(request: IncomingMessage, response: ServerResponse, proceed?: () => void): boolean {
     const path = pathOf(request) ?? '';
-    if (this.#isServed(request.socket) && this.#options.files?.answer(request, response, path, proceed) === true) return true;
+    const { domain, files, pages } = this.#options.contentOf?.(request, path) ?? this.#options;
+    if (this.#isServed(request.socket) && files?.answer(request, response, path, proceed) === true) return true;
     if (this.#options.bosh !== undefined && isBoshPath(path)) {
       this.#answerBosh(this.#options.bosh.endpoint, request, response, proceed);
       return true;
     }
-    if (this.#hasPage(request.socket, path)) {
-      this.#options.pages?.answer(request, response, { path, client: this.#proxies.clientOf(request), proceed });
+    if (this.#hasPage(pages, request.socket, path)) {
+      pages?.answer(request, response, { path, client: this.#proxies.clientOf(request), proceed });
       return true;
     }
-    const document = documentOf(path, this.#linksFor(request.socket));
+    const document = documentOf(path, this.#linksFor(request.socket, domain));
     if (document === undefined) return false;
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       response.writeHead(405, { Allow: 'GET, HEAD' }).end();
@@ -150,14 +157,16 @@ export class HttpDoor {
   /** Whether `answer` would take a request. */
   #takes(request: IncomingMessage): boolean {
     const path = pathOf(request) ?? '';
-    if (this.#isServed(request.socket) && this.#options.files?.serves(path) === true) return true;
+    const { domain, files, pages } = this.#options.contentOf?.(request, path) ?? this.#options;
+    if (this.#isServed(request.socket) && files?.serves(path) === true) return true;
     if (this.#options.bosh !== undefined && isBoshPath(path)) return true;
-    return this.#hasPage(request.socket, path) || documentOf(path, this.#linksFor(request.socket)) !== undefined;
+    return this.#hasPage(pages, request.socket, path)
+      || documentOf(path, this.#linksFor(request.socket, domain)) !== undefined;
   }
 
   /** The pages take passwords, so they are served only where WebSockets are. */
-  #hasPage(socket: Socket, path: string): boolean {
-    return this.#options.pages?.serves(path) === true && this.#isServed(socket);
+  #hasPage(pages: PageHandler | undefined, socket: Socket, path: string): boolean {
+    return pages?.serves(path) === true && this.#isServed(socket);
   }
 
   #answerBosh(endpoint: BoshEndpoint, request: IncomingMessage, response: ServerResponse, proceed?: () => void): void {
@@ -202,17 +211,17 @@ export class HttpDoor {
   }
 
   /** What clients are told, the better way in first (XEP-0156 §3). */
-  #linksFor(socket: Socket): readonly Link[] {
+  #linksFor(socket: Socket, domain: string): readonly Link[] {
     const { bosh } = this.#options;
-    const webSocket = this.#urlFor(socket);
+    const webSocket = this.#urlFor(socket, domain);
     const beside = webSocket && URL.parse(boshPath, webSocket.replace(/^ws/i, 'http'))?.href;
     return Object.entries({ websocket: webSocket, xbosh: bosh && (bosh.url ?? beside) })
       .flatMap(([name, href]) => (href === undefined ? [] : [{ rel: `urn:xmpp:alt-connections:${name}`, href }]));
   }
 
   /** The address that clients are told; undefined where there is none that would let them in. */
-  #urlFor(socket: Socket): string | undefined {
-    const { webSocket, domain } = this.#options;
+  #urlFor(socket: Socket, domain: string): string | undefined {
+    const { webSocket } = this.#options;
     if (webSocket.url !== undefined || !this.#isServed(socket)) return webSocket.url;
     return `${socket instanceof TLSSocket ? 'wss' : 'ws'}://${domain}:${socket.localPort ?? ''}${webSocket.path ?? defaultPath}`;
   }

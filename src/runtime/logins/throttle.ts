@@ -32,6 +32,9 @@ interface Failures {
   readonly nextAt: number;
 }
 
+/** The failures of each domain of a process. Every domain goes by their sum, and forgets only its own. */
+export type FailureTables = Set<Recent<Failures>>;
+
 const firstDelayMs = 1_000;
 /** A key starts again after this time without a failure. */
 const forgetAfterMs = 3_600_000;
@@ -41,20 +44,27 @@ const mostKeys = 100_000;
  *  before. The delay of an attempt doesn't depend on its own outcome, so it tells nothing, and attempts that run in
  *  parallel queue up like those that follow each other.
  *  @param now milliseconds of a clock that never goes back */
-export function loginThrottle({ freeFailures, maxDelayMs }: ThrottleOptions, now: () => number): LoginThrottle {
+export function loginThrottle(
+  { freeFailures, maxDelayMs }: ThrottleOptions,
+  now: () => number,
+  tables: FailureTables = new Set(),
+): LoginThrottle {
   const failures = new Recent<Failures>(mostKeys);
+  tables.add(failures);
   const countAttempt: CountAttempt = (keys, isFailure) => {
     const at = now();
     const current = keys.map((key) => {
-      const { count, nextAt } = failures.get(key) ?? { count: 0, nextAt: at };
-      return { key, count: at - nextAt > forgetAfterMs ? 0 : count, nextAt: Math.max(nextAt, at) };
+      const countIn = ({ count, nextAt }: Failures): number => (at - nextAt > forgetAfterMs ? 0 : count);
+      const [own, all] = [failures.get(key), [...tables].flatMap((table) => table.get(key) ?? [])];
+      const total = all.reduce((sum, each) => sum + countIn(each), 0);
+      return { key, count: own ? countIn(own) : 0, total, nextAt: Math.max(at, ...all.map(({ nextAt }) => nextAt)) };
     });
     const delayMs = Math.max(at, ...current.map(({ nextAt }) => nextAt)) - at;
     // One device that tries again and again is up to two gaps ahead, and must not get the others refused. A refused
     // attempt learns nothing, so it isn't counted: the queue ends soon after an attack does.
     if (delayMs > 2 * maxDelayMs) return 'refused';
-    for (const { key, count, nextAt } of isFailure ? current : []) {
-      const excess = count + 1 - freeFailures;
+    for (const { key, count, total, nextAt } of isFailure ? current : []) {
+      const excess = total + 1 - freeFailures;
       const gapMs = excess < 0 ? 0 : Math.min(maxDelayMs, firstDelayMs * 2 ** excess);
       failures.set(key, { count: count + 1, nextAt: nextAt + gapMs, network: networkIn(keys) });
     }

@@ -5,6 +5,7 @@ import type { CoreConfig } from '../../core/config.ts';
 import type { AnyOrder } from '../../core/input.ts';
 import { loginThrottle, type CountAttempt } from '../../runtime/logins/throttle.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
+import type { Siblings } from '../../runtime/siblings/siblings.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
 import { Calls } from '../calls/calls.ts';
 import { BlockedDomains, BlockList } from '../network/blocked-domains.ts';
@@ -36,6 +37,7 @@ export interface AdministeredParts extends Pick<EngineParts, 'atStop'>, Pick<Ope
   /** Both are given where another process counts failed logins and keeps the recent warnings. */
   readonly countLogin: CountAttempt | undefined;
   readonly machine: MachineState | undefined;
+  readonly siblings?: Siblings | undefined;
 }
 
 /** Loaded only for a server that has administrators. */
@@ -61,7 +63,7 @@ export class Administration {
 
   constructor(config: Config, parts: AdministeredParts) {
     const { store, engine, log, order, atStop } = parts;
-    const throttle = loginThrottle(throttleOptionsOf(config), () => performance.now());
+    const throttle = loginThrottle(throttleOptionsOf(config), () => performance.now(), parts.siblings?.failures);
     const blockList = config.s2s.enabled ? BlockList.of(store, config.domain) : undefined;
     this.countLogin = parts.countLogin ?? throttle;
     this.blocked = new BlockedDomains(blockList, (domains) => order({ type: 'domains.blocked', domains }));

@@ -8,6 +8,7 @@ import type { Feature } from '../../core/kernel/feature.ts';
 import type { Core } from '../../core/server.ts';
 import type { Find } from '../../inspector/views/find.ts';
 import type { TraceSources } from '../../inspector/views/traces.ts';
+import type { Siblings } from '../../runtime/siblings/siblings.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { Metric } from '../../runtime/driver/metrics.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
@@ -33,6 +34,7 @@ export interface EngineParts {
   readonly isDisabled: (account: string) => Promise<boolean>;
   readonly loadTraces: LoadTraces | undefined;
   readonly chat?: Promise<Chat> | undefined;
+  readonly siblings?: Siblings | undefined;
   readonly phase: () => Phase;
   /** Registers a cleanup step for a stop or a failed start. Later steps run first. */
   readonly atStop: (end: () => unknown) => void;

@@ -24,11 +24,8 @@ const inspectorTimeoutMs = 3_000;
 /** How long the sender of a signal waits for a node. */
 const signalTimeoutMs = 1_000;
 
-export async function startMember(
-  config: Config,
-  cluster: Cluster,
-  { coreConfig, features, isCounted, log, servesOperators, isDisabled, loadTraces, phase, atStop }: EngineParts,
-): Promise<Engine> {
+export async function startMember(config: Config, cluster: Cluster, parts: EngineParts): Promise<Engine> {
+  const { coreConfig, features, isCounted, log, servesOperators, isDisabled, loadTraces, phase, atStop } = parts;
   const { shards } = cluster;
   const monitors = isMonitored(config)
     ? new HomeMonitors(({ theorem, sentence, steps }, shard) =>
@@ -106,7 +103,10 @@ export async function startMember(
     async begin() {
       await cluster.begin(member);
       hasBegun = true;
-      atStop(() => cluster.leave());
+      const { siblings } = parts;
+      const awaitSiblings = siblings && (() => siblings.reach('drained', config.domain));
+      // A node that hands all its shards over has no call for it, and its siblings must not wait.
+      atStop(() => cluster.leave(awaitSiblings).finally(() => void awaitSiblings?.()));
     },
   };
 }
