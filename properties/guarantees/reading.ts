@@ -97,9 +97,11 @@ export function roomsOf({ read }: Session): string[] {
 }
 
 /** How many sessions were sent a message while they were deaf, and have ended without it. Each has put it back into the
- *  inbox, whoever else has it (DESIGN D22). */
+ *  inbox, whoever else has it (DESIGN D22). As far as the server knows, one that withholds its count has nothing. */
 export const timesRequeued = (id: string, { sessions }: Rest): number =>
-  sessions.filter((each) => each.state !== 'connected' && each.unheard?.includes(id) && !has(each, id)).length;
+  sessions
+    .filter(({ state, unheard }) => state !== 'connected' && unheard?.includes(id))
+    .filter((each) => each.traits.includes('withholds') || !has(each, id)).length;
 
 /** The clients that need not read a chat state: those that were inactive when it came, and those that were detached,
  *  if a newer one has followed (XEP-0352 §5). None for any other message. */

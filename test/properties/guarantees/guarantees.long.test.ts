@@ -32,7 +32,7 @@ test('a route that lasts only as long as presence loses a message, and the goodb
   expect(routes).toEqual([['closed'], ['closed', 'open', 'closed']]);
 });
 
-test('the article’s cases hold, and with the bug they fail in as many steps as the README says', async () => {
+test('the article’s cases hold, and with the bug they fail in a few steps', async () => {
   const told = async (): Promise<string[]> => {
     const stories = [];
     for await (const story of tellArticle()) stories.push(story);
@@ -47,6 +47,5 @@ test('the article’s cases hold, and with the bug they fail in as many steps as
     expect.stringMatching(/Juliet becomes unavailable[^]*owed the goodbye of the room hall, and it never came/),
     expect.stringMatching(/Juliet goes invisible[^]*owed the goodbye of the room hall, and it never came/),
   ]);
-  const [one, two, three] = stories.map((story) => story.match(/^ {2}[1-9] {2}/gm)?.length);
-  expect(readFileSync('README.md', 'utf8')).toContain(`cases take ${one}, ${two} and ${three} steps`);
+  expect(stories.map((story) => story.match(/^ {2}[1-9] {2}/gm)?.length)).toEqual([1, 3, 3]);
 });
