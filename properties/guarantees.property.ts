@@ -16,7 +16,7 @@ import type { History, Mostly } from './guarantees/history.ts';
 import { isOver, play } from './guarantees/play.ts';
 import type { Message, Rest, Session, Speech } from './guarantees/play.ts';
 import { contentOf, eventsOf, isDelayed, knows, messagesOf, presenceFrom, readersOf } from './guarantees/reading.ts';
-import { deferringOf, isWithheld } from './guarantees/reading.ts';
+import { deferringOf, isWelcomedAsFormer, isWithheld } from './guarantees/reading.ts';
 import { receivedBefore, roomsOf, timesHeard, timesRequeued, usersWith, wasWithAnother } from './guarantees/reading.ts';
 import type { ServersOptions } from './guarantees/servers.ts';
 import { SILENT_ROOM } from './guarantees/silent-room.ts';
@@ -87,13 +87,13 @@ function mayBeDeferred(message: Message, rest: Rest): boolean {
 
 /** A message reaches the client that it names. Otherwise it reaches its user, as soon as a client can take it. */
 function arrives(message: Message, rest: Rest): void {
-  const { id, to, user, type, steady, willing, willingNicks } = message;
+  const { id, to, user, type, content, steady, willing, willingNicks, isAddresseeLost } = message;
   const sessions = rest.sessions.filter((session) => session.user === user);
   const detached = sessions.filter(({ state }) => state === 'detached').map(({ client }) => client);
   const clients = readersOf(message, rest).map(({ client }) => client);
   const allow = (name: Allowance): void => (clients.length > 0 ? undefined : delivery.allow(name, id));
   if (mayBeDeferred(message, rest)) return allow('deferred');
-  if (detached.includes(to)) return allow('named-session');
+  if (detached.includes(to) || (isAddresseeLost && content === 'typing')) return allow('named-session');
   if (steady.includes(to)) return delivery.expect('arrivals', { id, to }, clients).toContain(to);
   if (type !== 'chat' && (to !== user || type === 'groupchat' || type === 'error')) return allow('no-recipient');
   const connected = sessions.filter(({ state }) => state === 'connected');
@@ -252,6 +252,8 @@ function answersOf(room: string, session: Session): Answer[] {
   if (why === undefined || owed.length === 0) return owed;
   // Such a session waits for no room: one goodbye stands for all the answers that are still under way.
   farewell.allow(why, session.nick, room);
+  // That goodbye then has the welcome's nick, and `hasLeftAllRooms` demands it.
+  if (isWelcomedAsFormer(session, room)) return [];
   const answered = Math.max(0, presenceFrom(session, `${room}/${session.nick}`).length - 1);
   return [...owed.slice(0, -1).slice(0, answered), 'goodbyes of rooms'];
 }

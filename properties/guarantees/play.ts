@@ -45,6 +45,8 @@ export interface Message extends MessageStep, Sent {
   readonly withCarbons: readonly string[];
   /** In that round a session of the user began, ended or was detached, or changed its opt-out. */
   readonly hasRaced: boolean;
+  /** The session that it names has since ended without a connection. */
+  readonly isAddresseeLost?: boolean;
   /** The user's clients that were inactive, and those that were detached, at some time of that round. */
   readonly inactive: readonly string[];
   readonly cut: readonly string[];
@@ -146,8 +148,10 @@ const endedUnread = (step: Step, { sessions, deployment }: Rest): Session[] =>
     : [];
 
 /** Such a session may have had the only copy of a message. That is then owed like one to a user who was away. */
-const afterEndOf = ({ user }: Session, message: Message): Message =>
-  user === message.user ? { ...message, steady: [], willing: [], hasRaced: true } : message;
+const afterEndOf = ({ user, client }: Session, message: Message): Message =>
+  user === message.user
+    ? { ...message, steady: [], willing: [], hasRaced: true, ...(client === message.to && { isAddresseeLost: true }) }
+    : message;
 
 /** Whether a client logs out in a round in which another session of its server ends. */
 const endsAmidOthers = (step: Step, round: readonly Step[]): boolean =>

@@ -86,13 +86,22 @@ export const presenceFrom = ({ read }: Session, address: string): string[] =>
     .filter(({ name, attrs }) => name === 'presence' && attrs.from === address && attrs.type !== 'error')
     .map(({ attrs }) => attrs.type ?? 'available');
 
-/** The rooms whose last word to a session, under any nick, is that it is in them (XEP-0045 §7.2.2). */
-export function roomsOf({ read }: Session): string[] {
-  const own = read
+/** Whether a session has read a room's welcome only under another nick: a late answer to a former session of its name,
+ *  which looks like that of a room that has changed the nick (XEP-0045 §7.2.2). */
+export const isWelcomedAsFormer = (session: Session, room: string): boolean =>
+  presenceFrom(session, `${room}/${session.nick}`).length === 0
+  && ownPresenceOf(session).some(({ from, type }) => bareOf(from) === room && type === undefined);
+
+/** What rooms have told a session about itself. */
+const ownPresenceOf = ({ read }: Session) =>
+  read
     .filter(({ name }) => name === 'presence')
     .map(presenceOf)
     .filter(({ codes }) => codes?.includes('110'));
-  const last = new Map(own.map(({ from, type }) => [bareOf(from), type]));
+
+/** The rooms whose last word to a session, under any nick, is that it is in them (XEP-0045 §7.2.2). */
+export function roomsOf(session: Session): string[] {
+  const last = new Map(ownPresenceOf(session).map(({ from, type }) => [bareOf(from), type]));
   return [...last].flatMap(([room, type]) => (type === undefined ? room : []));
 }
 
