@@ -27,6 +27,7 @@ const solo: Readonly<Record<string, string>> = {
   page: '[--seconds S]',
   save: '[--saves N]',
   soak: '[--minutes N] [--sessions N] [--rate N] [--seed N]',
+  start: '[--before DIR] [--rounds N]',
   stores: '[MESSAGES]',
   team: '[--before DIR] [--members N] [--messages N] [--cases LIST]',
   unacknowledged: '[--before DIR] [--messages LIST] [--cases LIST] [--checkout DIR] [--resume] [--desktop]',
