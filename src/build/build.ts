@@ -1,5 +1,6 @@
 /** `npm run build`: the package as it is published, in `dist/`: JavaScript modules with declarations, and
- *  the files that are read at run time; and the server once more, in few files (bundle.ts). The folders are those of the sources, except the hub's.
+ *  the files that are read at run time; and the code in few files for Node (bundle.ts).
+ *  The folders are those of the sources, except the hub's.
  *  Types are not checked again: `npm run types` does. Not here: when npm wants it by itself (prepare.js). @module */
 import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -57,6 +58,8 @@ export function build(out = dist): void {
   writeFileSync(join(out, 'src/machine-formats/bundle/waystate-machines.js'), script);
   execFileSync(process.execPath, [join(import.meta.dirname, 'bundle.ts'), out]);
   writeNodeEntries(out);
+  // The commands run from the bundle of the entry points, since the plugins that they load import their classes from it.
+  change(join(out, 'src/cli/main.js'), (text) => text.replace('./program.js', '../../bundle/program.js'));
   writeFileSync(join(out, mark), made);
 }
 

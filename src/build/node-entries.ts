@@ -1,7 +1,7 @@
-/** Writes the entry points as Node finds them. Each exports what the entry point for all other platforms does, and
- *  first warns if it is the build of a checkout whose sources have changed since. Programs resolve an entry point to
- *  serve or bundle it for a browser. So each lies beside the other one, and the single files that pages load have none.
- *  Part of `npm run build`. @module */
+/** Writes the entry points as Node finds them. Each exports from the bundle what the one for all other platforms does,
+ *  and first warns if it is the build of a checkout whose sources have changed since. Programs resolve an entry point
+ *  to serve or bundle it for a browser. So each lies beside the other one, and the single files that pages load have
+ *  none. Part of `npm run build`. @module */
 import { writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import packageFile from '../../package.json' with { type: 'json' };
@@ -15,13 +15,18 @@ const guard = `if (typeof __dirname === 'string' && !__dirname.includes('node_mo
 }
 `;
 
+/** The entry points that have a file for Node: their names in the bundle, and the paths in `dist` of both files. */
+export const nodeEntries = Object.entries(packageFile.exports).flatMap(([path, entry]) => {
+  if (typeof entry === 'string' || !('node' in entry)) return [];
+  const [node, portable] = [posix.relative('dist', entry.node), posix.relative('dist', entry.default)];
+  return [{ name: path.slice(2) || 'index', node, portable }];
+});
+
 /** @param out the built package */
 export function writeNodeEntries(out: string): void {
   writeFileSync(join(out, 'checkout.cjs'), guard);
-  for (const entry of Object.values(packageFile.exports)) {
-    if (typeof entry === 'string' || !('node' in entry)) continue;
-    const guardFile = posix.relative(posix.dirname(entry.node), 'dist/checkout.cjs');
-    const text = `import '${guardFile}';\nexport * from './${posix.basename(entry.default)}';\n`;
-    writeFileSync(join(out, entry.node.replace('./dist/', '')), text);
+  for (const { name, node } of nodeEntries) {
+    const top = posix.relative(posix.dirname(node), '.');
+    writeFileSync(join(out, node), `import '${top}/checkout.cjs';\nexport * from '${top}/bundle/${name}.js';\n`);
   }
 }

@@ -2,7 +2,8 @@
 /** Where the command begins: with a Node that is new enough, and for a server with the heap that suits it. Not here: what it can
  *  do (program.ts). @module */
 import { nodeFault } from '../support/node-version.ts';
-import { servingFor, warnIfOutdated } from '../server/processes/built.ts';
+import { isSource, servingFor, warnIfOutdated } from '../server/processes/built.ts';
+import { useCompileCache } from '../server/processes/compile-cache.ts';
 import { boundYoungGeneration, resetFlags } from '../server/young-generation.ts';
 
 const fault = nodeFault(process.versions.node);
@@ -12,6 +13,8 @@ if (fault === undefined) {
   if (process.argv[2] === 'serve') boundYoungGeneration(() => servingFor(import.meta.filename));
   if (process.argv[2] === 'import') boundYoungGeneration(() => import.meta.filename);
   resetFlags();
+  // The cache holds for one set of V8's flags, so it comes after them.
+  if (process.argv[2] === 'serve' && !isSource) useCompileCache();
   hideExperiments();
   // Loaded only here: an older Node can't, and a server has begun anew before.
   const { run } = await import('./program.ts');

@@ -4,7 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { Command, CommanderError } from 'commander';
 import { UnsupportedMachineError } from '../machine-formats/source/refusal.ts';
 import { banner, demoBanner, invocationOf, linkLines } from '../server/logging/banner.ts';
-import { commandFor } from '../server/processes/built.ts';
+import { commandFor, isSource } from '../server/processes/built.ts';
+import { saveCompileCache } from '../server/processes/compile-cache.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { demoConfig } from '../config/config-demo.ts';
 import { loadConfig, type Config, type ConfigArguments } from '../config/config.ts';
@@ -97,13 +98,15 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
   return (config.plugins?.length ? serveWithPlugins : serveConfig)(config, args, warnings);
 }
 
-/** A plugin imports the package's modules, and the server's bundle has other copies of their classes. So those modules
- *  serve, in the workers too. In the bundle, a module's URL is that of its original (src/build/bundle.ts). */
+/** A plugin imports the entry points, and the server's own bundle has other copies of their classes. So the bundle of
+ *  the entry points serves, in the workers too. In a bundle, a module's URL is that of its original
+ *  (src/build/bundle.ts). */
 async function serveWithPlugins(...parameters: Parameters<typeof serveConfig>): Promise<Outcome> {
   const url = import.meta.url;
-  const original = (await import(/* @vite-ignore */ url)) as { readonly serveConfig: typeof serveConfig };
+  const file = isSource ? url : new URL('../../bundle/program.js', url).href;
+  const shared = (await import(/* @vite-ignore */ file)) as { readonly serveConfig: typeof serveConfig };
   (await import('../cluster/workers/child.ts')).forkFrom(fileURLToPath(url.replace(/program(?=\.\w+$)/, 'main')));
-  const outcome = await original.serveConfig(...parameters);
+  const outcome = await shared.serveConfig(...parameters);
   // A plugin's timers and connections would keep the process alive. The delay lets the last output leave.
   setTimeout(() => process.exit(), 500).unref();
   return outcome;
@@ -130,8 +133,10 @@ export function serveConfig(config: Config, args: ConfigArguments, warnings: rea
         showLinks: (links) => linkLines(links).forEach((line) => print(process.stdout, line)),
       }),
     log,
-    announce: (addresses: Addresses, inspector, console) =>
-      print(process.stdout, banner(config, { ...addresses, inspector, console }, version, invocation)),
+    announce: (addresses: Addresses, inspector, console) => {
+      print(process.stdout, banner(config, { ...addresses, inspector, console }, version, invocation));
+      saveCompileCache();
+    },
     ...(args.file !== undefined && { readConfig: () => loadConfig(args, logWarning) }),
     signals: process,
     exit: (code) => process.exit(code),

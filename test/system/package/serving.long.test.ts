@@ -1,6 +1,6 @@
 /** `waystate serve` of the built package, which runs from the few files of `dist/serve/`: what it reads besides is
  *  found where it was. @module */
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { spawnServer, type ServerProcess } from '../../src/cli/server-process.ts';
@@ -17,7 +17,8 @@ beforeAll(async () => {
   // The bundle sets up the tables for such a name only when it meets one.
   const config = project.write('waystate.json', JSON.stringify({ rooms: { domain: 'säle.localhost' } }));
   const program = join(installed, 'dist/src/cli/main.js');
-  server = spawnServer(['--config', config, '--data', join(project.folder, 'data'), ...ports], { program });
+  const env = { TMPDIR: project.folder, NODE_COMPILE_CACHE: '' };
+  server = spawnServer(['--config', config, '--data', join(project.folder, 'data'), ...ports], { program, env });
   await server.addresses;
   // Only the banner has the inspector's address, and it comes through another pipe than the log.
   const address = await vi.waitUntil(() => /Inspector +(\S+)\s/.exec(server.output())?.[1], { timeout: 25_000 });
@@ -32,6 +33,30 @@ afterAll(async () => {
 
 test.runIf(process.platform === 'linux')('the process has begun anew with the bundle', () => {
   expect(readFileSync(`/proc/${server.pid}/cmdline`, 'utf8')).toContain('/dist/serve/main.js\0serve\0');
+});
+
+test('it loads under 10 KB before it sets the flags of V8, and the server only behind the commands', () => {
+  const folder = join(project.folder, 'node_modules/waystate/dist/serve');
+  const codeOf = (file: string): string => {
+    const code = readFileSync(join(folder, file), 'utf8');
+    return [
+      code,
+      ...[...code.matchAll(/^(?:im|ex)port [^(\n]*?"(\.\/.*)";$/gm)].map(([, next = '']) => codeOf(next)),
+    ].join('');
+  };
+  const beginning = codeOf('main.js');
+  expect(beginning).toContain('function resetFlags(');
+  expect(beginning.length).toBeLessThan(10_000);
+  const commands = codeOf(/import\("(\.\/program.*)"\)/.exec(beginning)?.[1] ?? '');
+  expect([commands.includes('function serveConfig('), commands.includes('function createCore(')]).toEqual([
+    true,
+    false,
+  ]);
+});
+
+test('its compiled code is saved while it runs', async () => {
+  const saved = () => globSync('waystate-code-*/*/*', { cwd: project.folder }).length;
+  await expect.poll(saved, { timeout: 25_000 }).toBeGreaterThan(2);
 });
 
 test.each([
