@@ -1,7 +1,9 @@
-/** Requests and their outcomes as they cross to another thread or process. The usual ones, which archive a message,
- *  travel as flat lists that have the text once: to clone those takes a quarter of the time. @module */
+/** Requests and their outcomes as they cross to another thread or process. The usual ones, which archive a message
+ *  or set it aside, travel as flat lists that have the text once: to clone those takes a quarter of the time.
+ *  @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../core/store/archive-operations.ts';
+import { accountOf, isAsideAppend, type AsideAppend } from '../core/store/aside-appends.ts';
 import type { AnyRequest } from '../core/store/operations.ts';
 import type { Reply } from './operations.ts';
 
@@ -12,7 +14,21 @@ export type Outcome<Failure = unknown> = { readonly reply: Reply } | { readonly 
 /** A request; or the time and the text of a message, and then the owner and the peer of each of its entries, and
  *  the event of the last entry if it has one.
  *  @internal */
-export type PackedRequest = AnyRequest | [at: number, xml: string, ...addresses: string[]];
+export type PackedRequest = AnyRequest | [at: number, xml: string, ...addresses: string[]] | PackedAside;
+
+/** A request that sets a message aside, as the core makes it. */
+type PackedAside = [
+  account: BareJid,
+  /** The message's number in the archive, or the name of its shared text. */
+  source: number | string,
+  room: BareJid | '',
+  xml: string,
+  at: number,
+  asideAt: number,
+  since: number,
+  limit: number,
+  ...had: string[],
+];
 
 /** An outcome; or the numbers of entries that were archived and do not wait.
  *  @internal */
@@ -20,6 +36,7 @@ export type PackedOutcome<Failure = unknown> = Outcome<Failure> | number[];
 
 /** @internal */
 export function packRequest(request: AnyRequest): PackedRequest {
+  if (isAsideAppend(request)) return packAside(request) ?? request;
   const first = request.op === 'archive.append' ? request.entries[0] : undefined;
   if (request.op !== 'archive.append' || first === undefined) return request;
   const packed: PackedRequest = [first.at, first.xml];
@@ -35,6 +52,7 @@ export function packRequest(request: AnyRequest): PackedRequest {
 /** @internal */
 export function unpackRequest(packed: PackedRequest): AnyRequest {
   if (!Array.isArray(packed)) return packed;
+  if (isPackedAside(packed)) return unpackAside(packed);
   const [at, xml] = packed;
   const entries: ArchiveEntry[] = [];
   for (let index = 2; index + 1 < packed.length; index += 2) {
@@ -43,6 +61,36 @@ export function unpackRequest(packed: PackedRequest): AnyRequest {
     entries.push(eventJson === undefined ? { owner, peer, at, xml } : { owner, peer, at, xml, eventJson });
   }
   return { op: 'archive.append', entries };
+}
+
+function packAside(request: AsideAppend): PackedAside | undefined {
+  const { aside, at, xml, limit, screened, room = '' } = request;
+  const source = request.op === 'offline.share' ? request.name : request.archived;
+  // With any other field, it travels as it is.
+  const isUsual = screened === true && limit === aside.limit && Object.keys(request).length === (room === '' ? 8 : 9);
+  if (source === undefined || !isUsual) return undefined;
+  return [accountOf(request), source, room, xml, at, aside.at, aside.since, limit, ...aside.had];
+}
+
+const isPackedAside = (packed: readonly unknown[]): packed is PackedAside => typeof packed[0] === 'string';
+
+function unpackAside([account, source, room, xml, at, asideAt, since, limit, ...had]: PackedAside): AnyRequest {
+  const aside = { had, at: asideAt, since, limit };
+  const request: AsideAppend =
+    typeof source === 'string'
+      ? {
+          op: 'offline.share',
+          room: '' as BareJid,
+          name: source,
+          accounts: [account],
+          at,
+          xml,
+          limit,
+          screened: true,
+          aside,
+        }
+      : { op: 'offline.append', account, archived: source, at, xml, limit, screened: true, aside };
+  return (room === '' ? request : Object.assign(request, { room })) as AnyRequest;
 }
 
 const isArchived = (outcome: ArchiveOutcome): outcome is { readonly id: number } =>

@@ -1,6 +1,7 @@
 /** Requests to the store, and the tasks that wait for their replies. Not here: what a task is (task.ts), the state that
  *  tasks work on (kernel.ts). @module */
 import { StepQueue } from '../../../machines/engine/queue.ts';
+import { mayLag } from '../store/aside-appends.ts';
 import { Departures } from '../store/departures.ts';
 import type { Effect } from '../effect.ts';
 import type { AllOperations } from '../store/operations.ts';
@@ -82,6 +83,7 @@ export class TaskRunner {
       // A socket may never drain, and another home may be waiting for this one.
       if (pending === undefined || pending.after !== undefined || String(pending.operation?.op) === 'home.ask')
         continue;
+      if (pending.operation !== undefined && mayLag(pending.operation)) continue;
       open += 1;
       (pending.waiters ??= []).push(answered);
     }

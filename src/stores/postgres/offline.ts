@@ -1,5 +1,5 @@
 /** The messages that wait for an account, and those that are set aside, in PL/pgSQL. Not here: how that is written
- *  (procedure.ts). @module */
+ *  (procedure.ts), setting them aside (aside.ts). @module */
 import { exemptSql } from '../conversations.ts';
 import type { OfflinePage } from '../../core/store/store.ts';
 import { notArchived, pageOf } from '../operations.ts';
@@ -18,49 +18,6 @@ const finding = (scope: string, order: string): string => `
 
 /** @internal */
 export const offlineFunctions = [
-  // As `namesOf` (../operations.ts).
-  define(
-    'names_of(_before jsonb, _more jsonb) RETURNS text',
-    `
-    DECLARE _names text[] := ARRAY(SELECT jsonb_array_elements_text((_before - ARRAY(SELECT jsonb_array_elements_text(_more))) || _more));
-    BEGIN
-      RETURN to_json(_names[cardinality(_names) - greatest(20, jsonb_array_length(_more)) + 1:])::text;
-    END`,
-  ),
-  // Sets messages aside; answers how many of them had waited.
-  define(
-    'set_aside(_account bigint, _from bigint, _to bigint, r jsonb) RETURNS bigint',
-    `
-    DECLARE _count bigint;
-    BEGIN
-      UPDATE aside SET had = names_of(had::jsonb, r->'had') WHERE account = _account AND sequence BETWEEN _from AND _to AND NOT had::jsonb @> (r->'had');
-      INSERT INTO aside (account, sequence, at, had)
-      SELECT account, sequence, (r->'at')::bigint, r->>'had' FROM offline WHERE account = _account AND sequence BETWEEN _from AND _to ON CONFLICT DO NOTHING;
-      GET DIAGNOSTICS _count = ROW_COUNT;
-      RETURN _count;
-    END`,
-  ),
-  // Forgets what is too old or too much of them.
-  define(
-    'expire_aside(_account bigint, r jsonb) RETURNS void',
-    `
-    DECLARE
-      _young bigint[] := ARRAY(SELECT sequence FROM aside WHERE account = _account AND at >= (r->'since')::bigint);
-      _limit bigint := (r->'limit')::bigint; _of_rooms bigint[]; _excess bigint[]; _texts bigint[];
-    BEGIN
-      IF cardinality(_young) > _limit THEN
-        _of_rooms := ARRAY(SELECT sequence FROM offline WHERE account = _account AND room LIKE '%@%');
-        _excess := ARRAY(SELECT unnest(_young) EXCEPT SELECT unnest(_of_rooms) ORDER BY 1 DESC OFFSET _limit)
-          || ARRAY(SELECT unnest(_young) INTERSECT SELECT unnest(_of_rooms) ORDER BY 1 DESC OFFSET _limit);
-      END IF;
-      WITH gone AS (
-        DELETE FROM offline WHERE account = _account AND sequence = ANY (
-          _excess || ARRAY(SELECT sequence FROM aside WHERE account = _account AND at < (r->'since')::bigint))
-        RETURNING shared)
-      SELECT array_agg(shared) INTO _texts FROM gone WHERE shared IS NOT NULL;
-      IF _texts IS NOT NULL THEN PERFORM release_texts(_texts); END IF;
-    END`,
-  ),
   define(`exempt_of(_account bigint) RETURNS bigint ${planning}`, `BEGIN RETURN ${exemptSql('_account')}; END`),
   // Takes the messages that wait no longer out of the count of those that are exempt.
   define(

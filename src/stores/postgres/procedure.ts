@@ -85,6 +85,13 @@ export const pagingBy = (query: string, ...columns: readonly string[]): string =
  *  @internal */
 export const parsed = <T>(text: string | null): T => JSON.parse(text ?? 'null') as T;
 
+/** A JSON replacer that clamps numbers and repairs strings: JSON has no Infinity, and UTF-8 no lone surrogate.
+ *  @internal */
+export function representable(_key: string, value: unknown): unknown {
+  if (typeof value === 'number') return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));
+  return typeof value === 'string' ? value.toWellFormed() : value;
+}
+
 /** Refuses a request.
  *  @internal */
 export function refuse(reason: Error): never {

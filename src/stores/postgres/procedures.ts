@@ -1,18 +1,20 @@
 /** Every operation as a function of the database, and how requests and answers travel. Not here: what each does
  *  (accounts.ts, offline.ts, archive.ts, nodes.ts, rooms.ts). @module */
+import { mayLag } from '../../core/store/aside-appends.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { originQuery } from '../tables.ts';
 import { accountProcedures } from './accounts.ts';
-import { appendFunction, rowsOf } from './appends.ts';
+import { appendFunction, asideRowOf, rowsOf } from './appends.ts';
 import type { Sendable } from './appends.ts';
 import { archiveFunctions, archiveProcedures } from './archive.ts';
+import { asideFunctions } from './aside.ts';
 import { backendFunctions, idempotencyProcedures } from './backend.ts';
 import { conversationFunctions, conversationProcedures } from './conversations.ts';
 import { eventFunctions, eventProcedures } from './events.ts';
 import { nodeFunctions, nodeProcedures } from './nodes.ts';
 import { noteProcedures } from './notes.ts';
 import { offlineFunctions, offlineProcedures } from './offline.ts';
-import { all, define, one } from './procedure.ts';
+import { all, define, one, representable } from './procedure.ts';
 import type { Procedure, Use } from './procedure.ts';
 import { roomFunctions, roomProcedures } from './rooms.ts';
 import { staleFunctions } from './stale.ts';
@@ -57,10 +59,14 @@ export type AdminQuery = keyof typeof adminQueries;
  *  @param more operations beside those of every store
  *  @internal */
 export function functionsOf(use: Use, more: Readonly<Record<string, { readonly sql: string }>> = {}): string {
-  const rows = { sql: "BEGIN RETURN append_rows(r->'rows'); END" };
-  const blocks = Object.entries({ 'archive.rows': rows, ...more, ...procedures, ...adminQueries });
+  const joint = {
+    'archive.rows': { sql: "BEGIN RETURN append_rows(r->'rows'); END" },
+    'aside.rows': { sql: 'BEGIN RETURN append_aside(r); END' },
+  };
+  const blocks = Object.entries({ ...joint, ...more, ...procedures, ...adminQueries });
   return [
     ...offlineFunctions,
+    ...asideFunctions(use),
     ...textFunctions,
     ...archiveFunctions(use),
     appendFunction(use),
@@ -85,16 +91,10 @@ type Request<O extends Operation> = { readonly op: O } & KnownOperations[O]['req
 export function sendableOf<O extends Operation>(request: Request<O>): Sendable {
   const rows = request.op === 'archive.append' ? rowsOf((request as Request<'archive.append'>).entries) : undefined;
   if (rows !== undefined) return rows;
+  if (mayLag(request)) return asideRowOf(request);
   const { send }: Procedure<O> = procedures[request.op];
   const text = JSON.stringify({ ...request, ...send?.(request) }, representable);
   return { text, isApart: request.op.startsWith('note.') };
-}
-
-/** A JSON replacer that clamps numbers and repairs strings: JSON has no Infinity, and UTF-8 no lone surrogate.
- *  @internal */
-export function representable(_key: string, value: unknown): unknown {
-  if (typeof value === 'number') return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));
-  return typeof value === 'string' ? value.toWellFormed() : value;
 }
 
 /** The reply to a request, of what the database has answered.

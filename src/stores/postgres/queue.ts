@@ -37,8 +37,8 @@ export class Queue {
   );
   #length = 0;
 
-  get isEmpty(): boolean {
-    return this.#batch.length + this.#later.size === 0;
+  get size(): number {
+    return this.#batch.length + this.#later.size;
   }
 
   add(pending: Pending): void {

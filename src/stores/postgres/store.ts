@@ -2,13 +2,14 @@
  *  load. Reconnects after a lost connection. Not here: the transaction of a group (fence.ts), what a request does
  *  (procedures.ts). @module */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { mayLag } from '../../core/store/aside-appends.ts';
 import { builtIn } from '../../core/store/capabilities.ts';
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
 import type { KeptDomain } from '../sqlite/domains.ts';
-import { activityOf, ownersOf, weightOf } from '../fair-batches.ts';
+import { activityOf, batchSize, ownersOf, weightOf } from '../fair-batches.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
-import { clearingPauseMs } from '../pace.ts';
+import { clearingPauseMs, CommitDemand, type PaceClock } from '../pace.ts';
 import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
 import { joined } from './appends.ts';
 import type { Sendable } from './appends.ts';
@@ -27,6 +28,8 @@ import type { Pending } from './queue.ts';
 const heartbeatMs = 5_000;
 const longestPauseMs = 500;
 
+const clock: PaceClock = { now: () => performance.now(), setTimeout: (run, delayMs) => setTimeout(run, delayMs) };
+
 interface Outage {
   readonly since: number;
   readonly failure: DatabaseFailure;
@@ -44,6 +47,7 @@ export class GroupedStore implements FullStore {
   readonly #fence: Fence;
   readonly #options: PostgresStoreOptions;
   readonly #queue = new Queue();
+  readonly #demand = new CommitDemand(clock, batchSize, () => this.#wake());
   readonly #ended: Promise<void>;
   #wake = (): void => {};
   /** Why no request is taken any more. */
@@ -107,19 +111,19 @@ export class GroupedStore implements FullStore {
     return this.#add({ text }, writes);
   }
 
-  #add({ text, rows, isApart }: Sendable, writes: boolean, request?: AnyRequest): Promise<unknown> {
+  #add({ text, rows, aside, isApart }: Sendable, writes: boolean, request?: AnyRequest): Promise<unknown> {
     if (this.#refusal !== undefined) return Promise.reject(this.#refusal);
-    this.#wake();
+    this.#demand.added(request !== undefined && mayLag(request));
     const owners = request && ownersOf(request);
     const activity = request && activityOf(request);
     const [weight, at] = [request && weightOf(request), performance.now()];
     return new Promise((resolve, reject) =>
-      this.#queue.add({ writes, owners, activity, weight, at, resolve, reject, text, rows, isApart }),
+      this.#queue.add({ writes, owners, activity, weight, at, resolve, reject, text, rows, aside, isApart }),
     );
   }
 
   get #isOver(): boolean {
-    return this.#refusal !== undefined && this.#queue.isEmpty;
+    return this.#refusal !== undefined && this.#queue.size === 0;
   }
 
   /** The time up to which pending requests have timed out. */
@@ -131,11 +135,18 @@ export class GroupedStore implements FullStore {
     const heartbeat = setInterval(() => this.#wake(), heartbeatMs);
     this.#watch();
     while (!this.#isOver) {
-      if (this.#queue.isEmpty) await new Promise<void>((resolve) => (this.#wake = resolve));
+      if (!this.#demand.isDue && this.#refusal === undefined)
+        await new Promise<void>((resolve) => (this.#wake = resolve));
       // The callbacks of this turn may well ask for more.
       await nextTurn();
-      const outage = this.#isOver ? undefined : await this.#runGroup(this.#queue.group());
-      if (outage !== undefined && !this.#isOver) await this.#reconnect(outage);
+      if (this.#isOver) break;
+      const group = this.#queue.group();
+      this.#demand.taken(this.#queue.size > group.length);
+      const outage = await this.#runGroup(group);
+      if (outage === undefined || this.#isOver) continue;
+      await this.#reconnect(outage);
+      // What is left of the group has waited long enough.
+      this.#demand.taken(this.#queue.size > 0);
     }
     clearInterval(heartbeat);
     clearTimeout(this.#clearing);

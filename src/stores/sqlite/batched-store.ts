@@ -1,13 +1,14 @@
 /** A store whose work another thread does. The requests of one turn of the event loop travel as one
  *  message; while it is under way the next ones gather, so that the batches grow with the load.
  *  Not here: which requests go first (../fair-batches.ts), what the thread does with a batch (batch-handler.ts). @module */
+import { mayLag } from '../../core/store/aside-appends.ts';
 import { builtIn } from '../../core/store/capabilities.ts';
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
 import { activityOf, batchLimits, FairBatches, ownersOf, weightOf } from '../fair-batches.ts';
 import type { BatchLimits } from '../fair-batches.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
-import { commitIntervalMs } from '../pace.ts';
+import { CommitDemand, commitIntervalMs, type PaceClock } from '../pace.ts';
 import { packRequest, unpackOutcome } from '../packed.ts';
 import type { PackedOutcome } from '../packed.ts';
 import type { ToThread, WriteReport } from './sqlite-worker.ts';
@@ -32,12 +33,9 @@ export interface StoreThread {
 
 /** The event loop's time, as an argument: a simulation runs the store on a clock of its own.
  *  @internal */
-export interface StoreClock {
-  /** Milliseconds since an arbitrary moment. */
-  now(): number;
+export interface StoreClock extends PaceClock {
   /** Runs once the sockets of this turn of the event loop have been read. */
   afterReading(run: () => void): void;
-  setTimeout(run: () => void, delayMs: number): unknown;
 }
 
 const systemClock: StoreClock = {
@@ -68,6 +66,7 @@ export class BatchedStore implements FullStore {
   readonly #ended = Promise.withResolvers<void>();
   readonly #failed = Promise.withResolvers<Error>();
   readonly #waiting: FairBatches<Pending>;
+  readonly #demand: CommitDemand;
   /** What is not answered yet of the last batch. */
   #underway: Pending[] = [];
   /** What became of these, once the thread has said so. */
@@ -91,6 +90,7 @@ export class BatchedStore implements FullStore {
       ({ request }) => activityOf(request),
       ({ request }) => weightOf(request),
     );
+    this.#demand = new CommitDemand(clock, limits.batchSize, () => this.#flushSoon());
     this.opened = this.#opening.promise;
     this.failure = this.#failed.promise;
     let cause: unknown;
@@ -107,7 +107,7 @@ export class BatchedStore implements FullStore {
     return new Promise<Reply<O>>((resolve, reject) => {
       // The reply that comes back is that of this request's operation.
       this.#waiting.add({ request: request as unknown as AnyRequest, resolve: resolve as Pending['resolve'], reject });
-      this.#flushSoon();
+      this.#demand.added(mayLag(request));
     });
   }
 
@@ -140,14 +140,17 @@ export class BatchedStore implements FullStore {
       if (this.#isClosing) this.#worker.postMessage(null satisfies ToThread);
       return;
     }
-    this.#send(this.#waiting.take());
+    const batch = this.#waiting.take();
+    this.#demand.taken(this.#waiting.size > 0);
+    this.#send(batch);
   }
 
   #send(batch: Pending[]): void {
     try {
       this.#worker.postMessage(batch.map(({ request }) => packRequest(request)) satisfies ToThread);
       this.#underway = batch;
-      this.#dueAt = this.#clock.now() + commitIntervalMs(batch.filter(({ request }) => isWrite[request.op]).length);
+      const writes = batch.filter(({ request }) => isWrite[request.op] && !mayLag(request));
+      this.#dueAt = this.#clock.now() + commitIntervalMs(writes.length);
     } catch (error) {
       this.#sortOut(batch, error);
     }
@@ -171,7 +174,7 @@ export class BatchedStore implements FullStore {
   #replyInTurns(): void {
     this.#reply(this.#repliesPerTurn);
     if (this.#outcomes.length > 0) this.#clock.afterReading(() => this.#replyInTurns());
-    else if (this.#waiting.size > 0 || this.#isClosing) this.#flushSoon();
+    else if (this.#demand.isDue || this.#isClosing) this.#flushSoon();
   }
 
   #reply(most: number): void {

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { FullStore } from '../../../src/core/store/operations.ts';
 import { accountContract, documentContract, textContract } from './contract-accounts.ts';
 import { archiveContract, retentionContract, waitingContract } from './contract-archive.ts';
+import { asideRunsContract } from './contract-aside.ts';
 import { backendContract } from './contract-backend.ts';
 import { conversationContract } from './contract-conversations.ts';
 import { clockContract } from './contract-clock.ts';
@@ -51,6 +52,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     backendContract(perform as never);
     conversationContract(perform as never);
     sharedContract(perform as never);
+    asideRunsContract(perform as never);
     clockContract(perform);
     formerIdContract(perform);
     nodeContract(perform);

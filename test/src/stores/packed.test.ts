@@ -3,13 +3,18 @@ import { expect, test } from 'vitest';
 import type { AnyRequest } from '../../../src/core/store/operations.ts';
 import { packOutcome, packRequest, unpackOutcome, unpackRequest } from '../../../src/stores/packed.ts';
 import type { Outcome } from '../../../src/stores/packed.ts';
-import { juliet, romeo } from './fixtures.ts';
+import { juliet, romeo, verona } from './fixtures.ts';
 
 const hers = { owner: juliet, peer: romeo, at: 1, xml: '<message/>' };
 const append = (more: object): AnyRequest => ({
   op: 'archive.append',
   entries: [hers, { ...hers, owner: romeo, peer: juliet, ...more }],
 });
+
+const terms = { at: 1, xml: '', limit: 9, screened: true, aside: { had: ['bot', 'page'], at: 2, since: 0, limit: 9 } };
+const setAside = (more: object): AnyRequest => ({ op: 'offline.append', account: juliet, ...terms, ...more });
+const share = (...accounts: string[]) =>
+  ({ op: 'offline.share', room: verona, name: '7', accounts, ...terms, xml: '<event/>' }) as unknown as AnyRequest;
 
 test.each<[string, AnyRequest, boolean]>([
   ['a message for both sides', append({}), true],
@@ -19,6 +24,14 @@ test.each<[string, AnyRequest, boolean]>([
   ['entries with different times', append({ at: 2 }), false],
   ['a message that waits', append({ offline: { limit: Infinity } }), false],
   ['a message with its real sender', append({ sender: juliet }), false],
+  ['an archived message that is set aside', setAside({ archived: 7 }), true],
+  ['the same from a room', setAside({ archived: 7, room: verona }), true],
+  ['the same with a further field', setAside({ archived: 7, countsExempt: true }), false],
+  ['the same with another limit', setAside({ archived: 7, limit: 1 }), false],
+  ['the same, not screened', setAside({ archived: 7, screened: false }), false],
+  ['one with its own text', setAside({ xml: '<message/>' }), false],
+  ['an event that is set aside', share(juliet), true],
+  ['the same for two accounts', share(juliet, romeo), false],
   ['no entry', { op: 'archive.append', entries: [] }, false],
   ['another operation', { op: 'account.read', account: juliet }, false],
 ])('packed request: %s', (_, request, isFlat) => {
