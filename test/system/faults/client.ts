@@ -98,6 +98,12 @@ export class Client {
     this.#wire?.cut();
   }
 
+  /** Ends the session in order; {@link run} settles when the server has closed the stream. */
+  logOut(): void {
+    this.#isStopped = true;
+    this.#wire?.send('</stream:stream>');
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.hangUp();

@@ -1,6 +1,7 @@
 /** Six people who are each other's contacts and sit in one room: they chat during faults, also with people of another
- *  server, and are asked afterwards. @module */
+ *  server or without presence, and are asked afterwards. @module */
 import { Random } from '../../../properties/random/world/random.ts';
+import { visitDesk } from './desk.ts';
 import { illusions, Judge } from './judge.ts';
 import { Person } from './person.ts';
 import { PEER_DOMAIN } from './site.ts';
@@ -10,6 +11,7 @@ import { until } from './until.ts';
 /** One for each of six shards. */
 const names = ['valentine', 'sampson', 'mercutio', 'nurse', 'juliet', 'romeo'];
 const foreigners = ['laurence', 'john'];
+const withoutPresence = ['peter', 'abram', 'gregory', 'balthasar'];
 /** Between two messages of the company; and how many of one person may wait for their acknowledgement. */
 const pauseMs = 12;
 const mostBacklog = 20;
@@ -24,16 +26,21 @@ export class Company {
   #roundBegan = 0;
   #calls = 0;
 
-  constructor({ hosts, peerHost }: Site, seed: number) {
+  constructor({ hosts, peerHost }: Site, seed: number, hasPeopleWithoutPresence = false) {
     const random = (this.#random = new Random(seed).fork());
-    this.people = [...names, ...(peerHost === undefined ? [] : foreigners)].map(
+    const guests = [
+      ...(peerHost === undefined ? [] : foreigners),
+      ...(hasPeopleWithoutPresence ? withoutPresence : []),
+    ];
+    this.people = [...names, ...guests].map(
       (name, index) =>
         new Person({
           name,
-          domain: names.includes(name) ? 'localhost' : PEER_DOMAIN,
+          domain: foreigners.includes(name) ? PEER_DOMAIN : 'localhost',
           judge: this.judge,
           keepsResource: index % 2 === 0,
-          nextHost: () => (names.includes(name) ? random.pick(hosts) : (peerHost ?? '')),
+          hasPresence: !withoutPresence.includes(name),
+          nextHost: () => (foreigners.includes(name) ? (peerHost ?? '') : random.pick(hosts)),
           record: (line) => void this.transcript.push(`${Date.now()} ${name} ${line}`),
         }),
     );
@@ -77,6 +84,7 @@ export class Company {
       await Promise.all([this.#callRoom(), ...people.map((person) => person.readArchive())]);
       await until(() => this.#busy());
       await this.#locals[0]?.readArchive('room');
+      await Promise.all(people.filter(({ hasPresence }) => !hasPresence).map(visitDesk));
       judge.verdict();
     }
     if (judge.violations.length > 0) throw new Error(judge.violations.slice(0, 20).join('\n'));

@@ -17,6 +17,8 @@ export interface PersonOptions {
   /** With one resource for all sessions, a late goodbye hides the next session; with a new one for each, a missing
    *  goodbye leaves a ghost. */
   readonly keepsResource: boolean;
+  /** Somebody without presence only chats. */
+  readonly hasPresence: boolean;
   readonly nextHost: () => string;
   readonly record: (line: string) => void;
 }
@@ -28,6 +30,10 @@ export class Person implements User, View {
   readonly sees = new Set<string>();
   /** The last that it has heard in the room. */
   heardInRoom = '';
+  readonly hasPresence: boolean;
+  /** The messages that it has heard without presence, and its desk has not (desk.ts). */
+  readonly keptForDesk = new Set<string>();
+  readonly #heard = new Set<string>();
   readonly nextHost: () => string;
   readonly record: (line: string) => void;
   readonly #judge: Judge;
@@ -37,9 +43,10 @@ export class Person implements User, View {
   readonly #lastArchived = new Map<string, string>();
   readonly #reading = new Set<string>();
 
-  constructor({ name, domain, judge, keepsResource, nextHost, record }: PersonOptions) {
+  constructor({ name, domain, judge, keepsResource, hasPresence, nextHost, record }: PersonOptions) {
     this.name = name;
     this.domain = domain;
+    this.hasPresence = hasPresence;
     this.nextHost = nextHost;
     this.record = record;
     this.#judge = judge;
@@ -95,8 +102,8 @@ export class Person implements User, View {
   }
 
   begun(): void {
-    this.client.send('<presence/>');
-    if (this.domain === 'localhost') this.#enter();
+    if (this.hasPresence) this.client.send('<presence/>');
+    if (this.hasPresence && this.domain === 'localhost') this.#enter();
     for (const whose of this.#reading) this.#askForPage(whose);
   }
 
@@ -127,10 +134,16 @@ export class Person implements User, View {
       this.#lastArchived.set(from === room ? 'room' : 'own', stanzaId);
       if (from === room) this.#judge.settledInRoom(archived?.id ?? '');
       else if (archived?.type !== 'error') this.#judge.archived(this.name, archived?.id ?? '', stanzaId);
-    } else if (type === 'chat') this.#judge.heard(this.name, id, message.getChild('stanza-id')?.attrs.id);
+    } else if (type === 'chat') this.#hear(id, message.getChild('stanza-id')?.attrs.id);
     else if (type === 'groupchat') this.heardInRoom = message.getChild('body')?.getText() ?? this.heardInRoom;
     else if (type === 'error' && from === room) this.#judge.settledInRoom(id);
     else if (type === 'error') this.#judge.returned(id, String(message.getChild('error')));
+  }
+
+  #hear(id: string, stanzaId: string | undefined): void {
+    this.#judge.heard(this.name, id, stanzaId);
+    if (this.hasPresence || this.#heard.has(id)) return;
+    for (const ids of [this.#heard, this.keptForDesk]) ids.add(id);
   }
 
   #enter(): void {

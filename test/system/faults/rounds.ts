@@ -14,15 +14,16 @@ export interface Plan {
   /** It decides faults, nodes and durations; how processes interleave is up to the machine. */
   readonly seed: number;
   readonly kinds: readonly Kind[];
+  readonly withoutPresence?: boolean;
 }
 
 /** Prints the totals after each round. */
 export async function play(
   site: Site,
-  { rounds, seed, kinds }: Plan,
+  { rounds, seed, kinds, withoutPresence }: Plan,
 ): Promise<{ readonly isRight: boolean; readonly conclusion: string }> {
   const random = new Random(seed);
-  const company = new Company(site, seed);
+  const company = new Company(site, seed, withoutPresence);
   const coming = site.nodes.length > 1 ? schedule(kinds, random) : restarts(kinds, site.peer !== undefined, random);
   let title = 'the start';
   try {

@@ -24,6 +24,7 @@ const { values } = readCommandLine({
       about: 'the server; all but nodes are only stopped and killed',
     },
     remote: { type: 'boolean', about: 'people of a second server take part' },
+    'without-presence': { type: 'boolean', about: 'people take part who send no presence' },
     'lease-ms': { type: 'integer', min: 1, default: 1_000, about: 'nodes.leaseMs; faults last about as long' },
     kinds: { type: 'list', value: 'KIND', choices: kinds, default: kinds, about: 'the faults' },
     settings: { type: 'string', value: 'JSON', about: 'further keys for the configuration of the nodes' },
@@ -31,7 +32,12 @@ const { values } = readCommandLine({
     network: { type: 'string', hidden: true, about: 'the network on whose hub this process runs' },
   },
 });
-const options = { ...values, leaseMs: values['lease-ms'], settings: settingsIn(values.settings ?? '{}') };
+const options = {
+  ...values,
+  withoutPresence: values['without-presence'],
+  leaseMs: values['lease-ms'],
+  settings: settingsIn(values.settings ?? '{}'),
+};
 
 function settingsIn(text: string): object {
   try {
