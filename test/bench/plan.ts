@@ -102,6 +102,20 @@ export const scenarios: readonly Scenario[] = [
     rows: [{ measure: 'chat-w1', unit: 'µs per message' }],
   },
   { name: 'chat-bare', about: 'as chat, to bare JIDs', accounts: pairs, rows: [{ measure: 'chat-bare', unit: 'µs per message' }] },
+  {
+    name: 'chat-kept',
+    about: 'as chat-bare without presence, so each message is also kept for a client with presence',
+    accounts: () => ({ bot: 2 * PAIRS }),
+    rows: [{ measure: 'chat-kept', unit: 'µs per message' }],
+    notFor: ['Prosody', 'ejabberd'],
+  },
+  {
+    name: 'chat-kept-w1',
+    about: 'the same with one message of each pair under way',
+    accounts: () => ({ bot: 2 * PAIRS }),
+    rows: [{ measure: 'chat-kept-w1', unit: 'µs per message' }],
+    notFor: ['Prosody', 'ejabberd'],
+  },
   { name: 'chat-acks', about: 'as chat, every tenth message acknowledged', accounts: pairs, rows: [{ measure: 'chat-acks', unit: 'µs per message' }] },
   {
     name: 'flood',

@@ -5,7 +5,7 @@ import { localparts, PAIRS } from './job.ts';
 import type { Job, Measure } from './job.ts';
 import { Measurement } from './measurement.ts';
 import { DIGITS, DIGITS_AT, numbered, SequenceCounter } from './sequence.ts';
-import { closeAll, online, quiet } from './sessions.ts';
+import { closeAll, inParallel, login, online, quiet } from './sessions.ts';
 
 const BODY_BYTES = 80;
 /** Messages of one pair that may be under way at a fixed rate; more means that the server is lost. */
@@ -98,8 +98,10 @@ class Pair {
 
 type OpenPair = readonly [from: Client, to: Client];
 
-async function openPairs(job: Job): Promise<OpenPair[]> {
-  const clients = await online(job, localparts('user', 0, job.size ?? 2 * PAIRS));
+/** @param hasPresence without it, they have accounts of their own, or the next scenario would get their messages */
+async function openPairs(job: Job, hasPresence = true): Promise<OpenPair[]> {
+  const users = localparts(hasPresence ? 'user' : 'bot', 0, job.size ?? 2 * PAIRS);
+  const clients = await (hasPresence ? online(job, users) : inParallel(20, users, (user) => login(job, user)));
   await quiet(clients);
   const pairs: OpenPair[] = [];
   for (let i = 0; i < clients.length; i += 2) {
@@ -129,9 +131,16 @@ async function acknowledge(client: Client): Promise<(count: number) => void> {
   };
 }
 
+interface ChatOptions {
+  readonly window: number;
+  readonly bare?: boolean;
+  readonly acknowledged?: boolean;
+  readonly hasPresence?: boolean;
+}
+
 /** Every pair keeps a window of messages under way, to full or to bare JIDs. */
-export async function chat(job: Job, options: { readonly window: number; readonly bare?: boolean; readonly acknowledged?: boolean }): Promise<Measure> {
-  const pairs = await openPairs(job);
+export async function chat(job: Job, options: ChatOptions): Promise<Measure> {
+  const pairs = await openPairs(job, options.hasPresence);
   const counts = new Map<Client, (count: number) => void>();
   if (options.acknowledged === true) for (const client of pairs.flat()) counts.set(client, await acknowledge(client));
   const measurement = new Measurement(job.pid, job.seconds);

@@ -26,6 +26,8 @@ const scenarios: Readonly<Record<string, (job: Job) => Promise<Outcome>>> = {
   chat: async (job) => ({ chat: await chat(job, { window: 20 }) }),
   'chat-w1': async (job) => ({ 'chat-w1': await chat(job, { window: 1 }) }),
   'chat-bare': async (job) => ({ 'chat-bare': await chat(job, { window: 20, bare: true }) }),
+  'chat-kept': async (job) => ({ 'chat-kept': await chat(job, { window: 20, bare: true, hasPresence: false }) }),
+  'chat-kept-w1': async (job) => ({ 'chat-kept-w1': await chat(job, { window: 1, bare: true, hasPresence: false }) }),
   'chat-acks': async (job) => ({ 'chat-acks': await chat(job, { window: 20, acknowledged: true }) }),
   latency: async (job) => ({ latency: await latency(job, LATENCY_PER_SECOND) }),
   presence: async (job) => ({ presence: await presence(job) }),
