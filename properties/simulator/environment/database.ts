@@ -47,6 +47,7 @@ export function sqliteDatabase(): Database {
   };
   const connection = {
     exec: (sql: string) => database.exec(sql),
+    function: database.function.bind(database),
     prepare: (sql: string) => (sql === 'COMMIT' ? { run: commit } : preparedAtFirstUse(database, sql)),
   } as DatabaseSync;
   const operations = sqliteOperations(connection);

@@ -2,6 +2,7 @@
  *  there are (group commit). A request that fails is undone alone. @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { AnyRequest } from '../../core/store/operations.ts';
+import { inRuns } from '../aside-runs.ts';
 import { carryOut, isWrite } from '../operations.ts';
 import type { Outcome } from '../packed.ts';
 import type { SqliteOperations } from './sqlite-operations.ts';
@@ -37,7 +38,11 @@ export function batchRunner(database: DatabaseSync, operations: SqliteOperations
       start(batch);
       let outcomes: Outcome[];
       try {
-        outcomes = batch.map((request) => ({ reply: carryOut(operations, request) }));
+        outcomes = [];
+        for (const part of inRuns(batch)) {
+          if (!Array.isArray(part)) outcomes.push({ reply: carryOut(operations, part) });
+          else for (const reply of operations.appendAside(part)) outcomes.push({ reply });
+        }
         operations.flush();
       } catch {
         // That is rare; so only then each pays for being undone alone.

@@ -17,14 +17,14 @@ import { sqliteOutbox } from './sqlite-events.ts';
 import { IdCache } from './sqlite-known.ts';
 import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
 import { noteOperations } from './sqlite-notes.ts';
-import { offlineOperations, offlineQueue } from './sqlite-offline.ts';
+import { offlineOperations, offlineQueue, type OfflineQueue } from './sqlite-offline.ts';
 import { originIn } from './sqlite-origin.ts';
 import { beyondAsciiIn, roomOperations } from './sqlite-rooms.ts';
 import { textOperations } from './sqlite-texts.ts';
 
 /** The operations, and what they know by heart: it is to be forgotten when somebody else has written, and when what they did is undone.
  *  @internal */
-export interface SqliteOperations extends Operations {
+export interface SqliteOperations extends Operations, Pick<OfflineQueue, 'appendAside'> {
   forget(): void;
   /** Writes the events that have gathered. To be called before a commit, and before a savepoint is released. */
   flush(): void;
@@ -55,10 +55,12 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...nodeOperations(database, stale),
     ...noteOperations(database),
     'origin.read': () => originIn(database),
+    appendAside: queue.appendAside,
     flush: () => outbox.flush(),
     forget() {
       known.forget();
       outbox.forget();
+      queue.asides.forget();
     },
   };
 }

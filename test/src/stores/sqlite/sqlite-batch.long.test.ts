@@ -111,3 +111,24 @@ test('batch: what another process has changed is not known by heart any more', (
   expect(run([archive('6', romeo)])).toEqual([{ reply: ['no-owner'] }]);
   other.close();
 });
+
+const setAside = (xml: string): AnyRequest =>
+  ({ ...append(xml), aside: { had: ['bot'], at: 1, since: 0, limit: 2 } }) as AnyRequest;
+const keptBy = (runner: BatchRunner) => runner([{ op: 'offline.read', account: juliet, after: 0, maxBytes: 99 }]);
+const keeping = (...texts: string[]) => [{ reply: { messages: texts.map((xml) => ({ xml })) } }];
+
+test('batch: a message that was undone does not count against the limit of those set aside', () => {
+  run([create, setAside('1')]);
+  run([setAside('2'), { op: 'document.write', account: romeo, space: '', key: '', xml: '' }]);
+  expect(keptBy(run)).toMatchObject(keeping('1', '2'));
+});
+
+test('batch: nor does one that another process has removed', () => {
+  database.exec('PRAGMA journal_mode = WAL');
+  run([create, setAside('1'), setAside('2')]);
+  const other = new DatabaseSync(join(directory, 'waystate.db'));
+  batchRunner(other, sqliteOperations(other))([{ op: 'offline.remove', account: juliet, upTo: 1 }]);
+  other.close();
+  run([setAside('3')]);
+  expect(keptBy(run)).toMatchObject(keeping('2', '3'));
+});
