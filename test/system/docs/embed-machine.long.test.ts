@@ -26,15 +26,14 @@ function run(code: string) {
 test('the older of two processes returns a new message and exits, and the newer one stops at SIGTERM', async () => {
   const file = JSON.stringify(join(temporaryFolder(), 'messages.sqlite'));
   const code = `${blockWith('onReplaced').replace("'messages.sqlite'", file)}
-    const message = '<message from="romeo@mantua.test" to="juliet@localhost"><body>Hi</body></message>';
-    process.stdin.on('data', () => host.deliver(parse(message)));
+    process.stdin.on('data', () => accounts.send('juliet', { type: 'message.accepted', message: 'Hi', from: 'romeo' }));
     console.log('started');`;
   const older = run(code);
   await older.started;
   const newer = run(code);
   await newer.started;
   older.child.stdin.write('\n');
-  expect(await older.ended).toEqual({ exitCode: 0, output: expect.stringMatching(/to="romeo@.*service-unavailable/) });
+  expect(await older.ended).toEqual({ exitCode: 0, output: expect.stringContaining("type: 'return'") });
   newer.child.kill('SIGTERM');
   expect(await newer.ended).toEqual({ exitCode: 0, output: 'started\n' });
 });
