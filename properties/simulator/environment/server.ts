@@ -6,7 +6,7 @@ import { WebSocketServer } from 'ws';
 import type { Config } from '../../../src/config/config.ts';
 import { Files } from '../../../src/server/data/files.ts';
 import type { OperatedServer } from '../../../src/server/operations/operation.ts';
-import { coreConfigWith, featuresOf, recoveryOf } from '../../../src/server/engine/start-core.ts';
+import { coreConfigWith, featuresOf, federationWith, recoveryOf } from '../../../src/server/engine/start-core.ts';
 import { saslOptionsOf, stopTimeoutOf, throttleOptionsOf } from '../../../src/server/network/start-runtime.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
@@ -94,6 +94,15 @@ export type CoreWrapper = (core: Core, config: CoreConfig, settings: Config) => 
 /** The event loop as one process has it. */
 export type ProcessLoop = Pick<EventLoop, 'now' | 'clock' | 'thread'>;
 
+/** The other domains of a server's process. */
+export interface Siblings {
+  /** The names that they serve, each with its domain. */
+  readonly namesBeside: (config: Config) => Readonly<Record<string, string>>;
+  readonly connect: (near: Server, ...request: Parameters<Connect>) => ReturnType<Connect>;
+  /** Called at a stop when the clients of a domain have left. It settles when those of all have. */
+  readonly drained: (domain: string) => Promise<void>;
+}
+
 export interface ServerParts {
   readonly loop: ProcessLoop;
   readonly random: Random;
@@ -102,6 +111,8 @@ export interface ServerParts {
   readonly guardsLogins?: boolean | undefined;
   readonly disk: Pick<Disk, 'open' | 'removed'>;
   readonly connect: Connect;
+  /** With these, it connects to no other server. */
+  readonly siblings?: Siblings | undefined;
   /** The keys of the one password that everybody has. */
   readonly credentials: Credentials;
   /** How late a timer can fire. */
@@ -129,11 +140,11 @@ export class Server {
   readonly core: Core;
   readonly driver: StartableDriver;
   readonly operated: OperatedServer;
+  readonly surroundings: (kind: PeerKind) => Surroundings;
   readonly sockets = new Set<SimulatedSocket>();
   readonly #config: Config;
   readonly #store: Store;
   readonly #clock: ProcessClock;
-  readonly #surroundings: (kind: PeerKind) => Surroundings;
   readonly #webSockets: WebSocketServer;
   readonly #entropy: (length: number) => Uint8Array;
   readonly #files: FileHandler | undefined;
@@ -141,7 +152,8 @@ export class Server {
   #httpPort: HttpPort | undefined;
 
   constructor(parts: ServerParts) {
-    const { loop, random, connect, credentials, onError, ownStore, extensions = [] } = parts;
+    const { loop, random, siblings, credentials, onError, ownStore, extensions = [] } = parts;
+    const connect: Connect = siblings ? (...request) => siblings.connect(this, ...request) : parts.connect;
     const config = ownStore === undefined ? parts.config : withinMeansOf(ownStore, parts.config);
     const recovers = ownStore === undefined || keepsNotes(ownStore);
     const now = (): number => EPOCH + Math.floor(loop.now) + parts.clockSkewMs();
@@ -158,7 +170,8 @@ export class Server {
       ...(files && { files: files.core }),
       ...(parts.sizes && { sizes: parts.sizes }),
     };
-    const coreConfig = coreConfigWith(config, externals, ownStore);
+    const links = siblings && { federation: federationWith(config, siblings.namesBeside(config)) };
+    const coreConfig = { ...coreConfigWith(config, externals, ownStore), ...links };
     const features = [...featuresOf(config), ...(typeof extensions === 'function' ? extensions() : extensions)];
     const core = parts.wrapCore(createCore(coreConfig, features), coreConfig, config);
     const store = parts.disk.open(() => this.state !== 'ended');
@@ -181,15 +194,16 @@ export class Server {
     const running = this.#whileRunning(this.core, parts);
     const throttle = loginThrottle(throttleOptionsOf(config), () => loop.now);
     const guard = parts.guardsLogins && { loginProtection: { ...throttleOptionsOf(config), secret, count: throttle } };
+    const together = siblings && { awaitSiblings: () => siblings.drained(config.domain) };
     this.driver = createDriver(
-      { ...options, ...guard, savesSessions, ...editions[NEWEST_EDITION].driver, core: running },
+      { ...options, ...guard, ...together, savesSessions, ...editions[NEWEST_EDITION].driver, core: running },
       this.#clock,
     );
     const operated = { config, secret, throttle, store, log, loop, entropy, files: this.#files };
     this.operated = operatedOf({ ...operated, core: this.core, driver: this.driver });
     const liveness = new Liveness(config.limits, this.#clock);
     const listening = { driver: this.driver, authenticator, log, limits: config.limits, domain: config.domain };
-    this.#surroundings = (kind) => ({ ...surroundingsOf(listening, liveness, kind, false), ...parts.observer });
+    this.surroundings = (kind) => ({ ...surroundingsOf(listening, liveness, kind, false), ...parts.observer });
     const maxPayload = config.limits.maxStanzaBytes;
     this.#webSockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload });
     void this.driver.start().then(() => {
@@ -206,7 +220,7 @@ export class Server {
   /** Takes in one end of a line. */
   accept(end: End, peer: Peer): SimulatedSocket {
     const socket = this.#socketAt(end);
-    const surroundings = this.#surroundings(peer.kind);
+    const surroundings = this.surroundings(peer.kind);
     const { policy } = surroundings;
     const isClient = peer.kind === 'client';
     const security = isClient ? tlsSecurity(policy, bindings) : peerSecurity(policy, true, false, peer.certified);
@@ -225,7 +239,7 @@ export class Server {
   /** Takes in the connection of one HTTP request.
    *  @param events as for {@link HttpPort.accept} */
   acceptHttp(end: End, events?: SessionEvents): void {
-    this.#httpPort ??= new HttpPort(this.#config, this.#surroundings('client'), {
+    this.#httpPort ??= new HttpPort(this.#config, this.surroundings('client'), {
       files: this.#files,
       clock: this.#clock,
       entropy: this.#entropy,
