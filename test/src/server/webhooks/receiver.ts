@@ -8,7 +8,8 @@ import type { ChatEvent, ChatEventData, ChatEventType } from '../../../../src/in
 
 export const secretOf = (letter: string): string => `whsec_${btoa(letter.repeat(32))}`;
 
-export const eventually = <T>(look: () => T) => expect.poll(look, { timeout: 50_000, interval: 20 });
+/** `look` gets no argument: Vitest would pass it a signal. */
+export const eventually = <T>(look: () => T) => expect.poll(() => look(), { timeout: 50_000, interval: 20 });
 
 export const eventsIn = (batch: unknown): ChatEvent[] => (batch as { data: { events: ChatEvent[] } }).data.events;
 
