@@ -43,7 +43,20 @@ const endings = {
   'stream error': 'ends the stream with an error',
   'bad XML': 'sends XML that is not well-formed',
   'wrong count': 'acknowledges more than was sent',
+  'no count': 'acknowledges without a count',
+  'wrong sender': 'sends a stanza in the name of another',
+  'unknown stanza': 'sends a stanza of an unknown kind',
+  'unknown namespace': 'sends an element of an unknown namespace',
   operator: 'is logged out by the operator',
+};
+
+/** What a client sends for an ending that the simulation's own acts lack. */
+const offences = {
+  'wrong count': `<a xmlns="${NS.streamManagement}" h="1000000"/>`,
+  'no count': `<a xmlns="${NS.streamManagement}"/>`,
+  'wrong sender': '<message from="tybalt@verona.test"/>',
+  'unknown stanza': '<letter/>',
+  'unknown namespace': '<letter xmlns="urn:example:letter"/>',
 };
 
 export type Ending = keyof typeof endings;
@@ -184,8 +197,8 @@ export class Client {
       // The server reads nothing behind the cause of such an end.
       this.#confirm(session, () => {
         this.#closing = session;
-        if (how === 'wrong count') return session.stream.send(`<a xmlns="${NS.streamManagement}" h="1000000"/>`);
-        if (how !== 'operator') return close(this.#world, session, how);
+        if (how === 'stream error' || how === 'bad XML') return close(this.#world, session, how);
+        if (how !== 'operator') return session.stream.send(offences[how]);
         const { calls } = (this.#world.siteOf(this.jid) as Site).server.operated;
         void calls.make({ type: 'session.end', address: session.jid }).catch(() => {});
       });

@@ -33,12 +33,12 @@ export async function checkConfigured({ config, file, plugins, seed, runs, path,
   const own = file === undefined ? '' : ` --config ${quoted(file)}`;
   const again = (_: number, at: string): string => `${command} guarantees${own} --seed ${seed} --path ${at}`;
   let failures = 0;
-  for (const { checkWith } of guarantees) {
+  for (const { statement, checkWith } of guarantees) {
     try {
       await checkWith({ ...configured, plugins, again, print: write }, { seed, runs, ...(path && { path }) });
     } catch (error) {
       failures += 1;
-      write(`${(error as Error).message}\n\n`);
+      write(`FAILED  ${statement}\n${(error as Error).message}\n\n`);
     }
   }
   return failures;

@@ -24,6 +24,7 @@ import { cause, wordsOf } from './deployments/incidents.ts';
 import type { Incident } from './deployments/incidents.ts';
 import { settingsOf } from './deployments/parts.ts';
 import type { Deployment, Deployments } from './deployments/parts.ts';
+import { SimulatedSiblings } from './deployments/siblings.ts';
 import { WorldWithWorkers } from './deployments/workers.ts';
 import type { Contact } from './history.ts';
 import { extensionsOf, openStores, pluginsOf } from './own-parts.ts';
@@ -150,9 +151,11 @@ export async function startServers(
   const settings = { ...plain, ...drawn, config: keys };
   const filter = deployment.includes('filter') ? [passingFilter] : [];
   const recording = recordings.getStore() && startRecording(settings.servers, wrapCore);
+  const siblings = deployment.includes('siblings') ? new SimulatedSiblings(() => world) : undefined;
   const world: World = new (deployment.includes('workers') ? WorldWithWorkers : World)(settings, {
     ...(recording ?? (wrapCore && { wrapCore })),
     ...(store && { stores: await openStores(store) }),
+    siblings,
     extensions: () => [
       ...pluginsOf(plugins, () => world),
       ...[extensions, filter].flatMap((each) => extensionsOf(each, () => world.loop)),
@@ -178,7 +181,8 @@ export async function startServers(
     const site = world.siteOf(domain);
     if (site === undefined) throw new Error(`${domain} is neither verona.test nor mantua.test`);
     narrator?.begin(wordsOf({ by: domain, does: 'stop' }));
-    if (world instanceof WorldWithWorkers && domain === DOMAINS[0]) world.restart();
+    if (siblings !== undefined) siblings.restart();
+    else if (world instanceof WorldWithWorkers && domain === DOMAINS[0]) world.restart();
     else site.restart('SIGTERM', () => {});
   };
   return {

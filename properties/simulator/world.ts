@@ -76,6 +76,8 @@ export interface Wrappers {
   readonly wrapStore?: (store: FullStore) => FullStore;
   /** What an embedding program adds to each server. */
   readonly extensions?: ServerParts['extensions'];
+  /** Makes the domains those of one process. */
+  readonly siblings?: ServerParts['siblings'];
   /** By domain, the stores of such a program. They have no delays and no faults. */
   readonly stores?: ReadonlyMap<string, Store>;
   /** Told of each step of each machine, in cores and connections. */
@@ -180,6 +182,7 @@ export class World implements DeviceHost {
         disk,
         ownStore,
         extensions,
+        siblings: wrappers.siblings,
         onRunning: () => this.failures.noteRunning(domain, loop.now),
         onExit: () => holdings.exited(domain, this.failures.all.findLast(isRestart)),
         connect: this.network.connectorOf(domain),

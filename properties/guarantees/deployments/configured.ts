@@ -55,6 +55,7 @@ function partsOf(config: Config): Part[] {
   return [
     ...(config.memory ? [] : (['sqlite'] as const)),
     ...(config.nodes !== undefined || (config.workers ?? 1) !== 1 ? (['workers'] as const) : []),
+    ...(config.domains === undefined ? [] : (['siblings'] as const)),
     ...(config.resumption?.acrossRestarts === true ? (['restarts'] as const) : []),
   ];
 }
@@ -83,6 +84,7 @@ export function configuredBy(config: Config, hasFile: boolean): Configured {
   const notes = [
     ...(valueIn(config, 'store.url') === undefined ? [] : ['SQLite stands in for PostgreSQL, which is not touched.']),
     ...(fixed.includes('workers') ? ['Two workers stand for your workers or nodes.'] : []),
+    ...(fixed.includes('siblings') ? ['Two domains in one process stand for yours, with the keys of your first.'] : []),
     ...keys,
     'Domains, ports, certificates, logins, components and webhooks are those of the simulation.',
   ];

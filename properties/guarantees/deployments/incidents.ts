@@ -4,6 +4,7 @@ import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { addressOf, roomOf } from '../../../src/core/traces/stanza-words.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { bareOf } from '../../../src/judges/presence.ts';
 import type { Site } from '../../simulator/environment/site.ts';
 import type { World } from '../../simulator/world.ts';
 import type { Client } from '../client.ts';
@@ -21,6 +22,8 @@ export type Incident = {
   | { readonly does: 'wait' }
   /** The operator changes a user's password, or removes the account and makes it anew. */
   | { readonly does: 'revoke' | 'remove'; readonly of: string }
+  /** The operator revokes a client's device. */
+  | { readonly does: 'forget'; readonly of: string }
   /** A client's connection dies, and the server learns of it at once, or only when it gets no answer. */
   | { readonly does: 'reset' | 'silence'; readonly of: string }
   /** More comes for a detached client than the server keeps. */
@@ -33,7 +36,17 @@ export type Incident = {
 const RENAMING_MS = 60_000;
 
 const kinds: readonly string[] = [
-  ...(['stop', 'wait', 'revoke', 'remove', 'reset', 'silence', 'overflow', 'ban'] satisfies Incident['does'][]),
+  ...([
+    'stop',
+    'wait',
+    'revoke',
+    'remove',
+    'forget',
+    'reset',
+    'silence',
+    'overflow',
+    'ban',
+  ] satisfies Incident['does'][]),
 ];
 
 export const isIncident = <Step extends { readonly does: string }>(step: Step): step is Step & Incident =>
@@ -49,6 +62,8 @@ export function wordsOf(incident: Incident): string {
       return `The operator changes the password of ${addressOf(incident.of)}`;
     case 'remove':
       return `The operator removes the account of ${addressOf(incident.of)}, and makes it anew`;
+    case 'forget':
+      return `The operator revokes the device of ${addressOf(incident.of)}`;
     case 'reset':
       return `The connection of ${addressOf(incident.of)} is reset`;
     case 'silence':
@@ -81,6 +96,14 @@ export function cause(world: World, incident: Incident, clientOf: (jid: string) 
       return void site.server.operated.runtime
         .removeAccount(incident.of as BareJid)
         .then(() => world.loop.thread(site.addAccount(incident.of)));
+    case 'forget': {
+      const { core, operated } = site.server;
+      const { device = '' } =
+        [...(core.sessions?.() ?? [])].find(({ jid }) => jid === clientOf(incident.of).address) ?? {};
+      return void operated.calls
+        .make({ type: 'device.revoke', address: bareOf(incident.of) as BareJid, device })
+        .catch(() => {});
+    }
     case 'reset':
       return clientOf(incident.of).cut('reset');
     case 'silence': {

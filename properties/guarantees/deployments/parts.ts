@@ -17,7 +17,7 @@ const definitions = {
   sqlite: { words: 'SQLite', store: 'sqlite', often: 7 },
   // Only a run that is given a database draws it.
   postgres: { words: 'PostgreSQL' },
-  workers: { words: 'two workers', often: 2 },
+  workers: { words: 'two workers', often: 3 },
   filter: { words: 'an asynchronous filter that passes everything' },
   draining: { words: 'accounts.drainingLimit 1', config: { 'accounts.drainingLimit': 1 } },
   pages: {
@@ -33,7 +33,7 @@ const definitions = {
   waiting: {
     words: `resumption.waitingBytes ${2 * SMALL_QUEUE}`,
     config: { 'resumption.waitingBytes': 2 * SMALL_QUEUE },
-    often: 2,
+    often: 3,
   },
   subjects: { words: 'subscriptions to all nodes of a room' },
   restarts: { words: 'resumption.acrossRestarts', config: { 'resumption.acrossRestarts': true }, often: 3 },
@@ -41,6 +41,7 @@ const definitions = {
   noWait: { words: 'offline.waitMs 0', config: { 'offline.waitMs': 0 }, often: 2 },
   noAside: { words: 'offline.asideDays 0', config: { 'offline.asideDays': 0 }, often: 2 },
   dialback: { words: 'links by dialback', links: 'dialback', often: 2 },
+  siblings: { words: 'both domains in one process', often: 3 },
 } satisfies Record<string, Definition>;
 
 export type Part = keyof typeof definitions;

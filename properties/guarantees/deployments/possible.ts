@@ -20,7 +20,7 @@ function possibleAct(step: Step, traits: readonly Trait[] = [], deployment: Depl
   // A BOSH session outlives its connections.
   if ((step.does === 'disconnect' || step.does === 'reconnect') && traits.includes('bosh')) return [];
   const counts = traits.includes('acknowledges') || traits.includes('resumes');
-  if (step.does === 'close' && step.how === 'wrong count' && !counts) return [{ by: step.by, does: 'close' }];
+  if (step.does === 'close' && step.how?.endsWith('count') === true && !counts) return [{ by: step.by, does: 'close' }];
   return possibleFor(step, traits);
 }
 
@@ -36,15 +36,21 @@ function possibleIncident(drawn: Incident, done: readonly Step[], { traits, depl
     { ...incident, ends: clients.filter((each) => !resumes(each)), detaches: clients.filter(resumes) },
   ];
   switch (incident.does) {
-    case 'stop':
-      return deployment.includes('restarts')
-        ? cutting(open.filter((each) => domainOf(each) === incident.by))
-        : [incident];
+    case 'stop': {
+      const areSiblings = deployment.includes('siblings');
+      const hit = open.filter((each) => areSiblings || domainOf(each) === incident.by);
+      return deployment.includes('restarts') ? cutting(hit) : [{ ...incident, ...(areSiblings && { ends: hit }) }];
+    }
     case 'wait':
       return [{ ...incident, ends: detached }];
     case 'revoke':
     case 'remove':
       return [{ ...incident, ends: open.filter((each) => bareOf(each) === incident.of) }];
+    case 'forget': {
+      // Only a login by SASL2 names its device, and only a single process lists the devices of its sessions.
+      const isKnown = traits[incident.of]?.includes('sasl2') === true && !deployment.includes('workers');
+      return isKnown && open.includes(incident.of) ? [{ ...incident, ends: [incident.of] }] : [];
+    }
     case 'reset':
     case 'silence':
       return connected.includes(incident.of) && !traits[incident.of]?.includes('bosh') ? cutting([incident.of]) : [];

@@ -6,6 +6,7 @@ import { ENDINGS } from '../client.ts';
 import { CLIENTS, GARDEN, PHONE, ROOMS, USERS, domainOf, message, presence, speech } from '../history.ts';
 import type { Step } from '../history.ts';
 import { SILENT_ROOM } from '../silent-room.ts';
+import type { Incident } from './incidents.ts';
 
 type Rounds = Step[][];
 
@@ -37,7 +38,7 @@ const ending = fc.oneof(
   fc.constantFrom(...ENDINGS).map((how): Role => (by) => [{ by, does: 'close', how }]),
 );
 
-const incident = (...kinds: ('stop' | 'wait' | 'revoke' | 'remove' | 'reset' | 'silence' | 'overflow')[]) =>
+const incident = (...kinds: Exclude<Incident['does'], 'ban'>[]) =>
   fc.constantFrom(...kinds).map((kind): Role => (jid) => {
     if (kind === 'stop') return [{ by: domainOf(PHONE), does: kind }];
     if (kind === 'wait') return [{ by: domainOf(jid), does: kind }];
@@ -102,7 +103,7 @@ const scene = (...rounds: fc.Arbitrary<Role>[]): fc.Arbitrary<Rounds> =>
   fc.tuple(client, ...rounds).map(([by, ...roles]) => roles.map((role) => role(by)));
 
 const optOut = fc.constant<Role>((by) => [{ by, does: 'available', priority: -1 }]);
-const loss = incident('wait', 'overflow', 'overflow', 'revoke', 'stop');
+const loss = incident('wait', 'overflow', 'overflow', 'overflow', 'revoke', 'forget', 'stop');
 
 /** A user leaves, is written to, and comes back, perhaps twice. */
 const absence = scene(
@@ -177,7 +178,18 @@ const ofVisits = fc.oneof(
   },
   // Each end of a session owes the goodbyes, also behind a leave that has no answer yet.
   { weight: 2, arbitrary: visit(room, fc.oneof(anywhere(ending), leaveAnd(ending))) },
-  { weight: 3, arbitrary: visit(room, anywhere(incident('stop', 'stop', 'revoke', 'remove', 'wait')), returning) },
+  {
+    weight: 3,
+    arbitrary: visit(
+      room,
+      anywhere(incident('stop', 'stop', 'revoke', 'remove', 'forget', 'forget', 'wait')),
+      returning,
+    ),
+  },
+  // With workers, the room is at the home of one user and not of the other.
+  { weight: 2, arbitrary: scene(together(join(fc.constant(GARDEN))), together(fc.oneof(does('replace'), ending))) },
+  // A stop that saves sessions doesn't wait for a silent room.
+  { weight: 2, arbitrary: scene(together(join(fc.constant(SILENT_ROOM))), incident('stop')) },
   { weight: 1, arbitrary: visit(room, anywhere(does('disconnect', 'inactive')), returning) },
   // A goodbye may wait behind stored messages.
   {

@@ -48,6 +48,8 @@ function asWorker(worker: Worker, { wrapCore = (core) => core, extensions = [] }
 }
 
 export class WorldWithWorkers extends World {
+  /** Whether the newest workers have their homes. */
+  isJoined = false;
   readonly #workers: readonly (readonly [Worker, Site])[];
   readonly #second: Site;
   readonly #random = new Random(2);
@@ -68,6 +70,7 @@ export class WorldWithWorkers extends World {
       disk: first.disk,
       ownStore: wrappers.stores?.get(first.domain),
       connect: network.connectorOf(first.domain),
+      siblings: wrappers.siblings,
       timerLatenessMs: 0,
       observer: {},
       wrapCore: asWorker(other, wrappers),
@@ -82,6 +85,10 @@ export class WorldWithWorkers extends World {
     this.#joinWhenRunning();
   }
 
+  get processes(): readonly Site[] {
+    return [...this.sites, this.#second];
+  }
+
   /** A client reaches either worker, whichever has its home. */
   override connect(domain: string, peer: Peer): ClientStream | undefined {
     if (domain !== DOMAINS[0] || this.#random.chance(0.5)) return super.connect(domain, peer);
@@ -90,14 +97,17 @@ export class WorldWithWorkers extends World {
     return new ClientStream(line, this.#second.server, peer, (sentence) => this.errors.log.push(sentence));
   }
 
-  /** Stops both workers in order, and starts others. Their homes drain before the first one closes. */
-  restart(): void {
+  /** Stops both workers in order, and starts others. Their homes drain before the first one closes.
+   *  @param onDrained called between the two */
+  restart(onDrained?: () => void): void {
+    this.isJoined = false;
     const savesSessions = this.config.resumption?.acrossRestarts === true;
     const tellAll = (order: (shard: number) => Parameters<typeof tellNode>[1]): void =>
       this.#workers.forEach(([, site], shard) => tellNode(site.server, order(shard)));
     const after = (ms: number, next: () => void): void => this.loop.io(ms, next, true);
     tellAll((shard) => ({ type: 'shard.draining', shard, isMoving: savesSessions, isLast: savesSessions }));
     after(stopTimeoutOf(this.config), () => {
+      onDrained?.();
       tellAll((shard) => ({ type: 'shard.closing', shard }));
       after(CLOSE_MS, () => {
         tellAll((shard) => ({ type: 'shard.dropped', shard }));
@@ -118,6 +128,7 @@ export class WorldWithWorkers extends World {
   }
 
   #join(): void {
+    this.isJoined = true;
     const epoch = (this.#epoch += 1);
     const names = this.#workers.map((_, shard) => `worker${shard}-${epoch}`);
     for (const [shard, [worker, { server }]] of this.#workers.entries()) {

@@ -118,12 +118,13 @@ export class Cluster {
   }
 
   /** Empties the store, which is far quicker than to make another. */
-  async empty(): Promise<void> {
+  async empty(database = 'waystate'): Promise<void> {
     await this.sql(
       `${tables
         .toReversed()
         .map((table) => `DELETE FROM ${table};`)
         .join('')} INSERT INTO retired VALUES (0, 0, 0); INSERT INTO origin VALUES (1)`,
+      database,
     );
   }
 

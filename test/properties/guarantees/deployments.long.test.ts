@@ -1,0 +1,73 @@
+/** The guarantees in the deployments that a default run draws seldom or never, and how a failure of one deployment is
+ *  shrunk and played again. Not here: the faults that they find (faults.full.test.ts). @module */
+import { expect, test } from 'vitest';
+import { guarantees } from '../../../properties/guarantees.property.ts';
+import { BUILT_IN } from '../../../properties/guarantees/deployments/parts.ts';
+import type { Deployment, Deployments } from '../../../properties/guarantees/deployments/parts.ts';
+import { PHONE } from '../../../properties/guarantees/history.ts';
+import { startServers } from '../../../properties/guarantees/servers.ts';
+import { DOMAINS } from '../../../properties/simulator/world.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { withPostgres } from '../../src/stores/postgres/suite.ts';
+import { runs } from '../../support/effort.ts';
+
+const always = (...fixed: Deployment): Deployments => ({
+  fixed,
+  drawn: BUILT_IN.drawn.filter((part) => !fixed.includes(part)),
+});
+
+withPostgres('the guarantees on PostgreSQL', (cluster, open) => {
+  const databaseOf = (domain: string): string => (domain === DOMAINS[0] ? 'waystate' : 'second');
+
+  test('both hold, with one process and with two workers', { timeout: 600_000 }, async () => {
+    await (await open({ url: await cluster.database('second') })).close();
+    let opened = 0;
+    const postgres = async (domain: string) => {
+      opened += 1;
+      await cluster.empty(databaseOf(domain));
+      return open({ url: cluster.url(databaseOf(domain)) });
+    };
+    for (const deployments of [always('postgres'), always('postgres', 'workers')])
+      for (const { checkWith } of guarantees) await checkWith({ deployments, postgres }, { runs: runs(12) });
+    // Two servers in each play, and three plays for the two guarantees.
+    expect(opened).toBeGreaterThanOrEqual(2 * 2 * 3 * runs(12));
+  });
+});
+
+test.for(guarantees)('with sibling domains and two workers: $statement', async ({ checkWith }) => {
+  const counts = await checkWith({ deployments: always('siblings', 'workers') }, { runs: runs(24) });
+  expect(Math.max(...Object.values(counts))).toBeGreaterThan(0);
+});
+
+test.for<{ deployment: Deployment }>([{ deployment: ['siblings'] }, { deployment: ['siblings', 'workers'] }])(
+  'at a stop, the room of a sibling says its goodbye itself ($deployment)',
+  async ({ deployment }) => {
+    const room = 'hall@rooms.mantua.test';
+    await using servers = await startServers([PHONE], { deployment, rooms: [room] });
+    servers.client(PHONE).send(`<presence to="${room}/juliet"><x xmlns="${NS.muc}"/></presence>`);
+    await servers.settle();
+    servers.stop?.(DOMAINS[0]);
+    await servers.settle();
+    const goodbyes = servers.client(PHONE).read.filter(({ attrs }) => attrs.type === 'unavailable');
+    expect(goodbyes.map(({ attrs }) => attrs.from)).toEqual([`${room}/juliet`]);
+    // The server's own goodbye in a room's name has this status.
+    expect(String(goodbyes[0])).not.toContain('code="333"');
+  },
+);
+
+test('a failure shrinks to the one part that it needs, and its path plays it at once', async () => {
+  // Only with the part `subjects` may a subscriber change the subject.
+  const tamper = (xml: string): string[] => (/<subject>s\d/.test(xml) && xml.includes('<event') ? [] : [xml]);
+  const storyOf = async (path?: string) => {
+    let output = '';
+    const checked = guarantees[0].checkWith({ print: (text) => (output += text) }, { tamper, ...(path && { path }) });
+    const { message } = (await checked.catch((error: unknown) => error)) as Error;
+    return { story: message.slice(message.indexOf('\n')), plays: /\n {2}(\.*)/.exec(output)?.[1]?.length };
+  };
+  const found = await storyOf();
+  expect(found.story).toMatch(/; the servers have subscriptions to all nodes of a room( \(|\n)/);
+  const replayed = await storyOf(/path: '([\d:]+)'/.exec(found.story)?.[1]);
+  expect(replayed.story).toBe(found.story);
+  // The plainer part of the property, and the whole.
+  expect(replayed.plays).toBeLessThanOrEqual(2);
+});
