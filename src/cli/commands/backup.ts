@@ -9,37 +9,57 @@ import { ownerOf } from '../../stores/sqlite/owner.ts';
 import { isBeingReplaced } from '../../stores/sqlite/replacement.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import { databaseEntry, filesIn, incompleteEntry, writeChecksums } from '../backup/contents.ts';
+import { backupPartsOf, writeDomain, type BackupPart } from '../backup/domains.ts';
 import { checkDatabase, snapshotSqlite, snapshotTables } from '../backup/database.ts';
 import { inMemory, sentenceOf, summaryOf } from '../backup/messages.ts';
 import { Progress, sizeText, type ProgressOutput } from '../terminal/progress.ts';
 import { transfer, transferChecked } from '../backup/transfer.ts';
 import type { Config } from '../../config/config.ts';
 import { writeLastBackup, type LastBackup } from '../../server/monitoring/last-backup.ts';
+import type { Domains } from '../domains.ts';
 import { done, failed, type Outcome } from '../terminal/outcome.ts';
 
-/** Makes a backup.
+/** Makes a backup of one store.
  *  @param target a directory that is missing or empty
  *  @param output where progress is shown, if anywhere */
-export async function backUp(config: Config, target: string, output?: ProgressOutput): Promise<Outcome> {
+export const backUp = (config: Config, target: string, output?: ProgressOutput): Promise<Outcome> =>
+  backUpDomains({ all: [config], chosen: undefined, isFirstNamed: false, areFound: false }, target, output);
+
+/** Makes one backup of the chosen domain, or of all. It is incomplete until the last of them is verified. */
+export async function backUpDomains(domains: Domains, target: string, output?: ProgressOutput): Promise<Outcome> {
+  let [config] = domains.all;
   if (config.memory) return inMemory;
   const backup = resolve(target);
   let discard = (): void => {};
   try {
-    const obstacle = obstacleIn(config) ?? obstacleAt(backup);
+    const { parts, warnings: omitted } = backupPartsOf(domains, backup);
+    const obstacle = parts.map((part) => obstacleIn(part.config)).find(Boolean) ?? obstacleAt(backup);
     if (obstacle !== undefined) return failed(obstacle);
     const time = new Date().toISOString();
     discard = begin(backup);
-    const summary = await fill(config, backup, new Progress(output));
+    const lines: string[] = [];
+    for (const part of parts) {
+      ({ config } = part);
+      lines.push(await backUpPart(part, new Progress(output)));
+    }
     rmSync(join(backup, incompleteEntry));
     for (const folder of [backup, dirname(backup)]) syncDirectory(folder);
-    const from = `${config.store.url === undefined ? '' : `the ${databaseName(config.store.url)} and `}${config.data}`;
-    const warnings = [exposureOf(backup), await leaveNote(config.data, { time, directory: backup })];
-    const complaint = warnings.filter((warning) => warning !== undefined).join('\n') || undefined;
-    return done(`Backed up ${summary} from ${from} to ${backup}, and verified the copy.`, complaint);
+    const notes = parts.map((part) => leaveNote(part.config.data, { time, directory: part.folder }));
+    const warnings = [...omitted, exposureOf(backup), ...(await Promise.all(notes))];
+    return done(lines.join('\n'), warnings.filter((warning) => warning !== undefined).join('\n'));
   } catch (error) {
     discard();
     return failed(`${sentenceOf(error, config)} No backup was made.`);
   }
+}
+
+async function backUpPart({ config, folder, domain }: BackupPart, progress: Progress): Promise<string> {
+  makeDirectory(folder, 0o700);
+  const summary = await fill(config, folder, progress);
+  if (domain !== undefined) writeDomain(folder, domain);
+  for (const each of [folder, dirname(folder)]) syncDirectory(each);
+  const from = `${config.store.url === undefined ? '' : `the ${databaseName(config.store.url)} and `}${config.data}`;
+  return `Backed up ${summary} from ${from} to ${folder}, and verified the copy.`;
 }
 
 function obstacleIn({ data, store: { url } }: Config): string | undefined {

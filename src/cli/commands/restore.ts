@@ -23,12 +23,14 @@ import {
 } from '../backup/contents.ts';
 import type { Checksums } from '../backup/contents.ts';
 import { checkDatabase, snapshotSqlite, snapshotTables } from '../backup/database.ts';
+import { restorePartsOf } from '../backup/domains.ts';
 import { inMemory, sentenceOf, summaryOf } from '../backup/messages.ts';
 import { Progress, type ProgressOutput } from '../terminal/progress.ts';
 import { makePrivateFolder, transfer, transferChecked } from '../backup/transfer.ts';
 import type { Config } from '../../config/config.ts';
 import { placeOf } from '../../server/data/store.ts';
-import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
+import type { Domains } from '../domains.ts';
+import { done, failed, joined, misused, type Outcome } from '../terminal/outcome.ts';
 
 /** A backup that is being read. */
 interface Source {
@@ -37,7 +39,37 @@ interface Source {
   readonly progress: Progress;
 }
 
-/** Restores a backup, or only checks it.
+/** Restores the chosen domain, or all that a backup has. All are checked before one is replaced. */
+export async function restoreDomains(
+  domains: Domains,
+  from: string,
+  options: { readonly dryRun?: boolean },
+  output?: ProgressOutput,
+): Promise<Outcome> {
+  const [first] = domains.all;
+  if (first.memory) return inMemory;
+  let plan: ReturnType<typeof restorePartsOf>;
+  try {
+    plan = restorePartsOf(domains, resolve(from));
+  } catch (error) {
+    return failed(`${sentenceOf(error, first)} Nothing was changed.`);
+  }
+  const { parts, warnings } = plan;
+  const restoreEach = async (dryRun: boolean): Promise<Outcome> => {
+    const outcomes: Outcome[] = [];
+    for (const { config, folder } of parts) {
+      const outcome = await restore(config, folder, { dryRun }, output);
+      if (outcome.exitCode === 0) outcomes.push(outcome);
+      else if (dryRun || outcomes.length === 0) return outcome;
+      else return joined([...outcomes, failed(`${config.domain} and those after it are not restored.`), outcome]);
+    }
+    return joined([...outcomes, ...warnings.map((warning) => done(undefined, warning))]);
+  };
+  const checked = options.dryRun === true || parts.length > 1 ? await restoreEach(true) : done();
+  return options.dryRun === true || checked.exitCode !== 0 ? checked : restoreEach(false);
+}
+
+/** Restores the backup of one store, or only checks it.
  *  @param output where progress is shown, if anywhere */
 export async function restore(
   config: Config,

@@ -4,9 +4,30 @@ import type { Status } from '../../cluster/node/status.ts';
 import type { Config } from '../../config/config.ts';
 import { statusAt } from '../../server/control/control.ts';
 import { limitWarnings } from '../../server/monitoring/limits.ts';
-import { counted, done, failed, type Outcome } from '../terminal/outcome.ts';
+import { ownerOf } from '../../stores/sqlite/owner.ts';
+import { chosenOrAll, type Domains } from '../domains.ts';
+import { counted, done, failed, joined, type Outcome } from '../terminal/outcome.ts';
 import { tableOf } from '../terminal/table.ts';
 import { withControl } from './running.ts';
+
+/** Shows the chosen domain, or all. As JSON, the further ones are in the first one's member `domains`. */
+export async function showDomains(domains: Domains, json: boolean): Promise<Outcome> {
+  const [first = domains.all[0], ...others] = chosenOrAll(domains);
+  const top = await showStatus(first, json);
+  // Without the configuration, a folder that no server has is that of a domain which was removed.
+  const further = others.filter(({ data }) => !domains.areFound || ownerOf(data) !== undefined);
+  if (top.output === undefined || further.length === 0) return top;
+  const outcomes = await Promise.all(
+    further.map(async (config): Promise<Outcome> => {
+      const { complaint, ...outcome } = await showStatus(config, json);
+      return { ...outcome, ...(complaint && { complaint: `${config.domain}: ${complaint}` }) };
+    }),
+  );
+  const all = joined([top, ...outcomes], '\n\n');
+  if (!json) return all;
+  const statuses = outcomes.flatMap(({ output }) => (output === undefined ? [] : [JSON.parse(output) as Status]));
+  return { ...all, output: JSON.stringify({ ...(JSON.parse(top.output) as Status), domains: statuses }, undefined, 2) };
+}
 
 export function showStatus(config: Config, json: boolean): Promise<Outcome> {
   const show = async (control: string): Promise<Outcome> => {

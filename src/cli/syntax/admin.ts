@@ -2,18 +2,21 @@
  *  member of the input is an argument, an optional one an option, and a secret neither. Not here: what the commands do
  *  (../commands/admin.ts). @module */
 import { Argument, Option, type Command } from 'commander';
-import { loadConfig } from '../../config/config.ts';
-import { addConfigOptions, configArguments } from '../../config/options.ts';
+import { addConfigOptions, addDomainOption, configArguments } from '../../config/options.ts';
 import { operations } from '../../server/operations/all.ts';
 import { isEntryList, membersOf, valueOf, type Member } from '../../server/operations/members.ts';
 import type { Operation } from '../../server/operations/operation.ts';
 import { runOperation, type AdminOptions } from '../commands/admin.ts';
+import { chosenOrFirst, loadDomains } from '../domains.ts';
 import { report, warn } from '../terminal/output.ts';
 
 const dashed = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
 /** `--data` is the data directory. */
 const optionNameOf = ({ name }: Member): string => (name === 'data' ? 'messageData' : name);
+
+/** The members whose address says which domain an operation is for. */
+const addressMembers = ['account', 'room', 'from', 'to'];
 
 const listFile = 'A JSON file with the list; - is standard input.';
 
@@ -37,15 +40,18 @@ function addOperation(command: Command, name: string, operation: Operation): voi
   for (const option of optional.flatMap(optionsOf)) command.addOption(option);
   if (secret !== undefined) addSources(command, secret);
   if (isDestructive === true) command.option('--yes', "Don't ask for confirmation.");
-  addConfigOptions(command.option('--json', 'Print the result as JSON.'), ['data']).action(() => {
+  addConfigOptions(command.option('--json', 'Print the result as JSON.'), ['data']);
+  addDomainOption(command, "that of the operation's address, or the first").action(() => {
     const options = command.opts<AdminOptions & Readonly<Record<string, unknown>>>();
     const given = Object.fromEntries([
       ...positional.map((member, index) => [member.name, command.processedArgs[index]] as const),
       ...optional.map((member) => [member.name, options[optionNameOf(member)]] as const),
     ]) as Readonly<Record<string, unknown>>;
     const { options: keys, ...args } = configArguments(command);
-    // An option of the operation may have the name of a key, such as `domain`.
-    const config = loadConfig({ ...args, options: 'data' in keys ? { data: keys['data'] } : {} }, warn);
+    // An option of the operation may have the name of another key.
+    const own = Object.fromEntries(Object.entries(keys).filter(([key]) => key === 'data' || key === 'domain'));
+    const addresses = Object.entries(given).filter(([member]) => addressMembers.includes(member));
+    const config = chosenOrFirst(loadDomains({ ...args, options: own }, warn), ...addresses.map(([, value]) => value));
     const terminal = { input: process.stdin, output: process.stderr };
     const sources = { stdin: process.stdin, env: process.env, terminal };
     return report(runOperation({ config, sources }, { name, operation, given, secret }, options));

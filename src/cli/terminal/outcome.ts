@@ -22,4 +22,11 @@ export const failed = (complaint: string): Outcome => ({ exitCode: 1, complaint 
 /** The command line itself is wrong. */
 export const misused = (complaint: string): Outcome => ({ exitCode: 2, complaint });
 
+/** What several parts of a command have come to: all that they say, and the worst exit code. */
+export function joined(outcomes: readonly Outcome[], between = '\n'): Outcome {
+  const output = outcomes.flatMap((each) => each.output ?? []).join(between);
+  const complaint = outcomes.flatMap((each) => each.complaint ?? []).join('\n');
+  return { ...done(output, complaint), exitCode: Math.max(0, ...outcomes.map(({ exitCode }) => exitCode)) as ExitCode };
+}
+
 export { counted } from '../../support/counted.ts';

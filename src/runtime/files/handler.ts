@@ -23,6 +23,9 @@ export interface FilesOptions extends Pick<FilesConfig, 'maxBytes' | 'accountByt
   readonly secret: string;
   /** Where addresses of files begin; `/files` unless given. */
   readonly path?: string;
+  /** A second path of the same files, so that their addresses outlast a domain's move to a server of its own.
+   *  @internal */
+  readonly formerPath?: string | undefined;
 }
 
 /** The dependencies of the handler. */
@@ -43,7 +46,7 @@ const tidyMs = 3_600_000;
 export class FileHandler {
   readonly #storage: FileStorage;
   readonly #allowance: Allowance;
-  readonly #path: string;
+  readonly #paths: readonly string[];
   readonly #dependencies: Dependencies;
   readonly #clock: () => number;
   readonly #uploads: Uploads;
@@ -51,10 +54,10 @@ export class FileHandler {
   readonly #timer: NodeJS.Timeout;
   readonly #stop = new AbortController();
 
-  constructor({ storage, secret, path = '/files', ...limits }: FilesOptions, dependencies: Dependencies) {
+  constructor({ storage, secret, path = '/files', formerPath, ...limits }: FilesOptions, dependencies: Dependencies) {
     this.#storage = storage;
     this.#allowance = filesOf(limits);
-    this.#path = path;
+    this.#paths = formerPath === undefined ? [path] : [path, formerPath];
     this.#dependencies = dependencies;
     this.#clock = dependencies.clock ?? Date.now;
     this.#uploads = new Uploads({
@@ -89,9 +92,8 @@ export class FileHandler {
   }
 
   #fileAt(path: string): { readonly id: string; readonly day: number } | undefined {
-    const [id = '', name, ...more] = path.startsWith(`${this.#path}/`)
-      ? path.slice(this.#path.length + 1).split('/')
-      : [];
+    const start = this.#paths.find((each) => path.startsWith(`${each}/`));
+    const [id = '', name, ...more] = start === undefined ? [] : path.slice(start.length + 1).split('/');
     const day = dayOf(id);
     return day === undefined || name === undefined || more.length > 0 ? undefined : { id, day };
   }
