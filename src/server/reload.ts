@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ReloadableConfig } from '../core/config.ts';
 import type { Log } from '../runtime/log.ts';
+import { domainsOf, sharedKeys } from '../config/config-domains.ts';
 import { configKeys } from '../config/config-schema.ts';
 import type { JsonObject } from '../config/config-source.ts';
 import type { Config } from '../config/config.ts';
@@ -57,12 +58,8 @@ export class Reloader {
   }
 
   async take(wanted: Config): Promise<Reloaded> {
-    const changed = changedKeys(this.#running, wanted, []);
-    // The accounts in `admins` belong to the new domain, which would be another server's until the restart.
-    const applied = changed.includes('domain') ? [] : changed.filter(isReloadable);
-    const needsRestart = changed.filter((key) => !applied.includes(key));
+    const { config, applied, needsRestart } = reloadDomains(this.#running, wanted);
     if (applied.length > 0) {
-      const config = applied.reduce((into, key) => withKey(into, wanted, key.split('.')), this.#running);
       await this.#apply(config);
       this.#running = config;
     }
@@ -70,9 +67,56 @@ export class Reloader {
     this.#log.info({ applied }, `configuration read again; ${news}`);
     if (needsRestart.length > 0)
       this.#log.warn({ needsRestart }, `these keys have changed, and need a restart: ${needsRestart.join(', ')}`);
+    for (const [sentence, domains] of [
+      ['is new, and is served after a restart', lackingIn(this.#running, wanted)],
+      ['is no longer configured, and is served until a restart', lackingIn(wanted, this.#running)],
+    ] as const)
+      for (const host of domains) this.#log.warn({ host }, `the domain ${host} ${sentence}`);
     return { applied, needsRestart };
   }
 }
+
+/** A configuration with the keys that were applied. */
+type Reload = Reloaded & { readonly config: Config };
+
+/** The keys of a further domain are written as in `domains.club.example.admins`. */
+function reloadDomains(running: Config, wanted: Config): Reload {
+  const [[own = running, ...others], [top = wanted]] = [domainsOf(running), domainsOf(wanted)];
+  const first = reloadDomain(own, top);
+  const further = others.map((each): Reload => {
+    const { config, applied, needsRestart } = reloadDomain(each, entryOf(wanted, each.domain) ?? each);
+    const named = (keys: readonly string[]): readonly string[] =>
+      keys.filter(isOfEntry).map((key) => `domains.${each.domain}.${key}`);
+    return { config, applied: named(applied), needsRestart: named(needsRestart) };
+  });
+  const addedOrRemoved = [...lackingIn(running, wanted), ...lackingIn(wanted, running)];
+  return {
+    config: further.length === 0 ? first.config : { ...first.config, domains: further.map(({ config }) => config) },
+    applied: [first, ...further].flatMap(({ applied }) => applied),
+    needsRestart: [
+      ...[first, ...further].flatMap(({ needsRestart }) => needsRestart),
+      ...addedOrRemoved.map((domain) => `domains.${domain}`),
+    ],
+  };
+}
+
+function reloadDomain(running: Config, wanted: Config): Reload {
+  const changed = changedKeys(running, wanted, []);
+  // The accounts in `admins` belong to the new domain, which would be another server's until the restart.
+  const applied = changed.includes('domain') ? [] : changed.filter(isReloadable);
+  const config = applied.reduce((into, key) => withKey(into, wanted, key.split('.')), running);
+  return { config, applied, needsRestart: changed.filter((key) => !applied.includes(key)) };
+}
+
+const entryOf = ({ domains }: Config, name: string): Config | undefined =>
+  domains?.find(({ domain }) => domain === name);
+
+/** The further domains of `other` that `config` doesn't have. */
+const lackingIn = (config: Config, other: Config): readonly string[] =>
+  (other.domains ?? []).map(({ domain }) => domain).filter((domain) => entryOf(config, domain) === undefined);
+
+/** The other keys are the process's, and are named once. */
+const isOfEntry = (key: string): boolean => ![...sharedKeys, 'data'].includes(key.split('.')[0] ?? '');
 
 const isReloadable = (key: string): boolean => reloadableKeys.some((each) => `${key}.`.startsWith(`${each}.`));
 

@@ -21,7 +21,10 @@ export interface ServeContext {
    *  @throws ConfigError */
   readonly readConfig?: () => Config;
   /** Shows the banner. */
-  readonly announce: (addresses: Addresses, inspector: string | undefined, console: string | undefined) => void;
+  readonly announce: (
+    addresses: Addresses, inspector: string | undefined, console: string | undefined,
+    domains?: RunningServer['domains'],
+  ) => void;
   /** Where signals arrive: `process`, but for tests. */
   readonly signals: EventEmitter;
   /** Ends the process at once. */
@@ -47,7 +50,7 @@ export async function serve(config: Config, context: ServeContext): Promise<Outc
   void ending.signal.then(() => stopping.abort());
   try {
     const server = await startServer(config, { log, signal: stopping.signal });
-    announce(server.addresses, server.inspector, server.console);
+    announce(server.addresses, server.inspector, server.console, server.domains);
     log.info({ domain: config.domain, ...server.addresses }, 'serving');
     renewals.begin(server);
     return await untilTheEnd(server, { ending: ending.signal, log, config });

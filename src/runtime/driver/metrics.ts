@@ -179,3 +179,17 @@ function lineOf(name: string, { labels, value }: Sample): string {
   const pairs = Object.entries(labels).map(([label, text]) => `${label}="${text.replaceAll(/[\\"\n]/g, (sign) => (sign === '\n' ? '\\n' : `\\${sign}`))}"`);
   return `${name}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${value}\n`;
 }
+
+/** Labels the samples of each source with its name, and groups them by metric: the format wants all samples of one name
+ *  together.
+ *  @internal */
+export function labelled(label: string, bySource: Iterable<readonly [string, readonly Metric[]]>): readonly Metric[] {
+  const byName = new Map<string, Metric>();
+  for (const [source, metrics] of bySource) {
+    for (const metric of metrics) {
+      const samples = metric.samples.map(({ labels, value }) => ({ labels: { [label]: source, ...labels }, value }));
+      byName.set(metric.name, { ...metric, samples: [...(byName.get(metric.name)?.samples ?? []), ...samples] });
+    }
+  }
+  return [...byName.values()];
+}

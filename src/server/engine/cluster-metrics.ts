@@ -1,6 +1,6 @@
 /** The metrics of a whole cluster: those of each node under its name, and how nodes and shards stand. @module */
 import type { NodeStatus, ShardStatus, Status } from '../../cluster/node/status.ts';
-import type { Metric, Sample } from '../../runtime/driver/metrics.ts';
+import { labelled, type Metric, type Sample } from '../../runtime/driver/metrics.ts';
 
 const gauge = (name: string, help: string, samples: readonly Sample[]): Metric => ({
   name: `waystate_${name}`,
@@ -21,7 +21,7 @@ export function clusterMetrics(
   const ofHomes = (field: 'epoch' | 'sessions'): readonly Sample[] =>
     homes.map((home) => ({ labels: { node: home.node, shard: String(home.shard) }, value: home[field] }));
   return [
-    ...labelled(byNode),
+    ...labelled('node', byNode),
     gauge('node_up', 'Whether the node has answered.', [
       ...ofNodes(() => 1),
       ...silent.map((node) => ({ labels: { node }, value: 0 })),
@@ -69,16 +69,4 @@ export function clusterMetrics(
     gauge('shard_epoch', 'Grows each time that the shard gets a new home.', ofHomes('epoch')),
     gauge('shard_sessions', 'Sessions at the home of the shard.', ofHomes('sessions')),
   ];
-}
-
-/** Labels each node's samples and groups them by metric: the format wants all samples of one name together. */
-function labelled(byNode: ReadonlyMap<string, readonly Metric[]>): Iterable<Metric> {
-  const byName = new Map<string, Metric>();
-  for (const [node, metrics] of byNode) {
-    for (const metric of metrics) {
-      const samples = metric.samples.map(({ labels, value }) => ({ labels: { node, ...labels }, value }));
-      byName.set(metric.name, { ...metric, samples: [...(byName.get(metric.name)?.samples ?? []), ...samples] });
-    }
-  }
-  return byName.values();
 }

@@ -5,7 +5,7 @@ import { isLoopback } from '../../runtime/address.ts';
 import { readsProxyHeader } from '../../runtime/listeners/proxies.ts';
 import { httpHostOf } from '../../config/addresses.ts';
 import type { Config, ConfigArguments } from '../../config/config.ts';
-import type { Addresses, Links } from '../running-server.ts';
+import type { Addresses, Links, RunningServer } from '../running-server.ts';
 import { placeOf } from '../data/store.ts';
 
 /** How the command line was started, as far as commands that are shown must repeat it. */
@@ -16,9 +16,14 @@ export interface Invocation {
   readonly storeOptions: readonly string[];
 }
 
+/** The links of the first domain, and those of the further ones. */
+type AllLinks = Links & { readonly domains?: RunningServer['domains'] };
+
 /** The text shown once the server listens.
  *  @param addresses where it really listens, in `host:port` form, and the links to its pages. */
-export function banner(config: Config, addresses: Addresses & Links, version: string, invocation: Invocation): string {
+export function banner(
+  config: Config, addresses: Addresses & AllLinks, version: string, invocation: Invocation,
+): string {
   // Off loopback a WebSocket without TLS is refused, unless a proxy is in front (RFC 7395 §6).
   const plainWebSocket =
     config.webSocket.behindProxy
@@ -37,13 +42,16 @@ export function banner(config: Config, addresses: Addresses & Links, version: st
     ['Rooms', config.rooms.domain],
     ...linkRows(addresses),
     ['Health', addresses.health && `http://${addresses.health}/health, /ready, /metrics`],
-    ['Certificate', config.tls.certFile ?? 'self-signed: your client asks once whether to trust it'],
-    ['Stored in', config.memory ? 'memory: all data is lost when the server stops' : placeOf(config)],
-    ['Files in', !config.memory && config.store.url !== undefined && config.data],
-    ['Accounts', accountsLine(config, invocation)],
+    ...ownRows(config, invocation),
     ['Next steps', 'docs/start.md'],
   ];
-  const lines = linesOf(rows);
+  const further = (config.domains ?? []).flatMap((own) => {
+    const links = addresses.domains?.find(({ domain }) => domain === own.domain) ?? {};
+    const ofDomain: Row[] = [['Rooms', own.rooms.domain], ...linkRows(links), ...ownRows(own, invocation)];
+    if (own.auth.anonymous && !own.memory) ofDomain.push(['Guests', 'anybody can log in without an account']);
+    return ['', `It also serves ${own.domain}.`, '', ...linesOf(ofDomain)];
+  });
+  const lines = [...linesOf(rows), ...further];
   return [`Waystate ${version} serves ${config.domain}.`, '', ...lines, '', ...warnings(config), 'Press Ctrl-C to stop the server.'].join('\n');
 }
 
@@ -56,12 +64,22 @@ export const demoBanner = (link: string, version: string): string =>
   ].join('\n\n');
 
 /** The banner's lines for the links, which are shown again when a new worker has new tokens. */
-export const linkLines = (links: Links): readonly string[] => linesOf(linkRows(links));
+export const linkLines = ({ domains = [], ...first }: AllLinks): readonly string[] => [
+  ...linesOf(linkRows(first)),
+  ...domains.flatMap((links) => linesOf(linkRows(links)).map((line) => `${line} (${links.domain})`)),
+];
 
 type Row = readonly [name: string, text: string | false | undefined];
 
 /** The inspector comes first, since scripts may take the first token of the banner for its token. */
 const linkRows = (links: Links): readonly Row[] => [['Inspector', links.inspector], ['Console', links.console]];
+
+const ownRows = (config: Config, invocation: Invocation): readonly Row[] => [
+  ['Certificate', config.tls.certFile ?? 'self-signed: your client asks once whether to trust it'],
+  ['Stored in', config.memory ? 'memory: all data is lost when the server stops' : placeOf(config)],
+  ['Files in', !config.memory && config.store.url !== undefined && config.data],
+  ['Accounts', accountsLine(config, invocation)],
+];
 
 const linesOf = (rows: readonly Row[]): readonly string[] =>
   rows.filter(([, text]) => text).map(([name, text]) => `  ${name.padEnd(12)}${text}`);
