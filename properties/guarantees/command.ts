@@ -10,6 +10,8 @@ export interface Run {
   readonly config: Config;
   /** That of the configuration, as it was given. */
   readonly file: string | undefined;
+  /** The domain that was chosen with `--domain`. */
+  readonly domain?: string | undefined;
   readonly plugins: readonly Plugin[];
   readonly seed: number;
   readonly runs: number;
@@ -24,13 +26,14 @@ function notesOn({ name, exports }: Plugin): string {
 }
 
 /** @returns how many of the guarantees fail */
-export async function checkConfigured({ config, file, plugins, seed, runs, path, write }: Run): Promise<number> {
+export async function checkConfigured(run: Run): Promise<number> {
+  const { config, file, domain, plugins, seed, runs, path, write } = run;
   const { notes, ...configured } = configuredBy(config, file !== undefined);
   const extent = path === undefined ? `${runs} histories` : 'the history at that path';
   write(`${[...notes, ...plugins.map(notesOn)].join('\n')}\n\n`);
   write(`seed ${seed}, ${extent} for each property; a dot is one history\n`);
   const command = import.meta.url.endsWith('.ts') ? 'npm run waystate --' : 'npx waystate';
-  const own = file === undefined ? '' : ` --config ${quoted(file)}`;
+  const own = (file === undefined ? '' : ` --config ${quoted(file)}`) + (domain ? ` --domain ${domain}` : '');
   const again = (_: number, at: string): string => `${command} guarantees${own} --seed ${seed} --path ${at}`;
   let failures = 0;
   for (const { statement, checkWith } of guarantees) {

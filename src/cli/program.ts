@@ -13,12 +13,13 @@ import { loadCounterexamples } from '../counterexamples/load.ts';
 import { adminText, checkText, exitCodesText, programText, serveText, statusText } from './help.ts';
 import { LogFile } from '../server/logging/log-file.ts';
 import { createLog } from '../server/logging/log.ts';
-import { addConfigOptions, configArguments } from '../config/options.ts';
+import { addConfigOptions, addDomainOption, configArguments } from '../config/options.ts';
 import { failed, misused, type Outcome } from './terminal/outcome.ts';
 import { isWorker, startProcesses } from '../server/processes/processes.ts';
 import { serve } from './commands/serve.ts';
 import type { Addresses } from '../server/running-server.ts';
-import { showStatus } from './commands/status.ts';
+import { loadDomains } from './domains.ts';
+import { showDomains } from './commands/status.ts';
 import { version } from '../support/version.ts';
 import { print, report, warn } from './terminal/output.ts';
 import { addAccountCommands } from './syntax/accounts.ts';
@@ -64,17 +65,15 @@ addConfigOptions(
     report((await import('./commands/check.ts')).check(configArguments(command), resolver)),
   );
 
-addConfigOptions(
-  program
-    .command('status')
-    .summary('show how the running server and its cluster stand')
-    .description('Shows the nodes, shards and sessions of the running server, and what waits.'),
-  ['data'],
-)
+const status = program
+  .command('status')
+  .summary('show how the running server and its cluster stand')
+  .description('Shows the nodes, shards and sessions of the running server, and what waits.');
+addDomainOption(addConfigOptions(status, ['data']), 'all')
   .option('--json', 'Print the status as JSON.')
   .addHelpText('after', statusText)
   .action(({ json = false }: { readonly json?: boolean }, command: Command) =>
-    report(showStatus(loadConfig(configArguments(command), warn), json)),
+    report(showDomains(loadDomains(configArguments(command), warn), json)),
   );
 
 const admin = program
@@ -133,8 +132,8 @@ export function serveConfig(config: Config, args: ConfigArguments, warnings: rea
         showLinks: (links) => linkLines(links).forEach((line) => print(process.stdout, line)),
       }),
     log,
-    announce: (addresses: Addresses, inspector, console) => {
-      print(process.stdout, banner(config, { ...addresses, inspector, console }, version, invocation));
+    announce: (addresses: Addresses, inspector, console, domains) => {
+      print(process.stdout, banner(config, { ...addresses, inspector, console, domains }, version, invocation));
       saveCompileCache();
     },
     ...(args.file !== undefined && { readConfig: () => loadConfig(args, logWarning) }),

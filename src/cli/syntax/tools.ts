@@ -3,7 +3,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { ExportOptions } from '../commands/export.ts';
 import type { GuaranteesOptions } from '../commands/guarantees.ts';
-import { addConfigOptions, configArguments } from '../../config/options.ts';
+import { addConfigOptions, addDomainOption, configArguments } from '../../config/options.ts';
 import { exportText, guaranteesText, inspectText, replayText, verifyText } from '../help.ts';
 import { answerFrom } from '../commands/keys.ts';
 import { type Outcome } from '../terminal/outcome.ts';
@@ -108,13 +108,11 @@ export function addToolCommands(program: Command): void {
     .addHelpText('after', verifyText)
     .action((server: string, options: VerifyOptions) => report(checkServer(server, options)));
 
-  addConfigOptions(
-    program
-      .command('guarantees')
-      .summary('check the two guarantees with your configuration')
-      .description('Checks the two guarantees in random histories, on simulated servers with your configuration.'),
-    [],
-  )
+  const guarantees = program
+    .command('guarantees')
+    .summary('check the two guarantees with your configuration')
+    .description('Checks the two guarantees in random histories, on simulated servers with your configuration.');
+  addDomainOption(addConfigOptions(guarantees, []), 'the first')
     .addOption(new Option('--runs <number>', 'The number of histories for each.').default(100).argParser(countOf))
     .addOption(
       new Option('--seed <number>', 'Play the same histories as the run that printed this seed.').argParser(countOf),

@@ -9,6 +9,7 @@ import { startListeners, type ListenerConfig, type Listeners } from '../listener
 import { Site } from '../listeners/site.ts';
 import type { FailureTables } from '../logins/throttle.ts';
 import { Barriers } from './barriers.ts';
+import type { Monitored } from './monitored.ts';
 import { openPipe } from './pipe.ts';
 
 /** The points that all domains pass together, in their order. Further ones are numbered. */
@@ -19,6 +20,8 @@ export class SiblingFailure extends Error {}
 
 export class Siblings {
   readonly first: string;
+  /** Each domain, once it has an engine; undefined without a health port, since counting takes time. */
+  readonly monitored: Map<string, Monitored | undefined> | undefined;
   /** The failed logins of all domains, so that an address is counted once. */
   readonly failures: FailureTables = new Set();
   /** The domain that serves each name. */
@@ -29,8 +32,9 @@ export class Siblings {
   #hasFailed = false;
 
   /** @param names those that each domain serves, the first domain first */
-  constructor(names: ReadonlyMap<string, readonly string[]>) {
+  constructor(names: ReadonlyMap<string, readonly string[]>, isMonitored = false) {
     [this.first = ''] = names.keys();
+    this.monitored = isMonitored ? new Map([...names.keys()].map((domain) => [domain, undefined])) : undefined;
     this.#owners = new Map([...names].flatMap(([domain, own]) => own.map((name) => [name, domain] as const)));
     this.#barriers = new Barriers(names.size);
   }
