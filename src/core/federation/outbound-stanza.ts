@@ -4,6 +4,7 @@ import type { Element } from 'ltx';
 import { hasClosedLinks } from '../../../machines/server/shutdown.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { isOfDomain, isOwnProbe } from '../kernel/destination.ts';
+import { doubtedSince } from '../kernel/doubt.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import type { Wait, WaitingMessage } from '../kernel/wait.ts';
@@ -67,8 +68,9 @@ export function partiesOf(presence: Element): string {
 /** Notes a message or a goodbye for the next core. The note is its sender's, so that the store removes it only
  *  after it has kept an error for that sender. */
 export function noteOutbound(kernel: Kernel, stanza: Element, from: Jid): void {
-  if (isDurable(kernel, stanza, from) || isGoodbye(stanza))
-    kernel.notes?.owe(stanza, from.bare, '', { type: 'outbound', xml: serialize(stanza), at: kernel.at });
+  if (!isDurable(kernel, stanza, from) && !isGoodbye(stanza)) return;
+  const at = doubtedSince(stanza) ?? kernel.at;
+  kernel.notes?.owe(stanza, from.bare, '', { type: 'outbound', xml: serialize(stanza), at });
 }
 
 /** Reports a message as routed: the other server has it, as far as is known. */

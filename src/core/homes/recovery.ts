@@ -8,12 +8,13 @@ import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { subscribersOf } from '../accounts/contacts.ts';
 import { isRemovingNote } from '../accounts/stored-removal.ts';
-import { deliver } from '../kernel/destination.ts';
+import { deliver, isSibling } from '../kernel/destination.ts';
 import { endNoteName, withMissed } from '../kernel/events.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { askNode } from '../kernel/home.ts';
 import type { Notes, RecoveryNote } from '../kernel/notes.ts';
 import { stamp } from '../messages/offline.ts';
+import { routeAgain } from '../messages/repeated.ts';
 import { watchOn } from '../messages/unreceived.ts';
 import { hearsBroadcast } from '../presence/broadcast.ts';
 import { goodbye } from '../stanzas/unavailable.ts';
@@ -172,7 +173,9 @@ function sendAgain(kernel: Kernel, notes: Notes, note: Note, isLate: boolean): v
   if (stanza.name === 'message') stamp(kernel, stanza, at);
   const isOutdated = (recipient: Jid): boolean =>
     isSeenAgain(kernel, note.owner, from, recipient) || hasEnteredAgain(kernel, note.owner, address);
-  if (to !== undefined && !(isLate && stanza.name === 'presence' && isOutdated(to))) deliver(kernel, stanza, to);
+  if (to !== undefined && stanza.name === 'message' && isSibling(kernel.config.federation, to.domain))
+    kernel.run(routeAgain(kernel, stanza, to, at));
+  else if (to !== undefined && !(isLate && stanza.name === 'presence' && isOutdated(to))) deliver(kernel, stanza, to);
   notes.settle(note);
 }
 

@@ -1,0 +1,148 @@
+/** Both guarantees between domains when the server stops or is killed, and a start that fails. @module */
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import type { Element } from 'ltx';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { nameAt, until } from '../../src/cluster/workers/serving.ts';
+import { isWhole, sampleOf } from '../../support/effort.ts';
+import type { Connection } from '../../support/world/connection.ts';
+import { chat, club, enter, Hosted, main, next, ping, request, type Settings } from './hosted.ts';
+
+/** With two workers these are not at the home of the links, so each stanza crosses between processes too. */
+const juliet = `${nameAt(1, 'juliet', main)}@${main}`;
+const ann = `${nameAt(1, 'ann', club)}@${club}`;
+const roomAt = (domain: string): string => `${nameAt(1, 'hall', `rooms.${domain}`)}@rooms.${domain}`;
+
+async function hosted(settings: Settings): Promise<Hosted> {
+  const server = new Hosted();
+  onTestFinished(() => server.remove());
+  await server.start(settings);
+  await server.register(juliet, ann);
+  return server;
+}
+
+/** All that a client reads up to the end of its stream, which it then closes. */
+async function rest(client: Connection): Promise<readonly Element[]> {
+  const read: Element[] = [];
+  for (let item = await client.next(); item !== 'closed'; item = await client.next()) read.push(item);
+  client.send('</stream:stream>');
+  return read;
+}
+
+/** The `id` of each message in an archive, in its order. */
+async function archived(client: Connection, owner = ''): Promise<readonly string[]> {
+  const ids: string[] = [];
+  for (let after = ''; ;) {
+    const page = `<set xmlns="http://jabber.org/protocol/rsm"><max>250</max>${after}</set>`;
+    const read = await request(client, 'set', `<query xmlns="urn:xmpp:mam:2">${page}</query>`, owner);
+    const messages = read.flatMap((each) => each.getChild('result')?.getChild('forwarded')?.getChild('message') ?? []);
+    ids.push(...messages.map(({ attrs }) => attrs['id'] ?? ''));
+    const fin = read.at(-1)?.getChild('fin');
+    if (fin === undefined) throw new Error(`no page: ${String(read.at(-1))}`);
+    if (fin.attrs['complete'] === 'true') return ids;
+    after = `<after>${fin.getChild('set')?.getChildText('last')}</after>`;
+  }
+}
+
+const hosts = isWhole ? [1, 2] : [1];
+
+describe.for([1, 2])('a stop, with workers: %i', { timeout: 120_000 }, (workers) => {
+  const visits = sampleOf([[juliet, club] as const, [ann, main] as const]);
+  it.for(visits)("tells %s that she has left a room of %s, in the room's own words", async ([account, domain]) => {
+    const server = await hosted({ workers, s2s: { enabled: false, idleMs: 1_000 } });
+    const [client, occupant] = [await server.logIn(account), `${roomAt(domain)}/nick`];
+    await enter(client, occupant);
+    // The link is closed by now, and the room's domain has no client that would keep it from stopping.
+    await new Promise((resolve) => setTimeout(resolve, 2_200));
+    const [read, code] = await Promise.all([rest(client), server.process.stop()]);
+    const goodbyes = read.filter(({ attrs }) => attrs['from'] === occupant && attrs['type'] === 'unavailable');
+    expect(goodbyes).toHaveLength(1);
+    // The substitute of the client's own server has the status 333.
+    expect(String(goodbyes[0])).toMatch(/code="110"/);
+    expect(String(goodbyes[0])).not.toMatch(/code="333"/);
+    expect([code, server.complaints]).toEqual([0, []]);
+  });
+});
+
+describe.for(hosts)('with workers: %i', { timeout: 120_000 }, (workers) => {
+  it.for([
+    ['kill', 'an account'],
+    ['kill', 'a room'],
+    ['stop', 'an account'],
+  ] as const)('after a %s each acknowledged message for %s has one place in the archive', async ([end, kind]) => {
+    const settings = { workers, offline: { limit: 10_000 } };
+    const server = await hosted(settings);
+    const [writer, room] = [await server.logIn(juliet), roomAt(club)];
+    const textOf = (id: string): string =>
+      kind === 'a room' ? chat(room, id).replace('"chat"', '"groupchat"') : chat(ann, id);
+    if (kind === 'a room') {
+      const owner = await server.logIn(ann);
+      await enter(owner, `${room}/ann`);
+      const field =
+        '<field var="FORM_TYPE"><value>http://jabber.org/protocol/muc#roomconfig</value></field>'
+        + '<field var="muc#roomconfig_persistentroom"><value>1</value></field>';
+      const form = `<x xmlns="jabber:x:data" type="submit">${field}</x>`;
+      const query = `<query xmlns="http://jabber.org/protocol/muc#owner">${form}</query>`;
+      expect(String((await request(owner, 'set', query, room)).at(-1))).toContain('type="result"');
+      await enter(writer, `${room}/juliet`);
+    }
+    await writer.ask('<enable xmlns="urn:xmpp:sm:3"/>');
+    const ids = Array.from({ length: 600 }, (_, number) => `m${number}`);
+    const [first, second] = [ids.slice(0, 500), ids.slice(500)];
+    writer.send(`${first.map(textOf).join('')}<r xmlns="urn:xmpp:sm:3"/>`);
+    let acknowledged = 0;
+    while (acknowledged < first.length) acknowledged = Number((await next(writer, '<a ')).attrs['h']);
+    writer.send(second.map(textOf).join(''));
+    await (end === 'kill' ? server.kill() : Promise.all([rest(writer), server.process.stop()]));
+
+    await server.start(settings);
+    // This follows all that recovery has queued for the link.
+    const again = await server.logIn(juliet);
+    const answers = await ping(again, kind === 'a room' ? room : ann);
+    const reader = await server.connect(club);
+    await reader.logIn(ann.split('@')[0] ?? '', 'secret');
+    // She sends no presence.
+    if (kind === 'an account') await until(reader, '>m499<');
+    const kept = (await archived(reader, kind === 'a room' ? room : '')).filter((id) => ids.includes(id));
+    expect(kept).toEqual(ids.slice(0, kept.length));
+    // A room has forgotten its occupants, and returns what it has not taken before.
+    const returned = kind === 'a room' ? await errorsAmong(again, answers) : [];
+    expect(first.filter((id) => !kept.includes(id) && !returned.includes(id))).toEqual([]);
+    expect(server.complaints).toEqual([]);
+  });
+
+  it('a start names the domain that fails, and leaves nothing behind', async () => {
+    const taken = createServer().listen(0, '127.0.0.1');
+    onTestFinished(() => void taken.close());
+    await once(taken, 'listening');
+    const server = new Hosted();
+    onTestFinished(() => server.remove());
+    const early = { tls: { keyFile: server.write('club.key', 'none'), certFile: server.write('club.pem', 'none') } };
+    const late = { console: { enabled: true, port: (taken.address() as AddressInfo).port }, admins: [ann] };
+    for (const own of [early, late]) {
+      await expect(server.start({ workers, domains: { [club]: own } })).rejects.toThrow(`waystate: ${club}: `);
+      expect(await server.process.ended).toBe(1);
+    }
+  });
+});
+
+/** The ids of the messages that have come back, also those that were stored for the sender. */
+async function errorsAmong(client: Connection, read: readonly Element[]): Promise<readonly unknown[]> {
+  client.send('<presence/>');
+  return [...read, ...(await ping(client))].flatMap(({ attrs }) => (attrs['type'] === 'error' ? attrs['id'] : []));
+}
+
+describe('failed logins', { timeout: 60_000 }, () => {
+  it.for(hosts)('count once for an address, whichever domain it tries, with workers: %i', async (workers) => {
+    const auth = { iterations: 4096, freeFailures: 2, maxDelayMs: 5_000 };
+    const server = await hosted({ workers, auth, domains: { [club]: { auth } } });
+    const guess = async (domain: string, name: string): Promise<void> =>
+      expect((await server.connect(domain)).authenticate(name, 'wrong')).rejects.toThrow('no log-in');
+    await guess(main, 'tybalt');
+    const began = performance.now();
+    await guess(club, 'paris');
+    await guess(club, 'peter');
+    // The second failure delays the third answer by a second. No load can shorten that.
+    expect(performance.now() - began).toBeGreaterThan(990);
+  });
+});
