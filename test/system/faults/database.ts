@@ -10,22 +10,28 @@ import { until } from './until.ts';
 export class Database {
   primary: Cluster;
   readonly url: string;
+  /** That of a second domain. */
+  readonly siblingUrl: string;
+  readonly #hasSibling: boolean;
   readonly #settings: readonly string[];
   readonly #all: Cluster[];
 
-  constructor(host: string) {
+  constructor(host: string, hasSibling = false) {
+    this.#hasSibling = hasSibling;
     this.#settings = ['fsync=off', 'shared_buffers=16MB', `listen_addresses=${host}`];
     this.primary = new Cluster(this.#settings);
     this.#all = [this.primary];
     this.url =
       `postgres://waystate:${encodeURIComponent(password)}@` + `${host}:${this.primary.port}/waystate?sslmode=disable`;
+    this.siblingUrl = this.url.replace('/waystate?', '/sibling?');
   }
 
   async create(): Promise<void> {
     await this.primary.create();
+    if (this.#hasSibling) await this.primary.sql('CREATE DATABASE sibling OWNER waystate');
     this.primary.file(
       'data/pg_hba.conf',
-      'local all,replication all trust\nhost waystate waystate all scram-sha-256\n',
+      'local all,replication all trust\nhost waystate,sibling waystate all scram-sha-256\n',
     );
     await this.primary.sql('SELECT pg_reload_conf()');
   }

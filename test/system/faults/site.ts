@@ -18,15 +18,27 @@ import { until } from './until.ts';
 export const ports = { nats: 14_222, c2sTls: 15_223, http: 15_280, s2s: 15_269 } as const;
 
 export const PEER_DOMAIN = 'mantua.test';
+export const SIBLING_DOMAIN = 'capulet.test';
 
 /** How many nodes each form of the server has, or how many workers. */
 export const forms = { nodes: { nodes: 3 }, node: { nodes: 1 }, workers: { workers: 2 }, process: {} } as const;
+
+/** The keys that no domain inherits. */
+const ownKeys = {
+  inspector: { port: false },
+  files: { enabled: false },
+  openRegistration: true,
+  auth: { iterations: 4096 },
+  rooms: { openAfterMs: 0 },
+};
 
 export interface SiteOptions {
   /** Three nodes unless given. */
   readonly form?: keyof typeof forms;
   /** A second server, which is one process, federates with this one. */
   readonly remote?: boolean;
+  /** The server has a second domain. */
+  readonly siblings?: boolean;
   readonly leaseMs: number;
   /** A multiple of three. */
   readonly shards: number;
@@ -43,6 +55,7 @@ export class Site {
   readonly leaseMs: number;
   readonly network: Network | undefined;
   readonly isCluster: boolean;
+  readonly hasSiblings: boolean;
   /** These two are started only for a cluster. */
   readonly database: Database;
   readonly nats: Daemon;
@@ -55,7 +68,8 @@ export class Site {
   outage: Promise<void> | undefined;
   readonly #shards: number;
 
-  constructor({ form = 'nodes', remote = false, leaseMs, shards, network, settings, before }: SiteOptions) {
+  constructor(options: SiteOptions) {
+    const { form = 'nodes', remote = false, siblings = false, leaseMs, shards, network, settings, before } = options;
     const { directory } = this;
     const loopback = freeNetwork();
     const host = network?.host ?? `${loopback}.1`;
@@ -65,9 +79,10 @@ export class Site {
     const { nodes: count, workers }: { nodes?: number; workers?: number } = forms[form];
     const names = nodeNames.slice(0, count ?? 1);
     this.isCluster = count !== undefined;
+    this.hasSiblings = siblings;
     this.peerHost = remote ? host : undefined;
     this.hosts = names.map((_, index) => network?.hostOf(index) ?? `${loopback}.${index + 2}`);
-    this.database = new Database(host);
+    this.database = new Database(host, siblings);
     this.nats = new Daemon({
       name: 'nats',
       directory,
@@ -75,16 +90,18 @@ export class Site {
       ready: 'Server is ready',
     });
     writeFileSync(join(directory, 'secret'), randomBytes(32).toString('hex'), { mode: 0o600 });
-    const linkTo = (domain: string, address?: string): object =>
-      remote ? { s2s: { targets: { [domain]: `${address}:${ports.s2s}` } } } : {};
+    const linkTo = (domains: readonly string[], address?: string): object =>
+      remote ? { s2s: { targets: Object.fromEntries(domains.map((each) => [each, `${address}:${ports.s2s}`])) } } : {};
     this.nodes = names.map((name, index) => {
       const nodes = { nats: `nats://${host}:${ports.nats}`, name, secretFile: 'secret', shards, leaseMs };
-      const keys = { host: this.hosts[index], ...linkTo(PEER_DOMAIN, host), ...settings };
+      const keys = { host: this.hosts[index], ...linkTo([PEER_DOMAIN], host), ...settings };
       const own = this.isCluster ? { store: this.database.url, nodes } : { workers };
-      return this.#server(name, { ...own, ...keys }, network?.on(name), index === 0 ? before : undefined);
+      const sibling = { ...ownKeys, ...(this.isCluster && { store: this.database.siblingUrl }) };
+      const domains = siblings && { domains: { [SIBLING_DOMAIN]: sibling } };
+      return this.#server(name, { ...own, ...domains, ...keys }, network?.on(name), index === 0 ? before : undefined);
     });
     this.peer = remote
-      ? this.#server('peer', { domain: PEER_DOMAIN, host, ...linkTo('localhost', this.hosts[0]) })
+      ? this.#server('peer', { domain: PEER_DOMAIN, host, ...linkTo(['localhost', SIBLING_DOMAIN], this.hosts[0]) })
       : undefined;
   }
 
@@ -95,11 +112,7 @@ export class Site {
     const config = {
       data: name,
       ports: { c2s: false, c2sTls, http, https: false, ...('s2s' in keys && { s2s, s2sTls: false }) },
-      inspector: { port: false },
-      files: { enabled: false },
-      openRegistration: true,
-      auth: { iterations: 4096 },
-      rooms: { openAfterMs: 0 },
+      ...ownKeys,
       ...keys,
     };
     writeFileSync(join(directory, `${name}.json`), JSON.stringify(config));
