@@ -26,7 +26,7 @@ export class AsideTallies {
   readonly #tallies = new Map<number, Tally>();
   readonly #count: StatementSync;
   readonly #expire: StatementSync;
-  readonly #findOldest: StatementSync;
+  readonly #findLastExcess: StatementSync;
   readonly #remove: StatementSync;
 
   constructor(database: DatabaseSync) {
@@ -44,10 +44,12 @@ export class AsideTallies {
     this.#expire = database.prepare(`
       DELETE FROM offline WHERE account = :account AND sequence IN (
         SELECT sequence FROM aside WHERE account = :account AND at < :since)`);
-    this.#findOldest = database.prepare(`
+    this.#findLastExcess = database.prepare(`
       SELECT sequence FROM aside CROSS JOIN offline USING (account, sequence)
-      WHERE account = ? AND sequence > ? AND (room IS NOT NULL) = ? ORDER BY aside.sequence LIMIT ? + 0`);
-    this.#remove = database.prepare('DELETE FROM offline WHERE account = ? AND sequence = ?');
+      WHERE account = ? AND sequence > ? AND (room IS NOT NULL) = ? ORDER BY aside.sequence LIMIT 1 OFFSET ? - 1`);
+    this.#remove = database.prepare(`
+      DELETE FROM offline WHERE account = ? AND sequence > ? AND (room IS NOT NULL) = ? AND sequence <= ?
+        AND EXISTS (SELECT 1 FROM aside WHERE account = offline.account AND sequence = offline.sequence)`);
   }
 
   /** New messages have been set aside, behind all others of their account. */
@@ -74,8 +76,9 @@ export class AsideTallies {
     }
     for (const kind of [tally.others, tally.ofRooms]) {
       if (kind.count <= limit) continue;
-      const oldest = this.#findOldest.all(account, kind.after, Number(kind === tally.ofRooms), kind.count - limit);
-      for (const { sequence } of oldest) this.#remove.run(account, (kind.after = sequence as number));
+      const messages = [account, kind.after, Number(kind === tally.ofRooms)] as const;
+      kind.after = this.#findLastExcess.get(...messages, kind.count - limit)?.['sequence'] as number;
+      this.#remove.run(...messages, kind.after);
       kind.count = limit;
     }
     if (this.#tallies.size >= mostTallies) this.#tallies.clear();
