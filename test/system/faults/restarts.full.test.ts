@@ -13,6 +13,12 @@ test.each(['process', 'workers'])('restarts: %s: no acknowledged message is lost
   expect(output).toMatch(/^round 3.* [1-9]\d* heard, \d+ of [1-9]\d* remote returned, .* [1-9]\d* new sessions$/m);
 });
 
+test('restarts: a client with presence gets all that clients without it have had', { timeout }, async () => {
+  const { code, output } = await rounds('--form', 'process', '--without-presence', '--rounds', '3', '--seed', '194');
+  expect(code, output).toBe(0);
+  for (const fault of ['kill verona', 'terminate verona']) expect(output).toContain(fault);
+});
+
 test.each(['process', 'workers'])('restarts: %s: sessions go on across a stop', { timeout }, async (form) => {
   const settings = JSON.stringify({ resumption: { acrossRestarts: true } });
   const plan = ['--rounds', '2', '--kinds', 'terminate', '--seed', '6'];
