@@ -16,8 +16,9 @@ export interface FastCheck5Property<Values> {
 /** The parameters of fast-check 5. */
 export interface FastCheck5Parameters<Values> extends Pick<
   fc.Parameters<Values>,
-  'seed' | 'path' | 'numRuns' | 'maxSkipsPerRun' | 'endOnFailure'
+  'seed' | 'path' | 'numRuns' | 'endOnFailure'
 > {
+  readonly maxSkipsPerRun?: number;
   readonly examples?: readonly Values[];
   readonly verbose?: boolean | number;
   readonly randomType?: (seed: number) => unknown;

@@ -175,12 +175,12 @@ export interface CallsConfig {
 }
 
 /** The types of requests that a privilege covers. */
-export type Access = 'none' | 'get' | 'set' | 'both';
+export type PrivilegeAccess = 'none' | 'get' | 'set' | 'both';
 
 /** What a component may do for the accounts of the server (XEP-0356); nothing unless given. */
 export interface Privileges {
   /** Whether it may read rosters, and change them. */
-  readonly roster?: Access;
+  readonly roster?: PrivilegeAccess;
   /** Whether a component that may read rosters is told of each change; true unless given. */
   readonly rosterPush?: boolean;
   /** With `outgoing`, it may send messages in the name of an account or of the server. */
@@ -188,7 +188,7 @@ export interface Privileges {
   /** It gets the presence of all accounts, or with `roster` also that of their contacts, if it may read rosters. */
   readonly presence?: 'none' | 'managed_entity' | 'roster';
   /** The requests that it may send in the name of an account, by the namespace of their payload. */
-  readonly iq?: Readonly<Record<string, Access>>;
+  readonly iq?: Readonly<Record<string, PrivilegeAccess>>;
 }
 
 /** Where clients find the proxy for file transfers (XEP-0065). */

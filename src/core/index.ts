@@ -11,6 +11,7 @@ export type { LastFailure, LinkStatus } from './federation/link-status.ts';
 export type { SessionStatus } from './watching/sessions.ts';
 export { defaultConfig, defaultFederation, defaultPubsubLimits, defaultResumption, defaultRoomLimits } from './config.ts';
 export type { AccountLimits, ArchiveConfig, CallsConfig, ComponentConfig, ContactAddresses, CoreConfig, Delays, FederationConfig, FilesConfig, PrivacyLimits, PubsubConfig, PubsubLimits, ResumptionLimits, RoomLimits, RoomsConfig } from './config.ts';
+export type { PrivilegeAccess, Privileges } from './config.ts';
 export type { InvitationsConfig, ReloadableConfig } from './config.ts';
 export type { Call, CallResult } from './call.ts';
 export type { ChatEvent, ChatEventData, ChatEventType } from './chat-event.ts';

@@ -121,5 +121,5 @@ test('a variable may list the domains, and a warning names its domain', () => {
 });
 
 test('createServer serves one domain', () => {
-  expect(() => configOf(inClub({}) as object, {}, () => {})).toThrow('domains is for waystate serve');
+  expect(() => configOf(inClub({}) as object, { store: undefined }, () => {})).toThrow('domains is for waystate serve');
 });

@@ -1,13 +1,13 @@
 /** What the operator has granted to a component, and which of its stanzas make use of that. Spec: XEP-0356 §4.1, §4.2,
  *  §5.2, §6.2, §7.2. Not here: what such a stanza does (use.ts). @module */
 import { Element } from 'ltx';
-import type { Access, CoreConfig, Privileges } from '../../config.ts';
+import type { CoreConfig, PrivilegeAccess, Privileges } from '../../config.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { childIn } from '../../stanzas/stanza.ts';
 import { NS } from '../../xml/namespaces.ts';
 
 /** Whether an access covers requests of a type. */
-export const covers = (access: Access | undefined, type: string | undefined): boolean =>
+export const covers = (access: PrivilegeAccess | undefined, type: string | undefined): boolean =>
   (type === 'get' || type === 'set') && (access === 'both' || access === type);
 
 export const getsPushes = ({ roster, rosterPush = true }: Privileges): boolean => rosterPush && covers(roster, 'get');
