@@ -4,12 +4,14 @@ import { Random } from '../../../properties/random/world/random.ts';
 import { visitDesk } from './desk.ts';
 import { illusions, Judge } from './judge.ts';
 import { Person } from './person.ts';
-import { PEER_DOMAIN } from './site.ts';
+import { PEER_DOMAIN, SIBLING_DOMAIN } from './site.ts';
 import type { Site } from './site.ts';
 import { until } from './until.ts';
 
 /** One for each of six shards. */
 const names = ['valentine', 'sampson', 'mercutio', 'nurse', 'juliet', 'romeo'];
+/** Those of the second domain, where the server has one. */
+const capulets = ['sampson', 'nurse', 'juliet'];
 const foreigners = ['laurence', 'john'];
 const withoutPresence = ['peter', 'abram', 'gregory', 'balthasar'];
 /** Between two messages of the company; and how many of one person may wait for their acknowledgement. */
@@ -26,17 +28,19 @@ export class Company {
   #roundBegan = 0;
   #calls = 0;
 
-  constructor({ hosts, peerHost }: Site, seed: number, hasPeopleWithoutPresence = false) {
+  constructor({ hosts, peerHost, hasSiblings }: Site, seed: number, hasPeopleWithoutPresence = false) {
     const random = (this.#random = new Random(seed).fork());
     const guests = [
       ...(peerHost === undefined ? [] : foreigners),
       ...(hasPeopleWithoutPresence ? withoutPresence : []),
     ];
+    const homeOf = (name: string): string => (hasSiblings && capulets.includes(name) ? SIBLING_DOMAIN : 'localhost');
     this.people = [...names, ...guests].map(
       (name, index) =>
         new Person({
           name,
-          domain: foreigners.includes(name) ? PEER_DOMAIN : 'localhost',
+          domain: foreigners.includes(name) ? PEER_DOMAIN : homeOf(name),
+          isRemote: foreigners.includes(name),
           judge: this.judge,
           keepsResource: index % 2 === 0,
           hasPresence: !withoutPresence.includes(name),
@@ -53,8 +57,7 @@ export class Company {
     await until(() => {
       const missing = illusions(this.#locals);
       if (missing.length > 0 && this.#busy().length === 0)
-        for (const person of this.#locals)
-          for (const { name } of othersOf(person, this.#locals)) person.subscribe(name);
+        for (const person of this.#locals) for (const other of othersOf(person, this.#locals)) person.subscribe(other);
       return missing;
     }, 500);
     for (const person of this.#locals) person.keepRoom();

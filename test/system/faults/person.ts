@@ -11,8 +11,9 @@ const room = 'garden@rooms.localhost';
 
 export interface PersonOptions {
   readonly name: string;
-  /** Somebody of another domain than `localhost` only chats. */
   readonly domain: string;
+  /** Somebody of another server only chats. */
+  readonly isRemote: boolean;
   readonly judge: Judge;
   /** With one resource for all sessions, a late goodbye hides the next session; with a new one for each, a missing
    *  goodbye leaves a ghost. */
@@ -26,6 +27,7 @@ export interface PersonOptions {
 export class Person implements User, View {
   readonly name: string;
   readonly domain: string;
+  readonly isRemote: boolean;
   readonly client = new Client(this);
   readonly sees = new Set<string>();
   /** The last that it has heard in the room. */
@@ -43,9 +45,10 @@ export class Person implements User, View {
   readonly #lastArchived = new Map<string, string>();
   readonly #reading = new Set<string>();
 
-  constructor({ name, domain, judge, keepsResource, hasPresence, nextHost, record }: PersonOptions) {
+  constructor({ name, domain, isRemote, judge, keepsResource, hasPresence, nextHost, record }: PersonOptions) {
     this.name = name;
     this.domain = domain;
+    this.isRemote = isRemote;
     this.hasPresence = hasPresence;
     this.nextHost = nextHost;
     this.record = record;
@@ -54,15 +57,15 @@ export class Person implements User, View {
   }
 
   get addresses(): readonly string[] {
-    return [`${this.name}@localhost/${this.#resource}`, this.#occupant];
+    return [`${this.name}@${this.domain}/${this.#resource}`, this.#occupant];
   }
 
   get #occupant(): string {
     return `${room}/${this.name}${this.#resource}`;
   }
 
-  write({ name, domain }: Person): void {
-    const id = this.#judge.written(this.name, name, domain !== this.domain);
+  write({ name, domain, isRemote }: Person): void {
+    const id = this.#judge.written(this.name, name, isRemote !== this.isRemote);
     this.client.send(`<message type='chat' to='${name}@${domain}' id='${id}'><body>Good night!</body></message>`);
   }
 
@@ -82,8 +85,8 @@ export class Person implements User, View {
     );
   }
 
-  subscribe(to: string): void {
-    this.client.send(`<presence type='subscribe' to='${to}@localhost'/>`);
+  subscribe({ name, domain }: Person): void {
+    this.client.send(`<presence type='subscribe' to='${name}@${domain}'/>`);
   }
 
   /** Shows the judge what is new in its archive, or in the room's (XEP-0313). */
@@ -103,7 +106,7 @@ export class Person implements User, View {
 
   begun(): void {
     if (this.hasPresence) this.client.send('<presence/>');
-    if (this.hasPresence && this.domain === 'localhost') this.#enter();
+    if (this.hasPresence && !this.isRemote) this.#enter();
     for (const whose of this.#reading) this.#askForPage(whose);
   }
 

@@ -25,6 +25,7 @@ const { values } = readCommandLine({
     },
     remote: { type: 'boolean', about: 'people of a second server take part' },
     'without-presence': { type: 'boolean', about: 'people take part who send no presence' },
+    siblings: { type: 'boolean', about: 'half of the people are of a second domain of the server' },
     'lease-ms': { type: 'integer', min: 1, default: 1_000, about: 'nodes.leaseMs; faults last about as long' },
     kinds: { type: 'list', value: 'KIND', choices: kinds, default: kinds, about: 'the faults' },
     settings: { type: 'string', value: 'JSON', about: 'further keys for the configuration of the nodes' },
