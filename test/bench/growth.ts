@@ -2,13 +2,13 @@
  *  a server of its own whose accounts are there already (population.ts). What a unit costs is to stay the same: the
  *  exponent says whether it does. The curve `store` compares every operation and request on a small store and a large
  *  one (growth/compare.ts), and `conversations` a busy account and a large room with small ones (growth/axes.ts).
- *  Waystate alone. @module */
+ *  `reads` compares a first list and a search with another checkout. Waystate alone. @module */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Contestant } from './contestant.ts';
-import { compareAxes } from './growth/axes.ts';
+import { compareAxes, compareReads } from './growth/axes.ts';
 import { compareStores } from './growth/compare.ts';
 import { databases } from './growth/filled.ts';
 import { BACKLOG_MORE, localparts } from './load/job.ts';
@@ -237,7 +237,7 @@ async function compare(both: typeof compareStores): Promise<void> {
 }
 
 const wanted = options.curves?.split(',');
-const names = [...curves.map(({ name }) => name), 'store', 'conversations'];
+const names = [...curves.map(({ name }) => name), 'store', 'conversations', 'reads'];
 const unknown = wanted?.find((name) => !names.includes(name));
 const unknownDatabase = options.databases.split(',').find((name) => !databases.some((each) => each === name));
 if (unknown !== undefined) {
@@ -245,6 +245,9 @@ if (unknown !== undefined) {
   process.exitCode = 1;
 } else if (unknownDatabase !== undefined) {
   say(`no such database: ${unknownDatabase}; there are ${databases.join(', ')}`);
+  process.exitCode = 1;
+} else if (wanted?.includes('reads') && options.before === undefined) {
+  say('the curve reads needs --before DIR');
   process.exitCode = 1;
 } else {
   if (warning !== undefined) say(`careful: ${warning}`);
@@ -264,4 +267,7 @@ if (unknown !== undefined) {
   if (!options.profile && (wanted?.includes('store') ?? true)) await compare(compareStores);
   if (!options.profile && (wanted?.includes('conversations') ?? true))
     await compare((terms) => compareAxes(terms, options.before && resolve(options.before)));
+  const { before } = options;
+  if (!options.profile && before !== undefined && (wanted?.includes('reads') ?? true))
+    await compare((terms) => compareReads(terms, resolve(before)));
 }

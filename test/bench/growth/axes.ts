@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { databaseFile } from '../../../src/stores/sqlite/sqlite-database.ts';
 import { Cluster } from '../../src/stores/postgres/cluster.ts';
+import { microsOf } from '../load/process.ts';
 import { grownStore } from '../population.ts';
 import { show, table } from '../report.ts';
 import { inTurns, roundOf, rowOf, type Comparison } from './compare.ts';
@@ -19,11 +20,12 @@ const roomOf = (number: number): string => `room${number}@rooms.localhost`;
 /** The seller is a member of all rooms, and all users are members of the hall. */
 const [seller, hall] = ['hoarder', roomOf(0)];
 
-async function filled(
+/** @param scripts SQL for a store that the checkout `root` has just made */
+async function storeWith(
   { database, folder }: Comparison,
   size: number,
-  root?: string,
-  isSubscribed = false,
+  root: string | undefined,
+  scripts: AsyncIterable<string>,
 ): Promise<Subject> {
   const data = join(mkdtempSync(join(folder, 'axes-')), 'data');
   mkdirSync(data, { recursive: true });
@@ -36,18 +38,29 @@ async function filled(
   await subject.start().then(() => subject.stop());
   using file = cluster ? undefined : new DatabaseSync(databaseFile(data));
   const sql = async (script: string) => (cluster ? cluster.sql(script) : file?.exec(script));
+  // The population expects to number the nodes itself.
+  await sql(cluster ? 'TRUNCATE node RESTART IDENTITY CASCADE' : 'DELETE FROM node');
+  for await (const script of scripts) await sql(script);
+  await cluster?.sql('VACUUM ANALYZE');
+  return subject;
+}
+
+async function* withConversations(size: number, isSubscribed: boolean): AsyncGenerator<string> {
   function admitting(names: readonly string[], more = {}): string {
     const members = names.map((name) => JSON.stringify({ jid: `${name}@localhost`, affiliation: 'member', ...more }));
     return `UPDATE room SET record = replace(record, '"affiliations":[', '"affiliations":[${members.join()},')`;
   }
-  // The population expects to number the nodes itself.
-  await sql(cluster ? 'TRUNCATE node RESTART IDENTITY CASCADE' : 'DELETE FROM node');
-  for await (const script of grownStore(size, Date.now())) await sql(script);
-  await sql(admitting([seller], isSubscribed ? { subscription: { nick: seller, nodes: ['messages'] } } : {}));
-  await sql(`${admitting(Array.from({ length: size - 3 }, (_, n) => `user${n + 3}`))} WHERE jid = '${hall}'`);
-  await cluster?.sql('VACUUM ANALYZE');
-  return subject;
+  yield* grownStore(size, Date.now());
+  yield admitting([seller], isSubscribed ? { subscription: { nick: seller, nodes: ['messages'] } } : {});
+  yield `${admitting(Array.from({ length: size - 3 }, (_, n) => `user${n + 3}`))} WHERE jid = '${hall}'`;
 }
+
+async function* onlyRooms(size: number): AsyncGenerator<string> {
+  for await (const script of grownStore(size, Date.now())) if (/INTO room\b/.test(script)) yield script;
+}
+
+const filled = (comparison: Comparison, size: number, root?: string, isSubscribed = false): Promise<Subject> =>
+  storeWith(comparison, size, root, withConversations(size, isSubscribed));
 
 const send = (subject: Subject, to: string) => subject.perform('messages.send', { from: 'user1', to, body: 'Hello' });
 const list = (subject: Subject, account: string) =>
@@ -91,6 +104,56 @@ const axes = {
   'conversations of an account': (subject: Subject, n: number) => [seller, roomOf(subject.stored(n))] as const,
   'members of a room': (subject: Subject, n: number) => [`user${subject.stored(n)}`, hall] as const,
 };
+
+/** The processor time of one call in milliseconds, with what it leaves to the background. */
+async function costOf(subject: Subject, call: () => Promise<unknown>): Promise<number> {
+  const processes = subject.processes();
+  const before = microsOf(processes);
+  await call().then(() => subject.rest());
+  return (microsOf(processes) - before) / 1000;
+}
+
+/** The two calls that read all there is, in another checkout and in this one. Each round has a new server.
+ *  @returns the table */
+export async function compareReads(comparison: Comparison, before: string): Promise<string> {
+  const { database, accounts, only, rounds } = comparison;
+  const chats = Math.min(accounts, 10_000);
+  const reads = [
+    {
+      name: `the first list of ${show(chats)} conversations`,
+      goal: 0.7,
+      fill: (root?: string) => filled(comparison, chats, root),
+      call: async (subject: Subject) => assert((await list(subject, seller)).total >= chats),
+    },
+    {
+      name: `a search of ${show(accounts)} rooms`,
+      goal: 0.5,
+      fill: (root?: string) => storeWith(comparison, accounts, root, onlyRooms(accounts)),
+      async call(subject: Subject) {
+        const { total } = await subject.perform<{ total: number }>('rooms.list', { search: `Room${accounts - 1}` });
+        assert.equal(total, 1);
+      },
+    },
+  ];
+  const rows = [];
+  for (const { name, goal, fill, call } of reads.filter((each) => only.test(each.name))) {
+    const costs: [number[], number[]] = [[], []];
+    for (let round = 0; round < rounds; round += 1)
+      for (const [index, root] of [before, undefined].entries()) {
+        const subject = await fill(root);
+        try {
+          await subject.start(settings);
+          // The first operation loads the code of all.
+          await subject.perform('rooms.list', { limit: 1 }).then(() => subject.rest());
+          costs[index]?.push(await costOf(subject, () => call(subject)));
+        } finally {
+          await subject.stop().then(() => subject.store.cluster?.dispose());
+        }
+      }
+    rows.push(rowOf(name, goal, costs));
+  }
+  return table([`${database}: processor time of a call, ms`, 'before', 'now', 'ratio', 'goal', 'met'], rows);
+}
 
 /** @param before another checkout, beside which the cost of a message is measured
  *  @returns the tables */
