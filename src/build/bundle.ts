@@ -143,6 +143,8 @@ async function bundle({ folder, plugins, entries, output, ...options }: Bundle):
       ...options,
       rolldownOptions: {
         input: Object.fromEntries(Object.entries(entries).map(([name, file]) => [name, join(dist, file)])),
+        // On a busy machine it would warn that the plugins are slow.
+        checks: { bundlerTimings: false },
         preserveEntrySignatures: 'allow-extension',
         output: { entryFileNames: '[name].js', comments: false, sourcemapExcludeSources: true, ...output },
       },
