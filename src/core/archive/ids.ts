@@ -26,15 +26,17 @@ export function claimedNumberOf(id: string): number | undefined {
  *  const ids = new ArchiveIds('known to nobody else', 'juliet@capulet.lit');
  *  ids.numberOf(ids.idOf(1_000)); // 1000 */
 export class ArchiveIds {
-  readonly #key: Uint8Array;
+  readonly #derive: () => Uint8Array;
+  /** Derived at the first id: a list of conversations needs none for most archives. */
+  #key: Uint8Array | undefined;
 
   constructor(secret: string, owner: BareJid) {
-    this.#key = hmac(sha256, utf8ToBytes(secret), utf8ToBytes(`archive of ${owner}`));
+    this.#derive = () => hmac(sha256, utf8ToBytes(secret), utf8ToBytes(`archive of ${owner}`));
   }
 
   idOf(number: number): string {
     const text = base36(number);
-    return `${text}-${shortHash(this.#key, text)}`;
+    return `${text}-${shortHash((this.#key ??= this.#derive()), text)}`;
   }
 
   /** The id by which clients know an archived message: an imported one keeps that of its former server. */

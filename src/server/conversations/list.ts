@@ -26,7 +26,7 @@ import { summarize, type Summary } from './summary.ts';
 /** The cache is written whole, so only so many chats are listed: those with the newest entries. */
 const mostChats = 5_000;
 /** So many conversations are read at a time, which bounds the memory for their pages. */
-export const concurrency = 16;
+export const concurrency = 64;
 /** No archive has longer ids. */
 const longestId = 256;
 

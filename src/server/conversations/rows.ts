@@ -17,8 +17,8 @@ import { concurrency, isRoom, itemsOf, rankOf, refreshed, roomFor } from './list
 import type { ArchiveServer, Listed } from './list.ts';
 import type { Summary } from './summary.ts';
 
-/** So many renewed rows are saved with one request. */
-const batchRows = 128;
+/** So many rows are read or saved with one request. Chat waits for the store meanwhile, a few milliseconds. */
+const batchRows = 256;
 
 /** Part of a list's terms, so each account's rows are renewed once when it is raised. Those of 0.6.0, which had no
  *  revision, may have been counted without her read position. */
@@ -129,8 +129,8 @@ const summariesIn = ({ chats, rooms }: Cache): ReadonlyMap<BareJid, Summary> => 
 
 async function factsOf(store: FullStore, account: BareJid, all: readonly BareJid[]): Promise<ConversationFacts[]> {
   const found = [];
-  for (let from = 0; from < all.length; from += concurrency) {
-    const addresses = all.slice(from, from + concurrency);
+  for (let from = 0; from < all.length; from += batchRows) {
+    const addresses = all.slice(from, from + batchRows);
     found.push(...(await runTask(store, askConversationStore({ op: 'conversation.find', account, addresses }))));
   }
   return found;

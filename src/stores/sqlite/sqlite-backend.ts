@@ -34,11 +34,12 @@ export function idempotencyOperations(database: DatabaseSync): OperationsOf<'ide
   };
 }
 
-/** The rows of `room_affiliation` for `:account` and its domain, in a query of `room`.
+/** The rows of `room_affiliation` for `:account` and its domain, in a query of `room`. Most rooms have none, and are
+ *  spared the temporary table that `IN` takes.
  *  @internal */
-export const ownAffiliationsSql = `(
+export const ownAffiliationsSql = `iif(EXISTS (SELECT 1 FROM room_affiliation WHERE room = room.jid), (
   SELECT group_concat(record) FROM room_affiliation
-  WHERE room = room.jid AND jid IN (:account, substr(:account, instr(:account, '@') + 1)))`;
+  WHERE room = room.jid AND jid IN (:account, substr(:account, instr(:account, '@') + 1))), NULL)`;
 
 /** The rooms in which `:account` has an affiliation.
  *  @internal */

@@ -27,25 +27,30 @@ export function conversationOperations(database: DatabaseSync, known: IdCache): 
   };
 }
 
+/** A first list calls this twice for each conversation, so its parameters have no names where that is simple. */
 function finding(database: DatabaseSync, known: IdCache): Find {
   const readRoom = database.prepare(`SELECT record, ${ownAffiliationsSql} AS own FROM room WHERE jid = :address`);
   const readRow = database.prepare(
-    `SELECT position, summary FROM conversation WHERE account = ${accountId} AND address = :address`,
+    'SELECT position, summary FROM conversation WHERE account = (SELECT id FROM account WHERE jid = ?) AND address = ?',
   );
-  const ofOwner = 'FROM archive INDEXED BY archive_owner WHERE owner = :owner';
-  const readEnds = database.prepare(`
-    SELECT (SELECT min(id) ${ofOwner}) AS first, iif(:peer IS NULL, (SELECT max(id) ${ofOwner}),
-      (SELECT max(id) FROM archive INDEXED BY archive_peer WHERE peer = :peer AND owner = :owner)) AS last`);
+  const ofOwner = 'FROM archive INDEXED BY archive_owner WHERE owner = ?';
+  const ends = (rows: string) =>
+    database.prepare(`SELECT (SELECT min(id) ${ofOwner}) AS first, (SELECT max(id) ${rows}) AS last`);
+  const [ofRoom, ofChat] = [ends(ofOwner), ends('FROM archive INDEXED BY archive_peer WHERE owner = ? AND peer = ?')];
   return (account, address) => {
     const room = readRoom.get({ account, address }) as { record: string; own: string | null } | undefined;
-    const [owner, peer] = [known.owner(room ? address : account) ?? 0, room ? null : (known.peer(address) ?? 0)];
+    const owner = known.owner(room ? address : account) ?? 0;
+    const found = room ? ofRoom.get(owner, owner) : ofChat.get(owner, owner, known.peer(address) ?? 0);
+    const { first, last } = found as Pick<ConversationFacts, 'first' | 'last'>;
+    const row = readRow.get(account, address) as Pick<ConversationFacts, 'position' | 'summary'> | undefined;
+    const record = room ? recordFor(account, recordWith(room.record, room.own)) : null;
     return withVersion({
       address,
-      record: room ? recordFor(account, recordWith(room.record, room.own)) : null,
-      ...(readEnds.get({ owner, peer }) as Pick<ConversationFacts, 'first' | 'last'>),
-      position: null,
-      summary: null,
-      ...readRow.get({ account, address }),
+      record,
+      first,
+      last,
+      position: row?.position ?? null,
+      summary: row?.summary ?? null,
     });
   };
 }
