@@ -73,8 +73,15 @@ export interface ReadPosition {
 
 /** A question about all rooms. `address` is the server's domain. */
 export type RoomsCall =
-  /** The value has the first `limit` rooms behind the address `after` as `listings`, and the `total` of all pages. */
-  | { readonly type: 'rooms.page'; readonly address: string; readonly after: string; readonly limit: number }
+  /** The value has the first `limit` rooms behind the address `after` as `listings`, and the `total` of all pages.
+   *  With `search` it may lack rooms that don't contain this text, and then says in `next` where to go on. */
+  | {
+      readonly type: 'rooms.page';
+      readonly address: string;
+      readonly after: string;
+      readonly limit: number;
+      readonly search?: string;
+    }
   /** The value counts the `rooms` that `limits.rooms` applies to, and the `remote` ones among them. */
   | { readonly type: 'rooms.count'; readonly address: string };
 

@@ -18,6 +18,11 @@ export const beforeOf = (count: number): number | null => (count > mostCountedBe
  *  @internal */
 export const listingSql = '(SELECT listing FROM room WHERE room.jid = room_listing.jid)';
 
+/** A search as it stands in the JSON of a listing. A database looks for it there, in lower case. Since its idea of case
+ *  is JavaScript's only within ASCII, it also keeps each listing that has another character.
+ *  @internal */
+export const inJson = (search: string): string => JSON.stringify(search).slice(1, -1);
+
 /** Whether a row of `room_member` is an affiliation.
  *  @internal */
 export const isAffiliationSql = "relation NOT IN ('creator', 'subject')";

@@ -4,7 +4,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Survey, SurveyQuery } from '../kernel/shard-request.ts';
-import { askRoomStore, compareAddresses, type RoomOperations } from '../store/room-operations.ts';
+import { askRoomStore, compareAddresses, hasText, type RoomOperations } from '../store/room-operations.ts';
 import type { RoomListing } from '../store/store.ts';
 import { ask, type Task } from '../store/task.ts';
 import { countRooms, isCounted, localDomainsOf } from './creation.ts';
@@ -13,8 +13,11 @@ import type { Room } from './state/room.ts';
 
 export const noRooms: Survey = { rooms: 0, created: 0, listings: [] };
 
-export type RoomPage = RoomOperations['room.page']['reply'];
-type PageQuery = Omit<RoomOperations['room.page']['request'], 'domain'>;
+export type RoomPage = RoomOperations['room.page']['reply'] & {
+  /** In a search: the address behind which it goes on. */
+  readonly next?: BareJid;
+};
+type PageQuery = Omit<RoomOperations['room.page']['request'], 'domain' | 'search'>;
 
 const addSurveys = (one: Survey, other: Survey): Survey => ({
   rooms: one.rooms + other.rooms,
@@ -23,6 +26,13 @@ const addSurveys = (one: Survey, other: Survey): Survey => ({
   listings: [...one.listings, ...other.listings],
   unconfirmed: [...(one.unconfirmed ?? []), ...(other.unconfirmed ?? [])],
 });
+
+/** The store's listings and those of the homes, by address. Each room has its newest one. */
+function merged(stored: readonly RoomListing[], outdated: ReadonlySet<string>, known: readonly RoomListing[]) {
+  const current = [...stored.filter(({ room }) => !outdated.has(room)), ...known];
+  const once = [...new Map(current.map((each) => [each.room, each])).values()];
+  return once.sort((one, other) => compareAddresses(one.room, other.room));
+}
 
 /** The surveys of one home. */
 export class Surveys {
@@ -81,24 +91,40 @@ export class Surveys {
   /** A page of the rooms. With `onlyPublic`, those that are not configured yet are left out too. */
   *page({ after, limit, onlyPublic = false }: PageQuery): Task<RoomPage> {
     const { domain, isIndexed } = this.#directory;
-    const others = yield* this.#others({ creator: undefined, ...(!onlyPublic && { isWhole: true }) });
-    yield* this.#directory.readList();
-    const { listings: known, unconfirmed } = addSurveys(this.#listed(onlyPublic), others);
-    const outdated = new Set(unconfirmed);
+    const { known, outdated } = yield* this.#unindexed(onlyPublic);
     const asked = limit + outdated.size + 1;
     const stored: RoomPage = isIndexed
       ? yield* askRoomStore({ op: 'room.page', domain, after, limit: asked, onlyPublic })
       : { listings: [], total: 0, before: 0 };
     const isBehind = ({ room }: RoomListing): boolean => compareAddresses(room, after) > 0;
-    const current = [...stored.listings.filter(({ room }) => !outdated.has(room)), ...known.filter(isBehind)];
-    const rest = [...new Map(current.map((each) => [each.room, each])).values()];
-    rest.sort((one, other) => compareAddresses(one.room, other.room));
+    const rest = merged(stored.listings, outdated, known.filter(isBehind));
     const added = known.filter(({ room }) => !outdated.has(room));
     const before = stored.before === null ? null : stored.before + added.filter((each) => !isBehind(each)).length;
     // Whether the store has counted a room with an unconfirmed change is known only for the rooms that it has listed.
     const total =
       before !== null && stored.listings.length < asked ? before + rest.length : stored.total + added.length;
     return { listings: rest.slice(0, limit), total, before };
+  }
+
+  /** The rooms whose addresses or names contain a text, as far as the next `limit` stored rooms reach. `total` counts
+   *  only these. No index finds a part of a name, so the limit is what lets other requests come in between. */
+  *search(after: string, limit: number, search: string): Task<RoomPage> {
+    const { domain, isIndexed } = this.#directory;
+    const { known, outdated } = yield* this.#unindexed(false);
+    const stored = isIndexed ? (yield* askRoomStore({ op: 'room.page', domain, after, limit, search })).listings : [];
+    const next = stored.at(-1)?.room;
+    const isReached = ({ room }: RoomListing): boolean =>
+      compareAddresses(room, after) > 0 && (next === undefined || compareAddresses(room, next) <= 0);
+    const listings = merged(stored, outdated, known.filter(isReached)).filter((each) => hasText(each, search));
+    return { listings, total: listings.length, before: null, ...(next && { next }) };
+  }
+
+  /** The listings that all homes add to the store's index, and the rooms whose stored listings may be outdated. */
+  *#unindexed(onlyPublic: boolean): Task<{ known: readonly RoomListing[]; outdated: ReadonlySet<string> }> {
+    const others = yield* this.#others({ creator: undefined, ...(!onlyPublic && { isWhole: true }) });
+    yield* this.#directory.readList();
+    const { listings, unconfirmed } = addSurveys(this.#listed(onlyPublic), others);
+    return { known: listings, outdated: new Set(unconfirmed) };
   }
 
   /** The listings that the store's index lacks, or may have in an older form. */

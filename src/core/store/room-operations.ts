@@ -31,9 +31,17 @@ export interface RoomOperations {
     reply: { readonly rooms: number; readonly created: readonly number[] };
   };
   /** The first `limit` rooms behind the address `after`, in the order of `compareAddresses`, without tombstones.
-   *  `total` counts those of all pages, and `before` those up to `after`; it is null beyond `mostCountedBefore`. */
+   *  `total` counts those of all pages, and `before` those up to `after`; it is null beyond `mostCountedBefore`.
+   *  With `search`, a store may leave out those of these rooms that fail `hasText`, but never the last one: it says
+   *  how far the page reaches. `before` may then be null. */
   'room.page': {
-    request: { readonly domain: string; readonly after: string; readonly limit: number; readonly onlyPublic?: boolean };
+    request: {
+      readonly domain: string;
+      readonly after: string;
+      readonly limit: number;
+      readonly onlyPublic?: boolean;
+      readonly search?: string;
+    };
     reply: { readonly listings: readonly RoomListing[]; readonly total: number; readonly before: number | null };
   };
   /** The `limit` oldest tombstones of a domain, or those of one creator. */
@@ -56,6 +64,10 @@ export function* askRoomStore<O extends keyof RoomOperations>(
 ): Task<RoomOperations[O]['reply']> {
   return (yield request as unknown as StoreRequest) as RoomOperations[O]['reply'];
 }
+
+/** Whether a room's address or name contains a text, which is in lower case. */
+export const hasText = ({ room, name }: RoomListing, search: string): boolean =>
+  room.includes(search) || name.toLowerCase().includes(search);
 
 /** Orders by code points, as databases do. `<` compares UTF-16 code units, and so puts an emoji before U+FFFD. */
 export function compareAddresses(one: string, other: string): number {

@@ -6,7 +6,7 @@ import type { Affiliation, BareJid } from '../../../machines/vocabulary.ts';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
 import type { AuditedChange } from '../../core/kernel/audit.ts';
-import type { RoomOperations } from '../../core/store/room-operations.ts';
+import type { RoomPage } from '../../core/rooms/survey.ts';
 import type { RoomListing } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
@@ -79,12 +79,20 @@ export class Rooms {
     return listings.map(summaryOf).sort((one, other) => (one.jid < other.jid ? -1 : 1));
   }
 
-  /** The first rooms behind an address, how many all pages have, and the address behind which the next one begins. */
-  async page(after: string, limit: number): Promise<{ rooms: RoomSummary[]; total: number; next?: string }> {
+  /** The first rooms behind an address, how many all pages have, and the address behind which the next one begins.
+   *  @param search in lower case; the page may then lack rooms that don't contain it, and its total means nothing */
+  async page(
+    after: string,
+    limit: number,
+    search?: string,
+  ): Promise<{ rooms: RoomSummary[]; total: number; next?: string }> {
     const call = { type: 'rooms.page', address: this.#config.domain, after, limit: limit + 1 } as const;
-    const { listings, total } = await this.#server.calls.make<RoomOperations['room.page']['reply']>(call);
-    const last = listings.length > limit ? listings[limit - 1] : undefined;
-    return { rooms: listings.slice(0, limit).map(summaryOf), total, ...(last && { next: last.room }) };
+    const { listings, total, ...page } = await this.#server.calls.make<RoomPage>({
+      ...call,
+      ...(search && { search }),
+    });
+    const next = listings.length > limit ? listings[limit - 1]?.room : page.next;
+    return { rooms: listings.slice(0, limit).map(summaryOf), total, ...(next && { next }) };
   }
 
   async create(room: string, settings: RoomSettings): Promise<boolean> {

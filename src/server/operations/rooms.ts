@@ -11,7 +11,7 @@ import { boolean, integer, object, oneOf, text, type ValueOf } from '../calls/sc
 
 const timeoutMs = 30_000;
 /** A search reads so many rooms at a time, so that the requests of users come in between. */
-const searchedAtOnce = 1_000;
+const searchedAtOnce = 2_000;
 const late = 'A node does not answer. It carries out a change when it does.';
 
 export const roomName = text('The room, as lobby or lobby@rooms.example.org.', { minLength: 1 });
@@ -182,7 +182,7 @@ export const roomIn = (context: Context, name: string): string => addressIn(() =
 
 const itemOf = ({ jid, ...rest }: RoomSummary) => ({ room: jid, ...rest });
 
-/** No index finds a part of a name, so a search reads the listing of every room. */
+/** No index finds a part of a name, so the store reads the listing of every room. */
 async function searchRooms(rooms: Rooms, wanted: string): Promise<readonly RoomSummary[]> {
   // Every room has the same domain, so it counts only in a search for an address.
   const addressOf = (jid: string): string => (wanted.includes('@') ? jid : jid.slice(0, jid.indexOf('@')));
@@ -190,7 +190,7 @@ async function searchRooms(rooms: Rooms, wanted: string): Promise<readonly RoomS
     addressOf(jid).includes(wanted) || name.toLowerCase().includes(wanted);
   const found: RoomSummary[] = [];
   for (let after: string | undefined = ''; after !== undefined;) {
-    const page = await rooms.page(after, searchedAtOnce);
+    const page = await rooms.page(after, searchedAtOnce, wanted);
     found.push(...page.rooms.filter(matches));
     after = page.next;
   }

@@ -1,7 +1,7 @@
 /** Counts and pages of the rooms in memory. Not here: what the requests mean (core/store/room-operations.ts).
  *  @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { compareAddresses, mostCountedBefore, type RoomOperations } from '../../core/store/room-operations.ts';
+import { compareAddresses, hasText, mostCountedBefore, type RoomOperations } from '../../core/store/room-operations.ts';
 import type { RoomListing } from '../../core/store/store.ts';
 
 type Request<O extends keyof RoomOperations> = RoomOperations[O]['request'];
@@ -75,10 +75,11 @@ export class Listings {
     return { rooms: all.length, created: creators.map((creator) => created.get(creator) ?? 0) };
   }
 
-  page({ domain, after, limit, onlyPublic }: Request<'room.page'>): Reply<'room.page'> {
+  page({ domain, after, limit, onlyPublic, search }: Request<'room.page'>): Reply<'room.page'> {
     const sorted = this.#of(domain)[onlyPublic === true ? 'shown' : 'rooms'];
     const before = sorted.countWhile(({ room }) => compareAddresses(room, after) <= 0);
-    const listings = sorted.all.slice(before, before + limit);
+    const page = sorted.all.slice(before, before + limit);
+    const listings = search === undefined ? page : page.filter((each) => hasText(each, search) || each === page.at(-1));
     return { listings, total: sorted.all.length, before: before > mostCountedBefore ? null : before };
   }
 

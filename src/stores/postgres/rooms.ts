@@ -2,7 +2,7 @@
  *  trigger that indexes rooms (schema-rooms.ts). @module */
 import { mostCountedBefore, mostInRecord } from '../../core/store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../core/store/store.ts';
-import { beforeOf, listingSql, pagedRooms, recordWith, withoutAffiliations } from '../rooms.ts';
+import { beforeOf, inJson, listingSql, pagedRooms, recordWith, withoutAffiliations } from '../rooms.ts';
 import { all, define, ifBeyondAscii, one, parsed, planning, texts } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
 import { hasEarlierNode } from './schema-conversations.ts';
@@ -29,8 +29,13 @@ const counted = (creator: string, kinds: string): string => `(
 function page({ condition, kinds }: (typeof pagedRooms)[keyof typeof pagedRooms]): string {
   const rooms = (side: string): string =>
     `FROM room_listing WHERE ${condition} AND ${ofDomain} AND jid ${side} r->>'after' ORDER BY domain, jid`;
+  const found = `
+    SELECT listing FROM (SELECT ${listingSql} AS listing, lead(jid) OVER () IS NULL AS is_last
+      FROM (SELECT jid ${rooms('>')} ${limit}) AS room_listing OFFSET 0) AS paged
+    WHERE strpos(lower(listing COLLATE "C"), r->>'search') > 0 OR length(listing) <> octet_length(listing) OR is_last`;
   return `jsonb_build_object(
-    'listings', ARRAY(SELECT ${listingSql} ${rooms('>')} ${limit}), 'total', ${counted("''", `ARRAY[${kinds}]`)},
+    'listings', CASE WHEN r ? 'search' THEN ARRAY(${found}) ELSE ARRAY(SELECT ${listingSql} ${rooms('>')} ${limit}) END,
+    'total', ${counted("''", `ARRAY[${kinds}]`)},
     'before', (SELECT count(*) FROM (SELECT ${rooms('<=')} LIMIT ${mostCountedBefore + 1}) AS earlier))`;
 }
 
@@ -127,6 +132,7 @@ export const roomProcedures: ProceduresOf<'room'> = {
       END`,
   },
   'room.page': {
+    send: ({ search }) => (search === undefined ? {} : { search: inJson(search) }),
     sql: 'BEGIN RETURN page_of_rooms(r); END',
     reply: ({ listings, total, before }: { listings: string[]; total: number; before: number }) => ({
       listings: listingsIn(listings),

@@ -6,7 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { mostCountedBefore, mostInRecord } from '../../core/store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../core/store/store.ts';
 import type { OperationsOf } from '../operations.ts';
-import { beforeOf, listingSql, pagedRooms, recordWith, withoutAffiliations } from '../rooms.ts';
+import { beforeOf, inJson, listingSql, pagedRooms, recordWith, withoutAffiliations } from '../rooms.ts';
 import { textEnding } from './sqlite-texts.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -17,6 +17,9 @@ const recordIn = ({ record, affiliations }: Row): RoomRecord =>
   recordWith(record as string, affiliations as string | null);
 /** `LIMIT` takes only an integer, and so no `Infinity`. */
 const whole = (limit: number): number => Math.min(limit, Number.MAX_SAFE_INTEGER);
+
+/** SQLite limits the length of a pattern. A shorter one only finds more, and so do `%` and `_` in a search. */
+const patternOf = (search: string): string => `%${inJson(search.slice(0, 64))}%`;
 
 /** The accounts or rooms of a domain whose addresses have a character beyond ASCII.
  *  @internal */
@@ -119,6 +122,15 @@ function listingOperations(database: DatabaseSync): ListingOperations {
       page: database.prepare(
         `SELECT ${listingSql} AS listing ${rooms} AND domain = ? AND jid > ? ORDER BY jid LIMIT ? + 0`,
       ),
+      last: database.prepare(
+        `SELECT max(jid) AS jid FROM (SELECT jid ${rooms} AND domain = ? AND jid > ? ORDER BY jid LIMIT ? + 0)`,
+      ),
+      // To read the range of `room` itself takes half as long as to look up each row of the index.
+      found: database.prepare(`
+        SELECT listing FROM room WHERE jid > :after AND jid <= :last
+          AND (listing LIKE :pattern OR length(listing) <> octet_length(listing) OR jid = :last)
+          AND EXISTS (SELECT 1 ${rooms} AND domain = :domain AND jid = room.jid LIMIT 1)
+        ORDER BY jid`),
       before: database.prepare(
         `SELECT count(*) AS rooms FROM (SELECT 1 ${rooms} AND domain = ? AND jid <= ? LIMIT ${mostCountedBefore + 1})`,
       ),
@@ -136,10 +148,20 @@ function listingOperations(database: DatabaseSync): ListingOperations {
       const count = isDestroyed === true ? countDestroyed : all.count;
       return { rooms: count('', domain), created: creators.map((creator) => count(creator, domain)) };
     },
-    'room.page': ({ domain, after, limit, onlyPublic }) => {
-      const { count, page, before } = onlyPublic === true ? shown : all;
+    'room.page': ({ domain, after, limit, onlyPublic, search }) => {
+      const { count, page, last, found, before } = onlyPublic === true ? shown : all;
+      const range = [domain, after, whole(limit)];
+      if (search !== undefined) {
+        const rows = found.all({
+          domain,
+          after,
+          last: last.get(...range)?.['jid'] ?? null,
+          pattern: patternOf(search),
+        });
+        return { listings: rows.map(listingIn), total: count('', domain), before: null };
+      }
       return {
-        listings: page.all(domain, after, whole(limit)).map(listingIn),
+        listings: page.all(...range).map(listingIn),
         total: count('', domain),
         before: beforeOf(before.get(domain, after)?.['rooms'] as number),
       };

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { NodeStore } from '../../../src/cluster/network/store.ts';
-import { mostCountedBefore } from '../../../src/core/store/room-operations.ts';
+import { hasText, mostCountedBefore } from '../../../src/core/store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../../src/core/store/store.ts';
 import { create, jid, juliet, listing, romeo, roomRecord, verona } from './fixtures.ts';
 
@@ -101,6 +101,40 @@ export function roomIndexContract(perform: Perform): void {
       { listings: [listing(rooms.at(-1)!)], total: rooms.length, before: null },
       { listings: [], total: rooms.length, before: null },
     ]);
+  });
+
+  test('rooms: a search leaves out no room that has the text, and ends with the last room of its page', async () => {
+    const names = [
+      'Orchard',
+      'ÜBER',
+      '\u212aelvin',
+      'İzmir',
+      '50%_"\\[*',
+      '\0\ud800',
+      'plain',
+      '',
+      'tomb',
+      'last',
+      'more',
+    ];
+    const all = names.map((name, n) => ({ ...listing(jid(`${10 + n}@${domain}`)), name }));
+    for (const each of all) {
+      const destroyed = each.name === 'tomb' && { destroyed: { at: 1 } };
+      await perform({ op: 'room.write', record: roomRecord(each.room), listing: { ...each, ...destroyed } });
+    }
+    const page = all.slice(0, -1).filter(({ name }) => name !== 'tomb');
+    const found = async (search: string, after = '') =>
+      (await perform({ op: 'room.page', domain, after, limit: page.length, search })).listings;
+    for (const search of ['orch', 'über', 'kelvin', 'i', '%_"\\[*', '\0', '\ud800', '17@rooms', 'tomb', 'more']) {
+      const listings = await found(search);
+      expect(listings, search).toEqual(page.filter(({ room }) => listings.some((each) => each.room === room)));
+      expect(listings, search).toEqual(expect.arrayContaining(page.filter((each) => hasText(each, search))));
+      expect(listings.at(-1), search).toEqual(page.at(-1));
+    }
+    expect((await found('x'.repeat(60_000))).at(-1)).toEqual(page.at(-1));
+    expect((await found('orch')).map(({ name }) => name)).not.toContain('plain');
+    expect(await found('orch', all.at(-2)?.room)).toEqual(all.slice(-1));
+    expect(await found('orch', all.at(-1)?.room)).toEqual([]);
   });
 
   test('accounts and rooms: those with a character beyond ASCII are listed for Nodeprep', async () => {

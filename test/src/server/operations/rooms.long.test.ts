@@ -135,3 +135,21 @@ test('only the latest reports are kept', async () => {
   const kept = await readReports(store, 'localhost');
   expect([kept?.length, kept?.[0]?.reported]).toEqual([mostReports, '1@a.test']);
 });
+
+test.each([{}, { memory: false }])('a search finds stored and temporary rooms across its chunks: %o', async (keys) => {
+  const { admin, online } = await administered('memory' in keys ? { ...keys, data: temporaryFolder() } : {});
+  const names = Array.from({ length: 2_005 }, (_, n) => `r${1_000 + n}`);
+  const nameOf = (n: number): string => (n % 1_000 === 0 || n === 1_999 ? 'Über' : 'Hall');
+  const created = names.map((room, n) => ({ room, name: nameOf(n) }));
+  while (created.length > 0) await Promise.all(created.splice(0, 250).map((room) => admin.rooms.create(room)));
+  const juliet = await online('juliet');
+  for (const room of ['a-über', 'r3000-über', 'z-über']) {
+    juliet.send(joining(room, 'j'));
+    await until(juliet, 'code="201"');
+  }
+  const { items } = await admin.rooms.list({ search: 'üBER' });
+  const found = items.map(({ room }) => room.replace('@rooms.localhost', ''));
+  expect(found).toEqual(['a-über', 'r1000', 'r2000', 'r2999', 'r3000-über', 'r3000', 'z-über']);
+  const totals = ['r', 'hall', 'none'].map(async (search) => (await admin.rooms.list({ search })).total);
+  expect(await Promise.all(totals)).toEqual([2_008, 2_001, 0]);
+});

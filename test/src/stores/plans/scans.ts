@@ -91,6 +91,12 @@ const allowed: readonly Allowed[] = [
     reason: 'room.list asks for all rooms.',
   },
   {
+    table: 'room',
+    sqlite: 'FROM room WHERE jid > :after AND jid <= :last',
+    isRange: true,
+    reason: 'A search reads the rooms of one page, whose last address the index of listings has given.',
+  },
+  {
     table: 'members',
     sqlite: 'SELECT user AS key, room AS value FROM members',
     reason: 'A hub keeps all memberships in memory, and reads them when it starts.',
