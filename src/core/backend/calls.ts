@@ -139,7 +139,7 @@ function* askRooms(kernel: Kernel, call: RoomsCall | CallOf<'rooms.list'>): Task
   const rooms = roomsOf(kernel);
   if (call.type === 'rooms.count') return rooms === undefined ? noRooms : yield* rooms.count();
   if (call.type === 'rooms.list') return rooms === undefined ? [] : yield* rooms.list();
-  return rooms === undefined ? { listings: [], total: 0 } : yield* rooms.page(call.after, call.limit);
+  return rooms === undefined ? { listings: [], total: 0 } : yield* rooms.page(call.after, call.limit, call.search);
 }
 
 function* withAccount(kernel: Kernel, jid: BareJid, work: (account: Account) => Task<unknown>): Task<unknown> {

@@ -169,8 +169,8 @@ class Rooms implements Service, RoomsAtHome {
   }
 
   /** A page of the rooms of all homes, also those that are hidden or not configured yet. */
-  page(after: string, limit: number): Task<RoomPage> {
-    return this.#surveys.page({ after, limit });
+  page(after: string, limit: number, search?: string): Task<RoomPage> {
+    return search === undefined ? this.#surveys.page({ after, limit }) : this.#surveys.search(after, limit, search);
   }
 
   /** All those pages. */
