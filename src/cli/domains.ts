@@ -43,13 +43,19 @@ export function loadDomains(args: ConfigArguments, warn: Warn, mayRename = false
   const all = [first, ...further, ...found] as const;
   const chosen = all.find(({ domain }) => domain === wanted);
   if (wanted !== undefined && chosen === undefined) refuse(`--domain is ${wanted}`, all);
+  // A command would make a SQLite store for a further domain, beside the database that it really has.
+  if (found.length > 0 && whole.store.url !== undefined && chosen !== first)
+    throw mistake(
+      '--config',
+      'is needed, since each domain has a database of its own',
+      'Or name the first with --domain.',
+    );
   const isFirstNamed = isNamed || first.domain === running || chosen === first;
   return { all, chosen, isFirstNamed, areFound: found.length > 0 };
 }
 
 function withoutDomain(source: ConfigSource): ConfigSource {
-  const { domain: _, ...value } = source.value;
-  return { ...source, value };
+  return { ...source, value: Object.fromEntries(Object.entries(source.value).filter(([key]) => key !== 'domain')) };
 }
 
 /** The folder of a further domain in a data directory or a backup; without a domain, the folder of all these. */
