@@ -1,7 +1,7 @@
 /** What each release from 0.2.0 on has stored, in SQLite, in PostgreSQL and in a backup, opens whole: today's server
  *  gives through the protocol what that release gave. How it was made: fill.ts in the folder of each. @module */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -34,7 +34,7 @@ interface Release {
   readonly tables: readonly string[];
   readonly inventory: (server: Server, folder: string) => Promise<object>;
   /** When today's server is to start, in milliseconds since the epoch; now if left out. */
-  readonly startsAt?: (folder: string) => number;
+  readonly startsAt?: ((folder: string) => number) | undefined;
 }
 
 const tables = [
@@ -170,6 +170,22 @@ test.each(releases)('data: the directory of $version has something in every tabl
 test.each(releases)('data: all that is in the directory of $version is there', (release) =>
   expectWhole(release, 'sqlite', copyOf(release, 'sqlite')),
 );
+
+test.each([
+  ['beside a further domain', false],
+  ['after a further domain has come and gone', true],
+])('data: all that is in the directory of 0.8.0 is there %s', async (_title, isRemoved) => {
+  const [data, domains] = [copyOf(ninth, 'sqlite'), JSON.stringify({ 'club.test': { openRegistration: true } })];
+  setClockOfChildren(sessionsIn(pathOf(ninth, 'sqlite')).stoppedAt + 1_000);
+  vi.stubEnv('WAYSTATE__DOMAINS', domains);
+  if (isRemoved) {
+    const server = await serveStored(pathOf(ninth), data);
+    expect([await server.stop(), server.complaints]).toEqual([0, []]);
+    vi.stubEnv('WAYSTATE__DOMAINS', undefined);
+  }
+  await expectWhole({ ...ninth, startsAt: undefined }, 'sqlite', data);
+  expect(existsSync(join(data, 'domains/club.test/waystate.db'))).toBe(true);
+});
 
 test('data: the LDAP snapshot of 741f7705 gives its names and groups', () => expectSnapshot('sqlite'));
 
