@@ -5,6 +5,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { checkHubStore } from '../../../../properties/index.ts';
 import { readOrigin } from '../../../../src/core/store/origin.ts';
 import { postgresHubStore } from '../../../../src/stores/hub/postgres.ts';
+import { Connection } from '../../../../src/stores/postgres/connection.ts';
 import type { GroupedStore } from '../../../../src/stores/postgres/store.ts';
 import { storeContract } from '../contract.ts';
 import { create, jid, juliet, romeo } from '../fixtures.ts';
@@ -103,6 +104,10 @@ withPostgres('plans', (cluster, open) => {
     const emptied = () => cluster.sql('TRUNCATE hub_states, hub_messages, hub_members');
     expect(await checkHubStore(() => emptied().then(() => hub))).toEqual([]);
     await hub.close();
+    // One branch is for a text whose lock another node holds. A missing text takes it too.
+    const connection = await Connection.openPlain({ url: cluster.url() }, 'plans');
+    await connection.run('SET search_path = waystate; SET enable_seqscan = off; SELECT release_texts(ARRAY[0])');
+    await connection.close();
     const plans = await explained();
     const scans = await scansOf(plans);
     expect({
