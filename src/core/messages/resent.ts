@@ -10,7 +10,6 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';
 import type { ArchivePage } from '../store/archive-operations.ts';
 import { ask, type Task } from '../store/task.ts';
-import { settle } from './fate.ts';
 import { essenceOf, isForRoom, isKnowable, isTombstone, SKEW } from './repeated.ts';
 
 /** How far back a conversation is read. A message beyond that is archived again. */
@@ -71,10 +70,8 @@ export function unlessResent(
     const essence = essenceOf(stanza);
     const isNew = !essences.has(essence) && !retracted.has(stanza.attrs.id);
     essences.add(essence);
-    if (isNew) return pass();
-    const rule = 'XEP-0198 §4: this message was sent again, and the archive has it';
-    settle(kernel, stanza, to, { fate: 'dropped', rule, reason: { code: 'extension', name: 'duplicates' } });
-    return undefined;
+    // A repetition is no further message, so it has no fate of its own (DESIGN D7).
+    return isNew ? pass() : undefined;
   };
   const known = knownOf(kernel, from, to, since);
   if (known !== undefined) return judge(known);

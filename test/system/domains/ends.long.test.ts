@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import type { Element } from 'ltx';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { nameAt, until } from '../../src/cluster/workers/serving.ts';
+import { nameAt, patience, until } from '../../src/cluster/workers/serving.ts';
 import { isWhole, sampleOf } from '../../support/effort.ts';
 import type { Connection } from '../../support/world/connection.ts';
 import { chat, club, enter, Hosted, main, next, ping, request, type Settings } from './hosted.ts';
@@ -124,6 +124,20 @@ describe.for(hosts)('with workers: %i', { timeout: 120_000 }, (workers) => {
       expect(await server.process.ended).toBe(1);
     }
   });
+});
+
+it.runIf(isWhole)('a worker that dies is replaced for all domains', { timeout: 120_000 }, async () => {
+  const server = await hosted({ workers: 2 });
+  const { log } = server.process;
+  const [writer, reader] = [await server.logIn(juliet), await server.logIn(ann)];
+  writer.send(chat(ann, 'before'));
+  await next(reader, 'before');
+  process.kill(Number(log.find(({ worker, pid }) => Number(worker) === 0 && pid !== undefined)?.['pid']), 'SIGKILL');
+  await expect.poll(() => log.some(({ msg }) => msg === 'a worker has been replaced'), patience).toBe(true);
+  const again = await server.logIn(ann, 'again');
+  (await server.logIn(juliet, 'again')).send(chat(`${ann}/again`, 'after'));
+  await next(again, '>after<');
+  expect(await archived(again)).toEqual(['before', 'after']);
 });
 
 /** The ids of the messages that have come back, also those that were stored for the sender. */
