@@ -23,6 +23,15 @@ test.each([
   expect(pagesOriginOf(parseConfig(JSON.stringify(keys), 'waystate.json'))).toBe(origin);
 });
 
+test.each([
+  ['a proxy for all domains', { webSocket: { url: 'wss://chat.example.org/ws' } }, {}, 'https://club.example'],
+  ['a host of its own', {}, { files: { url: 'https://up.club.example/files' } }, 'https://up.club.example'],
+  ['loopback', { host: '127.0.0.1', ports: { http: 5280 } }, {}, 'http://club.example:5280'],
+])('the pages of a further domain are under its name, with %s', (_, keys, own, origin) => {
+  const config = parseConfig(JSON.stringify({ domain, ...keys, domains: { 'club.example': own } }), 'waystate.json');
+  expect(config.domains?.map((each) => pagesOriginOf(each))).toEqual([origin]);
+});
+
 test('no page runs a script, loads anything, is framed or cached, or tells its address', async () => {
   const { invite, passwordLink } = await serve();
   const url = await invite();
