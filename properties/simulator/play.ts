@@ -24,6 +24,7 @@ import { awaitCue } from './perform/cues.ts';
 import type { Statement, Theorem } from './theorem.ts';
 import { comesToRest } from './theorems/resources.ts';
 import { specify } from './theorems/specified.ts';
+import { SharedProcess } from './siblings.ts';
 import { World } from './world.ts';
 import type { Wrappers } from './world.ts';
 
@@ -83,7 +84,9 @@ class Run {
   readonly #watcher: Watcher | undefined;
 
   constructor(history: History, options: PlayOptions) {
-    const world = new World(history.settings, options);
+    const hasSiblings = history.settings.areSiblings === true && history.settings.servers === 2;
+    const siblings = hasSiblings && { siblings: new SharedProcess(() => world) };
+    const world: World = new World(history.settings, { ...options, ...siblings });
     const ledgerOf = (theorem: Theorem): Obligations =>
       new Obligations(theorem, world.failures, {
         settled: (outcome, excuse) => options.onOutcome?.(theorem, outcome, excuse),

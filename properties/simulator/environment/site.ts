@@ -115,12 +115,17 @@ export class Site {
     return removeFromStore(account as BareJid, this.disk.direct, { rooms, keep, log, clock });
   }
 
+  /** Whether a signal finds a process to end. */
+  heeds(signal: Signal): boolean {
+    return signal === 'SIGTERM' ? this.server.state === 'running' : this.server.state !== 'ended';
+  }
+
   /** Ends the process, and starts another. SIGKILL also hits one that is starting or stopping.
    *  @param onSignal called first, unless the signal finds no process to end
    *  @param whileDown work on the store, which takes no simulated time */
   restart(signal: Signal, onSignal: () => void, whileDown?: () => Promise<void>): void {
     const { server } = this;
-    if (signal === 'SIGTERM' ? server.state !== 'running' : server.state === 'ended') return;
+    if (!this.heeds(signal)) return;
     onSignal();
     const start = (): void => {
       this.#parts.onExit();

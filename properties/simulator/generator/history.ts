@@ -158,7 +158,14 @@ export function histories(length = 40): fc.Arbitrary<History> {
     .map(withWebhooks)
     .map(({ settings: drawn, acts }) => withUnconfirmedWrites(drawn, acts))
     .map(withEventsInCrash)
-    .map(withInterruptedWaking);
+    .map(withInterruptedWaking)
+    .map(withSiblings);
+}
+
+/** In one history of five with two servers, they are domains of one process. */
+function withSiblings({ settings: drawn, acts }: History): History {
+  const areSiblings = drawn.servers === 2 && drawn.seed % 5 === 3;
+  return { settings: areSiblings ? { ...drawn, areSiblings } : drawn, acts };
 }
 
 function settingsFor(drawn: Settings, { settings: own, isResumable }: Opening): Settings {

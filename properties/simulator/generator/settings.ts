@@ -44,6 +44,8 @@ export interface Settings extends LineOptions, DiskOptions {
   /** Decides latencies and the sizes of packets. */
   readonly seed: number;
   readonly servers: 1 | 2;
+  /** The two servers are domains of one process (DESIGN D27). */
+  readonly areSiblings?: boolean;
   /** Keys of the configuration file that differ from the defaults. */
   readonly config: Readonly<Record<string, boolean | number | string | readonly object[]>>;
   /** The batches and pages of the core that are smaller than in a real server. */

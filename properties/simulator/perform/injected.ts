@@ -13,8 +13,18 @@ function healIn({ conditions, loop }: World, ms: number): void {
   conditions.healsAt = Math.max(conditions.healsAt, loop.now + ms);
 }
 
+/** The domains that run in the same process as one, itself included. */
+const inProcessOf = ({ settings, sites }: World, site: Site): readonly Site[] =>
+  settings.areSiblings === true ? sites : [site];
+
 /** @param whileDown what the operator does between the two processes */
 export function restart(world: World, site: Site, signal: Signal, whileDown?: () => Promise<void>): void {
+  const all = inProcessOf(world, site);
+  if (!all.every((each) => each.heeds(signal))) return;
+  for (const each of all) restartOne(world, each, signal, each === site ? whileDown : undefined);
+}
+
+function restartOne(world: World, site: Site, signal: Signal, whileDown?: () => Promise<void>): void {
   const onSignal = (): void => {
     const online = world.sessions.filter((session) => !world.hasEnded(session));
     const kind = signal === 'SIGKILL' ? 'crash' : 'stop';
@@ -68,11 +78,12 @@ export const injected: Performers<'cut' | 'cutComponent' | 'abort' | 'link' | 'd
     disk.fail(forMs, how === 'fail' ? 1 : 0.3);
   },
   clock: (world, { server, aheadMs }) => {
-    const site = serverOf(world, server);
-    site.advanceClock(aheadMs);
-    if (aheadMs < DAY_MS) return;
     const { now } = world.loop;
-    world.failures.add({ kind: 'clock', at: site.domain, from: now, until: Infinity, isOver: () => true });
+    for (const site of inProcessOf(world, serverOf(world, server))) {
+      site.advanceClock(aheadMs);
+      if (aheadMs < DAY_MS) continue;
+      world.failures.add({ kind: 'clock', at: site.domain, from: now, until: Infinity, isOver: () => true });
+    }
   },
   restart: (world, { server, signal }) => restart(world, serverOf(world, server), signal),
 };

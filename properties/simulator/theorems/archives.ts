@@ -30,7 +30,9 @@ function judgeEntries(world: World, ledger: Obligations, specified: Context, mes
   const refused = (): Excuse | undefined =>
     citing('store-refused', failures.find(['store'], partiesOf(message), sentAt, until()));
   const tracked = specified.custodies.get(id);
-  const resending = isRemote(message) ? resendingOf(specified.premises, tracked) : undefined;
+  // A sibling recognizes what is sent again.
+  const mayRepeat = isRemote(message) && world.settings.areSiblings !== true;
+  const resending = mayRepeat ? resendingOf(specified.premises, tracked) : undefined;
   const repeated = (): Excuse | undefined => citing('repeated', resending ?? abandonmentOf(specified, tracked));
   const isBounced = world.bounces.has(id) && from.account !== bareOf(to) && read.length === 0;
   if (!isArchived(world, message) || isBounced) {
