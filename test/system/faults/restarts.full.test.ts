@@ -19,6 +19,16 @@ test('restarts: a client with presence gets all that clients without it have had
   for (const fault of ['kill verona', 'terminate verona']) expect(output).toContain(fault);
 });
 
+test.each(['process', 'workers'])(
+  'restarts: %s: siblings lose nothing, and archive once',
+  { timeout },
+  async (form) => {
+    const { code, output } = await rounds('--form', form, '--siblings', '--rounds', '3', '--seed', '194');
+    expect(code, output).toBe(0);
+    for (const fault of ['kill verona', 'terminate verona']) expect(output).toContain(fault);
+  },
+);
+
 test.each(['process', 'workers'])('restarts: %s: sessions go on across a stop', { timeout }, async (form) => {
   const settings = JSON.stringify({ resumption: { acrossRestarts: true } });
   const plan = ['--rounds', '2', '--kinds', 'terminate', '--seed', '6'];
