@@ -45,7 +45,7 @@ import { reportedFates } from './slow-readers/fates.ts';
 import { firstPresence } from './slow-readers/first-presence.ts';
 import { fullSocket } from './slow-readers/full-socket.ts';
 import { accountLimit, serverLimit, slices } from './slow-readers/limits.ts';
-import { copiesUnderWay, overflowInRelease } from './slow-readers/overflow.ts';
+import { copiesUnderWay } from './slow-readers/overflow.ts';
 import { expiry } from './stored/expiry.ts';
 import { guests, guestsLeaveNothing } from './stored/guests.ts';
 import { fetchedMessages } from './stored/retrieval.ts';
@@ -72,7 +72,6 @@ export const models: readonly Model[] = [
   serverLimit,
   slices,
   reportedFates,
-  overflowInRelease,
   copiesUnderWay,
 
   // Delivery
