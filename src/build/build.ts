@@ -71,6 +71,7 @@ export function compile(files: readonly string[], out: string): void {
   const complaints = passes.map((options) => runCompiler(files, { ...common, ...options })).join('');
   if (complaints !== '') throw new Error(complaints);
   moveHub(out);
+  execFileSync(process.execPath, [join(import.meta.dirname, 'client-file.ts'), out]);
 }
 
 /** Programs serve the folder of `waystate/machines` to browsers, so it must have all that the entry point imports. */

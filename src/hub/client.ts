@@ -1,205 +1,30 @@
 /** `waystate/client`: the client of a hub, for browsers and Node. It reconnects, resends what the hub has not
- *  confirmed, and drops duplicates. It imports nothing at run time, so a page can load the file as it is.
+ *  confirmed, and drops duplicates. The build joins it with its parts in `client/`, so a page loads one file.
  *  @module waystate/client */
+import type { HubClient, HubClientOptions, HubEvent, HubSendOptions } from './client/api.ts';
+import { createOutbox, failure, MAX_DELAY_MS, textOf } from './client/outbox.ts';
+import { createSaving, type Progress, type Saved } from './client/saved.ts';
+import { dial, type Attempt } from './client/socket.ts';
+import { createView } from './client/view.ts';
 import type { HubClock } from './platform.ts';
-import type {
-  Batch,
-  ClientFrame,
-  HubAddress,
-  HubChange,
-  HubErrorCode,
-  HubInput,
-  HubJson,
-  HubLink,
-  HubMessage,
-  HubReply,
-  HubRequest,
-  HubSender,
-  HubSocket,
-  Overview,
-  ServerFrame,
-  Welcome,
-} from './protocol.ts';
+import type { ClientFrame, HubAddress, ServerFrame, Welcome } from './protocol.ts';
 
-/** What a client tells its program. `connected` with `resumed: false` begins a new connection: the user may have left
- *  her rooms meanwhile. `disconnected` with a `refusal` says why the client is not let in; it then waits for
- *  `reconnect`. `closed` is the last event. */
-export type HubEvent<Message, Status> =
-  | HubMessage<Message>
-  | HubChange<Status>
-  | ({ readonly type: 'connected'; readonly resumed: boolean } & HubSender)
-  | { readonly type: 'disconnected' | 'closed'; readonly refusal?: string };
-
-/** The error with which a request rejects. */
-export interface HubClientError extends Error {
-  /** `timeout` and `aborted` come only with the options of a send. */
-  readonly code: HubErrorCode | 'timeout' | 'aborted';
-  /** The request was written, and the client has stopped waiting for its answer: the hub may have carried it out. */
-  readonly uncertain: boolean;
-  /** The `data` of the `HubError` that the server's program has thrown. */
-  readonly data?: unknown;
-  /** For `onError`: the request of an earlier page, whose promise has gone with that page. */
-  readonly request?: HubRequest<unknown, unknown>;
-}
-
-/** How a message is sent. One that times out or is aborted is not sent again. */
-export interface HubSendOptions {
-  /** Milliseconds after which the promise rejects with `timeout`. Default: none. */
-  readonly timeout?: number | undefined;
-  /** Makes the promise reject with `aborted`. */
-  readonly signal?: AbortSignal | undefined;
-  /** Writes it once if the client is connected, and resolves at once. Only those who have a socket get it. */
-  readonly volatile?: boolean | undefined;
-}
-
-/** How a client behaves. */
-export interface HubClientOptions<Message, Status> {
-  /** The URL of a WebSocket, or a function that is called for each attempt and may be asynchronous. It returns a URL,
-   *  or opens a socket of any other kind that reports to the link. If it throws, the client tries again; an error with
-   *  the `code` `forbidden` is a refusal. */
-  readonly connect:
-    string | ((link: HubLink & { readonly opened: () => void }) => HubSocket | string | Promise<HubSocket | string>);
-  /** Gets each event. A message counts as received when this returns. It may call the client. */
-  readonly onEvent?: ((event: HubEvent<Message, Status>) => void) | undefined;
-  /** Gets the errors of `onEvent`, `connect` and sockets, and a {@link HubClientError} for each request of an earlier
-   *  page that fails. Default: `console.error`. */
-  readonly onError?: ((error: unknown) => void) | undefined;
-  /** Pass `sessionStorage`, and the next page of the tab continues this one's connection. For one client on a page.
-   *  The requests of a page that never connected end with it, because their user is unknown; the next page's
-   *  `onError` gets `closed` for each, without the request. */
-  readonly storage?:
-    | { getItem(key: string): string | null; setItem(key: string, text: string): void; removeItem(key: string): void }
-    | undefined;
-  /** What `stop` of an earlier client returned. If that client has requests and never connected, use it only for
-   *  the same user. */
-  readonly restore?: string | undefined;
-  /** Milliseconds until the next attempt to connect; `Infinity`: only on `reconnect`. Default: doubles from 100 to
-   *  5,000, less up to half at random. `failures` counts the sockets since one that has lasted for three seconds. */
-  readonly retryDelay?: ((failures: number) => number) | undefined;
-  /** Default: real time. */
-  readonly clock?: Omit<HubClock, 'now'> | undefined;
-}
-
-/** The client of a hub. Requests are carried out once and in order, whatever happens to sockets. Each promise resolves
- *  when the hub has done so, or rejects with a {@link HubClientError}. */
-export interface HubClient<Message, Status, Reply = void> {
-  /** The status of each user who shows one. */
-  readonly presence: ReadonlyMap<string, Status>;
-  /** The rooms of this user, each with its members who are connected and not hidden. */
-  readonly rooms: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Sends a message, which must be JSON, to the server's `onMessage`. Resolves with its reply, if any. */
-  send(to: 'server', message: Message, options?: HubSendOptions): Promise<Reply>;
-  /** Sends a message, which must be JSON. Resolves when the hub has stored it. */
-  send(to: HubAddress | 'server', message: Message, options?: HubSendOptions): Promise<void>;
-  /** Sets the user's status, for all her clients. `null` hides her; messages still arrive. */
-  setStatus(status: Status | null): Promise<void>;
-  /** Joins a room, for all clients of the user. */
-  join(room: string): Promise<void>;
-  /** Leaves a room, for all clients of the user. */
-  leave(room: string): Promise<void>;
-  /** Ends the connection once the earlier requests are answered. Resolves after the event `closed`. A client that
-   *  is not connected at that moment takes no more messages. */
-  close(): Promise<void>;
-  /** Drops the socket, if there is one, and connects now. */
-  reconnect(): void;
-  /** Stops without ending the connection, and returns the text for `restore`. Unanswered requests pass to the client
-   *  that is restored, and their promises never settle. */
-  stop(): string;
-}
-
-/** What outlives a page. */
-interface Saved {
-  /** Each page has an id of its own, since two may start from copies of one text. */
-  client: string;
-  /** The clients that may have the connection: the last that was welcome, and those that have asked for it since. */
-  earlier: string[];
-  attempt: number;
-  user: string | null;
-  connection: string | null;
-  received: number;
-  seq: number;
-  /** The frames of the unanswered requests, by their numbers, each with the client that has made it. */
-  outbox: [seq: number, text: string, client?: string][];
-  /** The ids of the latest messages. */
-  seen: string[];
-  /** The rooms that the user is in, or has asked for. */
-  joined?: string[];
-  /** How many requests have ended with the page. */
-  dropped?: number;
-}
-
-/** A request without an answer. */
-interface Pending {
-  readonly text: string;
-  readonly client: string;
-  /** The hub may have it. An earlier page is taken to have written its requests. */
-  isWritten?: boolean;
-  /** Settles its promise, if this page has made it. */
-  readonly end?: (error: HubClientError['code'] | undefined, value: unknown, isUncertain: boolean) => void;
-}
-
-/** One socket. */
-interface Attempt {
-  socket?: HubSocket;
-  isOpen?: boolean;
-  /** The hub's terms, once the client is welcome. */
-  terms?: Welcome;
-  /** The numbers of the requests that were written to it, and have no answer. */
-  readonly inFlight: Set<number>;
-  /** The characters that were read from it, and how many of them the hub knows of. */
-  read: number;
-  reported: number;
-  /** It has carried an answer or a ping. */
-  isUseful?: boolean;
-  /** Its first frame, which the hub may ask for again. */
-  hello?: string;
-  /** Runs from the welcome until the socket counts as a success. */
-  trial?: unknown;
-  /** Runs while an acknowledgement is delayed. */
-  delayedAck?: unknown;
-}
+export type { HubClient, HubClientError, HubClientOptions, HubEvent, HubSendOptions } from './client/api.ts';
+export { createHubCaller } from './client/caller.ts';
+export type { HubCaller } from './client/caller.ts';
 
 const STORAGE_KEY = 'waystate-client';
-const MAX_OUTBOX = 1_000;
 const CONNECT_TIMEOUT_MS = 20_000;
 /** A socket that closes sooner after its welcome counts as a failure, whatever it has carried. */
 const STABLE_MS = 3_000;
-/** The longest delay that the platform's timers take. */
-const MAX_DELAY_MS = 2 ** 31 - 1;
 /** The hub is told after so many characters that the client still reads. */
 const REPORT_LENGTH = 16_000;
 /** A request of this length is given up when so many sockets in a row have closed on it: the transport has a limit. */
 const [SUSPECT_LENGTH, MOST_LOSSES] = [1_000, 8];
 
-const failure = (code: HubClientError['code'], more?: object): Error =>
-  Object.assign(new Error(`The request failed: ${code}`), { code, uncertain: false }, more);
 const jittered = (ms: number): number => ms * (1 - Math.random() / 2);
 const backOff = (failures: number): number => jittered(Math.min(5_000, 100 * 2 ** failures));
 const newId = (): string => crypto.getRandomValues(new Uint32Array(3)).join('-');
-
-/** A replacer that throws for what JSON would turn into something else, such as an `ArrayBuffer`, a `Map` or `NaN`. */
-function refuseLossy(_key: string, value: unknown): unknown {
-  const kind = typeof value === 'object' && Object.prototype.toString.call(value).slice(8, -1);
-  const isLossy = kind ? !/^(Object|Array|Null)$/.test(kind) : typeof value === 'number' && !Number.isFinite(value);
-  if (isLossy) throw new TypeError(`JSON can't carry ${kind || String(value)}`);
-  return value;
-}
-
-function textOf(frame: object): string {
-  try {
-    return JSON.stringify(frame, refuseLossy);
-  } catch (cause) {
-    throw failure('invalid', { cause });
-  }
-}
-
-function webSocket(url: string, { opened, receive, closed }: HubLink & { readonly opened: () => void }): HubSocket {
-  const socket = new WebSocket(url);
-  socket.onopen = opened;
-  socket.onmessage = ({ data }) => receive(String(data));
-  socket.onclose = socket.onerror = closed;
-  return socket;
-}
 
 /** Creates a client, which connects at once.
  *  @example
@@ -222,7 +47,7 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
 ): HubClient<Message, Status, Reply> {
   const { connect, onEvent, onError = console.error, storage, retryDelay = backOff } = options;
   const clock = options.clock ?? (globalThis as unknown as HubClock);
-  const state: Omit<Saved, 'outbox' | 'seen' | 'joined'> = {
+  const state: Progress = {
     client: newId(),
     earlier: [],
     attempt: 0,
@@ -231,11 +56,7 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     received: 0,
     seq: 0,
   };
-  const outbox = new Map<number, Pending>();
   const seen = new Set<string>();
-  const joined = new Set<string>();
-  const presence = new Map<string, Status>();
-  const rooms = new Map<string, Set<string>>();
   /** `refused`: it waits for `reconnect`. `closing`: the program has closed it. `ending`: the hub has ended it, and
    *  owes the last answers. */
   let phase: 'running' | 'refused' | 'closing' | 'ending' | 'over' = 'running';
@@ -266,8 +87,9 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
 
   const emit = (event: HubEvent<Message, Status>): void => void attempt(() => onEvent?.(event));
 
-  /** Reports the failure of an earlier page's request, outside the present step. */
-  const tellLater = (...given: Parameters<typeof failure>): void => queueMicrotask(() => onError(failure(...given)));
+  const { outbox, enqueue, settle, giveUp, tellLater } = createOutbox(state, clock, transmit, onError);
+  const { presence, rooms, joined, change, applyBatch, catchUp } = createView<Status>(() => state.user, emit);
+  const { save, load } = createSaving({ state, outbox, seen, joined }, newId, () => tellLater('closed'));
 
   function setTimer(run: () => void, delayMs: number): void {
     if (timer !== undefined) clock.clearTimeout(timer);
@@ -312,7 +134,6 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
 
   function open(): void {
     const mine: Attempt = (current = { inFlight: new Set(), read: 0, reported: 0 });
-    const ifCurrent = (work: () => unknown): void => void (current === mine && work());
     const hello = (): void => {
       if (!mine.isOpen || !mine.socket) return;
       const { client, connection, received } = state;
@@ -321,35 +142,15 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
       const frame = { type: 'hello', client, attempt: ++state.attempt, connection, received, earlier, batches: true };
       write((mine.hello = JSON.stringify(frame)));
     };
-    const link = {
-      // In a microtask, because `connect` may call this before it has returned the socket.
-      opened: () =>
-        queueMicrotask(() => {
-          mine.isOpen = true;
-          ifCurrent(hello);
-        }),
-      receive: (text: string) => ifCurrent(() => attempt(() => receive(mine, text)) || lose()),
-      closed: () => ifCurrent(lose),
-    };
-    const use = (made: HubSocket | string): void => {
-      if (current !== mine) return void (typeof made === 'string' || made.close());
-      mine.socket = typeof made === 'string' ? webSocket(made, link) : made;
-      hello();
-    };
-    const fail = (error: Partial<HubClientError> | undefined): void => {
-      if (error?.code === 'forbidden') return ifCurrent(() => refuse(String(error.message)));
-      onError(error);
-      link.closed();
-    };
     setTimer(lose, CONNECT_TIMEOUT_MS);
-    try {
-      const made = typeof connect === 'string' ? connect : connect(link);
-      if (typeof made === 'object' && 'then' in made) made.then(use).catch(fail);
-      else use(made);
-    } catch (error) {
-      // The program has no client yet that its handlers could use.
-      queueMicrotask(() => fail(error as Error));
-    }
+    dial(mine, connect, {
+      isCurrent: () => current === mine,
+      hello,
+      receive: (text) => attempt(() => receive(mine, text)) || lose(),
+      lose,
+      refuse,
+      onError,
+    });
   }
 
   /** Writes the requests that the window has room for, and the goodbye when none is left. Those of an earlier page go
@@ -374,18 +175,6 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     if (phase === 'closing' && outbox.size === 0) write({ type: 'close', seq: ++state.seq });
   }
 
-  function settle(seq: number, error?: HubClientError['code'], value?: unknown, isUncertain = false): void {
-    const request = outbox.get(seq);
-    outbox.delete(seq);
-    if (request?.end) request.end(error, value, isUncertain);
-    else if (request && error)
-      tellLater(error, { uncertain: isUncertain, data: value, request: JSON.parse(request.text) as unknown });
-  }
-
-  /** Ends a request without the hub's answer. */
-  const giveUp = (seq: number, error: HubClientError['code']): void =>
-    settle(seq, error, undefined, outbox.get(seq)?.isWritten);
-
   function report(type: 'ack' | 'end'): void {
     isAckDue = false;
     if (current?.terms === undefined) return;
@@ -409,53 +198,6 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
   function sayEnd(): void {
     report('end');
     finish();
-  }
-
-  function change(event: HubChange<Status>): void {
-    if (event.type === 'presence') {
-      if (event.status === null) presence.delete(event.user);
-      else presence.set(event.user, event.status);
-    } else if (event.type === 'joined') {
-      if (!rooms.get(event.room)?.add(event.user)) rooms.set(event.room, new Set([event.user]));
-      if (event.user === state.user) joined.add(event.room);
-    } else if (event.user === state.user) {
-      rooms.delete(event.room);
-      joined.delete(event.room);
-    } else rooms.get(event.room)?.delete(event.user);
-    emit(event);
-  }
-
-  function showStatus(user: string, status: Status | null): void {
-    if (JSON.stringify(status) !== JSON.stringify(presence.get(user) ?? null))
-      change({ type: 'presence', user, status });
-  }
-
-  /** Reports what is new in a batch: an overview may have had some of it. */
-  function applyBatch(batch: Batch<Status>): void {
-    if (batch.type === 'statuses') {
-      for (const [user, status] of batch.presence) if (user !== state.user) showStatus(user, status);
-      return;
-    }
-    const { room } = batch;
-    for (const type of ['left', 'joined'] as const) {
-      for (const user of batch[type])
-        if (user !== state.user && !rooms.get(room)?.has(user) === (type === 'joined')) change({ type, room, user });
-    }
-  }
-
-  /** Reports the difference between what the client has and an overview. */
-  function catchUp(overview: Omit<Overview<Status>, 'type'>): void {
-    const statuses = new Map(overview.presence);
-    for (const user of new Set([...presence.keys(), ...statuses.keys()])) showStatus(user, statuses.get(user) ?? null);
-    const members = new Map(overview.rooms);
-    for (const [room, users] of rooms) {
-      const staying = new Set(members.get(room));
-      const gone = members.has(room) ? [...users].filter((user) => !staying.has(user)) : [state.user ?? ''];
-      for (const user of gone) change({ type: 'left', room, user });
-    }
-    for (const [room, users] of members) {
-      for (const user of users) if (!rooms.get(room)?.has(user)) change({ type: 'joined', room, user });
-    }
   }
 
   /** Somebody else has logged in on this page, and must neither send nor see what the last user wrote. */
@@ -536,28 +278,6 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     markClosed();
   }
 
-  function save(isSaved: (request: Pending) => boolean): string {
-    report('ack');
-    const requests = [...outbox].flatMap(([seq, each]) => (isSaved(each) ? [[seq, each.text, each.client]] : []));
-    const dropped = outbox.size - requests.length;
-    return JSON.stringify({ ...state, outbox: requests, seen: [...seen], joined: [...joined], dropped });
-  }
-
-  /** Continues the client that has saved a text.
-   *  @param isOwn the text is known to be of this page's user */
-  function load(text: string, isOwn: boolean): void {
-    const { outbox: requests, seen: ids, joined: names = [], dropped = 0, ...saved } = JSON.parse(text) as Saved;
-    // A page that is back from the cache still has its own requests.
-    if (outbox.size === 0) for (let left = Math.min(dropped, MAX_OUTBOX); left > 0; left -= 1) tellLater('closed');
-    // Requests without a user would be sent in the name of whoever logs in next.
-    for (const [seq, text, client = saved.client] of saved.user === null && !isOwn ? [] : requests)
-      if (!outbox.has(seq)) outbox.set(seq, { text, client, isWritten: true });
-    for (const id of ids) seen.add(id);
-    for (const room of names) joined.add(room);
-    const seq = Math.max(saved.seq, state.seq);
-    Object.assign(state, saved, { client: newId(), earlier: saved.earlier ?? [saved.client], seq });
-  }
-
   /** A text that stayed in the storage would outlive this page's progress. */
   function take(): string | null | undefined {
     const text = storage?.getItem(STORAGE_KEY);
@@ -565,29 +285,8 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     return text;
   }
 
-  const request = (command: object, { timeout = Infinity, signal }: HubSendOptions = {}): Promise<never> =>
-    new Promise((resolve, reject) => {
-      if (phase !== 'running' && phase !== 'refused') throw failure('closed');
-      if (signal?.aborted) throw failure('aborted');
-      if (outbox.size >= MAX_OUTBOX) throw failure('full');
-      const seq = ++state.seq;
-      const text = textOf({ ...command, seq });
-      const cancel = (code: 'aborted' | 'timeout') => (): void => {
-        giveUp(seq, code);
-        transmit();
-      };
-      const abort = cancel('aborted');
-      const deadline = timeout <= MAX_DELAY_MS ? clock.setTimeout(cancel('timeout'), timeout) : undefined;
-      signal?.addEventListener('abort', abort);
-      const end: Pending['end'] = (error, value, uncertain) => {
-        if (deadline !== undefined) clock.clearTimeout(deadline);
-        signal?.removeEventListener('abort', abort);
-        if (error === undefined) resolve(value as never);
-        else reject(failure(error, { uncertain, data: value }));
-      };
-      outbox.set(seq, { text, client: state.client, end });
-      transmit();
-    });
+  const request = (command: object, given: HubSendOptions = {}): Promise<never> =>
+    phase === 'running' || phase === 'refused' ? enqueue(command, given) : Promise.reject(failure('closed'));
 
   function send(to: HubAddress | 'server', message: Message, given?: HubSendOptions): Promise<never> {
     const since = joined.has((to as { room: string } | null)?.room ?? '') && (current?.terms ? state.attempt : 0);
@@ -603,6 +302,7 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
   /** A page in the back-forward cache saves too: the next page of its tab goes on for it. */
   function onPageHide({ persisted }: { readonly persisted: boolean }): void {
     // Only this page's own requests have promises. They must not be stored as those of the earlier page's user.
+    report('ack');
     const text = (cached = save(({ end }) => isUserKnown || !end));
     attempt(() => storage?.setItem(STORAGE_KEY, text));
     if (!persisted) halt();
@@ -667,37 +367,10 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     },
     reconnect,
     stop() {
+      report('ack');
       const text = save(() => true);
       halt();
       return text;
     },
   };
-}
-
-/** Makes one of the calls that the hub's `handlers` answer. It rejects as `send` does. */
-export type HubCaller<Calls> = <Name extends keyof Calls & string>(
-  name: Name,
-  ...rest: undefined extends HubInput<Calls[Name]>
-    ? [input?: HubInput<Calls[Name]>, options?: Omit<HubSendOptions, 'volatile'>]
-    : [input: HubInput<Calls[Name]>, options?: Omit<HubSendOptions, 'volatile'>]
-) => Promise<HubJson<HubReply<Calls[Name]>>>;
-
-/** Gives a client calls whose replies are typed by their request. They keep their order with its other requests.
- *  @example
- *  interface Calls { length(text: string): number }
- *  const hub = createHub<string, string, Calls>({
- *    edition: '0.8',
- *    handlers: { length: (text) => String(text).length },
- *  });
- *  const romeo = createHubClient<string>({
- *    connect(link) {
- *      const { receive, closed } = hub.accept('romeo', { send: link.receive, close: link.closed });
- *      link.opened();
- *      return { send: receive, close: closed };
- *    },
- *  });
- *  await createHubCaller<Calls>(romeo)('length', 'Juliet'); // 6
- *  await romeo.close(); */
-export function createHubCaller<Calls>(client: Pick<HubClient<never, unknown, unknown>, 'send'>): HubCaller<Calls> {
-  return (call, ...[input, options]) => client.send('server', { call, input } as never, options) as Promise<never>;
 }
