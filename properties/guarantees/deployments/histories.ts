@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import type { Trait } from '../client.ts';
 import { CLIENTS, contacts, roundOf } from '../history.ts';
-import type { History, Mostly } from '../history.ts';
+import type { History, Mostly, Step } from '../history.ts';
 import { deploymentOf } from './parts.ts';
 import type { Deployments } from './parts.ts';
 import { possibleIn } from './possible.ts';
@@ -37,6 +37,19 @@ function traitsOf(lacks: Deployments['lacks']): fc.Arbitrary<Trait[]> {
     .map((lists) => lists.flat());
 }
 
+/** Lets each client resume that a scene disconnects, since most such scenes would otherwise be left out. */
+function castFor(episodes: readonly Step[][][], traits: History['traits']): History['traits'] {
+  const steps = episodes.filter((rounds) => rounds.length > 1).flat(2);
+  const barred: readonly Trait[] = [...counting.flat(), 'bosh'];
+  const cast = steps
+    .filter(({ does }) => does === 'disconnect')
+    .map(({ by }): [string, Trait[]] => [
+      by,
+      ['resumes', ...(traits[by] ?? []).filter((each) => !barred.includes(each))],
+    ]);
+  return { ...traits, ...Object.fromEntries(cast) };
+}
+
 export function deployedHistories(mostly: Mostly, deployments: Deployments): fc.Arbitrary<History> {
   const episode = fc.oneof(
     { weight: 2, arbitrary: roundOf(mostly).map((steps) => [steps]) },
@@ -50,5 +63,8 @@ export function deployedHistories(mostly: Mostly, deployments: Deployments): fc.
       traits: fc.record(Object.fromEntries(CLIENTS.map((jid) => [jid, traits]))),
       contacts,
     })
-    .map(({ episodes, ...rest }) => possibleIn({ ...rest, rounds: episodes.flat() }));
+    .map(({ episodes, ...rest }) => {
+      const cast = deployments.lacks === undefined ? castFor(episodes, rest.traits) : rest.traits;
+      return possibleIn({ ...rest, traits: cast, rounds: episodes.flat() });
+    });
 }

@@ -36,7 +36,7 @@ const definitions = {
     often: 3,
   },
   subjects: { words: 'subscriptions to all nodes of a room' },
-  restarts: { words: 'resumption.acrossRestarts', config: { 'resumption.acrossRestarts': true }, often: 3 },
+  restarts: { words: 'resumption.acrossRestarts', config: { 'resumption.acrossRestarts': true }, often: 4 },
   noArchive: { words: 'no archives', config: { 'archive.accounts': false, 'archive.rooms': false }, often: 2 },
   noWait: { words: 'offline.waitMs 0', config: { 'offline.waitMs': 0 }, often: 2 },
   noAside: { words: 'offline.asideDays 0', config: { 'offline.asideDays': 0 }, often: 2 },

@@ -103,7 +103,7 @@ const scene = (...rounds: fc.Arbitrary<Role>[]): fc.Arbitrary<Rounds> =>
   fc.tuple(client, ...rounds).map(([by, ...roles]) => roles.map((role) => role(by)));
 
 const optOut = fc.constant<Role>((by) => [{ by, does: 'available', priority: -1 }]);
-const loss = incident('wait', 'overflow', 'overflow', 'overflow', 'revoke', 'forget', 'stop');
+const loss = incident('wait', 'wait', 'overflow', 'overflow', 'overflow', 'revoke', 'forget', 'stop');
 
 /** A user leaves, is written to, and comes back, perhaps twice. */
 const absence = scene(
@@ -120,9 +120,11 @@ const ofMessages = fc.oneof(
   { weight: 1, arbitrary: scene(all(optOut), mail, fc.oneof(does('unavailable', 'replace'), anyPresence)) },
   // What waits for a detached session must outlive each way in which that ends.
   {
-    weight: 4,
-    arbitrary: scene(all(somePresence), all(does('disconnect')), mail, fc.oneof(loss, loss, does('logIn'))),
+    weight: 5,
+    arbitrary: scene(all(somePresence), all(does('disconnect')), mail, fc.oneof(loss, loss, loss, does('logIn'))),
   },
+  // A session that a stop has saved goes on where it was in the store.
+  { weight: 1, arbitrary: scene(all(optOut), mail, all(does('disconnect')), incident('stop'), does('unavailable')) },
   // So must what a client has read and not counted. What it has counted must not come again.
   { weight: 2, arbitrary: scene(somePresence, mail, fc.oneof(ending, incident('reset', 'silence', 'revoke', 'stop'))) },
   // A session that has been idle, or was restored, gets messages as before.

@@ -52,12 +52,12 @@ export const deploymentFaults: readonly CodeFault[] = [
   fault(
     'filter-drops-for-the-unavailable',
     'T1',
-    'Behind an asynchronous filter, a message for a client that has become unavailable is lost.',
+    'Behind an asynchronous filter, a message for a client without presence is lost.',
     'intercept.ts',
     'const rest = proceed(yield* verdict);',
     `const said = yield* verdict;
     const own = [...(kernel.accounts.get(entering.to?.bare)?.resources.values() ?? [])];
-    const isGone = own.length > 0 && own.every(({ presence }) => presence.value === 'unavailable');
+    const isGone = own.length > 0 && !own.some(({ isAvailable }) => isAvailable);
     const rest = proceed(isGone && entering.stanza.name === 'message' ? null : said);`,
   ),
   fault(
@@ -65,9 +65,9 @@ export const deploymentFaults: readonly CodeFault[] = [
     'T1',
     'What waits for a detached session without presence is lost when its queue overflows.',
     'write.ts',
-    '  if (isTooLong(host, outbox))\n',
-    `  if (isTooLong(host, outbox) && !session.isAvailable) settleReceived(host, { length: 0 }, outbox.waiting.splice(0));
-  if (isTooLong(host, outbox))\n`,
+    'if (isTooLong(outbox, host.at, host.resumptionLimits))',
+    `if (isTooLong(outbox, host.at, host.resumptionLimits) && !session.isAvailable) outbox.waiting.length = 0;
+  if (isTooLong(outbox, host.at, host.resumptionLimits))`,
   ),
   fault(
     'expiry-forgets-without-presence',
@@ -75,8 +75,7 @@ export const deploymentFaults: readonly CodeFault[] = [
     'What waits for a detached session without presence is lost when nobody resumes it.',
     'end.ts',
     '  markDisplaced(kernel, outbox);',
-    `  if (!resource.isAvailable && kernel.at - outbox.detachedAt > 500_000)
-    for (const parcel of outbox.waiting.splice(0)) parcel.receipt?.(true);
+    `  if (!resource.isAvailable && kernel.at - outbox.detachedAt > 500_000) outbox.waiting.length = 0;
   markDisplaced(kernel, outbox);`,
   ),
   fault(
@@ -92,10 +91,10 @@ export const deploymentFaults: readonly CodeFault[] = [
   fault(
     'restored-session-needs-presence',
     'T1',
-    'After a restart, a saved session without presence gets no stored message.',
+    'After a restart, a saved session gets no stored message until it becomes available.',
     'cursor.ts',
     'this.firstPageAt = saved.firstPageAt;',
-    'this.noteAvailable = this.invalidate; this.state = { ...this.state, seen: 1_000, had: [] };',
+    'this.state = { ...this.state, seen: 1_000, had: [] };',
   ),
   fault(
     'goodbye-skips-a-detached-client',
