@@ -6,6 +6,8 @@ import { BUILT_IN } from '../../../properties/guarantees/deployments/parts.ts';
 import type { Deployment, Deployments } from '../../../properties/guarantees/deployments/parts.ts';
 import { PHONE } from '../../../properties/guarantees/history.ts';
 import { startServers } from '../../../properties/guarantees/servers.ts';
+import { deploymentFaults } from '../../../properties/mutants/code/deployment-faults.ts';
+import { pathOf } from '../../../properties/mutants/code/fault.ts';
 import { DOMAINS } from '../../../properties/simulator/world.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { withPostgres } from '../../src/stores/postgres/suite.ts';
@@ -54,6 +56,10 @@ test.for<{ deployment: Deployment }>([{ deployment: ['siblings'] }, { deployment
     expect(String(goodbyes[0])).not.toContain('code="333"');
   },
 );
+
+test('each written fault of a deployment still applies to the source', () => {
+  expect(() => deploymentFaults.map(pathOf)).not.toThrow();
+});
 
 test('a failure shrinks to the one part that it needs, and its path plays it at once', async () => {
   // Only with the part `subjects` may a subscriber change the subject.

@@ -1,0 +1,55 @@
+/** The places outside the statecharts that consult presence, or that can close a route or drop a goodbye, and which of
+ *  them V8 has seen run. They are found by the words that such code must use. @module */
+import { globSync, readFileSync } from 'node:fs';
+import type { Profiler } from 'node:inspector';
+import { pathToFileURL } from 'node:url';
+
+const FILES = [
+  'machines/{which,whether}.ts',
+  'machines/messages/**/*.ts',
+  'src/core/**/*.ts',
+  'src/cluster/node/*.ts',
+  'src/runtime/{connection,driver}/*.ts',
+];
+
+/** These only describe a server, or serve streams that have no route. */
+const ELSEWHERE = /^src\/core\/(traces|watching|federation)\//;
+
+const words = {
+  'consults presence':
+    /\b(isAvailable(ForStored)?|wasAvailable|hasOptedOut|hearsPresence|skipsSetAside)\b|\.priority\b|\.presence\.hasTag/g,
+  'ends a route':
+    /'(route\.(abandoned|displaced)|resource\.replaced|session\.(abandoned|replacing)|stream\.(lost|ended|failed|broken))'|\b(dismiss|expel)\(/g,
+  'handles a goodbye': /'(room\.left|answer\.\w+|speakForRooms?|closeRoute)'|\b(owingRooms|isDraining)\b/g,
+};
+
+/** Imports, comments and types, which never run. */
+const NO_CODE = /^\s*(import |\/\/|\/?\*|(\| \{ )?readonly |(export )?type )|\): void;$/;
+
+export interface Place {
+  readonly kind: string;
+  readonly file: string;
+  readonly line: string;
+  readonly hasRun: boolean;
+}
+
+/** @param scripts V8's block coverage of a process that has run the sources */
+export function placesIn(scripts: readonly Profiler.ScriptCoverage[]): Place[] {
+  const files = globSync(FILES).filter((file) => !ELSEWHERE.test(file));
+  return files.toSorted().flatMap((file) => {
+    const source = readFileSync(file, 'utf8');
+    const script = scripts.find(({ url }) => url === pathToFileURL(file).href);
+    const ranges = (script?.functions ?? []).flatMap((each) => each.ranges);
+    const hasRun = (at: number): boolean => {
+      const around = ranges.filter(({ startOffset, endOffset }) => startOffset <= at && at < endOffset);
+      const [innermost] = around.toSorted((a, b) => a.endOffset - a.startOffset - (b.endOffset - b.startOffset));
+      return innermost !== undefined && innermost.count > 0;
+    };
+    const lineAt = (at: number): string =>
+      source.slice(source.lastIndexOf('\n', at) + 1, source.indexOf('\n', at)).trim();
+    return Object.entries(words)
+      .flatMap(([kind, pattern]) => [...source.matchAll(pattern)].map(({ index }) => ({ kind, index })))
+      .map(({ kind, index }) => ({ kind, file, line: lineAt(index), hasRun: hasRun(index) }))
+      .filter(({ line }) => !NO_CODE.test(line));
+  });
+}
