@@ -17,7 +17,12 @@ export function makeDirectory(directory: string, mode: number): void {
     const above = dirname(directory);
     if (code !== 'ENOENT' || above === directory) throw error;
     makeDirectory(above, mode);
-    mkdirSync(directory, { mode });
+    try {
+      mkdirSync(directory, { mode });
+    } catch (again) {
+      // The stores of several domains open at once, and another thread may have been quicker.
+      if ((again as NodeJS.ErrnoException).code !== 'EEXIST') throw again;
+    }
   }
 }
 
