@@ -1,6 +1,6 @@
 /** Which domains a command is about: the one that `--domain` or an address names, or all. Not here: the configuration
  *  of each (src/config/config-domains.ts). @module */
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { domainToUnicode } from 'node:url';
 import { domainsOf, pathNameOf, servedNamesOf } from '../config/config-domains.ts';
@@ -11,6 +11,7 @@ import type { Warn } from '../config/config-typed.ts';
 import { combine, loadConfig, sourcesOf, type Config, type ConfigArguments } from '../config/config.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
 import { ownerOf } from '../stores/sqlite/owner.ts';
+import { makePrivateFolder } from './backup/transfer.ts';
 
 /** The domains of the server that a command names. */
 export interface Domains {
@@ -78,6 +79,13 @@ export function furtherIn(data: string): readonly Config[] {
     const domain = parseJid(domainToUnicode(folder) || folder)?.domain;
     return domain === undefined ? [] : [loadConfig({ options: { domain, data: furtherDataIn(data, domain) } })];
   });
+}
+
+/** Makes the folder of a further domain that root is about to write to, for the owner of the data directory. Otherwise
+ *  it would be root's, and the server could not start. */
+export function prepareFolder({ all: [first] }: Domains, config: Config): Config {
+  if (process.getuid?.() === 0 && !first.memory && existsSync(first.data)) makePrivateFolder(config.data);
+  return config;
 }
 
 /** The domain that is chosen, or else all. */

@@ -1,6 +1,6 @@
 /** Where the domains of a server are in a backup. As in a data directory, each further domain is in `domains/NAME`, and
  *  that folder is a whole backup too. Not here: what the backup of one domain has (contents.ts). @module */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Config } from '../../config/config.ts';
 import { chosenOrAll, furtherDataIn, furtherIn, type Domains } from '../domains.ts';
@@ -36,7 +36,8 @@ export function backupPartsOf(domains: Domains, backup: string): Plan {
   const { all, chosen, isFirstNamed } = domains;
   const [first] = all;
   // A domain that has been added to the file, and was never started, must not cost the others their backup.
-  const unused = chosen === undefined ? all.slice(1).filter(({ data }) => !existsSync(data)) : [];
+  const unused =
+    chosen === undefined ? all.slice(1).filter(({ data }) => !existsSync(data) || readdirSync(data).length === 0) : [];
   const former = chosen === undefined ? furtherIn(first.data).filter((each) => !named(all, each.domain)) : [];
   const parts = chosenOrAll(domains)
     .filter((config) => !unused.includes(config))
@@ -46,7 +47,7 @@ export function backupPartsOf(domains: Domains, backup: string): Plan {
       ...(all.length > 1 && (config !== first || isFirstNamed) && { domain: config.domain }),
     }));
   const warnings = [
-    ...unused.map(({ domain, data }) => `Warning: ${domain} is not in the backup, since there is no ${data}.`),
+    ...unused.map(({ domain, data }) => `Warning: ${domain} is not in the backup, since ${data} has nothing.`),
     ...former.map(({ domain, data }) => `Warning: ${data} is not in the backup, since ${domain} is not configured.`),
   ];
   return { parts, warnings };

@@ -29,7 +29,7 @@ import { Progress, type ProgressOutput } from '../terminal/progress.ts';
 import { makePrivateFolder, transfer, transferChecked } from '../backup/transfer.ts';
 import type { Config } from '../../config/config.ts';
 import { placeOf } from '../../server/data/store.ts';
-import type { Domains } from '../domains.ts';
+import { prepareFolder, type Domains } from '../domains.ts';
 import { done, failed, joined, misused, type Outcome } from '../terminal/outcome.ts';
 
 /** A backup that is being read. */
@@ -58,7 +58,7 @@ export async function restoreDomains(
   const restoreEach = async (dryRun: boolean): Promise<Outcome> => {
     const outcomes: Outcome[] = [];
     for (const { config, folder } of parts) {
-      const outcome = await restore(config, folder, { dryRun }, output);
+      const outcome = await restore(dryRun ? config : prepareFolder(domains, config), folder, { dryRun }, output);
       if (outcome.exitCode === 0) outcomes.push(outcome);
       else if (dryRun || outcomes.length === 0) return outcome;
       else return joined([...outcomes, failed(`${config.domain} and those after it are not restored.`), outcome]);

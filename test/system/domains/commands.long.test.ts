@@ -1,5 +1,5 @@
 /** The commands, beside a running server with several domains. @module */
-import { readdirSync } from 'node:fs';
+import { chownSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { waystate } from '../../src/cli/command-line.ts';
@@ -75,6 +75,15 @@ describe('commands, with four domains', { timeout: 120_000 }, () => {
     expect([files.includes('ann'), files.includes('juliet')]).toEqual([true, false]);
     const imported = await outputOf(run('import', folder, '--domain', club, '--dry-run'));
     expect(imported).toContain(`for ${club}, into ${join(server.folder, 'data/domains', club)}`);
+  });
+
+  it.runIf(process.getuid?.() === 0)("gives a new domain's folder to the owner of the data directory", async () => {
+    const data = join(server.folder, 'of-another');
+    mkdirSync(data);
+    chownSync(data, 4321, 4321);
+    await outputOf(run('account', 'add', `ann@${club}`, '--data', data));
+    const made = ['domains', `domains/${club}`, `domains/${club}/waystate.db`];
+    expect(made.map((path) => statSync(join(data, path)).uid)).toEqual([4321, 4321, 4321]);
   });
 
   it('checks the guarantees with the keys of the chosen domain', async () => {
