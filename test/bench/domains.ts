@@ -12,7 +12,7 @@ import { THIS_CHECKOUT } from './default-server.ts';
 import { microsOf, residentKiB } from './load/process.ts';
 import { show, table } from './report.ts';
 
-const { values } = parseArgs({ options: { before: { type: 'string' }, rounds: { type: 'string', default: '15' } } });
+const { values } = parseArgs({ options: { before: { type: 'string' }, rounds: { type: 'string', default: '40' } } });
 const [PAIRS, WINDOW, WINDOWS, WARM_UP_ROUNDS] = [10, 20, 10, 8];
 const [first, second] = ['one.test', 'domain1.test'];
 const endings: (() => unknown)[] = [];
@@ -66,6 +66,8 @@ async function talking(server: Server, domain: string): Promise<() => Promise<nu
     const message = (): string =>
       `<message to='r${pair}@${domain}/here' type='chat' id='m${(sent += 1)}'><body>${'x'.repeat(80)}</body></message>`;
     pairs.push(async () => {
+      // A reader answers no ping, so it must not fall silent.
+      reader.send(' ');
       for (let turn = 0; turn < WINDOWS; turn += 1) {
         writer.send(Array.from({ length: WINDOW }, message).join(''));
         for (let read = 0; read < WINDOW;) if ((await reader.element()).is('message')) read += 1;
