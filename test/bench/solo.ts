@@ -12,6 +12,7 @@ const solo: Readonly<Record<string, string>> = {
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
   bot: '[--before DIR] [--kept N] [--logins N] [--databases LIST]',
   crowd: '[--members N] [--rounds N] [--previous]',
+  domains: '[--before DIR] [--rounds N]',
   embedding: '[--before DIR] [--sizes LIST]',
   files: '',
   growth:
