@@ -5,6 +5,7 @@ import { parse } from 'ltx';
 import { openfireWires } from '../../machines/openfire-wires.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { rewire } from '../../src/core/server.ts';
+import type { Core } from '../../src/core/server.ts';
 import { roomNodes } from '../../src/core/stanzas/room-event.ts';
 import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
 import type { Plugin } from '../../src/server/plugins/load.ts';
@@ -85,7 +86,15 @@ const tampered =
       }),
   });
 
-const asOpenfire: CoreWrapper = (core) => rewire(core, openfireWires);
+const asOpenfire = (core: Core): Core => rewire(core, openfireWires);
+
+/** What makes the servers wrong. A worker's wires are those of its homes. */
+function faultsOf(tamper: ServersOptions['tamper'], hasWorkers: boolean) {
+  if (tamper) return { wrapCore: tampered(tamper) };
+  if (!process.env['WAYSTATE_OPENFIRE']) return {};
+  const wrapCore: CoreWrapper = (core, { domain }) => (hasWorkers && domain === DOMAINS[0] ? core : asOpenfire(core));
+  return { wrapCore, wrapHome: asOpenfire };
+}
 
 /** Puts each subscription into the rosters of both users. */
 async function writeContacts(world: World, contacts: readonly Contact[]): Promise<void> {
@@ -142,7 +151,7 @@ export async function startServers(
 ): Promise<Servers> {
   const stray = jids.find((jid) => !/^[a-z\d]+@(verona|mantua)\.test\/\w+$/.test(jid));
   if (stray !== undefined) throw new Error(`${stray} is not like juliet@verona.test/phone or romeo@mantua.test/desk`);
-  const wrapCore = tamper ? tampered(tamper) : process.env['WAYSTATE_OPENFIRE'] ? asOpenfire : undefined;
+  const faults = faultsOf(tamper, deployment.includes('workers'));
   // The batched store keeps the order of its requests by itself, so the scheduler may delay any of its answers.
   const plain = { ...plainSettings, seed: 1, servers: 2, store: 'batched', profiles: [] } as const;
   const drawn = settingsOf(deployment);
@@ -150,10 +159,11 @@ export async function startServers(
   const keys = { monitors: false, 'bosh.enabled': true, ...drawn.config, ...config };
   const settings = { ...plain, ...drawn, config: keys };
   const filter = deployment.includes('filter') ? [passingFilter] : [];
-  const recording = recordings.getStore() && startRecording(settings.servers, wrapCore);
+  const recording = recordings.getStore() && startRecording(settings.servers, faults.wrapCore);
   const siblings = deployment.includes('siblings') ? new SimulatedSiblings(() => world) : undefined;
   const world: World = new (deployment.includes('workers') ? WorldWithWorkers : World)(settings, {
-    ...(recording ?? (wrapCore && { wrapCore })),
+    ...faults,
+    ...recording,
     ...(store && { stores: await openStores(store) }),
     siblings,
     extensions: () => [

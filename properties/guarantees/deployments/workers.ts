@@ -30,13 +30,19 @@ interface Worker {
   onStep?: () => void;
 }
 
+interface WorkerWrappers extends Wrappers {
+  /** Put around the core of each home, as `wrapCore` is around a whole node. */
+  readonly wrapHome?: ((core: Core) => Core) | undefined;
+}
+
 /** Puts a node in place of the first domain's core. */
-function asWorker(worker: Worker, { wrapCore = (core) => core, extensions = [] }: Wrappers): CoreWrapper {
+function asWorker(worker: Worker, wrappers: WorkerWrappers): CoreWrapper {
+  const { wrapCore = (core) => core, wrapHome = (core) => core, extensions = [] } = wrappers;
   return (core, config, settings) => {
     if (config.domain !== DOMAINS[0]) return wrapCore(core, config, settings);
     const own: readonly AsyncFeature[] = typeof extensions === 'function' ? extensions() : extensions;
     const features = [...featuresOf(settings), ...own];
-    const node = new Node({ shards: SHARDS, coreOf: (home) => createCore({ ...config, home }, features) });
+    const node = new Node({ shards: SHARDS, coreOf: (home) => wrapHome(createCore({ ...config, home }, features)) });
     const step: Node['step'] = (told, at) => (worker.onStep?.(), node.step(told, at));
     worker.node = node;
     const bound = (['observe', 'standing', 'places', 'waiting', 'sight', 'census'] as const).map((name) => [
@@ -55,7 +61,7 @@ export class WorldWithWorkers extends World {
   readonly #random = new Random(2);
   #epoch = 0;
 
-  constructor(settings: Settings, wrappers: Wrappers) {
+  constructor(settings: Settings, wrappers: WorkerWrappers) {
     const [one, other]: [Worker, Worker] = [{}, {}];
     super(settings, { ...wrappers, wrapCore: asWorker(one, wrappers) });
     const first = this.sites[0] as Site;

@@ -70,9 +70,10 @@ async function faultOf(
   rounds: Step[][],
   traits: History['traits'] = {},
   contacts: readonly Contact[] = [],
+  deployment: History['deployment'] = [],
 ) {
   const [scheduler] = fc.sample(fc.scheduler(), { seed: 1, numRuns: 1 }) as [fc.Scheduler];
-  const examples: [History, fc.Scheduler][] = [[{ traits, contacts, rounds }, scheduler]];
+  const examples: [History, fc.Scheduler][] = [[{ traits, contacts, rounds, deployment }, scheduler]];
   const { errorInstance } = await fc.check(property, { examples, numRuns: 1, endOnFailure: true });
   return (errorInstance as Error | null)?.message;
 }
@@ -197,6 +198,19 @@ test.for(['unavailable', 'invisible', 'close'] as const)('Openfire loses a goodb
     { by, does: 'join', room: 'hall@rooms.mantua.test' },
   ];
   expect(await faultOf(second(), [arrival, [{ by, does }]])).toMatch(/^goodbyes of rooms/);
+});
+
+test('Openfire loses a goodbye with two workers too, where the real server tells it', async () => {
+  const rounds: Step[][] = [
+    [
+      { by, does: 'available', priority: 0 },
+      { by, does: 'join', room: 'hall@rooms.mantua.test' },
+    ],
+  ];
+  expect(await faultOf(second(), rounds, {}, [], ['workers'])).toBeUndefined();
+  vi.stubEnv('WAYSTATE_OPENFIRE', '1');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(await faultOf(second(), rounds, {}, [], ['workers'])).toMatch(/^goodbyes of rooms/);
 });
 
 test.for([
