@@ -26,17 +26,23 @@ const counted = (creator: string, kinds: string): string => `(
   SELECT coalesce(sum(rooms), 0) FROM room_count
   WHERE creator = ${creator} AND domain = r->>'domain' AND kind = ANY (${kinds}))`;
 
+/** The statements that return a page. A search reads the range of `room` itself, which is cheaper than to look up each
+ *  row of the index. */
 function page({ condition, kinds }: (typeof pagedRooms)[keyof typeof pagedRooms]): string {
-  const rooms = (side: string): string =>
-    `FROM room_listing WHERE ${condition} AND ${ofDomain} AND jid ${side} r->>'after' ORDER BY domain, jid`;
-  const found = `
-    SELECT listing FROM (SELECT ${listingSql} AS listing, lead(jid) OVER () IS NULL AS is_last
-      FROM (SELECT jid ${rooms('>')} ${limit}) AS room_listing OFFSET 0) AS paged
-    WHERE strpos(lower(listing COLLATE "C"), r->>'search') > 0 OR length(listing) <> octet_length(listing) OR is_last`;
-  return `jsonb_build_object(
-    'listings', CASE WHEN r ? 'search' THEN ARRAY(${found}) ELSE ARRAY(SELECT ${listingSql} ${rooms('>')} ${limit}) END,
-    'total', ${counted("''", `ARRAY[${kinds}]`)},
-    'before', (SELECT count(*) FROM (SELECT ${rooms('<=')} LIMIT ${mostCountedBefore + 1}) AS earlier))`;
+  const listed = `FROM room_listing WHERE ${condition} AND ${ofDomain}`;
+  const rooms = (side: string): string => `${listed} AND jid ${side} r->>'after' ORDER BY domain, jid`;
+  const total = counted("''", `ARRAY[${kinds}]`);
+  return `
+    IF _search IS NULL THEN RETURN jsonb_build_object(
+      'listings', ARRAY(SELECT ${listingSql} ${rooms('>')} ${limit}), 'total', ${total},
+      'before', (SELECT count(*) FROM (SELECT ${rooms('<=')} LIMIT ${mostCountedBefore + 1}) AS earlier));
+    END IF;
+    SELECT max(jid) INTO _last FROM (SELECT jid ${rooms('>')} ${limit}) AS paged;
+    RETURN jsonb_build_object('total', ${total}, 'before', NULL, 'listings', ARRAY(
+      SELECT listing FROM room WHERE jid > r->>'after' AND jid <= _last AND CASE
+        WHEN strpos(lower(listing COLLATE "C"), _search) > 0 OR length(listing) <> octet_length(listing) OR jid = _last
+        THEN (SELECT true ${listed} AND jid = room.jid) END
+      ORDER BY jid));`;
 }
 
 const tombstones = (condition: string, first: string): string => `to_jsonb(ARRAY(
@@ -50,9 +56,10 @@ export const roomFunctions: readonly string[] = [
   define(
     `page_of_rooms(r jsonb) RETURNS jsonb ${planning}`,
     `
+    DECLARE _search text := r->>'search'; _last text;
     BEGIN
-      IF (r->'onlyPublic')::boolean THEN RETURN ${page(pagedRooms.public)}; END IF;
-      RETURN ${page(pagedRooms.all)};
+      IF (r->'onlyPublic')::boolean THEN ${page(pagedRooms.public)} END IF;
+      ${page(pagedRooms.all)}
     END`,
   ),
   define(
@@ -134,10 +141,10 @@ export const roomProcedures: ProceduresOf<'room'> = {
   'room.page': {
     send: ({ search }) => (search === undefined ? {} : { search: inJson(search) }),
     sql: 'BEGIN RETURN page_of_rooms(r); END',
-    reply: ({ listings, total, before }: { listings: string[]; total: number; before: number }) => ({
+    reply: ({ listings, total, before }: { listings: string[]; total: number; before: number | null }) => ({
       listings: listingsIn(listings),
       total,
-      before: beforeOf(before),
+      before: before === null ? null : beforeOf(before),
     }),
   },
   'room.tombstones': { sql: 'BEGIN RETURN oldest_tombstones(r); END', reply: listingsIn },

@@ -135,6 +135,11 @@ export function roomIndexContract(perform: Perform): void {
     expect((await found('orch')).map(({ name }) => name)).not.toContain('plain');
     expect(await found('orch', all.at(-2)?.room)).toEqual(all.slice(-1));
     expect(await found('orch', all.at(-1)?.room)).toEqual([]);
+    const hidden = { ...page[0]!, isPublic: false };
+    await perform({ op: 'room.write', record: roomRecord(hidden.room), listing: hidden });
+    const shown = await perform({ op: 'room.page', domain, after: '', limit: 3, search: 'orch', onlyPublic: true });
+    expect(shown.listings).not.toContainEqual(hidden);
+    expect(await found('orch')).toContainEqual(hidden);
   });
 
   test('accounts and rooms: those with a character beyond ASCII are listed for Nodeprep', async () => {

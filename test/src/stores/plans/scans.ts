@@ -93,6 +93,7 @@ const allowed: readonly Allowed[] = [
   {
     table: 'room',
     sqlite: 'FROM room WHERE jid > :after AND jid <= :last',
+    postgres: "FROM room WHERE jid > r->>'after' AND jid <= _last",
     isRange: true,
     reason: 'A search reads the rooms of one page, whose last address the index of listings has given.',
   },
