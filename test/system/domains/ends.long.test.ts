@@ -47,21 +47,29 @@ async function archived(client: Connection, owner = ''): Promise<readonly string
 const hosts = isWhole ? [1, 2] : [1];
 
 describe.for([1, 2])('a stop, with workers: %i', { timeout: 120_000 }, (workers) => {
-  const visits = sampleOf([[juliet, club] as const, [ann, main] as const]);
-  it.for(visits)("tells %s that she has left a room of %s, in the room's own words", async ([account, domain]) => {
-    const server = await hosted({ workers, s2s: { enabled: false, idleMs: 1_000 } });
-    const [client, occupant] = [await server.logIn(account), `${roomAt(domain)}/nick`];
-    await enter(client, occupant);
-    // The link is closed by now, and the room's domain has no client that would keep it from stopping.
-    await new Promise((resolve) => setTimeout(resolve, 2_200));
-    const [read, code] = await Promise.all([rest(client), server.process.stop()]);
-    const goodbyes = read.filter(({ attrs }) => attrs['from'] === occupant && attrs['type'] === 'unavailable');
-    expect(goodbyes).toHaveLength(1);
-    // The substitute of the client's own server has the status 333.
-    expect(String(goodbyes[0])).toMatch(/code="110"/);
-    expect(String(goodbyes[0])).not.toMatch(/code="333"/);
-    expect([code, server.complaints]).toEqual([0, []]);
-  });
+  const visits = sampleOf([
+    [juliet, club, false],
+    [ann, main, false],
+    [ann, main, true],
+  ] as const);
+  it.for(visits)(
+    'gives %s the goodbye of a room of %s; sessions saved: %s',
+    async ([account, domain, acrossRestarts]) => {
+      const server = await hosted({ workers, s2s: { enabled: false, idleMs: 1_000 }, resumption: { acrossRestarts } });
+      const [client, occupant] = [await server.logIn(account), `${roomAt(domain)}/nick`];
+      await enter(client, occupant);
+      // The link is closed by now, and the room's domain has no client that would keep it from stopping.
+      await new Promise((resolve) => setTimeout(resolve, 2_200));
+      const [read, code] = await Promise.all([rest(client), server.process.stop()]);
+      const goodbyes = read.filter(({ attrs }) => attrs['from'] === occupant && attrs['type'] === 'unavailable');
+      expect(goodbyes).toHaveLength(1);
+      // The substitute of the client's own server has the status 333.
+      expect(String(goodbyes[0])).toMatch(/code="110"/);
+      // A worker that saves its sessions waits for any room only for a moment.
+      if (workers === 1 || !acrossRestarts) expect(String(goodbyes[0])).not.toMatch(/code="333"/);
+      expect([code, server.complaints]).toEqual([0, []]);
+    },
+  );
 });
 
 describe.for(hosts)('with workers: %i', { timeout: 120_000 }, (workers) => {
