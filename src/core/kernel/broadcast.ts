@@ -2,6 +2,7 @@
  *  fate of an event names only the room and the event's own id. Spec: XEP-0045 §7.4, XEP-0359 §3. Not here: reading an
  *  audience (../rooms/audience.ts). @module */
 import type { Element } from 'ltx';
+import { isPassing } from '../../../machines/stanzas/content.ts';
 import type { Affiliation } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { publishedIn } from '../stanzas/room-event.ts';
@@ -11,7 +12,8 @@ import { NS } from '../xml/namespaces.ts';
  *  its copies and perhaps more than once. */
 export interface Broadcast {
   readonly room: string;
-  /** The room's id of it, which no other message of the room has. */
+  /** The room's id of it, which no other message of the room has. A room with an archive gives none to a typing
+   *  notice, so its author's id and address stand in. */
   readonly stanzaId: string;
   /** The id that its author gave it, and the author's occupant JID. The occupants' copies have both. */
   readonly id: string | undefined;
@@ -63,10 +65,12 @@ export function reportBroadcast(
     const published = publishedIn(config, stanza);
     return published && reportBroadcast(host, published, { eventId: id });
   }
-  // A room appends its id, and lets no user's stand in its name.
-  const { by: room, id: stanzaId } = stanza.children.findLast(isStanzaId)?.attrs ?? {};
-  if (room === undefined || stanzaId === undefined || !from.startsWith(room)) return;
+  const [room = ''] = from.split('/', 1);
   if (room.slice(room.indexOf('@') + 1) !== config.rooms?.domain) return;
+  // A room appends its id, and lets no user's stand in its name.
+  const given = stanza.children.findLast(isStanzaId)?.attrs;
+  const stanzaId = given?.by === room ? given.id : isPassing(stanza) ? `${id} of ${from}` : undefined;
+  if (stanzaId === undefined) return;
   onBroadcast({ room, stanzaId, id, from, author: known?.author, eventId: known?.eventId, sent: known?.sent });
 }
 

@@ -50,6 +50,8 @@ export const ruleNames = {
   D23: 'every exception has a name',
   D24: 'released defaults never change',
   D25: "a room's event is stored once, and goes to every session",
+  D26: 'a hook admits only with its documented result',
+  D27: 'each domain is a whole server',
 };
 
 /** The number of the theorem that a statement is a part of: `T3` for `T3 queue`.
