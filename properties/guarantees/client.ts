@@ -70,6 +70,8 @@ export interface Stream {
   readonly read: Element[];
   /** The ids of the messages that came while it was deaf. */
   unheard?: (string | undefined)[];
+  /** How many stanzas it had read when stream management was enabled. */
+  beforeEnabled?: number;
   /** Of how many of them the server surely knows that they have arrived. */
   received: number;
   hasClosingTag: boolean;
@@ -256,6 +258,7 @@ export class Client {
       this.#narrator?.read(this.jid, heard === 'closing tag' ? CLOSING_TAG : heard.toString());
     if (heard === 'closing tag') stream.hasClosingTag = stream.hasEnded = true;
     else if (heard === 'disconnected') stream.hasEnded ||= !session.stream.wasDeaf;
+    else if (heard.name === 'enabled') stream.beforeEnabled = stream.read.length;
     else if (!stream.hasEnded && isStanza(heard.name)) stream.read.push(heard);
     if (heard !== 'disconnected' || session !== this.#closing) return;
     // A client that acknowledges can't do so behind its closing tag, and no request confirms the last answers of BOSH.

@@ -105,12 +105,23 @@ export function roomsOf(session: Session): string[] {
   return [...last].flatMap(([room, type]) => (type === undefined ? room : []));
 }
 
-/** How many sessions were sent a message while they were deaf, and have ended without it. Each has put it back into the
- *  inbox, whoever else has it (DESIGN D22). As far as the server knows, one that withholds its count has nothing. */
+/** How many sessions were sent a message during their login, and have ended without a receipt of it. Each has put it
+ *  back into the inbox, whoever else has it (DESIGN D22). */
 export const timesRequeued = (id: string, { sessions }: Rest): number =>
-  sessions
-    .filter(({ state, unheard }) => state !== 'connected' && unheard?.includes(id))
-    .filter((each) => each.traits.includes('withholds') || !has(each, id)).length;
+  sessions.filter((each) => each.state !== 'connected' && isEarly(each, id) && !hasGivenReceipt(each, id)).length;
+
+/** Whether a message came while a session was deaf, or from the store before `<enabled/>`. Of a live one the server
+ *  still knows who else has it. */
+const isEarly = ({ unheard = [], read, beforeEnabled = 0 }: Session, id: string): boolean =>
+  unheard.includes(id) || read.slice(0, beforeEnabled).some((each) => each.attrs.id === id && isDelayed(each));
+
+/** A client may withhold its count, and the last count of a replaced one may come too late. */
+function hasGivenReceipt(session: Session, id: string): boolean {
+  const { state, traits, read, received } = session;
+  const counts = traits.includes('acknowledges') || traits.includes('resumes');
+  const isInDoubt = traits.includes('withholds') || (counts && state === 'replaced');
+  return has(isInDoubt ? { ...session, read: read.slice(0, received) } : session, id);
+}
 
 /** The clients that need not read a chat state: those that were inactive when it came, and those that were detached,
  *  if a newer one has followed (XEP-0352 §5). None for any other message. */
