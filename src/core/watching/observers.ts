@@ -18,6 +18,7 @@ export interface Watched {
   onExpiry?: Observer['onExpiry'];
   onRemoval: ((removal: Removal) => void) | undefined;
   onAudit: ((entry: AuditEntry) => void) | undefined;
+  /** @internal */
   onActivation?: Observer['onActivation'];
   onLinkFailure: Observer['onLinkFailure'];
   onConversationLimit: Observer['onConversationLimit'];

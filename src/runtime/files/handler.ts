@@ -54,7 +54,8 @@ export class FileHandler {
   readonly #timer: NodeJS.Timeout;
   readonly #stop = new AbortController();
 
-  constructor({ storage, secret, path = '/files', formerPath, ...limits }: FilesOptions, dependencies: Dependencies) {
+  constructor(options: FilesOptions, dependencies: Dependencies) {
+    const { storage, secret, path = '/files', formerPath, ...limits } = options;
     this.#storage = storage;
     this.#allowance = filesOf(limits);
     this.#paths = formerPath === undefined ? [path] : [path, formerPath];
