@@ -36,7 +36,9 @@ function partOf([key, { name, about }]: readonly [string, { name: string; about:
 }
 
 // `createServer` serves one domain.
-const { domains: _domains, siblingServices: _services, ...programKeys } = configSchema.properties ?? {};
+const programKeys = Object.fromEntries(
+  Object.entries(configSchema.properties ?? {}).filter(([key]) => key !== 'domains' && key !== 'siblingServices'),
+);
 
 export const settingsSource = (): string => `import type { ChatEventType } from '../core/chat-event.ts';
 import type { AccountLimits, ContactAddresses, PrivacyLimits, RoomLimits, RoomsConfig } from '../core/config.ts';

@@ -5,7 +5,7 @@
  *  `decodeURIComponent` gives the text back, so no two texts have the same.
  *  @returns undefined for a text with a lone surrogate, which UTF-8 can't tell from U+FFFD */
 export function escapeLocalpart(text: string): string | undefined {
-  if (!text.isWellFormed()) return undefined;
+  if (/\p{Surrogate}/u.test(text)) return undefined;
   const escape = (byte: number): string => `%${byte.toString(16).padStart(2, '0')}`;
   return text.replace(/[^a-z0-9._+-]+/g, (run) => Array.from(new TextEncoder().encode(run), escape).join(''));
 }

@@ -78,11 +78,13 @@ function summaryOf(described) {
 
 /** @param {Output<'accounts.waiting'>} waiting */
 function waitingOf({ count: unread, setAside, hasMore, oldest }) {
-  return facts(
-    fact('In the store', `${hasMore ? 'Over ' : ''}${count(unread)}`, 'No client has received these'),
-    oldest !== undefined && fact('The oldest', fromNow(oldest), dateOf(oldest)),
-    setAside > 0 && fact('Set aside', count(setAside), 'Only clients without presence have received these'),
-  );
+  return [
+    facts(
+      fact('In the store', `${hasMore ? 'Over ' : ''}${count(unread)}`, 'No client has received these'),
+      oldest !== undefined && fact('The oldest', fromNow(oldest), dateOf(oldest)),
+      setAside > 0 && fact('Set aside', count(setAside), 'Only clients without presence have received these'),
+    ),
+  ];
 }
 
 /** @param {string} account
