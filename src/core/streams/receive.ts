@@ -57,6 +57,9 @@ export function receive(kernel: Kernel, stream: Stream, input: Queued): void {
       advanceStream(kernel, stream, { type: 'stream.ended' });
       break;
     case 'stream.broken':
+      // A loss that waited in the stream's queue has detached the session after the stop had ended all detached ones.
+      if (stream.resource?.isDetached === true && !stream.resource.hasEnded && kernel.shutdown.hasTag('stopping'))
+        kernel.dismiss(stream.resource, { condition: 'system-shutdown' });
       if (stream.resource?.session.hasTag('resumable') && interrupt(kernel, stream, stream.resource, input.condition))
         break;
       advanceStream(kernel, stream, { type: 'stream.failed', condition: input.condition, ...(input.text === undefined ? {} : { text: input.text }) });

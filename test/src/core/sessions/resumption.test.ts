@@ -534,6 +534,20 @@ describe('resumption: the server stops (XEP-0198 §5)', () => {
   });
 });
 
+test('a stop ends a session whose loss has waited behind its last stanza', async () => {
+  const phone = await connect('phone');
+  say('unread', phone.jid);
+  await world.settle();
+  phone.send('<iq id="roster" type="get"><query xmlns="jabber:iq:private"><a xmlns="urn:a"/></query></iq>');
+  phone.drop();
+  world.feed({ type: 'server.stopping' });
+  await world.settle();
+  expect(world.core.census()).toMatchObject({ resources: 0 });
+  const account = 'juliet@localhost' as never;
+  const { messages } = await world.store.perform({ op: 'offline.read', account, maxBytes: 9_999 });
+  expect(messages).toHaveLength(1);
+});
+
 test('resumption: who is blocked meanwhile is not heard afterwards, and the counts stay right (XEP-0191 §3.3)', async () => {
   const phone = await connect('phone');
   const desk = await world.connect('juliet', 'desk');
