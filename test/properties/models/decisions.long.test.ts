@@ -101,7 +101,9 @@ test('each exported function has a model', () => {
   const judged: string[] = decisions.flatMap(({ exports }) => exports);
   const functions = Object.entries(real).flatMap(([name, value]) => (typeof value === 'function' ? name : []));
   // A class of errors decides nothing. The store in PostgreSQL needs a server, so its own test plays `judgeStores`.
-  expect(functions.filter((name) => !judged.includes(name)).sort()).toEqual(['HubError', 'postgresAccountsStore']);
+  // The stanza host is a whole host, so the two guarantees and the scenarios judge it (test/src/account-host/stanzas).
+  const others = ['HubError', 'createStanzaHost', 'postgresAccountsStore'];
+  expect(functions.filter((name) => !judged.includes(name)).sort()).toEqual(others);
 });
 
 describe.each(decisions)('$name', (model) => {

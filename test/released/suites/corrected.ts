@@ -9,8 +9,13 @@ const newNick = ['rooms-nicks-and-sessions.txt', 'rooms-registration.txt'];
 const ofPrograms: readonly Difference[] = [
   {
     reason: 'A fresh certificate for a few days made the server degraded. Now one does whose renewal is overdue.',
-    commits: ['b6b4fd04', 'bb8e8f81', 'fe710d23', '57bea4d0', '1eae53bf'],
+    commits: ['b6b4fd04', 'bb8e8f81', 'fe710d23'],
     tests: { 'operations/live': ['a certificate that expires within a week'] },
+  },
+  {
+    reason: 'The same test of a fresh certificate, in the file of later releases.',
+    commits: ['57bea4d0', '1eae53bf'],
+    tests: { 'operations/live.long': ['a certificate that expires within a week'] },
   },
   {
     reason:
@@ -156,7 +161,7 @@ const ofRooms: readonly Difference[] = [
   {
     reason: 'A room kept the limit under which it was made as its size, also after the limit was raised.',
     commits: ['1eae53bf'],
-    tests: { 'embedded/room-creation': ['a room that nobody configures keeps its first message'] },
+    tests: { 'embedded/room-creation.long': ['a room that nobody configures keeps its first message'] },
   },
   {
     reason:
