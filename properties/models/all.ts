@@ -1,4 +1,5 @@
 /** Every model that `npm run properties` plays. @module */
+import { filterKeepsOut } from './authority/filtered.ts';
 import { tokensEnd } from './authority/logins.ts';
 import { privilegesAsGranted } from './authority/privileges.ts';
 import { nothingInherited } from './authority/removal.ts';
@@ -104,6 +105,7 @@ export const models: readonly Model[] = [
   guestsLeaveNothing,
   tokensEnd,
   privilegesAsGranted,
+  filterKeepsOut,
 
   // Operations
   operationsTakeEffect,

@@ -1,5 +1,6 @@
 /** The models of authority hold for the real server, and each refutes one that grants too much, or nothing. @module */
 import { describe, expect, test } from 'vitest';
+import { filterKeepsOut } from '../../../properties/models/authority/filtered.ts';
 import { tokensEnd } from '../../../properties/models/authority/logins.ts';
 import { privilegesAsGranted } from '../../../properties/models/authority/privileges.ts';
 import { nothingInherited } from '../../../properties/models/authority/removal.ts';
@@ -8,6 +9,7 @@ import { checkModel } from '../../../properties/models/check.ts';
 import { rewritten, without, wrongStore } from '../simulator/wrong-servers.ts';
 
 const lenient = rewritten(/^<iq type="error"(.*forbidden.*)/, (_, rest) => `<iq type="result"${rest}`);
+const neverRefuses = rewritten(/^(<iq[^>]*)type="error"/, (_, head) => `${head}type="result"`);
 const everybodyExists = wrongStore('account.read', () => ({ exists: true, offline: 1 }));
 
 describe.each([
@@ -19,6 +21,8 @@ describe.each([
   { model: privilegesAsGranted, wrong: everybodyExists, fault: /it is done: true; the model has false/ },
   { model: privilegesAsGranted, wrong: without(/<body>/), fault: /Romeo has read/ },
   { model: privilegesAsGranted, wrong: without(/jabber:iq:roster|vcard-temp/), fault: /false; the model has true/ },
+  { model: filterKeepsOut, wrong: neverRefuses, fault: /succeeds: true; the model has false/ },
+  { model: filterKeepsOut, wrong: without(/<body>/), fault: /reads the room: false; the model has true/ },
   { model: tokensEnd, wrong: wrongStore('credentials.write', () => true), fault: /true; the model has false/ },
   { model: tokensEnd, wrong: wrongStore('document.write', () => null), fault: /it logs in/ },
 ])('$model.name', ({ model, wrong, fault }) => {
@@ -29,6 +33,8 @@ describe.each([
   });
 });
 
-test.each([rightsOfHolders, nothingInherited, tokensEnd, privilegesAsGranted])('$name holds', async (model) => {
+const models = [rightsOfHolders, nothingInherited, tokensEnd, privilegesAsGranted, filterKeepsOut];
+
+test.each(models)('$name holds', async (model) => {
   for (const seed of [1, 2]) expect(await checkModel(model, seed)).toBeUndefined();
 });
