@@ -48,11 +48,11 @@ export const receivedBefore = (session: Session, { sessions }: Rest): string[] =
 export const readersOf = ({ id }: Message, { sessions }: Rest): Session[] => sessions.filter((each) => has(each, id));
 
 /** Whether another session has read a message too, or may have had it while it was without a connection: as its
- *  addressee, or as one that was never resumed. */
+ *  addressee, or as one that has not been resumed since. */
 export const wasWithAnother = ({ id, to, cut }: Message, reader: Session, { sessions }: Rest): boolean =>
   sessions.some((each) => {
     const wasCut = each.steps.some(({ isDetached }) => isDetached);
-    const mayHave = each.client === to || (each.state === 'lost' && cut.includes(each.client));
+    const mayHave = each.client === to || (['detached', 'lost'].includes(each.state) && cut.includes(each.client));
     return each !== reader && (has(each, id) || (wasCut && mayHave));
   });
 
@@ -136,7 +136,9 @@ export function deferringOf(message: Message, { messages }: Rest): readonly stri
 /** Whether a session under a new name has read a message behind a stored one, while another client of its user withheld
  *  its count of it. The server keeps such a message back, and can't tell the new name from a device that lacks it. */
 export function isWithheld(id: string, session: Session, { sessions }: Rest): boolean {
-  const isBehindStored = messagesOf(session).findIndex(({ attrs }) => attrs.id === id) > 0;
+  // A room's event is stored like a message, and gives the name its place in the store as well (DESIGN D19, D25).
+  const stored = session.read.filter((stanza) => publishedMessageIn(stanza) ?? messagesOf(session).includes(stanza));
+  const isBehindStored = stored.findIndex(({ attrs }) => attrs.id === id) > 0;
   const isHolder = (each: Session): boolean =>
     each.client !== session.client && each.traits.includes('withholds') && has(each, id);
   return session.traits.includes('unnamed') && isBehindStored && sessions.some(isHolder);

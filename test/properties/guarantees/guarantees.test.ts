@@ -241,6 +241,21 @@ test('an alert is owed to a desk without presence while the phone is detached, a
   expect(await faultOf(first({ tamper }), rounds, traits)).toMatch(/^arrivals: m1 at juliet@verona.test with presence/);
 });
 
+test('a message that a detached phone has had may come late to the desk, but only with a stamp', async () => {
+  const chat = (to: string): Step[] => [{ by: romeo, does: 'message', to, type: 'chat', content: 'text' } as Step];
+  const rounds: Step[][] = [
+    [{ by, does: 'available', priority: 0 }],
+    [by, desk].map((client) => ({ by: client, does: 'disconnect' })),
+    chat('juliet@verona.test'),
+    chat(desk),
+    [{ by: desk, does: 'logIn' }],
+  ];
+  const traits = { [by]: ['resumes'], [desk]: ['resumes'] } as const;
+  expect(await faultOf(first(), rounds, traits)).toBeUndefined();
+  const tamper = where(isFromUser, (xml) => [xml.replace(/<delay .*?(\/>|<\/delay>)/, '')]);
+  expect(await faultOf(first({ tamper }), rounds, traits)).toMatch(/^in order: m1/);
+});
+
 test('a property that judges nothing fails', async () => {
   const idle = fc.asyncProperty<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async () => {});
   await expect(check(idle, new Obligations('welcomes'))).rejects.toThrow('No obligation was judged of: welcomes');

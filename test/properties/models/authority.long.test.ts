@@ -9,7 +9,10 @@ import { checkModel } from '../../../properties/models/check.ts';
 import { rewritten, without, wrongStore } from '../simulator/wrong-servers.ts';
 
 const lenient = rewritten(/^<iq type="error"(.*forbidden.*)/, (_, rest) => `<iq type="result"${rest}`);
-const neverRefuses = rewritten(/^(<iq[^>]*)type="error"/, (_, head) => `${head}type="result"`);
+const neverRefuses = rewritten(
+  /^(<iq[^>]*)type="error"(.*?)<error.*<\/error>/,
+  (_, head, rest) => `${head}type="result"${rest}`,
+);
 const everybodyExists = wrongStore('account.read', () => ({ exists: true, offline: 1 }));
 
 describe.each([
