@@ -79,12 +79,13 @@ const onlyOwnModules: Plugin = {
 };
 
 /** An `import` of Node's modules reads all their exports, and so loads what Node has put off: Web Crypto, the root
- *  certificates, and more. SQLite is left, so that a Node without it says what is missing. */
+ *  certificates, and more. The modules that put off little stay imports, since a program's tests may replace their
+ *  exports, such as the resolver or the timers. */
 const builtIns: Plugin = {
   name: 'built-ins',
   renderChunk: (code) => ({
     code: code.replaceAll(
-      /^import (\{[^}]*\}) from ("node:(?!sqlite)[\w/]+");$/gm,
+      /^import (\{[^}]*\}) from ("node:(?:crypto|tls|https?|util|process|buffer|stream)");$/gm,
       (_, names: string, id: string) => `const ${names.replaceAll(' as ', ': ')} = process.getBuiltinModule(${id});`,
     ),
     map: null,

@@ -9,12 +9,12 @@ const newNick = ['rooms-nicks-and-sessions.txt', 'rooms-registration.txt'];
 const ofPrograms: readonly Difference[] = [
   {
     reason: 'A fresh certificate for a few days made the server degraded. Now one does whose renewal is overdue.',
-    commits: ['b6b4fd04', 'bb8e8f81', 'fe710d23'],
+    commits: ['bb8e8f81'],
     tests: { 'operations/live': ['a certificate that expires within a week'] },
   },
   {
     reason: 'The same test of a fresh certificate, in the file of later releases.',
-    commits: ['57bea4d0', '1eae53bf'],
+    commits: ['1eae53bf'],
     tests: { 'operations/live.long': ['a certificate that expires within a week'] },
   },
   {
@@ -136,7 +136,7 @@ const ofOtherServers: readonly Difference[] = [
     reason: 'A lost line gave up at once on its stanzas and occupants. The server now waits for the peer to resume it.',
     commits: ['d809cb6'],
     tests: {
-      'federation/links': ["'the loss of the line' waits its turn"],
+      'federation/links': ['the loss of the line waits its turn'],
       'rooms/ghosts': [
         ...['a server that nobody finds any more', 'a server that takes the connection and says nothing'],
         ...["a private message that can't be delivered", 'he who was taken for a ghost'],
