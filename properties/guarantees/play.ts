@@ -45,7 +45,7 @@ export interface Message extends MessageStep, Sent {
   readonly withCarbons: readonly string[];
   /** In that round a session of the user began, ended or was detached, or changed its opt-out. */
   readonly hasRaced: boolean;
-  /** The session that it names has since ended without a connection. */
+  /** The session that it names has since ended without a connection, or without one that takes messages. */
   readonly isAddresseeLost?: boolean;
   /** The user's clients that were inactive, and those that were detached, at some time of that round. */
   readonly inactive: readonly string[];
@@ -153,6 +153,11 @@ const afterEndOf = ({ user, client }: Session, message: Message): Message =>
     ? { ...message, steady: [], willing: [], hasRaced: true, ...(client === message.to && { isAddresseeLost: true }) }
     : message;
 
+/** Whether a client logs out over BOSH in a round. The last answers have no messages, since no later request could
+ *  confirm them (XEP-0124 §13). */
+const terminatesIn = (round: readonly Step[], client: string, traits: History['traits']): boolean =>
+  traits[client]?.includes('bosh') === true && round.some(({ by, does }) => by === client && does === 'close');
+
 /** Whether a client logs out in a round in which another session of its server ends. */
 const endsAmidOthers = (step: Step, round: readonly Step[]): boolean =>
   step.does === 'close'
@@ -203,7 +208,8 @@ export async function play(history: History, { lastStep, atRest, ...options }: P
       const [nick, id] = [nickNow(step.by), `s${speeches.length + 1}`];
       if (step.does === 'message') {
         const facts = { ...step, user: bareOf(step.to), sender: nick, ...circumstancesOf(step, before, round) };
-        messages.push(...send(servers, step, messages.length).map((each) => ({ ...facts, ...each })));
+        const lost = terminatesIn(round, step.to, traits) && { isAddresseeLost: true };
+        messages.push(...send(servers, step, messages.length).map((each) => ({ ...facts, ...lost, ...each })));
       } else perform(servers, step, nick, id);
       if (step.does === 'speak') {
         const listeners = listenersOf(step.room, before, round, index).map((each) => nickNow(each));

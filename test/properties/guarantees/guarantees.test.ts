@@ -256,6 +256,21 @@ test('a message that a detached phone has had may come late to the desk, but onl
   expect(await faultOf(first({ tamper }), rounds, traits)).toMatch(/^in order: m1/);
 });
 
+test('a chat state ends with the BOSH session that it names, and a text goes on to the desk', async () => {
+  const roundsWith = (content: Content): Step[][] => [
+    [
+      { by, does: 'message', to: by, type: 'chat', content },
+      { by, does: 'close' },
+    ],
+    [{ by: desk, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' }],
+  ];
+  const traits = { [by]: ['bosh'] } as const;
+  expect(await faultOf(first(), roundsWith('typing'), traits)).toBeUndefined();
+  expect(await faultOf(first(), roundsWith('text'), traits)).toBeUndefined();
+  const tamper = where(({ id }) => id === 'm1', never);
+  expect(await faultOf(first({ tamper }), roundsWith('text'), traits)).toMatch(/^arrivals: m1/);
+});
+
 test('a property that judges nothing fails', async () => {
   const idle = fc.asyncProperty<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async () => {});
   await expect(check(idle, new Obligations('welcomes'))).rejects.toThrow('No obligation was judged of: welcomes');

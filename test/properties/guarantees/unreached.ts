@@ -48,7 +48,10 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'sessions/removal.ts: departures',
   ],
   'The primary of the workers is simulated.': ['node/member.ts', 'node/node.ts: isDraining(shard'],
-  'A stop begins only while nothing is under way.': ['homes/leaving.ts: stream.ended'],
+  'A stop begins only while nothing is under way.': [
+    'homes/leaving.ts: stream.ended',
+    'streams/receive.ts: kernel.dismiss',
+  ],
   'No history has this act: an announcement, a private message in a room, a command, a removal by the user, a JWT.': [
     'administration/announcements.ts',
     'messages/accept.ts: isDraining === false',
