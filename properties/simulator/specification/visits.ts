@@ -114,7 +114,8 @@ export class Visits {
 
   #judgeDrain(session: Session, visitor: Visitor, now: Moment, isOver: boolean): void {
     const { premises, ledgers } = this.#context;
-    const waitedMs = now.at - (visitor.drainingSince ?? now.at);
+    const { at: until } = session.released ?? now;
+    const waitedMs = until - (visitor.drainingSince ?? until);
     const isLate = waitedMs > premises.drainTimeoutMs;
     if (this.#drained.has(session.connection) || !(isOver || isLate)) return;
     this.#drained.add(session.connection);
