@@ -53,7 +53,8 @@ export function receive(kernel: Kernel, stream: Stream, input: Queued): void {
       else if (stream.state.hasTag('suspended')) receiveLastWord(kernel, stream, input.element);
       break;
     case 'stream.ended':
-      if (loggingIn?.login.hasTag('awaitsAck')) kernel.advance(loggingIn, { type: 'close.received' });
+      if (loggingIn?.login.hasTag('awaitsAck') && !mayMissRewritten(stream, loggingIn))
+        kernel.advance(loggingIn, { type: 'close.received' });
       advanceStream(kernel, stream, { type: 'stream.ended' });
       break;
     case 'stream.broken':
@@ -69,6 +70,11 @@ export function receive(kernel: Kernel, stream: Stream, input: Queued): void {
       break;
   }
 }
+
+/** Whether early messages that were written again may never reach a client that closes now. Its closing tag is no
+ *  receipt of them then (DESIGN D22). */
+const mayMissRewritten = ({ channel }: Stream, { early }: Resource): boolean =>
+  channel.withholdsLastMessages === true && early !== undefined && early.awaitedCount > 0;
 
 /** Whether somebody looks at the client (XEP-0352 §4). */
 function receiveClientState(kernel: Kernel, resource: Resource, { name }: Element): void {

@@ -271,6 +271,17 @@ test('a chat state ends with the BOSH session that it names, and a text goes on 
   expect(await faultOf(first({ tamper }), roundsWith('text'), traits)).toMatch(/^arrivals: m1/);
 });
 
+test('a message for a deaf client that logs out over BOSH in its login goes on to the desk', async () => {
+  const from = (to: string): Step =>
+    ({ by: 'nurse@mantua.test/desk', does: 'message', to, type: 'chat', content: 'text' }) as Step;
+  const close: Step = { by, does: 'close' };
+  const rounds: Step[][] = [
+    [{ by: 'nurse@mantua.test/desk', does: 'reveal' }, from('romeo@verona.test'), from(by), close, close],
+  ];
+  const traits = { [by]: ['acknowledges', 'deaf', 'bosh', 'slow'], 'nurse@mantua.test/desk': ['slow'] } as const;
+  expect(await faultOf(first(), rounds, traits)).toBeUndefined();
+});
+
 test('a property that judges nothing fails', async () => {
   const idle = fc.asyncProperty<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async () => {});
   await expect(check(idle, new Obligations('welcomes'))).rejects.toThrow('No obligation was judged of: welcomes');
