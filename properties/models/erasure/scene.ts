@@ -21,6 +21,8 @@ export interface Text {
   stanzaId: string;
   /** The nurse has subscribed to it, and no client of hers has read its event. */
   isOwed: boolean;
+  /** Its event was also for the nurse's sleeping phone, which has not read it. */
+  awaitsPhone?: boolean;
   /** The room in which it was said has been destroyed. Only these sessions may still have a copy. */
   holders?: readonly Session[];
   /** A request has named it, or another version. */
@@ -106,6 +108,7 @@ export class Scene extends State {
       const culprit = readings.find(({ session }) => !mayRead(session, text));
       this.run.check(culprit && `${culprit.session.name} reads ${text.id}, which the model has as gone`);
       if (readings.some(({ stanza }) => stanza.getChild('event', NS.pubsubEvent))) text.isOwed = false;
+      if (readings.some(({ session }) => session.jid === `${NURSE}/phone`)) text.awaitsPhone = false;
     }
     return read.map(({ stanza }) => stanza);
   }

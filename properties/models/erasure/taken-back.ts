@@ -61,6 +61,7 @@ async function write(scene: Scene, { author, phone }: Cast, random: Random, corr
   const isArchived = to === ROOM ? scene.isArchiving : !hasHint;
   const isOwed = to === ROOM && scene.isSubscribed;
   const text: Text = { id, to, isSubject, corrects, isArchived, stanzaId: '', isOwed };
+  text.awaitsPhone = isOwed && isAsleep(phone);
   const name = isSubject ? 'subject' : 'body';
   const children =
     `<${name}>${wordsOf(text)}</${name}>${hasHint ? `<no-permanent-store xmlns="${NS.hints}"/>` : ''}`
@@ -190,7 +191,12 @@ const steps = {
     if (random.chance(0.5)) await scene.leave(session);
   },
   async restart(scene, _, random) {
-    await scene.restartSite(random.pick(['SIGTERM', 'SIGKILL'] as const));
+    const signal = random.pick(['SIGTERM', 'SIGKILL'] as const);
+    scene.judgeClients();
+    await scene.restartSite(signal);
+    // Until the phone's copy is settled, only the memory knows that a client without presence has read the event.
+    for (const text of signal === 'SIGKILL' ? scene.texts : [])
+      if (text.awaitsPhone === true && text.holders === undefined && !text.hasLostRecipient) text.isOwed = true;
     scene.history = [];
     scene.held.clear();
   },
