@@ -104,8 +104,10 @@ describe.for(hosts)('with workers: %i', { timeout: 120_000 }, (workers) => {
     await (end === 'kill' ? server.kill() : Promise.all([rest(writer), server.process.stop()]));
 
     await server.start(settings);
+    // Errors can follow her bind at once, so nothing that she reads may be skipped.
+    const again = await server.connect(main);
+    await again.logIn(juliet.split('@')[0] ?? '', 'secret', 'here');
     // This follows all that recovery has queued for the link.
-    const again = await server.logIn(juliet);
     const answers = await ping(again, kind === 'a room' ? room : ann);
     const reader = await server.connect(club);
     await reader.logIn(ann.split('@')[0] ?? '', 'secret');
@@ -113,9 +115,10 @@ describe.for(hosts)('with workers: %i', { timeout: 120_000 }, (workers) => {
     if (kind === 'an account') await until(reader, '>m499<');
     const kept = (await archived(reader, kind === 'a room' ? room : '')).filter((id) => ids.includes(id));
     expect(kept).toEqual(ids.slice(0, kept.length));
+    const missing = first.filter((id) => !kept.includes(id));
     // A room has forgotten its occupants, and returns what it has not taken before.
-    const returned = kind === 'a room' ? await errorsAmong(again, answers) : [];
-    expect(first.filter((id) => !kept.includes(id) && !returned.includes(id))).toEqual([]);
+    if (kind === 'a room') await readErrors(again, answers, missing);
+    else expect(missing).toEqual([]);
     expect(server.complaints).toEqual([]);
   });
 
@@ -148,10 +151,10 @@ it.runIf(isWhole)('a worker that dies is replaced for all domains', { timeout: 1
   expect(await archived(again)).toEqual(['before', 'after']);
 });
 
-/** The ids of the messages that have come back, also those that were stored for the sender. */
-async function errorsAmong(client: Connection, read: readonly Element[]): Promise<readonly unknown[]> {
-  client.send('<presence/>');
-  return [...read, ...(await ping(client))].flatMap(({ attrs }) => (attrs['type'] === 'error' ? attrs['id'] : []));
+/** Reads until each of these messages has come back. Errors that came before the bind follow from the store. */
+async function readErrors(client: Connection, read: readonly Element[], ids: readonly string[]): Promise<void> {
+  const returned = new Set(read.flatMap(({ attrs }) => (attrs['type'] === 'error' ? attrs['id'] : [])));
+  while (ids.some((id) => !returned.has(id))) returned.add((await next(client, 'type="error"')).attrs['id']);
 }
 
 describe('failed logins', { timeout: 60_000 }, () => {
