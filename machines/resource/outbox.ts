@@ -264,10 +264,10 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
   /** A count falls short of the latest request. The client may miscount, may withhold its count until it has saved the
    *  messages (XEP-0198 §4), or may not have read them. Padding cures the first, and a ping rules out the last. */
   #padOrPing(): OutboxEffect<Stanza>[] {
-    if (this.#ping !== undefined || this.#lastUnread(this.#asked) === 0) return [];
+    if (this.#ping !== undefined || this.#lastAwaiting(this.#confirmed, this.#asked) === 0) return [];
     const shortfall = this.#asked - this.#acked;
     const padding = this.#pad(shortfall);
-    if (padding.length > 0) return padding;
+    if (padding.length > 0 || this.#lastUnread(this.#asked) === 0) return padding;
     // A library answers pings by itself, so the answer is a receipt only for the known miscount that padding can't
     // cure. A withheld count falls further behind with each message, and so may reach the same shortfall.
     const isReceipt = shortfall > this.#mostPadding && shortfall === this.#answersAsked && !this.#countsAnswers;
@@ -280,7 +280,7 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
    *  @returns no effect if that takes too many, or has been tried */
   #pad(unacknowledged: number): OutboxEffect<Stanza>[] {
     const shortfall = unacknowledged + this.#setback;
-    const last = this.#lastUnread(this.#last);
+    const last = this.#lastAwaiting(this.#confirmed, this.#last);
     if (last === 0 || last === this.#padded || shortfall > this.#mostPadding) return [];
     this.#padded = last;
     return [{ type: 'pad', count: Math.max(0, shortfall - (this.#last - last)) }];
@@ -292,14 +292,21 @@ export abstract class OutboxOf<Stanza extends OutboxStanza> {
     this.#ping = undefined;
     this.#read = upTo;
     if (isReceipt) this.#confirmed = upTo;
-    // A short count that came while the ping was open has not been examined.
-    const pause = this.#lastUnread(this.#asked) > 0 ? this.#beginPause() : [];
+    // A short count that came while the ping was open has not been examined. Padding has not been tried for a slow
+    // reader, whose count was too far behind.
+    const isUnpadded = this.#mostPadding > 0 && this.#lastAwaiting(this.#confirmed, this.#asked) > this.#padded;
+    const pause = isUnpadded || this.#lastUnread(this.#asked) > 0 ? this.#beginPause() : [];
     return [...pause, { type: 'read', stanzas: this.#upTo(upTo), isReceipt }];
   }
 
   /** The newest stanza up to an ordinal that awaits its receipt and is not known to be read; 0 if there is none. */
   #lastUnread(upTo: number): number {
-    for (let ordinal = upTo; ordinal > Math.max(this.#acked, this.#read); ordinal -= 1)
+    return this.#lastAwaiting(this.#read, upTo);
+  }
+
+  /** The newest stanza behind one ordinal and up to another that awaits its receipt; 0 if there is none. */
+  #lastAwaiting(after: number, upTo: number): number {
+    for (let ordinal = upTo; ordinal > Math.max(this.#acked, after); ordinal -= 1)
       if (this.awaitsReceipt(this.written[ordinal - this.#acked - 1] as Stanza)) return ordinal;
     return 0;
   }

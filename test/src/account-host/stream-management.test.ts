@@ -48,6 +48,22 @@ test('close ends all timers, and none starts later', () => {
   expect(vi.getTimerCount()).toBe(0);
 });
 
+test('a client that miscounts gets its padding also if it was far behind, and has answered a ping since', () => {
+  const { stream, written } = enabled({ onSilent() {} });
+  for (let count = 0; count < 2; count += 1) stream.write('<iq id="a" type="result"/>');
+  for (let count = 1; count <= 100; count += 1) stream.write('<message/>', count);
+  stream.perform('requestAck');
+  stream.receive('a', { h: '10' });
+  vi.advanceTimersByTime(3_000);
+  const [, id = ''] = /id="([^"]+)"><ping/.exec(written.join()) ?? [];
+  expect([id === '', written.join().includes('waystate-padding')]).toEqual([false, false]);
+  // It counts the messages and the ping, and so lacks the last message.
+  stream.receiveAnswer(id);
+  stream.receive('a', { h: '101' });
+  vi.advanceTimersByTime(3_000);
+  expect(written.join()).toContain('waystate-padding');
+});
+
 test('an empty message gets its stamp, and the domain stays text', () => {
   const { stream, written } = enabled({ domain: '"' });
   stream.write('<message/>', 1, 0);
