@@ -129,7 +129,7 @@ describe.runIf(isInstalled)(
           expect(await sizeOf(page)).toEqual([1440, 900]);
         }
         const row = await inSight(page.locator('tr:has(.is-broken) > *'));
-        expect(row).toEqual(['Kept', broken[1], `Broken in step ${broken[0]}`]);
+        expect(row).toEqual(['Kept in this story', broken[1], `Broken in step ${broken[0]}`]);
         if (stanza === GOODBYE) expect(await readBy(page, 'Romeo')).toContain('Juliet has left the room');
       }
       expect(await inSight(page.getByRole('button', { name: 'first difference' }).locator('b'))).toEqual(['1']);
