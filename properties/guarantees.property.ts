@@ -16,7 +16,7 @@ import type { History, Mostly } from './guarantees/history.ts';
 import { isOver, play } from './guarantees/play.ts';
 import type { Message, Rest, Session, Speech } from './guarantees/play.ts';
 import { contentOf, eventsOf, isDelayed, knows, messagesOf, presenceFrom, readersOf } from './guarantees/reading.ts';
-import { deferringOf, isWelcomedAsFormer, isWithheld } from './guarantees/reading.ts';
+import { deferringOf, hasAnnouncement, isWelcomedAsFormer, isWithheld } from './guarantees/reading.ts';
 import { receivedBefore, roomsOf, timesHeard, timesRequeued, usersWith, wasWithAnother } from './guarantees/reading.ts';
 import type { ServersOptions } from './guarantees/servers.ts';
 import { SILENT_ROOM } from './guarantees/silent-room.ts';
@@ -169,12 +169,13 @@ function readsWhatWasSent(session: Session, rest: Rest): void {
     else delivery.expect('not again', { id, to: session }, knows(session, id)).toBe(false);
 }
 
-/** A session reads what is said in its rooms. With carbons, it reads the chats of its user's other clients. */
+/** A session reads announcements, what is said in its rooms, and with carbons the chats of its user's other clients. */
 function readsCopies(session: Session, rest: Rest): void {
   const { messages, speeches } = rest;
   if (!isReachable(session) || session.isCutShort) return delivery.allow('connection-lost', session.nick);
-  for (const { id } of speeches.filter(({ listeners }) => listeners.includes(session.nick)))
-    delivery.expect('said in rooms', { id, to: session }, timesHeard(session, id)).toBe(1);
+  for (const { id, isAnnouncement } of speeches.filter(({ listeners }) => listeners.includes(session.nick)))
+    if (isAnnouncement) delivery.expect('arrivals', { id, to: session }, hasAnnouncement(session, id)).toBe(true);
+    else delivery.expect('said in rooms', { id, to: session }, timesHeard(session, id)).toBe(1);
   const chats = messages.filter(({ type, withCarbons }) => type === 'chat' && withCarbons.includes(session.nick));
   for (const chat of chats.filter(({ content }) => content !== 'off-the-record')) {
     const { id, user, willing } = chat;

@@ -6,6 +6,7 @@ import { NS } from '../../src/core/xml/namespaces.ts';
 import { Device } from '../simulator/client/device.ts';
 import type { Session } from '../simulator/client/session.ts';
 import { ping } from '../simulator/client/stanzas.ts';
+import type { Iq } from '../simulator/client/stanzas.ts';
 import type { Heard } from '../simulator/client/stream.ts';
 import { plainProfile } from '../simulator/generator/settings.ts';
 import type { Profile } from '../simulator/generator/settings.ts';
@@ -15,6 +16,7 @@ import type { World } from '../simulator/world.ts';
 import type { Narrator } from '../random/story/narrator.ts';
 import { isStanza } from '../random/world/acknowledging.ts';
 import type { ClientTrait } from './api.ts';
+import { JWT_SECONDS } from './deployments/parts.ts';
 
 /** The acts of a slow client come while its socket is full, and before and after the server's timeouts. */
 const SLOW_ACT_MS = 700;
@@ -47,8 +49,12 @@ const endings = {
   'wrong sender': 'sends a stanza in the name of another',
   'unknown stanza': 'sends a stanza of an unknown kind',
   'unknown namespace': 'sends an element of an unknown namespace',
+  'server fault': 'sends a stanza at which the core throws',
   operator: 'is logged out by the operator',
 };
+
+/** The id of a stanza at which a simulated core throws, as it would at a bug. */
+export const FAULT_ID = 'server-fault';
 
 /** What a client sends for an ending that the simulation's own acts lack. */
 const offences = {
@@ -57,6 +63,7 @@ const offences = {
   'wrong sender': '<message from="tybalt@verona.test"/>',
   'unknown stanza': '<letter/>',
   'unknown namespace': '<letter xmlns="urn:example:letter"/>',
+  'server fault': `<message id="${FAULT_ID}"/>`,
 };
 
 export type Ending = keyof typeof endings;
@@ -106,7 +113,8 @@ export class Client {
     this.#world = world;
     this.traits = traits;
     this.#narrator = narrator;
-    this.#device = new Device(world, account, resourcepart, profile);
+    const logins = world.settings.hasJwt === true && { jwtSeconds: JWT_SECONDS };
+    this.#device = new Device(world, account, resourcepart, { ...profile, ...logins });
     world.judges = [
       ...world.judges,
       {
@@ -207,7 +215,13 @@ export class Client {
     });
   }
 
-  /** Its connection dies while nothing is under way. */
+  /** Sends a request at once, if it is connected. That is part of an incident, and no act of its own.
+   *  @returns resolves with the answer, if one comes */
+  request(iq: Iq): Promise<Element> {
+    return new Promise((resolve) => this.#device.session?.request(iq, resolve));
+  }
+
+  /** Its connection dies, as part of an incident. */
   cut(how: 'reset' | 'silence'): void {
     this.#device.session?.stream.cut(how);
   }

@@ -6,6 +6,7 @@ import { bareOf } from '../../src/judges/presence.ts';
 import type { Ending, Trait } from './client.ts';
 import { contents } from './contents.ts';
 import type { Content } from './contents.ts';
+import type { ContactAct } from './deployments/contacts.ts';
 import type { Incident } from './deployments/incidents.ts';
 import { describeDeployment } from './deployments/parts.ts';
 import type { Deployment } from './deployments/parts.ts';
@@ -77,6 +78,9 @@ export type Step =
   | MessageStep
   | ValueOf<typeof presence | typeof visit>
   | (Omit<ValueOf<typeof speech>, 'content'> & { readonly content?: Content | 'subject' })
+  /** A private message to the nick of a client. */
+  | { readonly by: string; readonly does: 'whisper'; readonly room: string; readonly to: string }
+  | { readonly by: string; readonly does: 'contact'; readonly what: ContactAct; readonly to: string }
   | (ValueOf<typeof connection> & { readonly how?: Ending })
   | Incident;
 

@@ -52,9 +52,10 @@ export interface Message extends MessageStep, Sent {
   readonly cut: readonly string[];
 }
 
-/** What a client has said in a room. */
+/** What a client has said in a room, to all or to one, or what an administrator has announced. */
 export interface Speech {
   readonly id: string;
+  readonly isAnnouncement?: boolean;
   /** The nicks of the sessions that were surely in the room then; none unless the speaker was. */
   readonly listeners: readonly string[];
   /** The users who have subscribed to the room; none unless the speaker has, or was surely in it. */
@@ -210,13 +211,22 @@ export async function play(history: History, { lastStep, atRest, ...options }: P
         const facts = { ...step, user: bareOf(step.to), sender: nick, ...circumstancesOf(step, before, round) };
         const lost = terminatesIn(round, step.to, traits) && { isAddresseeLost: true };
         messages.push(...send(servers, step, messages.length).map((each) => ({ ...facts, ...lost, ...each })));
-      } else perform(servers, step, nick, id);
+      } else perform(servers, step, nickNow, id);
       if (step.does === 'speak') {
         const listeners = listenersOf(step.room, before, round, index).map((each) => nickNow(each));
         const users = subscribers[step.room] ?? [];
         const owed = listeners.length > 0 || users.includes(bareOf(step.by)) ? users : [];
         const willingNicks = owed.flatMap((to) => circumstancesOf({ by: step.by, to }, before, round).willingNicks);
         speeches.push({ id, listeners, subscribers: owed, willingNicks, isStored: step.content !== 'marker' });
+      }
+      const unsubscribed = { id, subscribers: [], willingNicks: [], isStored: false };
+      if (step.does === 'whisper') {
+        const stays = listenersOf(step.room, before, round, index).includes(step.to);
+        speeches.push({ ...unsubscribed, listeners: stays ? [nickNow(step.to)] : [] });
+      }
+      if (step.does === 'announce') {
+        const open = before.sessions.filter((each) => !isOver(each) && domainOf(each.user) === step.by);
+        speeches.push({ ...unsubscribed, listeners: open.map((each) => each.nick), isAnnouncement: true });
       }
     }
     for (const session of round.flatMap((step) => endedUnread(step, before))) {

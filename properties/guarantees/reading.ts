@@ -5,9 +5,17 @@ import { bareOf, presenceOf } from '../../src/judges/presence.ts';
 import { messageIn, publishedMessageIn } from '../random/world/copies.ts';
 import type { Message, Rest, Session } from './play.ts';
 
-/** Whether a message is neither a room's nor one that a server has returned (RFC 6121 §8.5). */
+/** Each message of a history has an id. */
+const isAnnouncement = ({ attrs }: Element): boolean => attrs.type === 'headline' && attrs.id === undefined;
+
+export const hasAnnouncement = ({ read }: Session, text: string): boolean =>
+  read.some((stanza) => isAnnouncement(stanza) && stanza.getChildText('body') === text);
+
+/** Whether a message is neither a room's, nor an announcement, nor one that a server has returned (RFC 6121 §8.5). */
 const isOfUser = (message: Element): boolean =>
-  !message.attrs.from?.includes('@rooms.') && message.getChild('error')?.getChild('service-unavailable') === undefined;
+  !message.attrs.from?.includes('@rooms.')
+  && !isAnnouncement(message)
+  && message.getChild('error')?.getChild('service-unavailable') === undefined;
 
 /** The messages of users that a session has read, in that order, without carbons. */
 export const messagesOf = ({ read, user }: Session): Element[] =>
@@ -30,7 +38,7 @@ const isHistory = (message: Element): boolean =>
 
 /** How often a session has read what was said in a room, apart from the room's history. */
 export const timesHeard = ({ read }: Session, id: string): number =>
-  read.filter((stanza) => stanza.attrs.id === id && stanza.attrs.type === 'groupchat' && !isHistory(stanza)).length;
+  read.filter((stanza) => stanza.attrs.id === id && stanza.attrs.type !== 'error' && !isHistory(stanza)).length;
 
 /** The events in which a session has read what was said in a room. */
 export const eventsOf = ({ read }: Session, id: string): Element[] =>

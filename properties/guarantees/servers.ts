@@ -19,7 +19,7 @@ import { DOMAINS, World } from '../simulator/world.ts';
 import type { Narrator } from '../random/story/narrator.ts';
 import { writeContact, writeRoom } from '../random/world/contents.ts';
 import type { SimulatedServers, SimulatedServersOptions } from './api.ts';
-import { Client } from './client.ts';
+import { Client, FAULT_ID } from './client.ts';
 import type { Trait } from './client.ts';
 import { cause, wordsOf } from './deployments/incidents.ts';
 import type { Incident } from './deployments/incidents.ts';
@@ -57,8 +57,9 @@ export interface Servers extends SimulatedServers {
   client(jid: string): Client;
   /** Stops the server of a domain in order, and starts it again, while the servers settle. */
   readonly stop?: (domain: string) => void;
-  /** The same for any other incident. */
-  readonly cause?: (incident: Incident) => void;
+  /** The same for any incident. It comes behind what the backend has yet to send.
+   *  @param id the text of an announcement */
+  readonly cause?: (incident: Incident, id: string) => void;
   /** Sends in the name of the first domain, as an embedding program does. */
   readonly backend?: Pick<Client, 'send'>;
 }
@@ -86,14 +87,25 @@ const tampered =
       }),
   });
 
+const throwingAtFault = (core: Core): Core => ({
+  ...core,
+  step(input, at) {
+    if (input.type === 'stream.element' && input.element.attrs.id === FAULT_ID) throw new Error('a simulated bug');
+    return core.step(input, at);
+  },
+});
+
 const asOpenfire = (core: Core): Core => rewire(core, openfireWires);
 
-/** What makes the servers wrong. A worker's wires are those of its homes. */
-function faultsOf(tamper: ServersOptions['tamper'], hasWorkers: boolean) {
-  if (tamper) return { wrapCore: tampered(tamper) };
-  if (!process.env['WAYSTATE_OPENFIRE']) return {};
-  const wrapCore: CoreWrapper = (core, { domain }) => (hasWorkers && domain === DOMAINS[0] ? core : asOpenfire(core));
-  return { wrapCore, wrapHome: asOpenfire };
+/** What makes the servers wrong, and what records them. A worker's wires and steps are those of its homes. */
+function wrappersOf(tamper: ServersOptions['tamper'], hasWorkers: boolean, record: CoreWrapper = (core) => core) {
+  const rewired = (core: Core): Core => (!tamper && process.env['WAYSTATE_OPENFIRE'] ? asOpenfire(core) : core);
+  const wrapHome: CoreWrapper = (core, ...rest) => record(rewired(core), ...rest);
+  const wrapCore: CoreWrapper = (core, config, settings) => {
+    const wrong = tamper ? tampered(tamper)(core, config, settings) : core;
+    return throwingAtFault(hasWorkers && config.domain === DOMAINS[0] ? wrong : wrapHome(wrong, config, settings));
+  };
+  return { wrapCore, wrapHome };
 }
 
 /** Puts each subscription into the rosters of both users. */
@@ -119,16 +131,21 @@ function roomRequest(room: string, subscribers: readonly string[] | undefined, d
 
 const passingFilter: AsyncFeature = { name: 'filter', stanza: async () => undefined };
 
-/** A backend's messages keep their order, and race with the acts of clients. */
-function backendOf(world: World, narrator: Narrator | undefined): Pick<Client, 'send'> {
+/** A backend's messages and the incidents keep their order, and race with the acts of clients. */
+function backendOf(world: World, narrator: Narrator | undefined) {
   const queue: (() => void)[] = [];
+  const enqueue = (task: () => void): void => world.loop.io(1, (queue.push(task), () => queue.shift()?.()));
   const submit = (xml: string, does = ''): void => {
     if (does !== '') narrator?.begin(`A backend ${does}`);
     const element = parse(xml);
     element.attrs.from = DOMAINS[0];
     world.siteOf(DOMAINS[0])?.server.driver.feed({ type: 'stanza.submitted', element });
   };
-  return { send: (xml, does) => world.loop.io(1, (queue.push(() => submit(xml, does)), () => queue.shift()?.())) };
+  return {
+    send: (xml: string, does?: string): void => enqueue(() => submit(xml, does)),
+    enqueue,
+    isIdle: (): boolean => queue.length === 0,
+  };
 }
 
 /** `startServers` of index.ts, with all that the clients and servers can do. */
@@ -151,7 +168,6 @@ export async function startServers(
 ): Promise<Servers> {
   const stray = jids.find((jid) => !/^[a-z\d]+@(verona|mantua)\.test\/\w+$/.test(jid));
   if (stray !== undefined) throw new Error(`${stray} is not like juliet@verona.test/phone or romeo@mantua.test/desk`);
-  const faults = faultsOf(tamper, deployment.includes('workers'));
   // The batched store keeps the order of its requests by itself, so the scheduler may delay any of its answers.
   const plain = { ...plainSettings, seed: 1, servers: 2, store: 'batched', profiles: [] } as const;
   const drawn = settingsOf(deployment);
@@ -159,11 +175,10 @@ export async function startServers(
   const keys = { monitors: false, 'bosh.enabled': true, ...drawn.config, ...config };
   const settings = { ...plain, ...drawn, config: keys };
   const filter = deployment.includes('filter') ? [passingFilter] : [];
-  const recording = recordings.getStore() && startRecording(settings.servers, faults.wrapCore);
+  const recording = recordings.getStore() && startRecording(settings.servers);
   const siblings = deployment.includes('siblings') ? new SimulatedSiblings(() => world) : undefined;
   const world: World = new (deployment.includes('workers') ? WorldWithWorkers : World)(settings, {
-    ...faults,
-    ...recording,
+    ...wrappersOf(tamper, deployment.includes('workers'), recording?.wrapCore),
     ...(store && { stores: await openStores(store) }),
     siblings,
     extensions: () => [
@@ -195,13 +210,21 @@ export async function startServers(
     else if (world instanceof WorldWithWorkers && domain === DOMAINS[0]) world.restart();
     else site.restart('SIGTERM', () => {});
   };
+  const backend = backendOf(world, narrator);
   return {
     ...servers,
     stop,
-    backend: backendOf(world, narrator),
-    cause(incident) {
-      narrator?.begin(wordsOf(incident));
-      cause(world, incident, servers.client);
+    backend,
+    cause(incident, id) {
+      const begin = (): void => {
+        if (incident.does === 'stop') return stop(incident.by);
+        narrator?.begin(wordsOf(incident, id));
+        cause(world, incident, servers.clients, id);
+      };
+      // Requests need some turns to reach the server before the next incident.
+      if (incident.does === 'load') for (const task of [begin, () => {}, () => {}]) backend.enqueue(task);
+      else if (backend.isIdle()) begin();
+      else backend.enqueue(begin);
     },
   };
 }

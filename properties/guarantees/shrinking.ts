@@ -25,7 +25,7 @@ const withSteps = (history: History, steps: readonly Placed[]): History => ({
 
 /** The variants of a step that have a plainer value in one place. */
 function plainerThan(step: Step): Step[] {
-  if (isIncident(step)) return [];
+  if (isIncident(step) || step.does === 'whisper' || step.does === 'contact') return [];
   const plain: Record<string, unknown> = { type: 'chat', priority: 0, room: ROOMS[0], to: USERS[0] };
   return Object.entries(step).flatMap(([name, value]): object[] => {
     const without = Object.fromEntries(Object.entries(step).filter(([key]) => key !== name));
@@ -41,7 +41,7 @@ function plainerThan(step: Step): Step[] {
 /** The history in which the first client takes the part of another, if it has none of its own. */
 function recast(history: History): History[] {
   const steps = stepsOf(history);
-  if (steps.some(([, step]) => step.by === PHONE || 'of' in step)) return [];
+  if (steps.some(([, step]) => step.by === PHONE || 'of' in step || 'what' in step)) return [];
   return CLIENTS.filter((client) => steps.some(([, { by }]) => by === client)).map((client) => ({
     ...withSteps(
       history,

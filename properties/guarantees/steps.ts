@@ -4,6 +4,7 @@ import type { Element } from 'ltx';
 import { actionOf, addressOf, roomOf } from '../../src/core/traces/stanza-words.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { BURST, contents } from './contents.ts';
+import { contactActs } from './deployments/contacts.ts';
 import { isIncident } from './deployments/incidents.ts';
 import { CLIENTS } from './history.ts';
 import type { MessageStep, Step } from './history.ts';
@@ -21,12 +22,16 @@ function xmlOf({ type, content }: MessageStep, id: string, to: string): string {
   return `<message to="${to}"${typed} id="${id}">${contents[content](id)}${error}</message>`;
 }
 
-/** @param nick that of the client's session
- *  @param id that of what it says in a room */
-export function perform(servers: Servers, step: Exclude<Step, MessageStep>, nick: string, id: string): void {
-  if (step.does === 'stop') return servers.stop?.(step.by);
-  if (isIncident(step)) return servers.cause?.(step);
-  const client = servers.client(step.by);
+/** @param nickOf gives the nick of a client's session
+ *  @param id that of what is said in a room, or announced */
+export function perform(
+  servers: Servers,
+  step: Exclude<Step, MessageStep>,
+  nickOf: (client: string) => string,
+  id: string,
+): void {
+  if (isIncident(step)) return servers.cause ? servers.cause(step, id) : servers.stop?.(step.by);
+  const [client, nick] = [servers.client(step.by), nickOf(step.by)];
   const command = (name: string): string => `<iq type="set" id="${name}"><${name} xmlns="${NS.invisible}"/></iq>`;
   const privacy = (name: string, xml: string): void =>
     client.send(`<iq type="set" id="${name}"><query xmlns="${NS.privacy}">${xml}</query></iq>`, '');
@@ -53,6 +58,14 @@ export function perform(servers: Servers, step: Exclude<Step, MessageStep>, nick
       const xml = `<message to="${room}" type="groupchat" id="${id}">${children}</message>`;
       return client.send(xml, `says ${id} in ${roomOf(room)}${content === undefined ? '' : ` (${content})`}`);
     }
+    case 'whisper': {
+      const xml = `<message to="${step.room}/${nickOf(step.to)}" type="chat" id="${id}">${contents.text(id)}</message>`;
+      return client.send(xml, `writes ${id} to ${addressOf(step.to)} in ${roomOf(step.room)}`);
+    }
+    case 'contact':
+      for (const [index, xml] of contactActs[step.what](servers.client(step.to).address).entries())
+        client.send(xml, index === 0 ? `${step.what} ${addressOf(step.to)}` : '');
+      return;
     case 'join':
       return client.send(`<presence to="${step.room}/${nick}"><x xmlns="${NS.muc}"/></presence>`);
     case 'leave':

@@ -37,7 +37,8 @@ export function startRecording(servers: number, inner: CoreWrapper = (core) => c
   const cores: Record<string, TraceHeader['replay']> = {};
   const restarts: Record<string, TraceHeader['replay'][]> = {};
   const wrapCore: CoreWrapper = (core, config, settings) => {
-    const { domain } = config;
+    // Each home of a domain is a core of its own.
+    const domain = config.home === undefined ? config.domain : `${config.domain} home ${config.home.shard}`;
     const add = (step: Omit<TraceStep, 'step'>): boolean =>
       steps.push({ ...step, step: steps.length + 1, label: labelOf(servers, domain, step.label) }) > 0;
     const registration = registrationOf(settings);

@@ -37,7 +37,7 @@ function traitsOf(lacks: Deployments['lacks']): fc.Arbitrary<Trait[]> {
     .map((lists) => lists.flat());
 }
 
-/** Lets each client resume that a scene disconnects, since most such scenes would otherwise be left out. */
+/** Gives clients the resumption and the push that their scenes need, since most would otherwise be left out. */
 function castFor(episodes: readonly Step[][][], traits: History['traits']): History['traits'] {
   const steps = episodes.filter((rounds) => rounds.length > 1).flat(2);
   const barred: readonly Trait[] = [...counting.flat(), 'bosh'];
@@ -47,7 +47,10 @@ function castFor(episodes: readonly Step[][][], traits: History['traits']): Hist
       by,
       ['resumes', ...(traits[by] ?? []).filter((each) => !barred.includes(each))],
     ]);
-  return { ...traits, ...Object.fromEntries(cast) };
+  const resuming = { ...traits, ...Object.fromEntries(cast) };
+  const sleeping = steps.flatMap((step) => (step.does === 'outdate' ? step.of : []));
+  const withPush = (jid: string): [string, Trait[]] => [jid, [...new Set<Trait>([...(resuming[jid] ?? []), 'push'])]];
+  return { ...resuming, ...Object.fromEntries(sleeping.map(withPush)) };
 }
 
 export function deployedHistories(mostly: Mostly, deployments: Deployments): fc.Arbitrary<History> {

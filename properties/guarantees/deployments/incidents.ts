@@ -1,14 +1,17 @@
-/** What happens to sessions without an act of their clients. Each incident is a round of its own, so the steps before
- *  it tell whose sessions it ends. Not here: when one is drawn and possible (scenes.ts, possible.ts). @module */
+/** What happens to sessions without an act of their clients. No act of a client comes before an incident in its round,
+ *  so the steps before it tell whose sessions it ends. Not here: when one is drawn and possible (scenes.ts,
+ *  possible.ts). @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { addressOf, roomOf } from '../../../src/core/traces/stanza-words.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import { requests } from '../../simulator/client/stanzas.ts';
 import type { Site } from '../../simulator/environment/site.ts';
 import type { World } from '../../simulator/world.ts';
 import type { Client } from '../client.ts';
-import { SMALL_QUEUE } from './parts.ts';
+import { runCommand } from './administrator.ts';
+import { JWT_SECONDS, SMALL_QUEUE } from './parts.ts';
 
 export type Incident = {
   /** The domain of the server. */
@@ -18,8 +21,16 @@ export type Incident = {
   readonly detaches?: readonly string[] | undefined;
 } & (
   | { readonly does: 'stop' }
-  /** The time for a resumption passes. */
+  /** The time for a resumption passes, and that of each JWT. */
   | { readonly does: 'wait' }
+  /** Each connected client of the server sends requests that need the store, and the next incident doesn't wait. */
+  | { readonly does: 'load' }
+  /** An administrator sends an announcement to each session of the server. */
+  | { readonly does: 'announce' }
+  /** An administrator ends a client's session. */
+  | { readonly does: 'dismiss'; readonly of: string }
+  /** A client cancels its account, or an administrator deletes a user's. The operator makes it anew. */
+  | { readonly does: 'cancel' | 'delete'; readonly of: string }
   /** The operator changes a user's password, or removes the account and makes it anew. */
   | { readonly does: 'revoke' | 'remove'; readonly of: string }
   /** The operator revokes a client's device. */
@@ -28,6 +39,8 @@ export type Incident = {
   | { readonly does: 'reset' | 'silence'; readonly of: string }
   /** More comes for a detached client than the server keeps. */
   | { readonly does: 'overflow'; readonly of: string }
+  /** More group chat comes for a detached client with push than is kept, so its next resumption is refused. */
+  | { readonly does: 'outdate'; readonly of: string }
   /** The operator bans a user from a room, and lifts the ban. */
   | { readonly does: 'ban'; readonly of: string; readonly room: string }
 );
@@ -39,6 +52,12 @@ const kinds: readonly string[] = [
   ...([
     'stop',
     'wait',
+    'load',
+    'announce',
+    'dismiss',
+    'cancel',
+    'delete',
+    'outdate',
     'revoke',
     'remove',
     'forget',
@@ -52,12 +71,25 @@ const kinds: readonly string[] = [
 export const isIncident = <Step extends { readonly does: string }>(step: Step): step is Step & Incident =>
   kinds.includes(step.does);
 
-export function wordsOf(incident: Incident): string {
+/** @param id that of an announcement */
+export function wordsOf(incident: Incident, id = ''): string {
   switch (incident.does) {
     case 'stop':
       return `The server of ${incident.by} stops, and starts again`;
     case 'wait':
       return 'The time for a resumption passes';
+    case 'load':
+      return `Each client of ${incident.by} sends requests that need the store`;
+    case 'announce':
+      return `An administrator of ${incident.by} announces ${id}`;
+    case 'dismiss':
+      return `An administrator ends the session of ${addressOf(incident.of)}`;
+    case 'cancel':
+      return `The account is cancelled by ${addressOf(incident.of)}, and the operator makes it anew`;
+    case 'delete':
+      return `An administrator deletes the account of ${addressOf(incident.of)}, and the operator makes it anew`;
+    case 'outdate':
+      return `More group chat comes for ${addressOf(incident.of)} than the server keeps for a sleeping client`;
     case 'revoke':
       return `The operator changes the password of ${addressOf(incident.of)}`;
     case 'remove':
@@ -75,10 +107,16 @@ export function wordsOf(incident: Incident): string {
   }
 }
 
-/** Causes an incident, other than a stop, while the servers settle. The judges go by what clients
- *  read, so the answer to a call doesn't matter. */
-export function cause(world: World, incident: Incident, clientOf: (jid: string) => Client): void {
+/** Causes an incident, other than a stop, while the servers settle. The judges go by what clients read, so the answer
+ *  to a call doesn't matter.
+ *  @param id the text of an announcement */
+export function cause(world: World, incident: Incident, clients: readonly Client[], id: string): void {
   const site = world.siteOf(incident.by) as Site;
+  const clientOf = (jid: string): Client => clients.find((each) => each.jid === jid) as Client;
+  const renew = (account: string, removed: Promise<unknown>): void => {
+    pass(RENAMING_MS + 10_000);
+    void removed.then(() => world.loop.thread(site.addAccount(account)));
+  };
   const pass = (ms: number): void => world.loop.io(ms, () => {}, true);
   // Clients ignore the result of no request, and it ends with the session that it names.
   const fill = (client: string, length: number): void => {
@@ -88,14 +126,32 @@ export function cause(world: World, incident: Incident, clientOf: (jid: string) 
   };
   switch (incident.does) {
     case 'wait':
-      return pass(world.pushResumptionMs + 10_000);
+      return pass((world.settings.hasJwt === true ? JWT_SECONDS * 1_000 : world.pushResumptionMs) + 10_000);
     case 'revoke':
       return site.server.driver.feed({ type: 'password.changed', account: incident.of as BareJid });
+    case 'load':
+      for (const client of clients.filter(({ jid }) => world.siteOf(jid) === site))
+        for (let count = 0; count < 3; count += 1) void client.request(requests['write a note']());
+      return;
+    case 'announce':
+      return void runCommand(world, site, 'announce', 'announcement', id);
+    case 'dismiss':
+      return void runCommand(world, site, 'end-user-session', 'accountjids', clientOf(incident.of).address);
     case 'remove':
-      pass(RENAMING_MS + 10_000);
-      return void site.server.operated.runtime
-        .removeAccount(incident.of as BareJid)
-        .then(() => world.loop.thread(site.addAccount(incident.of)));
+      return renew(incident.of, site.server.operated.runtime.removeAccount(incident.of as BareJid));
+    case 'delete':
+      return renew(incident.of, runCommand(world, site, 'delete-user', 'accountjids', incident.of));
+    case 'cancel':
+      return renew(
+        bareOf(incident.of),
+        clientOf(incident.of).request(['set', `<query xmlns="${NS.register}"><remove/></query>`]),
+      );
+    case 'outdate': {
+      const body = `<body>${'x'.repeat(site.config.resumption?.queueBytes ?? 0)}</body>`;
+      const attributes = `from="${site.domain}" to="${clientOf(incident.of).address}" type="groupchat"`;
+      const element = parse(`<message ${attributes}>${body}</message>`);
+      return site.server.driver.feed({ type: 'stanza.submitted', element });
+    }
     case 'forget': {
       const { core, operated } = site.server;
       const { device = '' } =

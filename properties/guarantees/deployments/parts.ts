@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import type { Settings } from '../../simulator/generator/settings.ts';
 
-interface Definition extends Partial<Pick<Settings, 'config' | 'sizes' | 'store' | 'links'>> {
+interface Definition extends Partial<Pick<Settings, 'config' | 'sizes' | 'store' | 'links' | 'admins' | 'hasJwt'>> {
   /** What a story says behind "the servers have". */
   readonly words: string;
   /** In how many of ten histories it is drawn; five unless given. */
@@ -12,6 +12,12 @@ interface Definition extends Partial<Pick<Settings, 'config' | 'sizes' | 'store'
 
 /** Characters that fill a small queue. No history without bursts writes so many to one client. */
 export const SMALL_QUEUE = 40_000;
+
+/** The localpart of the account that runs commands. */
+export const ADMINISTRATOR = 'escalus';
+
+/** The lifetime of a JWT. No history lasts so long, unless it has the incident `wait`. */
+export const JWT_SECONDS = 6 * 3_600;
 
 const definitions = {
   sqlite: { words: 'SQLite', store: 'sqlite', often: 7 },
@@ -42,6 +48,9 @@ const definitions = {
   noAside: { words: 'offline.asideDays 0', config: { 'offline.asideDays': 0 }, often: 2 },
   dialback: { words: 'links by dialback', links: 'dialback', often: 2 },
   siblings: { words: 'both domains in one process', often: 3 },
+  administrator: { words: 'an administrator', admins: [ADMINISTRATOR] },
+  registration: { words: 'registration', config: { registration: true }, often: 7 },
+  jwt: { words: 'logins by JWT', hasJwt: true, often: 2 },
 } satisfies Record<string, Definition>;
 
 export type Part = keyof typeof definitions;
@@ -64,6 +73,8 @@ export const BUILT_IN: Deployments = { drawn: (Object.keys(parts) as Part[]).fil
 /** These choose the store, or need more of it than a program's own must have. */
 export const NEED_OWN_STORE: Deployment = ['sqlite', 'workers', 'restarts'];
 
+const EXCLUDES: Partial<Record<Part, Part>> = { postgres: 'sqlite', jwt: 'registration' };
+
 /** Each part is drawn by itself. */
 export function deploymentOf({ fixed = [], drawn }: Deployments): fc.Arbitrary<Deployment> {
   const choices = drawn.map((part) => {
@@ -72,15 +83,20 @@ export function deploymentOf({ fixed = [], drawn }: Deployments): fc.Arbitrary<D
   });
   return fc.tuple(...choices).map((chosen) => {
     const all = [...fixed, ...chosen.filter((part) => part !== undefined)];
-    return all.filter((part) => part !== 'sqlite' || !all.includes('postgres'));
+    return all.filter((part) => !all.some((other) => EXCLUDES[other] === part));
   });
 }
 
 /** What a deployment changes in the settings of a world. */
 export function settingsOf(deployment: Deployment): Omit<Definition, 'words' | 'often'> {
   return deployment.reduce<Omit<Definition, 'words' | 'often'>>((sum, part) => {
-    const { config, sizes, store, links } = parts[part];
-    const chosen = { ...(store && { store }), ...(links && { links }) };
+    const { config, sizes, store, links, admins, hasJwt } = parts[part];
+    const chosen = {
+      ...(store && { store }),
+      ...(links && { links }),
+      ...(admins && { admins }),
+      ...(hasJwt && { hasJwt }),
+    };
     return { ...sum, ...chosen, config: { ...sum.config, ...config }, sizes: { ...sum.sizes, ...sizes } };
   }, {});
 }

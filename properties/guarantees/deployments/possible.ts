@@ -24,8 +24,10 @@ function possibleAct(step: Step, traits: readonly Trait[] = [], deployment: Depl
   return possibleFor(step, traits);
 }
 
-/** @param done the steps before it */
-function possibleIncident(drawn: Incident, done: readonly Step[], { traits, deployment = [] }: History): Step[] {
+/** @param done the steps before it
+ *  @param next the one behind it in its round */
+function possibleIncident(drawn: Incident, done: readonly Step[], next: Step | undefined, history: History): Step[] {
+  const { traits, deployment = [] } = history;
   const incident = { ...drawn, ends: undefined, detaches: undefined };
   const latestOf = (client: string) => stepsBySession(done, client).at(-1) ?? [];
   const inState = (state: string): string[] => CLIENTS.filter((client) => stateAfter(latestOf(client)) === state);
@@ -35,6 +37,10 @@ function possibleIncident(drawn: Incident, done: readonly Step[], { traits, depl
   const cutting = (clients: readonly string[]): Step[] => [
     { ...incident, ends: clients.filter((each) => !resumes(each)), detaches: clients.filter(resumes) },
   ];
+  const endingOne = (client: string): Step[] => [{ ...incident, ends: [client] }];
+  const endingAllOf = (jid: string): Step[] => [
+    { ...incident, ends: open.filter((each) => bareOf(each) === bareOf(jid)) },
+  ];
   switch (incident.does) {
     case 'stop': {
       const areSiblings = deployment.includes('siblings');
@@ -42,24 +48,41 @@ function possibleIncident(drawn: Incident, done: readonly Step[], { traits, depl
       return deployment.includes('restarts') ? cutting(hit) : [{ ...incident, ...(areSiblings && { ends: hit }) }];
     }
     case 'wait':
-      return [{ ...incident, ends: detached }];
+      return [{ ...incident, ends: deployment.includes('jwt') ? open : detached }];
     case 'revoke':
     case 'remove':
-      return [{ ...incident, ends: open.filter((each) => bareOf(each) === incident.of) }];
+      return endingAllOf(incident.of);
+    case 'delete':
+      return deployment.includes('administrator') ? endingAllOf(incident.of) : [];
+    case 'cancel':
+      return deployment.includes('registration') && connected.includes(incident.of) ? endingAllOf(incident.of) : [];
+    case 'dismiss':
+      return deployment.includes('administrator') && open.includes(incident.of) ? endingOne(incident.of) : [];
+    case 'announce':
+      return deployment.includes('administrator') ? [incident] : [];
+    case 'outdate': {
+      // The session ends with that login. With workers, the login could overtake the incident.
+      const isBeforeLogin = next?.does === 'logIn' && next.by === incident.of && !deployment.includes('workers');
+      const isAsleep = detached.includes(incident.of) && traits[incident.of]?.includes('push') === true;
+      return isBeforeLogin && isAsleep && !deployment.includes('waiting') ? endingOne(incident.of) : [];
+    }
     case 'forget': {
       // Only a login by SASL2 names its device, and only a single process lists the devices of its sessions.
       const isKnown = traits[incident.of]?.includes('sasl2') === true && !deployment.includes('workers');
-      return isKnown && open.includes(incident.of) ? [{ ...incident, ends: [incident.of] }] : [];
+      return isKnown && open.includes(incident.of) ? endingOne(incident.of) : [];
     }
     case 'reset':
     case 'silence':
+      // Amid traffic, a client that doesn't resume may lose a message with its connection.
+      if (next !== undefined && !resumes(incident.of)) return [];
       return connected.includes(incident.of) && !traits[incident.of]?.includes('bosh') ? cutting([incident.of]) : [];
     case 'overflow': {
       // The limit for all detached sessions would end the others first, in an order that the steps don't tell.
       const isFirst = !deployment.includes('waiting') || detached.length === 1;
       const isPossible = hasSmallQueue(deployment) && isFirst && detached.includes(incident.of);
-      return isPossible ? [{ ...incident, ends: [incident.of] }] : [];
+      return isPossible ? endingOne(incident.of) : [];
     }
+    case 'load':
     case 'ban':
       return [incident];
   }
@@ -69,7 +92,8 @@ function possibleIncident(drawn: Incident, done: readonly Step[], { traits, depl
 const MOST_DETACHED_ROUNDS = 12;
 
 /** Some incidents take as long as several rounds. */
-const lengthOf = ([step]: readonly Step[]): number => (step?.does === 'silence' || step?.does === 'remove' ? 5 : 1);
+const lengthOf = ([step]: readonly Step[]): number =>
+  ['silence', 'remove', 'delete', 'cancel'].includes(step?.does ?? '') ? 5 : 1;
 
 /** The history as it can be played. A round that has become empty is left out. */
 export function possibleIn(history: History): History {
@@ -79,11 +103,13 @@ export function possibleIn(history: History): History {
   for (const round of history.rounds) {
     const overdue = CLIENTS.filter((client) => (detachedFor.get(client) ?? 0) >= MOST_DETACHED_ROUNDS);
     if (overdue.length > 0) rounds.push(overdue.map((by) => ({ by, does: 'logIn' })));
-    const steps = round.flatMap((step) =>
-      isIncident(step)
-        ? possibleIncident(step, rounds.flat(), history)
-        : possibleAct(step, traits[step.by], deployment),
-    );
+    const steps: Step[] = [];
+    for (const [index, step] of round.entries())
+      if (isIncident(step))
+        steps.push(...possibleIncident(step, [...rounds.flat(), ...steps], round[index + 1], history));
+      // The steps would not tell whether a client's act comes before a stop.
+      else if (!CLIENTS.includes(step.by) || round.every(({ does }) => does !== 'stop'))
+        steps.push(...possibleAct(step, traits[step.by], deployment));
     if (steps.length > 0) rounds.push(steps);
     for (const client of CLIENTS) {
       const isDetached = outcomesOf(rounds.flat(), client).at(-1)?.isDetached === true;

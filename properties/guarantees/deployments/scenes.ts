@@ -6,6 +6,8 @@ import { ENDINGS } from '../client.ts';
 import { CLIENTS, GARDEN, PHONE, ROOMS, USERS, domainOf, message, presence, speech } from '../history.ts';
 import type { Step } from '../history.ts';
 import { SILENT_ROOM } from '../silent-room.ts';
+import { contactActs } from './contacts.ts';
+import type { ContactAct } from './contacts.ts';
 import type { Incident } from './incidents.ts';
 
 type Rounds = Step[][];
@@ -41,8 +43,9 @@ const ending = fc.oneof(
 const incident = (...kinds: Exclude<Incident['does'], 'ban'>[]) =>
   fc.constantFrom(...kinds).map((kind): Role => (jid) => {
     if (kind === 'stop') return [{ by: domainOf(PHONE), does: kind }];
-    if (kind === 'wait') return [{ by: domainOf(jid), does: kind }];
-    return [{ by: domainOf(jid), does: kind, of: kind === 'revoke' || kind === 'remove' ? bareOf(jid) : jid }];
+    if (kind === 'wait' || kind === 'load' || kind === 'announce') return [{ by: domainOf(jid), does: kind }];
+    const isOfUser = kind === 'revoke' || kind === 'remove' || kind === 'delete';
+    return [{ by: domainOf(jid), does: kind, of: isOfUser ? bareOf(jid) : jid }];
   });
 
 const backend = domainOf(PHONE);
@@ -103,7 +106,38 @@ const scene = (...rounds: fc.Arbitrary<Role>[]): fc.Arbitrary<Rounds> =>
   fc.tuple(client, ...rounds).map(([by, ...roles]) => roles.map((role) => role(by)));
 
 const optOut = fc.constant<Role>((by) => [{ by, does: 'available', priority: -1 }]);
-const loss = incident('wait', 'wait', 'overflow', 'overflow', 'overflow', 'revoke', 'forget', 'stop');
+const loss = incident('wait', 'wait', 'overflow', 'overflow', 'overflow', 'revoke', 'forget', 'dismiss', 'stop');
+
+/** A stop that begins while requests wait for the store, perhaps behind the loss of a connection. */
+const busyStop = inTurn(incident('load'), fc.oneof(nothing, incident('reset')), incident('stop'));
+/** Only a message that may be stored is sure to outlast a stop. One for another server may be sent twice (D16). */
+const fromBackend = fc.constant<Role>((to) =>
+  domainOf(to) === backend ? [to, bareOf(to), bareOf(to)].map((each) => chat(backend, each)) : [],
+);
+
+/** A client and one of another user do something to each other. */
+const contact = fc
+  .tuple(fc.constantFrom(...(Object.keys(contactActs) as ContactAct[])), fc.nat(1), fc.boolean())
+  .map(([what, place, isReversed]): Role => (one) => {
+    const other = CLIENTS.filter((each) => bareOf(each) !== bareOf(one)).at(-place) as string;
+    return [{ by: isReversed ? other : one, does: 'contact', what, to: isReversed ? one : other }];
+  });
+const contacts = inTurn(contact, contact, contact, contact);
+const everybody = (role: fc.Arbitrary<Role>) =>
+  role.map(
+    (each): Role =>
+      () =>
+        CLIENTS.flatMap(each),
+  );
+
+/** Two clients are in a room, and one writes to the other. */
+const whispering = fc.tuple(client, answeringRoom, somePresence).map(([to, at, arrive]): Rounds => {
+  const by = speakerFor(to);
+  return [
+    [...arrive(to), { by: to, does: 'join', room: at }, { by, does: 'join', room: at }],
+    [{ by, does: 'whisper', room: at, to }],
+  ];
+});
 
 /** A user leaves, is written to, and comes back, perhaps twice. */
 const absence = scene(
@@ -142,6 +176,11 @@ const ofMessages = fc.oneof(
     ),
   },
   { weight: 1, arbitrary: scene(inTurn(all(somePresence), all(does('inactive'))), mail, fc.oneof(nothing, ending)) },
+  // What a backend has sent is still in the filter or the store when the stop begins.
+  { weight: 1, arbitrary: scene(all(somePresence), inTurn(fromBackend, busyStop), does('logIn')) },
+  { weight: 1, arbitrary: scene(does('disconnect'), mail, inTurn(incident('outdate'), does('logIn'))) },
+  { weight: 1, arbitrary: fc.oneof(scene(all(somePresence), incident('announce')), whispering) },
+  { weight: 1, arbitrary: scene(everybody(somePresence), contacts, inTurn(contacts, mail)) },
 );
 
 /** Each client of the first server. */
@@ -188,6 +227,11 @@ const ofVisits = fc.oneof(
       returning,
     ),
   },
+  {
+    weight: 2,
+    arbitrary: visit(room, anywhere(fc.oneof(incident('dismiss', 'delete', 'cancel'), busyStop)), returning),
+  },
+  { weight: 1, arbitrary: scene(everybody(somePresence), inTurn(join(), contacts), inTurn(contacts, ending)) },
   // With workers, the room is at the home of one user and not of the other.
   { weight: 2, arbitrary: scene(together(join(fc.constant(GARDEN))), together(fc.oneof(does('replace'), ending))) },
   // A stop that saves sessions doesn't wait for a silent room.

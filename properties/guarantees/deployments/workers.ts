@@ -5,6 +5,7 @@ import { Node } from '../../../src/cluster/node/node.ts';
 import type { AsyncFeature } from '../../../src/core/kernel/feature.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
+import type { HomeConfig } from '../../../src/core/shards.ts';
 import { featuresOf } from '../../../src/server/engine/start-core.ts';
 import { stopTimeoutOf } from '../../../src/server/network/start-runtime.ts';
 import { Random } from '../../random/world/random.ts';
@@ -32,7 +33,7 @@ interface Worker {
 
 interface WorkerWrappers extends Wrappers {
   /** Put around the core of each home, as `wrapCore` is around a whole node. */
-  readonly wrapHome?: ((core: Core) => Core) | undefined;
+  readonly wrapHome?: CoreWrapper | undefined;
 }
 
 /** Puts a node in place of the first domain's core. */
@@ -42,7 +43,9 @@ function asWorker(worker: Worker, wrappers: WorkerWrappers): CoreWrapper {
     if (config.domain !== DOMAINS[0]) return wrapCore(core, config, settings);
     const own: readonly AsyncFeature[] = typeof extensions === 'function' ? extensions() : extensions;
     const features = [...featuresOf(settings), ...own];
-    const node = new Node({ shards: SHARDS, coreOf: (home) => wrapHome(createCore({ ...config, home }, features)) });
+    const coreOf = (home: HomeConfig): Core =>
+      wrapHome(createCore({ ...config, home }, features), { ...config, home }, settings);
+    const node = new Node({ shards: SHARDS, coreOf });
     const step: Node['step'] = (told, at) => (worker.onStep?.(), node.step(told, at));
     worker.node = node;
     const bound = (['observe', 'standing', 'places', 'waiting', 'sight', 'census'] as const).map((name) => [

@@ -1,10 +1,13 @@
 /** The guarantees in the deployments that a default run draws seldom or never, and how a failure of one deployment is
  *  shrunk and played again. Not here: the faults that they find (faults.full.test.ts). @module */
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { guarantees } from '../../../properties/guarantees.property.ts';
+import { delivery, first, guarantees } from '../../../properties/guarantees.property.ts';
+import { tellHistory } from '../../../properties/guarantees/check.ts';
 import { BUILT_IN } from '../../../properties/guarantees/deployments/parts.ts';
 import type { Deployment, Deployments } from '../../../properties/guarantees/deployments/parts.ts';
 import { PHONE } from '../../../properties/guarantees/history.ts';
+import type { History } from '../../../properties/guarantees/history.ts';
 import { startServers } from '../../../properties/guarantees/servers.ts';
 import { deploymentFaults } from '../../../properties/mutants/code/deployment-faults.ts';
 import { pathOf } from '../../../properties/mutants/code/fault.ts';
@@ -56,6 +59,16 @@ test.for<{ deployment: Deployment }>([{ deployment: ['siblings'] }, { deployment
     expect(String(goodbyes[0])).not.toContain('code="333"');
   },
 );
+
+test('the story of a failure with workers tells what the clients have read', async () => {
+  const tamper = (xml: string): string[] => (xml.includes(' id="m1"') ? [] : [xml]);
+  const chat = { by: PHONE, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' } as const;
+  const history: History = { deployment: ['workers'], traits: {}, rounds: [[chat]] };
+  const [scheduler] = fc.sample(fc.scheduler(), { seed: 1, numRuns: 1 });
+  const story = await tellHistory(first({ tamper }), delivery, [history, scheduler!], 'workers', 'workers');
+  expect(story).toMatch(/writes m1 to Romeo[^]*Romeo was owed message m1, and it never came/);
+  expect(story).not.toContain('logged:');
+});
 
 test('each written fault of a deployment still applies to the source', () => {
   expect(() => deploymentFaults.map(pathOf)).not.toThrow();

@@ -130,6 +130,23 @@ test.for<[string, typeof first, Step[][], Tamper]>([
   },
 );
 
+const dismissal: Step[][] = [[join], [{ by: stop.by, does: 'dismiss', of: by, ends: [by] }]];
+const busyStop: Step[] = [{ ...order, by: stop.by }, { by: stop.by, does: 'load' }, stop];
+const whisper: Step[][] = [[join, { ...join, by: romeo }], [{ by: romeo, does: 'whisper', room, to: by }]];
+
+test.for<[string, typeof first, Step[][], Tamper]>([
+  ['an announcement', first, [[{ by: stop.by, does: 'announce' }]], where(({ type }) => type === 'headline', never)],
+  ['a private message in a room', first, whisper, where(({ id }) => id === 's1', never)],
+  ['a message that a stop has crossed', first, [busyStop], where(({ id }) => id === 'm1', never)],
+  ['a goodbye at an administrator’s command', second, dismissal, noGoodbye],
+  ['a goodbye at a fault of the core', second, [[join], [{ by, does: 'close', how: 'server fault' }]], noGoodbye],
+])('a server that drops %s is refuted where the real one passes', async ([, property, rounds, tamper]) => {
+  expect(await faultOf(property(), rounds, {}, [], ['administrator'])).toBeUndefined();
+  expect(await faultOf(property({ tamper }), rounds, {}, [], ['administrator'])).toMatch(
+    /^(arrivals|said in|goodbyes)/,
+  );
+});
+
 test('a server that gives a room’s message only to the client that presence would choose is refuted', async () => {
   const rounds: Step[][] = [[{ by, does: 'available', priority: 0 }], [{ by: romeo, does: 'speak', room }]];
   let copies = 0;

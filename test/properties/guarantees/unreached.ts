@@ -17,18 +17,16 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'sessions/devices.ts: stream.failed',
   ],
   'It concerns requests, items or the presence of contacts, which are neither messages nor goodbyes.': [
-    'routing/iq.ts',
+    'routing/iq.ts: recipient.isDraining',
     'routing/questions.ts',
     'pubsub/audience.ts',
     'pep/avatars.ts',
     'features/privacy-lists.ts: activeList',
-    'presence/subscriptions.ts',
-    'presence/subscribers.ts',
-    'presence/neighbours.ts',
-    'presence/privacy-change.ts',
+    'presence/subscriptions.ts: isInterested',
+    'presence/privacy-change.ts: isNamed',
     'presence/broadcast.ts: peer.resource',
     "presence/deliver.ts: type === 'error'",
-    ...['supersede', 'isSilent', 'jid.full'].map((text) => `presence/directed.ts: ${text}`),
+    ...['supersede', 'jid.full'].map((text) => `presence/directed.ts: ${text}`),
   ],
   'It only tells an operator or a backend.': [
     'core/chat-event.ts',
@@ -38,40 +36,33 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'driver/metrics.ts',
   ],
   'It reads what an older release has saved.': ['host/saved.ts: formerStateOf', 'sessions/joining.ts: wasAvailable'],
-  'No server, store or node fails here, and no home moves.': [
+  'No invariant breaks, no effect, store or node fails, and no home moves.': [
     'core/server.ts: internal-server-error',
-    'driver/driver.ts',
+    "driver/driver.ts: this.feed({ type: 'stream.lost",
     'driver/performer.ts: stream.lost',
     'node/hosted-core.ts: stream.lost',
-    'node/hosted-streams.ts: stream.lost',
     'homes/stream-transfer.ts: system-shutdown',
     'sessions/removal.ts: departures',
   ],
   'The primary of the workers is simulated.': ['node/member.ts', 'node/node.ts: isDraining(shard'],
-  'A stop begins only while nothing is under way.': [
-    'homes/leaving.ts: stream.ended',
-    'streams/receive.ts: kernel.dismiss',
-  ],
-  'No history has this act: an announcement, a private message in a room, a command, a removal by the user, a JWT.': [
-    'administration/announcements.ts',
-    'messages/accept.ts: isDraining === false',
-    'administration/accounts.ts: afterwards',
-    'homes/request-handlers.ts: account.expel',
-    'homes/request-handlers.ts: admin.dismiss',
-    'sessions/change-host.ts: requester',
-    'driver/performer.ts: The login has expired',
-  ],
-  'Four clients with one connection each reach no such limit, and no second resumption overtakes a first.': [
+  'Each client here answers a closing tag and a roster push.': [
+    'homes/leaving.ts: closing',
     'accounts/contacts.ts: Too many requests',
+  ],
+  'It ends a detached session, which has no client to tell, at a time that the steps of a history do not determine.': [
     'push/notifier.ts: isOverflowed',
     'push/push-session.ts: session.abandoned',
-    ...['conflict', 'kernel.dismiss', 'stream.lost'].map((text) => `sessions/resumption.ts: ${text}`),
+    'sessions/resumption.ts: away[0]',
   ],
-  'Only a rare race leads there.': [
-    'offline/pages.ts: wasAsideAtFirstPage',
-    'offline/removals.ts: seenAvailable',
+  'Each client has one connection at a time, and gives up no resumption.': [
+    'sessions/resumption.ts: conflict',
+    'sessions/resumption.ts: stream.lost',
+  ],
+  'The judges tell sessions apart by their nicks, so no two share one.': ['messages/accept.ts: isDraining === false'],
+  'A history can lead there, but so seldom that the run of this seed has none.': [
     'sessions/joining.ts: receivers.length',
-    'messages/stored.ts: isAvailableForStored',
+    'streams/receive.ts: kernel.dismiss',
+    'homes/request-handlers.ts: account.expel',
   ],
 };
 
