@@ -110,7 +110,8 @@ export const sourceOf = (file: string): string => readFileSync(join(root, file),
 export function importsOf(file: string): string[] {
   // The example in a docstring is the reader's program, and may import her packages.
   const source = sourceOf(file).replace(/^ +\* +import .*/gm, '');
-  return [...source.matchAll(/(?:^|[\s@])(?:import|export)\s[^;'"]*?from\s+'([^']+)'|import\('([^']+)'\)|^import '([^']+)'/gm)]
+  const imports = /(?:^|[\s@])(?:import|export)\s[^;'"]*?from\s+'([^']+)'|import\('([^']+)'\)|^import '([^']+)'/gm;
+  return [...source.matchAll(imports)]
     .map(([, a, b, c]) => a ?? b ?? c ?? '')
     .map((target) => (target.startsWith('.') ? posix.join(dirname(file), target) : target));
 }

@@ -58,7 +58,7 @@ export function build(out = dist): void {
   writeFileSync(join(out, 'src/machine-formats/bundle/waystate-machines.js'), script);
   execFileSync(process.execPath, [join(import.meta.dirname, 'bundle.ts'), out]);
   writeNodeEntries(out);
-  // The commands run from the bundle of the entry points, since the plugins that they load import their classes from it.
+  // The commands run from the bundle of the entry points, since their plugins import their classes from it.
   change(join(out, 'src/cli/main.js'), (text) => text.replace('./program.js', '../../bundle/program.js'));
   writeFileSync(join(out, mark), made);
 }

@@ -129,7 +129,8 @@ async function runLine({ words, xml }: Line, world: World, clients: Map<string, 
 
 /** @returns false unless the line is about the server, its store or the time */
 async function control(words: string, { controls }: World): Promise<boolean> {
-  const form = /^(?:(\d+) seconds? pass(?:es)?|the store (hangs|is taken|is late|answers)|account (\S+) is removed|the server stops)$/;
+  const ofTimeAndStore = /(\d+) seconds? pass(?:es)?|the store (hangs|is taken|is late|answers)/.source;
+  const form = new RegExp(`^(?:${ofTimeAndStore}|account (\\S+) is removed|the server stops)$`);
   const [line, seconds, state, name] = form.exec(words) ?? [];
   if (line === undefined) return false;
   if (controls === undefined) throw new Error('this line works only in test/scenarios/faults');

@@ -145,7 +145,9 @@ export const slowness = [{ weight: 3, arbitrary: fc.oneof(fc.constant<Deed>({ do
  *  import fc from 'fast-check';
  *  const [history = []] = fc.sample(histories({ steps: 5, slow: false }), { numRuns: 1, seed: 1 });
  *  history.length <= 5; // true */
-export function histories({ steps, negative = true, slow = true, privacy }: HistoryOptions): PortableArbitrary<History> {
+export function histories(
+  { steps, negative = true, slow = true, privacy }: HistoryOptions,
+): PortableArbitrary<History> {
   const deed: fc.Arbitrary<Deed> = fc.oneof(
     { weight: 2, arbitrary: fc.constantFrom<Deed>({ do: 'close' }, { do: 'cut' }) },
     { weight: 5, arbitrary: fc.record({ do: fc.constant('available' as const), priority: fc.integer({ min: negative ? -1 : 0, max: 1 }) }) },

@@ -301,7 +301,8 @@ class Rooms implements Service, RoomsAtHome {
     if (to.local === undefined) return this.#answerForService(received);
     const room = this.#directory.loaded.get(to.bare);
     const isUnprepared = room !== undefined && !this.#prepared.has(received);
-    const task = isUnprepared ? retractionOf(this.#kernel, room, received) ?? subscriptionOf(room, received) : undefined;
+    const task =
+      isUnprepared ? retractionOf(this.#kernel, room, received) ?? subscriptionOf(room, received) : undefined;
     // What is said is archived before it goes out, and what others do then is told behind it.
     const isBehindArchive = this.#archiving.has(to.bare) && (stanza.attrs.type !== 'groupchat' || !!task);
     if (isBehindArchive || this.#inbox.isWaitingFor(to.bare)) return this.#inbox.wait(to.bare, received);

@@ -1,7 +1,8 @@
 /** The operations of the store as SQL statements, prepared once. Each is carried out inside a
  *  transaction that sqlite-batch.ts opens; the tables are in schema.ts. Not here: messages that wait
  *  (sqlite-offline.ts), those that are archived (sqlite-archive.ts), nodes (sqlite-nodes.ts).
- *  All these files write `LIMIT ? + 0`: with a bare parameter, SQLite compiles a statement anew at each call. @module */
+ *  All these files write `LIMIT ? + 0`: with a bare parameter, SQLite compiles a statement anew at each call.
+ *  @module */
 import type { DatabaseSync } from 'node:sqlite';
 import { exemptSql } from '../conversations.ts';
 import { staleRows } from './sqlite-stale.ts';

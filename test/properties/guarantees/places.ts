@@ -15,11 +15,17 @@ const FILES = [
 /** These only describe a server, or serve streams that have no route. */
 const ELSEWHERE = /^src\/core\/(traces|watching|federation)\//;
 
+const either = (one: RegExp, other: RegExp): RegExp => new RegExp(`${one.source}|${other.source}`, 'g');
+
 const words = {
-  'consults presence':
-    /\b(isAvailable(ForStored)?|wasAvailable|hasOptedOut|hearsPresence|skipsSetAside)\b|\.priority\b|\.presence\.hasTag/g,
-  'ends a route':
-    /'(route\.(abandoned|displaced)|resource\.replaced|session\.(abandoned|replacing)|stream\.(lost|ended|failed|broken))'|\b(dismiss|expel)\(/g,
+  'consults presence': either(
+    /\b(isAvailable(ForStored)?|wasAvailable|hasOptedOut|hearsPresence|skipsSetAside)\b/,
+    /\.priority\b|\.presence\.hasTag/,
+  ),
+  'ends a route': either(
+    /'(route\.(abandoned|displaced)|resource\.replaced|session\.(abandoned|replacing))'/,
+    /'stream\.(lost|ended|failed|broken)'|\b(dismiss|expel)\(/,
+  ),
   'handles a goodbye': /'(room\.left|answer\.\w+|speakForRooms?|closeRoute)'|\b(owingRooms|isDraining)\b/g,
 };
 

@@ -149,7 +149,8 @@ test('with two workers each event comes once, a late answer arrives, and each in
 test("a filter's refusal reaches a room of the other worker, and the status has both workers' logins", async () => {
   const staff = `
     import { StanzaError, passwordAuthenticator } from 'waystate';
-    const stanza = (_host, { from, to }) => (to?.resource && from.local[0] !== 'b' ? new StanzaError('gone') : undefined);
+    const stanza = (_host, { from, to }) =>
+      (to?.resource && from.local[0] !== 'b' ? new StanzaError('gone') : undefined);
     export const extensions = [{ name: 'staff', stanza }];
     const check = async (_name, password) => password === 'secret' || Promise.reject(new Error('502'));
     export const authenticator = (store) => passwordAuthenticator(check, { store });`;

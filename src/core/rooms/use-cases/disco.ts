@@ -45,7 +45,8 @@ export function receiveInfo(room: Room, received: Received, { attrs: { node } }:
     whois === 'anyone' ? 'muc_nonanonymous' : 'muc_semianonymous', isPasswordProtected ? 'muc_passwordprotected' : 'muc_unsecured', isPersistent ? 'muc_persistent' : 'muc_temporary',
   ];
   const seesProfile = maySee(room, received, 'profile');
-  const identity = { category: 'conference', type: 'text', name: seesProfile && name ? name : readableNameOf(room.jid.bare) };
+  const shownName = seesProfile && name ? name : readableNameOf(room.jid.bare);
+  const identity = { category: 'conference', type: 'text', name: shownName };
   const archive = isArchiving(room) ? archiveFeatures : [];
   const offline = offersOffline(room, received.from.bare) ? [offlineFeature] : [];
   const optional = [...archive, ...offline, ...(closureOf(room) === undefined ? [NS.mucSub] : [])];

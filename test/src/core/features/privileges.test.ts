@@ -318,7 +318,7 @@ describe.each(['one core', 'several homes'])('in %s', (kind) => {
     ]);
   });
 
-  test('it follows the presence of accounts, also after a new connection, but not of invisible ones (§7.1, §8)', async () => {
+  test('it follows the presence of visible accounts, also after a new connection (§7.1, §8)', async () => {
     const { gateway } = await start({ presence: 'managed_entity' });
     const [desk, phone] = [await world.connect('juliet', 'desk'), await world.connect('romeo', 'phone')];
     await readBy(desk, '<presence/>', '<presence><show>away</show></presence>');
