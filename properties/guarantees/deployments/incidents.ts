@@ -11,7 +11,7 @@ import type { Site } from '../../simulator/environment/site.ts';
 import type { World } from '../../simulator/world.ts';
 import type { Client } from '../client.ts';
 import { runCommand } from './administrator.ts';
-import { JWT_SECONDS, SMALL_QUEUE } from './parts.ts';
+import { JWT_SECONDS } from './parts.ts';
 
 export type Incident = {
   /** The domain of the server. */
@@ -47,6 +47,9 @@ export type Incident = {
 
 /** For so long after a removal the server chooses the resourceparts of that name's sessions. */
 const RENAMING_MS = 60_000;
+
+/** The characters that may wait in an account's backlog (src/core/host/ports.ts). */
+const BACKLOG = 4_194_304;
 
 const kinds: readonly string[] = [
   ...([
@@ -118,6 +121,10 @@ export function cause(world: World, incident: Incident, clients: readonly Client
     void removed.then(() => world.loop.thread(site.addAccount(account)));
   };
   const pass = (ms: number): void => world.loop.io(ms, () => {}, true);
+  // A session that is between two pages of stored messages gets nothing into its queue; that waits in the backlog.
+  const isPaged = world.settings.sizes?.pageLength !== undefined;
+  const { queueBytes = 0, waitingBytes = 0 } = site.config.resumption ?? {};
+  const tooMuch = Math.max(isPaged ? BACKLOG : 0, Math.min(queueBytes, waitingBytes));
   // Clients ignore the result of no request, and it ends with the session that it names.
   const fill = (client: string, length: number): void => {
     const attributes = `from="${site.domain}" to="${clientOf(client).address}" type="result" id="fill"`;
@@ -147,7 +154,7 @@ export function cause(world: World, incident: Incident, clients: readonly Client
         clientOf(incident.of).request(['set', `<query xmlns="${NS.register}"><remove/></query>`]),
       );
     case 'outdate': {
-      const body = `<body>${'x'.repeat(site.config.resumption?.queueBytes ?? 0)}</body>`;
+      const body = `<body>${'x'.repeat(tooMuch)}</body>`;
       const attributes = `from="${site.domain}" to="${clientOf(incident.of).address}" type="groupchat"`;
       const element = parse(`<message ${attributes}>${body}</message>`);
       return site.server.driver.feed({ type: 'stanza.submitted', element });
@@ -169,7 +176,7 @@ export function cause(world: World, incident: Incident, clients: readonly Client
       return pass(silenceMs + answerMs + 20_000);
     }
     case 'overflow':
-      return fill(incident.of, 2 * SMALL_QUEUE);
+      return fill(incident.of, tooMuch);
     case 'ban': {
       const affiliate = (affiliation: string): Promise<unknown> => {
         const item = `<item jid="${incident.of}" affiliation="${affiliation}"/>`;
