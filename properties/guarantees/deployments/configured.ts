@@ -23,7 +23,10 @@ const RANGES: readonly (readonly [key: RegExp, least: number, most?: number])[] 
   [/^rooms\.limits\.(nickCharacters|waiting)$|^privacy\.nameLength$|^limits\.max(Depth|Attributes|Elements)/, 32],
   [/^limits\.(stanzasPerSecond|maxConnections)/, 50],
   [/^limits\.(bytesPerSecond|maxStanzaBytes(OfServers)?$)/, 50_000],
-  [/^(limits\.maxQueuedBytes|resumption\.(queue|waiting)Bytes|s2s\.unacknowledgedLimit)$/, 2_000_000],
+  [/^(limits\.maxQueuedBytes|s2s\.unacknowledgedLimit)$/, 2_000_000],
+  // A history fills the queue of one session, which must not end the others.
+  [/^resumption\.queueBytes$/, 2_000_000, 8_000_000],
+  [/^resumption\.waitingBytes$/, 16_000_000],
   [/^limits\.(silence|answer|webSocketPing|linger)Ms$|^s2s\.waitMs$/, 30_000, 120_000],
   [/^limits\.closeTimeoutMs$/, 2_000, 5_000],
   [/^resumption\.(seconds|longestSeconds)$/, 600, 900],
