@@ -46,6 +46,13 @@ export function refuseUnknown(kernel: RefusalHost, message: Element, to: Jid): u
   else bounce(kernel, message, to, reason);
 }
 
+/** The same for a message that has waited for its turn, so that nothing was decided before the account was removed. */
+export function refuseRemoved(kernel: RefusalHost, message: Element, to: Jid): undefined {
+  const reach = { ...toNobody[messageTypeOf(message)], reason: { code: 'no-such-account' } } as const;
+  kernel.onDecision?.(decisionOf(kernel, message, to, reach));
+  refuseUnknown(kernel, message, to);
+}
+
 /** Bounces a message for an account that has as many stored messages as it may. */
 export const bounceOverLimit = (kernel: RefusalHost, message: Element, to: Jid): undefined =>
   bounce(kernel, message, to, { code: 'offline-store-full', limit: kernel.config.offlineLimit });
