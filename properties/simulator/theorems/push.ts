@@ -122,6 +122,8 @@ export const woken: Theorem = {
         race:
           registration.changedAt >= sentAt
           || loginsOf(world, device).some(({ begunAt }) => begunAt >= sentAt && begunAt <= until),
+        // A removal takes the account's registrations, also while a notification waits.
+        removal: notification === undefined && world.conditions.happened(['removal'], account, sentAt) !== undefined,
       };
       if (ledger.skipIf(reasons)) return;
       ledger.check(!notification && `${registration.node} is not woken for ${describe(message)}`, () => {

@@ -589,3 +589,27 @@ test('the application is told of what a replaced session leaves to one that opts
   );
   expect(fault).toBeUndefined();
 });
+
+test('a notification that waits ends with the removal of its account', async () => {
+  const fault = await faultOf(
+    { seed: 144664161, bufferBytes: 16384 },
+    { [JULIET_DESK]: { management: 'resumption' } },
+    [
+      { do: 'doze', by: JULIET_DESK, room: 0, how: 'silence', then: 'rest' },
+      { do: 'visit', by: ROMEO, room: 0, then: 'rest' },
+      { do: 'remove', by: JULIET, who: 'operator', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('observers learn the decision about a message that waits while its account is removed', async () => {
+  const fault = await faultOf({ seed: 1761920341, bufferBytes: 16384 }, {}, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: NURSE, to: JULIET, isFull: true, count: 48, then: 'rest' },
+    { do: 'dismiss', by: JULIET, isRevoked: false, then: 'rest' },
+    { do: 'login', by: NURSE, then: 'moment' },
+    { do: 'remove', by: JULIET_DESK, who: 'operator', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
