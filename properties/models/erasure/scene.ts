@@ -41,6 +41,8 @@ export class Scene extends State {
   history: string[] = [];
   /** The texts that the nurse's sleeping phone is certain to hold. */
   readonly held = new Set<Text>();
+  /** A session of the phone that the server no longer has, which the phone doesn't know. */
+  endedByRestart: Session | undefined;
   isArchiving = false;
   isSubscribed = false;
   nick = 'romeo';

@@ -75,7 +75,8 @@ async function write(scene: Scene, { author, phone }: Cast, random: Random, corr
   text.stanzaId = echo?.getChild('stanza-id')?.attrs.id ?? '';
   scene.run.check(text.stanzaId === '' && `nobody reads ${id}, which the model has as sent`);
   if (!isSubject) scene.history = [...scene.history, id].slice(-HISTORY);
-  if (isAsleep(phone) && phone.sessions.at(-1)?.view.rooms.get(ROOM)?.nick !== undefined && !isOwed)
+  const sleeper = isAsleep(phone) ? phone.sessions.at(-1) : undefined;
+  if (sleeper?.view.rooms.get(ROOM)?.nick !== undefined && sleeper !== scene.endedByRestart && !isOwed)
     scene.held.add(text);
 }
 
@@ -190,10 +191,12 @@ const steps = {
     const session = await scene.online(device);
     if (random.chance(0.5)) await scene.leave(session);
   },
-  async restart(scene, _, random) {
+  async restart(scene, { phone }, random) {
     const signal = random.pick(['SIGTERM', 'SIGKILL'] as const);
     scene.judgeClients();
     await scene.restartSite(signal);
+    if (signal === 'SIGKILL' || scene.world.config.resumption?.acrossRestarts !== true)
+      scene.endedByRestart = phone.sessions.at(-1);
     // Until the phone's copy is settled, only the memory knows that a client without presence has read the event.
     for (const text of signal === 'SIGKILL' ? scene.texts : [])
       if (text.awaitsPhone === true && text.holders === undefined && !text.hasLostRecipient) text.isOwed = true;
