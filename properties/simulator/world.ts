@@ -218,7 +218,7 @@ export class World implements DeviceHost {
     const { contacts, hasGroup, hasMarket } = this.settings;
     const [owner, ...members] = this.accounts as [BareJid, ...BareJid[]];
     if (hasGroup === true) await this.siteOf(GROUP)?.disk.direct.perform(writeRoom(GROUP, owner, members));
-    if (hasMarket === true) await this.siteOf(MARKET)?.disk.direct.perform(writeRoom(MARKET, members[0] ?? owner));
+    if (hasMarket === true) await this.siteOf(MARKET)?.disk.direct.perform(writeRoom(MARKET, this.marketOwner));
     for (const account of this.accounts) {
       const site = this.siteOf(account) as Site;
       await site.addAccount(account);
@@ -291,6 +291,10 @@ export class World implements DeviceHost {
   get unresponsive(): Session[] {
     const { connected } = this;
     return this.sessions.filter((session) => !connected.includes(session) && !this.hasEnded(session));
+  }
+
+  get marketOwner(): BareJid {
+    return (this.accounts[1] ?? this.accounts[0]) as BareJid;
   }
 
   /** Whether a session can have no route any more. */

@@ -53,12 +53,16 @@ export const subscribers: Theorem = {
     const changesOf = (account: string) => conditions.marketChanges.filter(({ user }) => user === account);
 
     const judgeReach = (user: string, id: string, sentAt: number): void => {
-      if (!changesOf(user).some(({ is, doneAt }) => is && doneAt <= sentAt)) return;
+      const subscription = changesOf(user).findLast(({ is, doneAt }) => is && doneAt <= sentAt);
+      if (subscription === undefined) return;
       if (changesOf(user).some(({ is, doneAt }) => !is && doneAt <= sentAt)) return;
       if (readers.get(id)?.some(({ account }) => account === user) === true) return ledger.check(false);
       const isSkipped = ledger.skipIf({
         race: changesOf(user).some((change) => !change.is && change.sentAt <= (firstReadAt.get(id) ?? Infinity)),
-        removal: conditions.happened(['removal'], user, 0),
+        // The room ends with its only owner, and so does each subscription.
+        removal:
+          conditions.happened(['removal'], user, 0)
+          ?? conditions.happened(['removal'], world.marketOwner, subscription.sentAt),
         limit: conditions.mayReachLimit('anything', user),
       });
       if (!isSkipped)

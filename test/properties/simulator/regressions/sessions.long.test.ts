@@ -613,3 +613,13 @@ test('observers learn the decision about a message that waits while its account 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a subscription ends with the room, when its only owner is removed', async () => {
+  const fault = await faultOf({ seed: 1618283172, hasMarket: true }, {}, [
+    { do: 'follow', by: JULIET, how: 'subscribe', then: 'rest' },
+    { do: 'remove', by: ROMEO, who: 'operator', then: 'rest' },
+    { do: 'follow', by: ROMEO, how: 'enter for the history', then: 'rest' },
+    { do: 'post', by: ROMEO, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
