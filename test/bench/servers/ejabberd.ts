@@ -1,7 +1,7 @@
 /** A throw-away ejabberd as the benchmark's peer: on loopback, limits off, no epmd, with a PostgreSQL of its own. Runs
  *  as its own user when root runs the benchmark. @module */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { freePort } from '../../support/free-port.ts';
 import { Cluster, isInstalled as hasPostgres, password } from '../../src/stores/postgres/cluster.ts';
@@ -10,6 +10,8 @@ import { installed, start } from '../server.ts';
 import type { Ensemble, Pin, Recipe } from '../server.ts';
 
 const USER = 'ejabberd';
+/** Without it ejabberd starts, and never listens. */
+const DRIVER = '/usr/lib/erlang/lib/p1_pgsql-*';
 const SCHEMA = '/usr/share/ejabberd/sql/pg.sql';
 
 /** ejabberd, as packaged by Debian. PostgreSQL shares its core, and its CPU time counts as that of the server. */
@@ -42,7 +44,7 @@ async function create(postgres: Cluster, pin: Pin): Promise<number> {
 
 const recipeWith = (postgres: Cluster): Recipe => ({
   name: 'ejabberd',
-  missing: () => (installed('ejabberdctl') && hasPostgres
+  missing: () => (installed('ejabberdctl') && hasPostgres && globSync(DRIVER).length > 0
     ? undefined
     : 'ejabberd or its database is not installed (Debian: apt-get install ejabberd erlang-p1-pgsql postgresql)'),
   async prepare(directory, port, { certificate, archive = false }) {
