@@ -11,7 +11,7 @@ interface Definition extends Partial<Pick<Settings, 'config' | 'sizes' | 'store'
 }
 
 /** Characters that fill a small queue. No history without bursts writes so many to one client. */
-export const SMALL_QUEUE = 40_000;
+const SMALL_QUEUE = 40_000;
 
 /** The localpart of the account that runs commands. */
 export const ADMINISTRATOR = 'escalus';
