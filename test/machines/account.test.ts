@@ -238,3 +238,22 @@ test('what was written goes to the store before what was held back (RFC 6120 §1
   phone.tell('stream.ended');
   expect(client('desk').show().read()).toBe('123');
 });
+
+test('a held copy stays behind an earlier message that waits for a new decision (RFC 6120 §10.1)', () => {
+  const { account, client, write, wait } = juliet();
+  write('0');
+  const phone = client('phone').tell('acks.enabled');
+  wait('offlineWait');
+  write('1', { messageType: 'headline' });
+  write('2');
+  const desk = client('desk');
+  phone.tell('messages.received', { upTo: 1 });
+  // Both sessions wait for a page of the store. The headline is for the phone's second, and the desk's page is first.
+  account.take({ type: 'timer.expired', timer: 'offlineWait desk' });
+  account.take({ type: 'resource.bound', session: 'phone again', resource: 'phone' });
+  account.take({ type: 'presence.available', session: 'phone again', priority: 0 });
+  account.answer();
+  account.take({ type: 'stream.lost', session: 'phone again' });
+  account.settle();
+  expect(desk.read()).toBe('012');
+});

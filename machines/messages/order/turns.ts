@@ -5,7 +5,8 @@
 import { decide, decideAgain } from '../routing/decide.ts';
 import { advanceEntry } from '../routing/entries.ts';
 import { schedule, unhold, writeHeld } from './held.ts';
-import type { Account, HeldMessage, HeldStanza, Host } from '../host.ts';
+import type { Parcel } from '../entry.ts';
+import type { Account, Copy, HeldMessage, HeldStanza, Host } from '../host.ts';
 import { invariant } from '../../engine/invariant.ts';
 import { catchUp, offer } from '../routing/offer.ts';
 import { removeAcknowledged } from '../offline/removals.ts';
@@ -51,7 +52,17 @@ function releaseBacklog(host: Host, account: Account): void {
 /** Whether a stanza must stay held. Those of a draining session are released, so that their messages are rerouted
  *  before newer ones. */
 const isBlocked = (held: HeldMessage | HeldStanza): boolean =>
-  held.type === 'stanza' && held.session.isHeldBack && !held.session.isDraining;
+  held.type === 'stanza' && !held.session.isDraining && (held.session.isHeldBack || followsUndecided(held.parcel));
+
+/** Whether a held copy follows a message of its sender that waits for a new decision. That one may still go to the same
+ *  session, and would then be late (RFC 6120 §10.1). */
+function followsUndecided({ entry }: Parcel & Partial<Pick<Copy, 'entry'>>): boolean {
+  if (entry === undefined) return false;
+  return entry.senders.some((sender) => {
+    const first = entry.account.inbox.waiting.first(sender);
+    return first?.type === 'queued' && first.position < entry.position;
+  });
+}
 
 function takeTurn(host: Host, account: Account, held: HeldMessage | HeldStanza): void {
   unhold(host, account, held);
