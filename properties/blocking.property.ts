@@ -204,9 +204,14 @@ function faultOfStep({ act: { deed }, filtered: inner, blocked: after, blocks, r
     if (errors.length !== (refusal?.times ?? 0)) return `${errors.length} refusals instead of ${refusal?.times ?? 0}`;
   }
   const rest = (all: readonly Shown[]): string[] => all.filter((each) => !stopped(each) && !isAnswer(each) && !isFromNobody(each)).map(written);
-  const [is, ought] = [rest(shown), rest(filtered)];
+  const [is, ought] = [rest(bySession(shown)), rest(bySession(filtered))];
   return is.join('\n') === ought.join('\n') ? undefined : `shows\n${is.join('\n')}\ninstead of\n${ought.join('\n')}`;
 }
+
+/** Keeps the order within each session. There is none between two connections, and a change of a block list may change
+ *  which is written first: its user's sessions read the store again (DESIGN D20). */
+const bySession = (all: readonly Shown[]): readonly Shown[] =>
+  all.toSorted((one, other) => one.to.localeCompare(other.to));
 
 /** What a user has sent before it blocked the other was stored for that one, and is not taken back. */
 function isFromStore({ to, stanza }: Shown, blocks: ReadonlySet<string>): boolean {

@@ -1,5 +1,6 @@
 /** Reduced histories of the core alone that once broke a theorem. @module */
 import { describe, expect, test } from 'vitest';
+import { blocksCommute } from '../../../properties/blocking.property.ts';
 import { inOrder, inOrderArchived } from '../../../properties/message.property.ts';
 import { noGhosts } from '../../../properties/presence.property.ts';
 import { nothingHidden } from '../../../properties/publishing.property.ts';
@@ -90,4 +91,20 @@ test("an item may be replaced while its notification waits at the reader's home"
     { by: desk, deed: { do: 'follow', to: 'romeo@localhost', node: 'tune' } },
   ];
   expect(judge(nothingHidden, history as Parameters<typeof judge>[1], homesApart).fault).toBeUndefined();
+});
+
+test("a block may change which of a user's sessions is written to first", () => {
+  const [juliet, phone, desk] = [clientOf('juliet', 'a'), clientOf('nurse', 'a'), clientOf('nurse', 'b')];
+  const connects = (by) => ({ by, deed: { do: 'roster' } });
+  const writes = (to) => ({ by: juliet, deed: { do: 'message', to, type: 'chat' } });
+  const history = [
+    ...[juliet, clientOf('romeo', 'a'), phone].map(connects),
+    { by: phone, deed: { do: 'close' } },
+    writes('nurse@localhost/a'),
+    ...[desk, phone].map(connects),
+    ...['nurse@localhost/b', 'nurse@localhost'].map(writes),
+    { by: phone, deed: { do: 'block', jid: 'nurse@localhost' } },
+    writes('nurse@localhost'),
+  ];
+  expect(judge(blocksCommute, history as Parameters<typeof judge>[1], homesApart).fault).toBeUndefined();
 });
