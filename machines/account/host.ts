@@ -30,6 +30,9 @@ export type ObserverOf = (session: string) => ResourceObserver | undefined;
 /** The store doesn't say who has sent a message, so those that come back from it share one order. */
 const fromStore = { senders: [''], traits: { isStorable: true, isForTheMoment: false, routingType: 'chat' } } as const;
 
+/** A login remembers at least so many messages: a low `queueLimit` must not lose what its client has missed. */
+const MIN_EARLY = 1_000;
+
 export class EffectCollector extends DefaultPorts implements AccountHost<undefined>, Ports<undefined> {
   readonly steps = new StepQueue();
   readonly effects: AccountEffect[] = [];
@@ -45,7 +48,8 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     super();
     this.account = load(state, (...parts) => this.createCopy(...parts));
     const { offlineWait, queueLimit } = this.account.settings;
-    this.limits = { offlineWait, held: queueLimit, repeated: Infinity, allHeld: Infinity, slice: Infinity };
+    const early = Math.max(queueLimit, MIN_EARLY);
+    this.limits = { offlineWait, held: queueLimit, early, repeated: Infinity, allHeld: Infinity, slice: Infinity };
   }
 
   get at(): number {
@@ -180,6 +184,7 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     const [{ position, receivers }, { message, arrival = fromStore }] = [early, early.message];
     const resourcepart = early.message.arrival?.resource;
     const entry = new MessageEntry(account, position, message, { ...arrival, resourcepart, receivers });
+    entry.isRedirected = early.isRedirected === true;
     advanceEntry(this, account.inbox.add(entry), { type: 'copy.lost' });
   }
 

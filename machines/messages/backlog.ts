@@ -15,8 +15,8 @@ export interface HeldStanzaOf<R = Recipient, P = Parcel> extends Slot {
   readonly type: 'stanza';
   readonly session: R;
   readonly parcel: P;
-  /** The session had read the whole store when this stanza was held, so it precedes anything stored since. */
-  readonly precedesStored?: boolean;
+  /** The session had read the whole store when this stanza was held, and no earlier message was set aside since. */
+  precedesStored?: boolean;
 }
 
 interface Place extends Slot {
@@ -160,6 +160,11 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
 
   stanzasFor(session: Recipient): readonly S[] {
     return (this.#queues.get(session)?.toArray() ?? NONE) as readonly S[];
+  }
+
+  /** The first stanza that waits for a session at or after a position. */
+  stanzaFrom(session: Recipient, position: number): S | undefined {
+    return this.#queues.get(session)?.from(position).next().value as S | undefined;
   }
 
   /** The oldest item from a sender, or for a session. */

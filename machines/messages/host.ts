@@ -60,6 +60,8 @@ export interface EarlyMessage<Message = unknown> {
   readonly origin?: number | undefined;
   /** The resourceparts of the other sessions that have received that entry. */
   readonly receivers?: readonly string[];
+  /** As for that entry. Without it, a chat state would be dropped although another session can take it. */
+  readonly isRedirected?: true;
 }
 
 export interface EarlyMessages<Message = unknown> {
@@ -143,6 +145,8 @@ export interface Limits {
   readonly offlineWait: number | undefined;
   /** How much may be held for one account while a client is slow to read. Twice as much if the store is slow. */
   readonly held: number;
+  /** How much of what is written during one login is remembered, in case its client has missed it (DESIGN D22). */
+  readonly early: number;
   /** Messages that ended sessions have lost don't count against `held`, up to this size. */
   readonly repeated: number;
   /** How much may be held for all accounts together before senders are slowed down. */

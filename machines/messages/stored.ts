@@ -136,5 +136,10 @@ export function setAside(host: Host, entry: Entry): void {
   const upToDate = sessions.filter((session) => receivers.includes(session.resourcepart) && isUpToDate(session));
   account.inbox.noteStored('aside');
   for (const { cursor } of upToDate) cursor.noteRead(account.inbox.storedVersion);
-  for (const other of sessions) if (!had.includes(other.resourcepart)) offerStored(host, other);
+  for (const other of sessions.filter(({ resourcepart }) => !had.includes(resourcepart))) {
+    // What is held for the session is newer than this message from here on, and follows it (RFC 6120 §10.1).
+    const newer = account.inbox.waiting.stanzaFrom(other, entry.position);
+    if (newer !== undefined) newer.precedesStored = false;
+    offerStored(host, other);
+  }
 }

@@ -257,3 +257,46 @@ test('a held copy stays behind an earlier message that waits for a new decision 
   account.settle();
   expect(desk.read()).toBe('012');
 });
+
+test('a chat state whose written copy is lost is decided again, although a login holds another copy', () => {
+  const { client, send, write } = juliet();
+  const desk = client('desk').show(-1);
+  const script = client('script').tell('acks.enabled');
+  send({ type: 'resource.bound', session: 'phone', resource: 'phone', roundTripMs: 1 });
+  write('1', { isStorable: false });
+  desk.show();
+  script.tell('stream.lost');
+  write('2', { isStorable: false });
+  send({ type: 'stream.lost', session: 'phone' });
+  expect([script.read(), desk.read()]).toEqual(['1', '12']);
+});
+
+test('a low `queueLimit` loses nothing that a client has missed during its login', () => {
+  const { account, send, wait, write } = juliet({ queueLimit: 1, pageSize: 1 });
+  send({ type: 'resource.bound', session: 'phone', resource: 'phone', roundTripMs: 1 });
+  wait('loginWait');
+  for (const text of '123') write(text, { resource: 'phone' });
+  send({ type: 'acks.enabled', session: 'phone' }, { type: 'stream.lost', session: 'phone' });
+  expect(account.store.map(({ message }) => message)).toEqual(['1', '2', '3']);
+});
+
+test('a chat state for a missing session goes to another client, if the chosen one has missed it in its login', () => {
+  const { client, send, wait, write } = juliet();
+  send({ type: 'resource.bound', session: 'phone', resource: 'phone', roundTripMs: 1 });
+  wait('loginWait');
+  write('1', { isStorable: false, resource: 'laptop' });
+  const desk = client('desk');
+  send({ type: 'acks.enabled', session: 'phone' }, { type: 'stream.lost', session: 'phone' });
+  expect(desk.read()).toBe('1');
+});
+
+test('a copy that is held during a login follows an earlier message that is set aside meanwhile', () => {
+  const { account, client, send, write } = juliet({ storeRanges: true });
+  const [desk, script] = [client('desk'), client('script').tell('acks.enabled')];
+  write('1');
+  send({ type: 'resource.bound', session: 'phone', resource: 'phone', roundTripMs: 1 });
+  write('2');
+  script.tell('stream.lost');
+  send({ type: 'presence.available', session: 'phone', priority: 0 });
+  expect([desk.read(), account.written('phone').join('')]).toEqual(['12', '12']);
+});

@@ -5,7 +5,6 @@
 import { decide, decideAgain } from '../routing/decide.ts';
 import { advanceEntry } from '../routing/entries.ts';
 import { schedule, unhold, writeHeld } from './held.ts';
-import type { Parcel } from '../entry.ts';
 import type { Account, Copy, HeldMessage, HeldStanza, Host } from '../host.ts';
 import { invariant } from '../../engine/invariant.ts';
 import { catchUp, offer } from '../routing/offer.ts';
@@ -52,15 +51,16 @@ function releaseBacklog(host: Host, account: Account): void {
 /** Whether a stanza must stay held. Those of a draining session are released, so that their messages are rerouted
  *  before newer ones. */
 const isBlocked = (held: HeldMessage | HeldStanza): boolean =>
-  held.type === 'stanza' && !held.session.isDraining && (held.session.isHeldBack || followsUndecided(held.parcel));
+  held.type === 'stanza' && !held.session.isDraining && (held.session.isHeldBack || followsUndecided(held));
 
 /** Whether a held copy follows a message of its sender that waits for a new decision. That one may still go to the same
  *  session, and would then be late (RFC 6120 §10.1). */
-function followsUndecided({ entry }: Parcel & Partial<Pick<Copy, 'entry'>>): boolean {
+function followsUndecided({ parcel }: HeldStanza): boolean {
+  const { entry } = parcel as Partial<Copy>;
   if (entry === undefined) return false;
   return entry.senders.some((sender) => {
     const first = entry.account.inbox.waiting.first(sender);
-    return first?.type === 'queued' && first.position < entry.position;
+    return (first?.type === 'queued' || first?.type === 'repeated') && first.position < entry.position;
   });
 }
 

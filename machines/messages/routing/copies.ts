@@ -3,7 +3,7 @@
 import { recordReceiver } from '../sessions/early.ts';
 import { advanceEntry } from './entries.ts';
 import { isWithoutPresence, markAvailability } from '../entry.ts';
-import { put } from '../order/held.ts';
+import { put, unhold } from '../order/held.ts';
 import type { Copy, Entry, Host } from '../host.ts';
 import { invariant } from '../../engine/invariant.ts';
 import { isBehindStore } from '../stored.ts';
@@ -45,4 +45,19 @@ export function settleCopy(host: Host, copy: Copy, isReceived: boolean): void {
   if (copy.entry.isSettled) return;
   const type = !isReceived ? 'copy.lost' : isWithoutPresence(copy) ? 'copy.seen' : 'copy.received';
   advanceEntry(host, copy.entry, { type }, copy);
+  if (!isReceived && copy.session.isDraining) takeBackHeld(host, copy.entry);
+}
+
+/** Takes back the copies of a message that is never stored, if all that are left are still held. Such a message is not
+ *  offered to further sessions (choose.ts), so later ones of its sender would pass it unless it is decided again
+ *  (RFC 6120 §10.1). */
+function takeBackHeld(host: Host, entry: Entry): void {
+  const { account, copies, position, traits } = entry;
+  if (traits.isStorable || entry.isArchived || entry.isForOneSession) return;
+  // A new decision might drop the message if its sessions are away or have opted out.
+  if (copies.some(({ session }) => session.isAway || session.hasOptedOut)) return;
+  const held = copies.flatMap(({ session }) => account.inbox.waiting.stanzaFrom(session, position) ?? []);
+  if (held.length < copies.length || held.some((each) => each.position !== position)) return;
+  for (const each of held) unhold(host, account, each);
+  for (const { parcel } of held) parcel.receipt?.(false);
 }

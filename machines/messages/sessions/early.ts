@@ -24,7 +24,7 @@ export function loginDelayOf({ early }: Session, timer: LoginTimer): number {
 /** Begins the login of a client that has bound its resource by an iq.
  *  @param roundTripMs the time from the stream's features to the request to bind */
 export function beginLogin(host: Host, session: Session, roundTripMs: number): void {
-  session.early = { roundTripMs, messages: [], room: host.ports.limits.held, awaitedCount: 0 };
+  session.early = { roundTripMs, messages: [], room: host.ports.limits.early, awaitedCount: 0 };
   advanceLogin(host, session, { type: 'resource.bound' });
 }
 
@@ -73,7 +73,8 @@ export function recordEarly<Message>(
   if (early === undefined || !login.hasTag('records') || size > early.room) return;
   early.room -= size;
   const shared = entry && account.resources.size > 1 && { origin: entry.position, receivers: entry.receivers };
-  early.messages.push({ position: account.inbox.nextPosition(), message, ...shared });
+  const redirected = entry?.isRedirected === true && ({ isRedirected: true } as const);
+  early.messages.push({ position: account.inbox.nextPosition(), message, ...shared, ...redirected });
 }
 
 /** Notes a copy's receipt in the early messages of the other sessions. If one of them requeues the message, this client
@@ -105,7 +106,7 @@ function requeue({ ports }: Host, session: Session, { messages }: EarlyMessages)
 function writeAgain({ ports }: Host, session: Session, early: EarlyMessages): void {
   const { messages } = early;
   // Clear the list, because the host records each message again as it writes it.
-  if (session.login.hasTag('records')) [early.messages, early.room] = [[], ports.limits.held];
+  if (session.login.hasTag('records')) [early.messages, early.room] = [[], ports.limits.early];
   for (const each of messages) {
     const index = early.messages.length;
     early.awaitedCount = ports.writeAgain(session, each);

@@ -78,6 +78,7 @@ export function admitLost(kernel: Kernel, message: Element, to: Jid, at: number,
   const entry = kernel.inboxes.admit(message, to, { at, position: early?.position, receivers: early?.receivers });
   if (entry !== undefined) {
     entry.xml = serialize(message);
+    entry.isRedirected = early?.isRedirected === true;
     noteMessage(kernel, entry, 'copy.lost');
     return settleAccount(kernel, entry.account);
   }

@@ -95,8 +95,8 @@ test("an item may be replaced while its notification waits at the reader's home"
 
 test("a block may change which of a user's sessions is written to first", () => {
   const [juliet, phone, desk] = [clientOf('juliet', 'a'), clientOf('nurse', 'a'), clientOf('nurse', 'b')];
-  const connects = (by) => ({ by, deed: { do: 'roster' } });
-  const writes = (to) => ({ by: juliet, deed: { do: 'message', to, type: 'chat' } });
+  const connects = (by: object) => ({ by, deed: { do: 'roster' } });
+  const writes = (to: string) => ({ by: juliet, deed: { do: 'message', to, type: 'chat' } });
   const history = [
     ...[juliet, clientOf('romeo', 'a'), phone].map(connects),
     { by: phone, deed: { do: 'close' } },
