@@ -185,8 +185,9 @@ export class Judge {
   /** The store has carried out a request. */
   storeChanged(before: World['store']): void {
     const { rows } = this.#world.store;
-    for (const { message, sequence } of before.rows)
-      if (!rows.some((row) => row.sequence === sequence)) this.#verdict('T3 true receipts', this.#isUsedUp(message));
+    // A message that a login has requeued may have two rows, and is in the store until the last one goes.
+    for (const { message } of before.rows)
+      if (!rows.some((row) => row.message === message)) this.#verdict('T3 true receipts', this.#isUsedUp(message));
     for (const { message, had } of rows) {
       if (had === undefined) continue;
       const deaf = this.#world.clients.filter(({ unheard }) => unheard?.includes(message));
