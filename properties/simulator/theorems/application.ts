@@ -54,12 +54,14 @@ function isTold(world: World, { user, message, conversation, since }: Missed): b
   });
 }
 
+const isSetAside = ({ custodies }: Context, { id }: Message): boolean => custodies.get(id).itself.stored === 'aside';
+
 /** The server sets a message aside for the next device if only a client without presence has got it. That device then
  *  reads it also when the first socket took it and died, which the server can't tell from a receipt. */
-function presumedReceipt({ custodies }: Context, { id }: Message): Excuse | undefined {
-  const { itself } = custodies.get(id);
+function presumedReceipt(context: Context, message: Message): Excuse | undefined {
+  const { itself } = context.custodies.get(message.id);
   const isTaken = itself.copies.some((copy) => copy.isFlushed === true && isLostInSocket(copy));
-  return citing('dead-socket', isTaken && itself.stored === 'aside' ? itself.failureOf('connection') : undefined);
+  return citing('dead-socket', isTaken && isSetAside(context, message) ? itself.failureOf('connection') : undefined);
 }
 
 function judgeTold(world: World, ledger: Obligations, context: Context, missed: Missed): void {
@@ -67,7 +69,10 @@ function judgeTold(world: World, ledger: Obligations, context: Context, missed: 
   const { user, message, conversation, since, former } = missed;
   // What a socket has taken is received, as far as the server can know, also if a slow client reads it after its end.
   const readings = readingsBy(world, user, message);
-  const isKept = readings.some(({ how, session }) => how === 'live' && !former.includes(session));
+  const readers = readings.filter(({ how }) => how === 'live').map(({ session }) => session);
+  // A later session also reads what such a client has received without presence.
+  const isReadLate = readers.some((each) => former.includes(each)) && isSetAside(context, message);
+  const isKept = !isReadLate && readers.some((each) => !former.includes(each));
   if (conversation === GROUP ? !world.readings.has(message.id) : !isKept) return;
   if (isTold(world, missed)) return ledger.check(false);
   const isSkipped = ledger.skipIf({

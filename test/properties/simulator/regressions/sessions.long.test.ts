@@ -623,3 +623,23 @@ test('a subscription ends with the room, when its only owner is removed', async 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a message is not missed if a slow client without presence reads it after its session has ended', async () => {
+  const webhooks = { trouble: 'down', asksForMissed: false } as const;
+  const link = { do: 'link', isAtStore: false, server: 0, then: 'rest' } as const;
+  const fault = await faultOf({ seed: 242222751, bufferBytes: 16384, quotesMarkup: true, webhooks }, {}, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { ...link, how: 'reset', forMs: 500, step: 2 },
+    { do: 'close', by: JULIET, how: 'unavailable first', then: 'rest' },
+    { do: 'login', by: JULIET, then: 'rest' },
+    { ...link, how: 'reset', forMs: 120_000, step: 32 },
+    { do: 'unavailable', by: JULIET, then: 'rest' },
+    { ...link, how: 'unanswered', forMs: 8000, step: 0 },
+    { ...link, how: 'partition', forMs: 120_000, step: 32 },
+    { do: 'close', by: NURSE, how: 'bad XML', then: 'rest' },
+    { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+    { do: 'close', by: JULIET, how: 'stream error', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
