@@ -41,13 +41,19 @@ export class Scene extends State {
   history: string[] = [];
   /** The texts that the nurse's sleeping phone is certain to hold. */
   readonly held = new Set<Text>();
-  /** A session of the phone that the server no longer has, which the phone doesn't know. */
-  endedByRestart: Session | undefined;
+  /** The phone's visit has ended since it was last awake, with its session or the room. The phone doesn't know that. */
+  hasPhoneLeft = false;
   isArchiving = false;
   isSubscribed = false;
   nick = 'romeo';
   /** Reads all that a store holds, where it can be read otherwise than by its operations. */
   dump: (() => Promise<string>) | undefined;
+
+  /** The phone is about to read all that has waited for it. */
+  wakePhone(): void {
+    this.held.clear();
+    this.hasPhoneLeft = false;
+  }
 
   /** The session of a device, in the room. */
   async inside(device: Device): Promise<Session> {

@@ -76,8 +76,7 @@ async function write(scene: Scene, { author, phone }: Cast, random: Random, corr
   scene.run.check(text.stanzaId === '' && `nobody reads ${id}, which the model has as sent`);
   if (!isSubject) scene.history = [...scene.history, id].slice(-HISTORY);
   const sleeper = isAsleep(phone) ? phone.sessions.at(-1) : undefined;
-  if (sleeper?.view.rooms.get(ROOM)?.nick !== undefined && sleeper !== scene.endedByRestart && !isOwed)
-    scene.held.add(text);
+  if (sleeper?.view.rooms.get(ROOM)?.nick !== undefined && !scene.hasPhoneLeft && !isOwed) scene.held.add(text);
 }
 
 async function rename(scene: Scene, { author }: Cast): Promise<void> {
@@ -164,7 +163,7 @@ const steps = {
     await scene.askRoom(await scene.inside(cast.owner), `<query xmlns="${NS.mucOwner}"><destroy/></query>`);
     scene.judgeClients();
     for (const text of scene.texts.filter(isOfRoom)) text.holders ??= [...scene.world.sessions];
-    [scene.history, scene.isSubscribed] = [[], false];
+    [scene.history, scene.isSubscribed, scene.hasPhoneLeft] = [[], false, true];
     await configure(scene, cast, scene.isArchiving);
     if (random.chance(0.5)) await scene.online(cast.laptop);
     if (random.chance(0.5)) await subscribe(scene, cast, true);
@@ -173,7 +172,7 @@ const steps = {
     await scene.operate('accounts.remove', { account: NURSE });
     scene.judgeClients();
     for (const text of scene.texts) Object.assign(text, { hasLostRecipient: true, isOwed: false });
-    scene.isSubscribed = false;
+    [scene.isSubscribed, scene.hasPhoneLeft] = [false, true];
     scene.held.clear();
     await scene.operate('accounts.add', { account: NURSE, password: PASSWORD });
   },
@@ -181,22 +180,21 @@ const steps = {
   switchSubscription: (scene, cast) => subscribe(scene, cast, !scene.isSubscribed),
   async sleep(scene, { phone, authorsPhone }, random) {
     const device = random.pick([phone, phone, phone, authorsPhone]);
-    if (device === phone) scene.held.clear();
+    if (device === phone) scene.wakePhone();
     const session = device === phone && random.chance(0.5) ? await scene.inside(phone) : await scene.online(device);
     await scene.leave(session, 'cut');
   },
   async visit(scene, { page, laptop, phone }, random) {
     const device = random.pick([page, page, laptop, phone]);
-    if (device === phone) scene.held.clear();
+    if (device === phone) scene.wakePhone();
     const session = await scene.online(device);
     if (random.chance(0.5)) await scene.leave(session);
   },
-  async restart(scene, { phone }, random) {
+  async restart(scene, _, random) {
     const signal = random.pick(['SIGTERM', 'SIGKILL'] as const);
     scene.judgeClients();
     await scene.restartSite(signal);
-    if (signal === 'SIGKILL' || scene.world.config.resumption?.acrossRestarts !== true)
-      scene.endedByRestart = phone.sessions.at(-1);
+    if (signal === 'SIGKILL' || scene.world.config.resumption?.acrossRestarts !== true) scene.hasPhoneLeft = true;
     // Until the phone's copy is settled, only the memory knows that a client without presence has read the event.
     for (const text of signal === 'SIGKILL' ? scene.texts : [])
       if (text.awaitsPhone === true && text.holders === undefined && !text.hasLostRecipient) text.isOwed = true;
