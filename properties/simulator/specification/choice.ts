@@ -113,6 +113,8 @@ function judgeCarbons(context: Context, tracked: Tracked, last: Knowledge): void
     const { hasCarbons = false, priority = 0 } = known.routes.find((each) => each.session === session) ?? {};
     if (!hasCarbons || !message.isCopied || session === sender) return false;
     if (session.account !== account) return true;
+    // A later session under the sender's full JID is the client that wrote the message.
+    if (session.jid === sender?.jid) return false;
     const readers = decisions.includes(known) ? chosenFor(tracked, known) : [];
     return readers.length > 0 ? !readers.includes(session) : itself.isStored && priority < 0;
   };

@@ -643,3 +643,20 @@ test('a message is not missed if a slow client without presence reads it after i
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a client gets no carbon of what it has written to its own account in an earlier session', async () => {
+  const devices = {
+    [JULIET]: { login: 'token', management: 'resumption' },
+    [JULIET_DESK]: { presence: -1, carbons: true },
+  } as const;
+  const fault = await faultOf({ seed: 814480867, storeLatencyMs: 2, bufferBytes: 16384 }, devices, [
+    { do: 'close', by: JULIET, how: 'stream error', then: 'rest' },
+    { do: 'login', by: JULIET, then: 'rest' },
+    { do: 'message', by: JULIET_DESK, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'moment' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'close', by: JULIET_DESK, how: 'bad XML', then: 'rest' },
+    { do: 'join', by: JULIET_DESK, room: 1, nick: 'shared', then: 'rest' },
+    { do: 'abort', by: JULIET, after: 4, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
