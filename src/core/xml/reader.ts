@@ -5,7 +5,8 @@
 import type { Element } from 'ltx';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import type { StreamHeader } from '../input.ts';
-import { dataOf, isSpace, malformed, sectionOf, StreamFault } from './characters.ts';
+import { malformed, StreamFault } from '../../../machines/stanzas/names.ts';
+import { dataOf, isSpace, sectionOf } from './characters.ts';
 import { NS } from './namespaces.ts';
 import { readStartTag } from './tag.ts';
 import { TokenReader } from './tokens.ts';

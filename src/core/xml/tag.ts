@@ -1,6 +1,7 @@
 /** A start tag as it is written (XML 1.0 §3.1): its name and attributes, prefixes and all.
  *  Not here: what the prefixes mean (tree.ts). @module */
-import { attributeOf, endOfName, isSpace, isSpecial, malformed, StreamFault } from './characters.ts';
+import { endOfName, malformed, StreamFault } from '../../../machines/stanzas/names.ts';
+import { attributeOf, isSpace, isSpecial } from './characters.ts';
 import { interned } from './interned.ts';
 
 /** What a start tag says. There is one, used again and again: it holds until the next is read. */

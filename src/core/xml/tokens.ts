@@ -2,7 +2,8 @@
  *  sections. Nothing is judged before it is complete, except what can't become right any more:
  *  that is why the pieces make no difference. Spec: XML 1.0 §2.4, §2.7, §2.8, §3.1; RFC 6120 §11.1.
  *  Not here: what tags say (tag.ts), how much may be kept and what it is part of (reader.ts). @module */
-import { isPlainData, isSpace, malformed, StreamFault } from './characters.ts';
+import { malformed, StreamFault } from '../../../machines/stanzas/names.ts';
+import { isPlainData, isSpace } from './characters.ts';
 import { TagEnd } from './tag.ts';
 
 /** What the kept beginning of something incomplete is. `markup` is too short to tell. */

@@ -2,7 +2,7 @@
  *  changes. Names are checked, because an element from a Lua or Erlang term has passed no XML parser, and a stored
  *  mistake would end the stream of each client that reads it. Spec: Namespaces in XML 1.0. @module */
 import { Element } from 'ltx';
-import { endOfName } from '../../core/xml/characters.ts';
+import { endOfName } from '../../../machines/stanzas/names.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { limits, Malformed, tooDeep } from './input.ts';
 
