@@ -22,7 +22,7 @@ import { GroupRegistry } from '../../../src/server/shared-groups/registry.ts';
 import { StoredGroups } from '../../../src/server/shared-groups/stored.ts';
 import type { EventLoop } from './event-loop.ts';
 
-interface Process extends Pick<OperatedServer, 'store' | 'log'> {
+interface Process extends Pick<OperatedServer, 'store' | 'log' | 'now'> {
   readonly loop: Pick<EventLoop, 'thread'>;
   readonly entropy: (length: number) => Uint8Array;
   readonly config: Config;
@@ -35,7 +35,7 @@ interface Process extends Pick<OperatedServer, 'store' | 'log'> {
 
 /** Runtime, engine and certificates lack what only `server.health` and `messages.explain` read. */
 export function operatedOf(process: Process): OperatedServer {
-  const { config, secret, core, driver, throttle, store, log, loop, entropy } = process;
+  const { config, secret, core, driver, throttle, store, log, loop, entropy, now } = process;
   const deriveCredentials: OperatedServer['deriveCredentials'] = async (password) => {
     const keysOf = (family: ScramFamily): Promise<ScramKeys> =>
       loop.thread(scramKeys(family, password, Buffer.from(entropy(8)), 1));
@@ -63,5 +63,9 @@ export function operatedOf(process: Process): OperatedServer {
   });
   const lastLogins = new LastLogins(store, log);
   const audit = new AuditTrail(store, config.domain, log);
-  return { ...parts, config: () => config, calls: new Calls(parts), askNodes, lastLogins, audit, groups, log, secret };
+  let lastId = 0;
+  // The time keeps the ids of a process apart from those before a restart.
+  const newId = (): string => `${now()}-${(lastId += 1)}`;
+  const calls = new Calls(parts);
+  return { ...parts, config: () => config, now, newId, calls, askNodes, lastLogins, audit, groups, log, secret };
 }

@@ -199,7 +199,7 @@ export class Server {
       { ...options, ...guard, ...together, savesSessions, ...editions[NEWEST_EDITION].driver, core: running },
       this.#clock,
     );
-    const operated = { config, secret, throttle, store, log, loop, entropy, files: this.#files };
+    const operated = { config, secret, throttle, store, log, loop, entropy, now, files: this.#files };
     this.operated = operatedOf({ ...operated, core: this.core, driver: this.driver });
     const liveness = new Liveness(config.limits, this.#clock);
     const listening = { driver: this.driver, authenticator, log, limits: config.limits, domain: config.domain };

@@ -1,5 +1,6 @@
 /** The parts of a server that serve its administrators: what the operations read and change, and the interfaces that
  *  offer them. Not here: the operations (operations/), when these parts start (start.ts). @module */
+import { randomUUID } from 'node:crypto';
 import type { Config } from '../../config/config.ts';
 import type { CoreConfig } from '../../core/config.ts';
 import type { AnyOrder } from '../../core/input.ts';
@@ -118,6 +119,8 @@ export class Administration {
     return {
       ...own,
       config: () => this.#config,
+      now: () => Date.now(),
+      newId: randomUUID,
       calls: new Calls(own),
       askNodes,
       lastLogins: this.#lastLogins,

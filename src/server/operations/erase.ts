@@ -88,7 +88,7 @@ async function askRoomToErase(calls: Calls, room: BareJid, ...[id, ...versions]:
 async function eraseInChat(context: Context, found: Found, name: string): Promise<void> {
   const { archives, from } = found;
   const { store } = archives;
-  const [own, at] = [retractionIdOf(found), Date.now()];
+  const [own, at] = [retractionIdOf(found), context.now()];
   const marks = [new Element('retracted', { xmlns: NS.retraction, id: own, stamp: stampOf(at) })];
   // The copy that was named goes last: a repeated request finds the other by its content.
   for (const copy of found.copies.toReversed()) {

@@ -22,6 +22,10 @@ import type { Schema } from '../calls/schema.ts';
 export interface OperatedServer extends ServerParts {
   /** The configuration in use, which a reload changes. */
   config(): Config;
+  /** The time for what goes into a stanza, in milliseconds since the epoch. The simulation has its own. */
+  now(): number;
+  /** An `id` for a message that has none; likewise. */
+  newId(): string;
   readonly calls: Calls;
   /** Asks every worker or node about its memory; a server of one process asks itself. */
   readonly askNodes: AskAll<NodeQueries>;

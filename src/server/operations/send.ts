@@ -1,5 +1,5 @@
 /** The operation that sends a message. Not here: how an idempotency key holds (src/core/backend/submit.ts). @module */
-import { hash, randomUUID } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Submitted } from '../../core/call.ts';
@@ -66,7 +66,7 @@ const isNickPrivate = (context: Context, { from, nick }: Outgoing): boolean =>
 /** Sends a message, and waits until the server has accepted it.
  *  @throws (rejects) BackendError */
 export function submit(context: Context, outgoing: Outgoing): Promise<Submitted> {
-  const { from, to, id = randomUUID(), children, idempotency } = outgoing;
+  const { from, to, id = context.newId(), children, idempotency } = outgoing;
   const nick = nickOf(context, outgoing);
   const message = new Element('message', { from, to, type: 'chat', id });
   message.children = [...children];
