@@ -1,6 +1,6 @@
 /** When the device of one session is sent a push notification, and what bounds the long time for which such a session
  *  may be detached. Spec: XEP-0357 §7, XEP-0198 §4, §5. Not here: which messages are worth a
- *  notification, and devices without a session, which are notified at once (src/core/features/push). @module */
+ *  notification, and devices without a session, which are notified at once (src/core/modules/features/push). @module */
 import { assign, setup } from 'xstate';
 import { hostDefaults } from '../engine/delays.ts';
 import { stepOf } from '../engine/step.ts';

@@ -2,7 +2,7 @@
  *  alone, so that this needs nothing of Node. Not here: how it is recorded (simulator/recording.ts).
  *  @module */
 import { defaultConfig, defaultFederation } from '../../src/core/config.ts';
-import { standardFeatures } from '../../src/core/features/all.ts';
+import { standardFeatures } from '../../src/core/modules/features/all.ts';
 import { replaySession, sessionHeader } from '../../src/core/traces/session-trace.ts';
 import { TraceError } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceHeader, TraceStep } from '../../src/core/traces/trace.ts';

@@ -1,5 +1,5 @@
 /** The keys `ldap` and `invitations`. Not here: what they switch on (src/runtime/ldap,
- *  src/core/features/invitations). @module */
+ *  src/core/modules/features/invitations). @module */
 import type { ChangeHost } from '../core/accounts/changes.ts';
 import { conflict } from './config-check.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';

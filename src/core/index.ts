@@ -7,7 +7,7 @@ export type { Observer, Fate, Transition, Decision, Removal, RouteView, Place } 
 export type { AuditEntry, FollowUp, FollowUpEvent, MessageName, Refusal } from './kernel/observer.ts';
 export type { DenyingItem, FateReason } from './kernel/reason.ts';
 export type { Wait, WaitingMessage } from './kernel/wait.ts';
-export type { LastFailure, LinkStatus } from './federation/link-status.ts';
+export type { LastFailure, LinkStatus } from './modules/federation/link-status.ts';
 export type { SessionStatus } from './watching/sessions.ts';
 export { defaultConfig, defaultFederation, defaultPubsubLimits, defaultResumption, defaultRoomLimits } from './config.ts';
 export type { AccountLimits, ArchiveConfig, CallsConfig, ComponentConfig, ContactAddresses, CoreConfig, Delays, FederationConfig, FilesConfig, PrivacyLimits, PubsubConfig, PubsubLimits, ResumptionLimits, RoomLimits, RoomsConfig } from './config.ts';
@@ -31,9 +31,9 @@ export type { Standing } from './watching/standing.ts';
 export { InvariantViolation } from './invariant.ts';
 
 // Extensions.
-export { standardFeatures } from './features/all.ts';
-export { passwordChange, register } from './features/register.ts';
-export type { RegistrationLimit } from './features/register.ts';
+export { standardFeatures } from './modules/features/all.ts';
+export { passwordChange, register } from './modules/features/register.ts';
+export type { RegistrationLimit } from './modules/features/register.ts';
 export type { Source } from './kernel/authority.ts';
 export type { Command, CommandCall, CommandForm, CommandResult, Discovery, EnteringStanza, Feature, Host, InfoForm, IqAnswer, IqHandler, IqRequest, Meeting, PassedPresence, PrivateDocument, Question, ReachedMessage, StanzaVerdict } from './kernel/feature.ts';
 export type { AsyncIqHandler, Extension } from './kernel/async-extension.ts';

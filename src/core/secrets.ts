@@ -2,10 +2,10 @@
  *  what a trace leaves out (watching/redaction.ts). @module */
 import { ArchiveIds, claimedNumberOf } from './archive/ids.ts';
 import type { CoreConfig } from './config.ts';
-import { handshakeOf } from './federation/component.ts';
-import { dialbackKey } from './federation/dialback.ts';
+import { handshakeOf } from './modules/federation/component.ts';
+import { dialbackKey } from './modules/federation/dialback.ts';
 import type { Secrets } from './kernel/secrets.ts';
-import { stanzaIdOf, timeOfId } from './rooms/state/identifiers.ts';
+import { stanzaIdOf, timeOfId } from './modules/rooms/state/identifiers.ts';
 import { REDACTED } from './watching/sealed.ts';
 
 const known: Secrets = {

@@ -1,8 +1,8 @@
-/** Archives, for backend code. Not here: how a page is found (src/core/backend/archive.ts). @module */
+/** Archives, for backend code. Not here: how a page is found (src/core/modules/backend/archive.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Config } from '../config/config.ts';
-import type { ReadMessage } from '../core/backend/archive.ts';
+import type { ReadMessage } from '../core/modules/backend/archive.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
 import { messageTypeOf, ownChildren } from '../core/stanzas/stanza.ts';
 import { NS } from '../core/xml/namespaces.ts';

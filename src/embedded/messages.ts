@@ -1,4 +1,4 @@
-/** The messages that backend code sends. Not here: how a fate is found (src/core/backend/fates.ts), the messages that
+/** The messages that backend code sends. Not here: how a fate is found (src/core/modules/backend/fates.ts), the messages that
  *  it filters or listens to (src/server/plugins/extensions.ts). @module */
 import { randomUUID } from 'node:crypto';
 import { Element } from 'ltx';

@@ -5,7 +5,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../core/accounts/disabled.ts';
 import { ArchiveIds } from '../core/archive/ids.ts';
 import { subscriptionOf } from '../core/state/privacy-list.ts';
-import { optionsForm, usualOptions } from '../core/pubsub/options.ts';
+import { optionsForm, usualOptions } from '../core/modules/pubsub/options.ts';
 import { ownChildren } from '../core/stanzas/stanza.ts';
 import { stampOf } from '../core/stanzas/time.ts';
 import { keysIn } from '../core/store/keys.ts';

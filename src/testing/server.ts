@@ -4,7 +4,7 @@
 import type { BareJid, StreamErrorCondition } from '../../machines/vocabulary.ts';
 import { defaultConfig } from '../core/config.ts';
 import type { CoreConfig } from '../core/config.ts';
-import { standardFeatures } from '../core/features/all.ts';
+import { standardFeatures } from '../core/modules/features/all.ts';
 import type { Input, StreamId } from '../core/input.ts';
 import { parseOwnBare } from '../core/stanzas/jid.ts';
 import { recorded } from '../core/traces/recording.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { NodeOperations } from '../../src/core/store/node-operations.ts';
-import { usualOptions } from '../../src/core/pubsub/options.ts';
+import { usualOptions } from '../../src/core/modules/pubsub/options.ts';
 import { openDatabase } from '../../src/stores/sqlite/sqlite-database.ts';
 import { sqliteOperations } from '../../src/stores/sqlite/sqlite-operations.ts';
 import { credentials } from '../../properties/conformance/store/records.ts';

@@ -1,6 +1,6 @@
 /** An extension reads of a session what it read at commit 86051ed, under the same names. @module */
 import { expect, test } from 'vitest';
-import { standardFeatures } from '../../src/core/features/all.ts';
+import { standardFeatures } from '../../src/core/modules/features/all.ts';
 import { InProcess } from '../support/world/in-process.ts';
 import { describe } from './programs/views/describe.ts';
 

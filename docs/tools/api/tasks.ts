@@ -109,7 +109,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
         'src/core/watching/',
         'src/core/traces/',
         'src/core/state/',
-        'src/core/federation/',
+        'src/core/modules/federation/',
         'src/core/kernel/observer.ts',
         'src/core/kernel/reason.ts',
         'src/core/kernel/wait.ts',
@@ -167,7 +167,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'A feature answers requests, judges stanzas and offers commands.',
       guide: 'guides/extensions.md',
       first: ['Feature', 'standardFeatures'],
-      paths: ['src/core/kernel/', 'src/core/features/', 'src/core/stanzas/', 'src/core/store/task.ts'],
+      paths: ['src/core/kernel/', 'src/core/modules/features/', 'src/core/stanzas/', 'src/core/store/task.ts'],
     },
     {
       title: 'Choose or write a store',

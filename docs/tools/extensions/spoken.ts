@@ -19,7 +19,7 @@ export function spoken(): ReadonlyMap<string, readonly string[]> {
     .filter((file) => isIn(file, ...folders))
     .flatMap((file) => specificationsOf(file).map((specification, at) => ({ specification, file, at })));
   const rankOf = ({ file, at }: { readonly file: string; readonly at: number }): number =>
-    2 * at + (isIn(file, 'src/core/features') ? 0 : 1);
+    2 * at + (isIn(file, 'src/core/modules/features') ? 0 : 1);
   return new Map(
     [...Map.groupBy(named, ({ specification }) => specification)].map(([specification, files]) => [
       specification,

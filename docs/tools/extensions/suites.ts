@@ -76,8 +76,8 @@ export const mainFiles: ReadonlyMap<string, string> = new Map([
   ['RFC 6121', 'machines/presence.ts'],
   ['RFC 7395', 'src/runtime/connection/websocket.ts'],
   ['XEP-0045', 'machines/rooms/room.ts'],
-  ['XEP-0163', 'src/core/features/pep/pep.ts'],
+  ['XEP-0163', 'src/core/modules/features/pep/pep.ts'],
   ['XEP-0198', 'machines/resource/acknowledged.ts'],
   ['XEP-0206', 'src/runtime/bosh/connection.ts'],
-  ['XEP-0313', 'src/core/features/archive.ts'],
+  ['XEP-0313', 'src/core/modules/features/archive.ts'],
 ]);

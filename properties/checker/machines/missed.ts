@@ -1,6 +1,6 @@
 /** One conversation of one account, alone: what nobody receives is reported, unless a notification stands for it, and
  *  nothing is kept once the user has caught up. Spec: XEP-0357 §7, THEOREMS T16. Not here: which devices are woken, and
- *  the count (src/core/missed). @module */
+ *  the count (src/core/modules/missed). @module */
 import type { MissedEvent } from '../../../machines/account/missed.ts';
 import { checkAlone, due } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';

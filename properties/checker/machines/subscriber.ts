@@ -1,5 +1,5 @@
 /** A subscription to a room, alone: it needs the right to enter, and ends with that right. Spec: XEP-0045 §7.2. Not
- *  here: who has that right (src/core/rooms). @module */
+ *  here: who has that right (src/core/modules/rooms). @module */
 import type { SubscriberEvent } from '../../../machines/rooms/subscriber.ts';
 import { checkAlone, due } from './alone.ts';
 

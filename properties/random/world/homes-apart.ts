@@ -4,7 +4,7 @@
 import { Node } from '../../../src/cluster/node/node.ts';
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
 import type { Effect } from '../../../src/core/effect.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { AnyOrder, Input, StreamId } from '../../../src/core/input.ts';
 import type { ShardRequest } from '../../../src/core/kernel/shard-request.ts';
 import { unpack } from '../../../src/core/xml/packed.ts';

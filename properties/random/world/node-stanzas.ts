@@ -2,7 +2,7 @@
  *  Spec: XEP-0060, XEP-0163, XEP-0084, XEP-0115. Not here: all else that is sent (stanza.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { verificationOf } from '../../../src/core/caps/hash.ts';
+import { verificationOf } from '../../../src/core/modules/caps/hash.ts';
 import { GROUP } from '../arbitrary/deeds-at-nodes.ts';
 import type { DeedAtNodes } from '../arbitrary/deeds-at-nodes.ts';
 import type { AnyDeed } from '../arbitrary/history.ts';

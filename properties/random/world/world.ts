@@ -5,7 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { defaultConfig } from '../../../src/core/config.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { Input } from '../../../src/core/input.ts';
 import type { Fate, Transition } from '../../../src/core/kernel/observer.ts';
 import { createCore } from '../../../src/core/server.ts';

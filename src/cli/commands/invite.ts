@@ -1,8 +1,8 @@
 /** `waystate invite`: makes a link with which one person can create an account, or revokes one. The token is made here,
  *  and only its hash reaches the server. Spec: XEP-0445. @module */
 import { encode } from 'uqr';
-import { landingUrlOf, tokenIn, uriOf } from '../../core/features/invitations/link.ts';
-import { idOf } from '../../core/features/invitations/records.ts';
+import { landingUrlOf, tokenIn, uriOf } from '../../core/modules/features/invitations/link.ts';
+import { idOf } from '../../core/modules/features/invitations/records.ts';
 import { draftInvitation } from '../../server/changes/invitations.ts';
 import { pagesOriginOf } from '../../server/network/pages-origin.ts';
 import { ownerOf } from '../../stores/sqlite/owner.ts';

@@ -4,7 +4,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ReloadableConfig } from '../../core/config.ts';
 import type { Effect } from '../../core/effect.ts';
-import type { LinkStatus } from '../../core/federation/link-status.ts';
+import type { LinkStatus } from '../../core/modules/federation/link-status.ts';
 import { applyEdit, type WantedGroups } from '../../core/groups.ts';
 import type { AnyOrder, Input, StreamId } from '../../core/input.ts';
 import type { Observer, Place } from '../../core/kernel/observer.ts';

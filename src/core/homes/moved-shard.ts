@@ -5,8 +5,8 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { refill } from '../kernel/moved.ts';
 import type { Entries } from '../kernel/moved.ts';
 import type { FilledGroups } from '../presence/groups.ts';
-import { audienceOf } from '../pubsub/audience.ts';
-import type { MovedAudience } from '../pubsub/audience.ts';
+import { audienceOf } from '../modules/pubsub/audience.ts';
+import type { MovedAudience } from '../modules/pubsub/audience.ts';
 
 export interface MovedShard {
   readonly lastUnavailable: Entries<number>;

@@ -11,7 +11,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { RecoveryNote } from '../kernel/notes.ts';
 import { readPrivacy } from '../privacy/document.ts';
 import { denialBy, subscriptionOf } from '../state/privacy-list.ts';
-import { roomsOf } from '../rooms/service.ts';
+import { roomsOf } from '../modules/rooms/service.ts';
 import { partFrom } from '../sessions/expel.ts';
 import { HANDOFF_KEY, type Note } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';

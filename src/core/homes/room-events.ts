@@ -3,8 +3,8 @@
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Notes } from '../kernel/notes.ts';
 import type { RoomEventsNote, ShardRequest } from '../kernel/shard-request.ts';
-import { roomsOf } from '../rooms/service.ts';
-import { publicationOf } from '../rooms/subscriptions/publication.ts';
+import { roomsOf } from '../modules/rooms/service.ts';
+import { publicationOf } from '../modules/rooms/subscriptions/publication.ts';
 import type { Note } from '../shards.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';

@@ -2,9 +2,9 @@
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { defaultPubsubLimits } from '../../core/config-services.ts';
-import { fixedIn, usualOf } from '../../core/pubsub/known-nodes.ts';
-import { readOptions, usualOptions } from '../../core/pubsub/options.ts';
-import type { Options } from '../../core/pubsub/options.ts';
+import { fixedIn, usualOf } from '../../core/modules/pubsub/known-nodes.ts';
+import { readOptions, usualOptions } from '../../core/modules/pubsub/options.ts';
+import type { Options } from '../../core/modules/pubsub/options.ts';
 import { StanzaError } from '../../core/stanzas/error.ts';
 import { formElement } from '../../core/stanzas/forms.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';

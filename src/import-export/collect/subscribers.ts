@@ -2,8 +2,8 @@
  *  users without an account (../load/load.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { defaultRoomLimits } from '../../core/config.ts';
-import { nickOf } from '../../core/rooms/state/nick.ts';
-import { nodesAmong } from '../../core/rooms/state/subscriber-notices.ts';
+import { nickOf } from '../../core/modules/rooms/state/nick.ts';
+import { nodesAmong } from '../../core/modules/rooms/state/subscriber-notices.ts';
 import { StanzaError } from '../../core/stanzas/error.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { AffiliationRecord } from '../../core/store/store.ts';

@@ -1,7 +1,7 @@
 /** Writes a staged export to a store, through the store's operations. Accounts and rooms are created with a mark,
  *  then filled, and lose the mark last. A dry run takes the same steps without the writes. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { keyOf, occupantIdElement, occupantIdOf } from '../../core/rooms/state/identifiers.ts';
+import { keyOf, occupantIdElement, occupantIdOf } from '../../core/modules/rooms/state/identifiers.ts';
 import type { ArchiveEntry } from '../../core/store/archive-operations.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import type { RoomRecord } from '../../core/store/store.ts';

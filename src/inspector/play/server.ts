@@ -6,7 +6,7 @@ import { parse } from 'ltx';
 import { defaultConfig, defaultFederation } from '../../core/config.ts';
 import type { CoreConfig } from '../../core/config.ts';
 import type { Effect } from '../../core/effect.ts';
-import { standardFeatures } from '../../core/features/all.ts';
+import { standardFeatures } from '../../core/modules/features/all.ts';
 import type { Input, StreamId } from '../../core/input.ts';
 import { createCore } from '../../core/server.ts';
 import type { Core } from '../../core/server.ts';

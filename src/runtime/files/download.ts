@@ -1,6 +1,6 @@
 /** Downloads: gives a file, or the part of it that is asked for. Spec: XEP-0363 §8, §9.1, RFC 9110 §13, §14. @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { shownTypeOf } from '../../core/features/upload/upload-token.ts';
+import { shownTypeOf } from '../../core/modules/features/upload/upload-token.ts';
 import { securityHeaders, corsHeaders, refuse, written } from './answers.ts';
 import { Pace } from './pace.ts';
 import { partOf } from './range.ts';

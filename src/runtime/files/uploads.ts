@@ -1,9 +1,9 @@
 /** Uploads: takes a file in where a slot says so, as long as there is room for it. Spec: XEP-0363 §7, RFC 9110 §10.1.1.
- *  Not here: slots (src/core/features/upload/upload.ts), where files are kept (storage.ts). @module */
+ *  Not here: slots (src/core/modules/features/upload/upload.ts), where files are kept (storage.ts). @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Slot, SlotTokens } from '../../core/features/upload/upload-token.ts';
-import type { Allowance } from '../../core/features/upload/upload-usage.ts';
+import type { Slot, SlotTokens } from '../../core/modules/features/upload/upload-token.ts';
+import type { Allowance } from '../../core/modules/features/upload/upload-usage.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../log.ts';
 import type { Metrics } from '../driver/metrics.ts';

@@ -1,11 +1,11 @@
 /** Counts the bytes of each account where the core looks for them, when it is asked for a slot: in a document of the
  *  account. A file counts from its first byte on, so that many at a time can't be more than there may be. Not here: the
- *  document (src/core/features/upload/upload-usage.ts). @module */
+ *  document (src/core/modules/features/upload/upload-usage.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import { generationOf } from '../../core/accounts/grant.ts';
-import { fitsFrom, isDeleted, usageDocument, withFile } from '../../core/features/upload/upload-usage.ts';
-import type { Allowance } from '../../core/features/upload/upload-usage.ts';
+import { fitsFrom, isDeleted, usageDocument, withFile } from '../../core/modules/features/upload/upload-usage.ts';
+import type { Allowance } from '../../core/modules/features/upload/upload-usage.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import { AccountQueue } from '../account-queue.ts';

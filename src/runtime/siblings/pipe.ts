@@ -1,5 +1,5 @@
 /** The connection between two domains of one process: a stream between servers, without a socket. Spec: DESIGN D27.
- *  Not here: what is said over it (src/core/federation). @module */
+ *  Not here: what is said over it (src/core/modules/federation). @module */
 import type { Socket } from 'node:net';
 import { duplexPair } from 'node:stream';
 import type { Effect } from '../../core/effect.ts';

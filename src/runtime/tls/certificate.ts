@@ -6,7 +6,7 @@ import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { domainToASCII } from 'node:url';
-import { vouchesFor } from '../../core/federation/certificate.ts';
+import { vouchesFor } from '../../core/modules/federation/certificate.ts';
 import { certificatesOf, inOrder, privateKeyOf } from './pem.ts';
 import { restrict } from './rights.ts';
 

@@ -1,6 +1,6 @@
 /** The port of the proxy for file transfers. Anybody may connect, and waits there under a name; bytes flow only once a
  *  user has activated that name over XMPP. Spec: XEP-0065 §6.3, §10.1, §11.3. Not here: who may activate
- *  (src/core/features/transfer-proxy.ts). @module */
+ *  (src/core/modules/features/transfer-proxy.ts). @module */
 import { once } from 'node:events';
 import { createServer, isIPv4, isIPv6, type AddressInfo, type Server, type Socket } from 'node:net';
 import { StanzaError } from '../../core/stanzas/error.ts';

@@ -1,5 +1,5 @@
 /** Turns the calls of backend code into orders for the core, and their results into promises. Not here: what the core
- *  does with them (src/core/backend). @module */
+ *  does with them (src/core/modules/backend). @module */
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { AnyCall, Call, CallResult } from '../../core/call.ts';
 import type { Driver } from '../../runtime/driver/driver.ts';

@@ -1,10 +1,10 @@
 /** An operator's operations on invitations, carried out on a store. Not here: the command
- *  (src/cli/commands/invite.ts), how invitations are stored (src/core/features/invitations/records.ts). @module */
+ *  (src/cli/commands/invite.ts), how invitations are stored (src/core/modules/features/invitations/records.ts). @module */
 import { randomBytes } from 'node:crypto';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
-import { creationOf, idOf, issue, shortIdOf, spend } from '../../core/features/invitations/records.ts';
-import type { Invitation } from '../../core/features/invitations/records.ts';
+import { creationOf, idOf, issue, shortIdOf, spend } from '../../core/modules/features/invitations/records.ts';
+import type { Invitation } from '../../core/modules/features/invitations/records.ts';
 import { parseOwnBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from '../calls/backend-error.ts';

@@ -1,5 +1,5 @@
 /** The settings of a room as backend code writes them, and as fields of the room's form. Spec: XEP-0045 §16.5.3. Not
- *  here: which values a room takes (src/core/rooms/state/configuration-form.ts). @module */
+ *  here: which values a room takes (src/core/modules/rooms/state/configuration-form.ts). @module */
 import { Element } from 'ltx';
 import { NS } from '../../core/xml/namespaces.ts';
 

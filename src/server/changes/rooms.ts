@@ -1,12 +1,12 @@
 /** An operator's changes of rooms, with their checks and audit records. Each is a request of the server to the room,
- *  which takes it in its turn among those of its occupants. Not here: what the room does (src/core/rooms/use-cases).
+ *  which takes it in its turn among those of its occupants. Not here: what the room does (src/core/modules/rooms/use-cases).
  *  @module */
 import { Element, parse } from 'ltx';
 import type { Affiliation, BareJid } from '../../../machines/vocabulary.ts';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
 import type { AuditedChange } from '../../core/kernel/audit.ts';
-import type { RoomPage } from '../../core/rooms/survey.ts';
+import type { RoomPage } from '../../core/modules/rooms/survey.ts';
 import type { RoomListing } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';

@@ -6,7 +6,7 @@ import { defaultConfig } from '../../core/config.ts';
 import { noteRemoval } from '../../core/homes/removed-while-stopped.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
 import { Kernel } from '../../core/kernel/kernel.ts';
-import { roomsService } from '../../core/rooms/service.ts';
+import { roomsService } from '../../core/modules/rooms/service.ts';
 import { createCore } from '../../core/server.ts';
 import type { Service } from '../../core/kernel/service.ts';
 import { FIRST_SHARD, keepsNotes } from '../../core/shards.ts';

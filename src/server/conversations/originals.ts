@@ -3,7 +3,7 @@
  *  Spec: XEP-0308 §4, XEP-0424 §5, XEP-0425 §5. Not here: what becomes of an edit without one (entries.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
-import { claimsModeration } from '../../core/rooms/use-cases/messages.ts';
+import { claimsModeration } from '../../core/modules/rooms/use-cases/messages.ts';
 import type { ArchivedMessage, ArchivingStore } from '../../core/store/archive-operations.ts';
 import { conversationOf, entryAt, identityOf, isOfRoom, numberOf, scan, removalsIn } from './archived.ts';
 import type { Archives, Conversation, Unchecked } from './archived.ts';

@@ -1,8 +1,8 @@
 /** Finds the versions of a message that wait for its recipients, and that no archive of theirs has. Not here: the
- *  search at their homes (src/core/erasure), archived versions (versions.ts). @module */
+ *  search at their homes (src/core/modules/erasure), archived versions (versions.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { WaitingCall, WaitingVersion } from '../../core/call.ts';
-import { correctedBy } from '../../core/erasure/chat.ts';
+import { correctedBy } from '../../core/modules/erasure/chat.ts';
 import type { Calls } from '../calls/calls.ts';
 import { inTime } from '../calls/deadline.ts';
 import { entryOf, type Unchecked } from './archived.ts';

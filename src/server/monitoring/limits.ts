@@ -3,7 +3,7 @@
 import type { AskAll } from '../../cluster/node/admin-queries.ts';
 import type { Config } from '../../config/config.ts';
 import type { Survey } from '../../core/kernel/shard-request.ts';
-import { remoteLimitOf } from '../../core/rooms/creation.ts';
+import { remoteLimitOf } from '../../core/modules/rooms/creation.ts';
 import type { Metric } from '../../runtime/driver/metrics.ts';
 import type { Calls } from '../calls/calls.ts';
 import { within } from '../calls/deadline.ts';

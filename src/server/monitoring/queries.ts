@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { AskAll } from '../../cluster/node/admin-queries.ts';
-import type { LinkStatus } from '../../core/federation/link-status.ts';
+import type { LinkStatus } from '../../core/modules/federation/link-status.ts';
 import type { StreamId } from '../../core/input.ts';
 import type { Usage } from '../../core/server.ts';
 import type { SessionStatus } from '../../core/watching/sessions.ts';

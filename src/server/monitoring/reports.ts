@@ -1,5 +1,5 @@
 /** The latest reports of spam and abuse, in the store. A report is kept without its comment and its messages. Spec:
- *  XEP-0377. Not here: how a user makes one (src/core/features/administration/reports.ts). @module */
+ *  XEP-0377. Not here: how a user makes one (src/core/modules/features/administration/reports.ts). @module */
 import { randomUUID } from 'node:crypto';
 import { Element, parse } from 'ltx';
 import type { Observer } from '../../core/kernel/observer.ts';

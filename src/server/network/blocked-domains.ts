@@ -1,5 +1,5 @@
 /** The domains that an administrator has blocked while the server runs. Not here: what a block does
- *  (src/core/federation/federation.ts), the key `s2s.deny`. @module */
+ *  (src/core/modules/federation/federation.ts), the key `s2s.deny`. @module */
 import { ServerList } from '../../core/store/server-list.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';

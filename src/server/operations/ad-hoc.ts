@@ -1,5 +1,5 @@
 /** The operations as ad-hoc commands: a form for each input, and one for each output. Spec: XEP-0004, XEP-0050. Not
- *  here: who may run them (src/core/features/commands/operations.ts). @module */
+ *  here: who may run them (src/core/modules/features/commands/operations.ts). @module */
 import { parse } from 'ltx';
 import { operationNodePrefix } from '../../core/operation.ts';
 import type { OfferedOperation, OperationReply, OperationRequest } from '../../core/operation.ts';

@@ -1,9 +1,9 @@
 /** The operation that creates an application's conversation: a room whose name no client can take. Not here: what the
- *  room does for it (src/core/rooms/use-cases/backend.ts). @module */
+ *  room does for it (src/core/modules/rooms/use-cases/backend.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { conversationName } from '../../core/rooms/creation.ts';
-import { nickOf } from '../../core/rooms/state/nick.ts';
-import { servedNodes } from '../../core/rooms/state/subscriber-notices.ts';
+import { conversationName } from '../../core/modules/rooms/creation.ts';
+import { nickOf } from '../../core/modules/rooms/state/nick.ts';
+import { servedNodes } from '../../core/modules/rooms/state/subscriber-notices.ts';
 import { StanzaError } from '../../core/stanzas/error.ts';
 import { escapeLocalpart } from '../../core/stanzas/escape.ts';
 import { prepareLocalpart } from '../../core/stanzas/jid.ts';

@@ -4,7 +4,7 @@ import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { scopesOf } from '../../console/scopes.ts';
 import { isSameAccount } from '../../core/accounts/predecessors.ts';
-import { correctedBy } from '../../core/erasure/chat.ts';
+import { correctedBy } from '../../core/modules/erasure/chat.ts';
 import { tombstoneOf } from '../../core/messages/meaning.ts';
 import { stampOf } from '../../core/stanzas/time.ts';
 import { NS } from '../../core/xml/namespaces.ts';

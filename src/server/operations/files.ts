@@ -2,7 +2,7 @@
  *  (src/runtime/files). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { dayOf } from '../../core/features/upload/upload-token.ts';
+import { dayOf } from '../../core/modules/features/upload/upload-token.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { boolean, object, text } from '../calls/schema.ts';
 import { operation, type Context } from './operation.ts';

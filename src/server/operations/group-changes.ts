@@ -3,7 +3,7 @@
  *  (./groups.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { longestName } from '../../core/accounts/group-entries.ts';
-import { listOpen } from '../../core/features/invitations/records.ts';
+import { listOpen } from '../../core/modules/features/invitations/records.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { invitationsOf } from '../changes/invitations.ts';

@@ -1,7 +1,7 @@
-/** Operations on invitations. Not here: how they are stored (src/core/features/invitations), the landing page
+/** Operations on invitations. Not here: how they are stored (src/core/modules/features/invitations), the landing page
  *  (../pages). @module */
-import { landingUrlOf, uriOf } from '../../core/features/invitations/link.ts';
-import { listOpen, shortIdOf, type Invitation } from '../../core/features/invitations/records.ts';
+import { landingUrlOf, uriOf } from '../../core/modules/features/invitations/link.ts';
+import { listOpen, shortIdOf, type Invitation } from '../../core/modules/features/invitations/records.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { BackendError } from '../calls/backend-error.ts';

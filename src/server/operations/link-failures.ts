@@ -1,6 +1,6 @@
 /** A link's failure as operations report it: the step at which it failed, and a sentence. Not here: the sentences of
  *  the causes (src/core/kernel/link-cause.ts). @module */
-import type { LastFailure } from '../../core/federation/link-status.ts';
+import type { LastFailure } from '../../core/modules/federation/link-status.ts';
 import { linkFailureText, type LinkCause } from '../../core/kernel/link-cause.ts';
 import { oneOf, type ValueOf } from '../calls/schema.ts';
 

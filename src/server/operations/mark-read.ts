@@ -1,5 +1,5 @@
 /** The operation that moves a user's read position. Not here: how it is published
- *  (src/core/backend/read-position.ts). @module */
+ *  (src/core/modules/backend/read-position.ts). @module */
 import { ArchiveIds } from '../../core/archive/ids.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { inTime } from '../calls/deadline.ts';

@@ -1,5 +1,5 @@
 /** Operations on the subscriptions to rooms (MUC/Sub). Not here: subscribing (create-conversation.ts). @module */
-import { subscriptionsOf } from '../../core/rooms/subscriptions/list.ts';
+import { subscriptionsOf } from '../../core/modules/rooms/subscriptions/list.ts';
 import { hasCapability } from '../../core/store/capabilities.ts';
 import { awaiting, runTask } from '../../core/store/run-task.ts';
 import type { Task } from '../../core/store/task.ts';

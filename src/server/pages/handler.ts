@@ -1,5 +1,5 @@
 /** Which requests are for the public pages. Everything else of them is loaded at the first visit (site.ts). @module */
-import { landingPath } from '../../core/features/invitations/link.ts';
+import { landingPath } from '../../core/modules/features/invitations/link.ts';
 import type { PageHandler } from '../../runtime/listeners/http-door.ts';
 import type { CountAttempt } from '../../runtime/logins/throttle.ts';
 import type { OperatedServer } from '../operations/operation.ts';

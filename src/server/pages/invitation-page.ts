@@ -1,10 +1,10 @@
 /** The landing page of an invitation, whose form creates the account by the rules of a client's registration. Not here:
- *  those rules (src/core/features/invitations/sign-up.ts), the texts (invitation-views.ts). @module */
+ *  those rules (src/core/modules/features/invitations/sign-up.ts), the texts (invitation-views.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { tokenIn } from '../../core/features/invitations/link.ts';
-import { accountAt, find, type Invitation } from '../../core/features/invitations/records.ts';
-import { signUp, type SignUpHost, type SignUpRefusal } from '../../core/features/invitations/sign-up.ts';
+import { tokenIn } from '../../core/modules/features/invitations/link.ts';
+import { accountAt, find, type Invitation } from '../../core/modules/features/invitations/records.ts';
+import { signUp, type SignUpHost, type SignUpRefusal } from '../../core/modules/features/invitations/sign-up.ts';
 import { runTask, type TaskPerformer } from '../../core/store/run-task.ts';
 import { performCommand } from '../operations/ad-hoc.ts';
 import { changeHostOf } from '../changes/change-host.ts';

@@ -1,7 +1,7 @@
 /** What an invitee reads. Spec: XEP-0379 §3.3. Not here: what the form does (invitation-page.ts). @module */
 import { renderSVG } from 'uqr';
-import { uriOf } from '../../core/features/invitations/link.ts';
-import type { Invitation } from '../../core/features/invitations/records.ts';
+import { uriOf } from '../../core/modules/features/invitations/link.ts';
+import type { Invitation } from '../../core/modules/features/invitations/records.ts';
 import { appList, isPhone, loginDetails } from './apps.ts';
 import { Html, address, field, html, type Page } from './html.ts';
 import type { Visit } from './link-page.ts';

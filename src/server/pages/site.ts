@@ -3,7 +3,7 @@
  *  @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { landingPath } from '../../core/features/invitations/link.ts';
+import { landingPath } from '../../core/modules/features/invitations/link.ts';
 import { networkOf } from '../../runtime/address.ts';
 import type { PageRequest } from '../../runtime/listeners/http-door.ts';
 import { loginThrottle, type CountAttempt } from '../../runtime/logins/throttle.ts';

@@ -1,6 +1,6 @@
 /** The comparison of a small store with a large one leaves no operation and no standard request out. @module */
 import { expect, test } from 'vitest';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import { operationsByName } from '../../../src/server/operations/all.ts';
 import { operationCases, operationIn } from './operations.ts';
 import { iqs } from './requests.ts';

@@ -1,7 +1,7 @@
 /** What a client announces of which nodes it wants to hear, and what it answers when it is asked: all of one kind say
  *  the same, as those of one program do (XEP-0115 §5, XEP-0163 §4.3.2). @module */
 import { parse } from 'ltx';
-import { verificationOf } from '../../../src/core/caps/hash.ts';
+import { verificationOf } from '../../../src/core/modules/caps/hash.ts';
 
 /** The nodes that most people have. */
 export const NODES = [

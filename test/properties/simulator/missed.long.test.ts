@@ -7,7 +7,7 @@ import { Scene, TEXT, enabling } from '../../../properties/models/push/scene.ts'
 import { ModelRun } from '../../../properties/models/run.ts';
 import { plainProfile } from '../../../properties/simulator/generator/settings.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { form } from '../../src/core/rooms/venue.ts';
+import { form } from '../../src/core/modules/rooms/venue.ts';
 
 const steps = [1, 2, 3, 5, 8];
 const typeOf = (to: string): string => (to === ROOM ? 'groupchat' : 'chat');

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Effect } from '../../../src/core/effect.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { Input } from '../../../src/core/input.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { StreamReader } from '../../../src/core/xml/reader.ts';

@@ -2,8 +2,8 @@
  *  goes on believing. Spec: RFC 6121 §3.2.2, §4.5.2, §4.6, THEOREMS T5, T6. @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { register } from '../../../src/core/features/register.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { register } from '../../../src/core/modules/features/register.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import { InProcess } from '../../support/world/in-process.ts';
 import type { Client } from '../../support/world/world.ts';
 

@@ -4,7 +4,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseConfig } from '../../../src/config/config.ts';
 import { ArchiveIds } from '../../../src/core/archive/ids.ts';
 import { defaultFederation } from '../../../src/core/config.ts';
-import { dialbackKey } from '../../../src/core/federation/dialback.ts';
+import { dialbackKey } from '../../../src/core/modules/federation/dialback.ts';
 import type { PeerKind } from '../../../src/core/input.ts';
 import { InProcess } from '../../support/world/in-process.ts';
 

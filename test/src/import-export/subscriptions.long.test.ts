@@ -2,7 +2,7 @@
  *  (test/system/peers/subscriptions.long.test.ts). @module */
 import { expect, test } from 'vitest';
 import { publishedMessageIn } from '../../../properties/random/world/copies.ts';
-import { groupchat, outcomeOf, Venue } from '../core/rooms/venue.ts';
+import { groupchat, outcomeOf, Venue } from '../core/modules/rooms/venue.ts';
 import { dumpOf, imported } from './fixtures.ts';
 
 const user = (name: string, host = 'localhost'): string => `<<"${name}">>,<<"${host}">>,<<>>`;

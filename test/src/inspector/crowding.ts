@@ -6,7 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { contentsOf } from '../../../properties/random/world/contents.ts';
 import { defaultConfig } from '../../../src/core/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { Channel, Input, StreamId } from '../../../src/core/input.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';

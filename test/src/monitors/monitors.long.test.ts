@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { wrongWires } from '../../../properties/checker/ways/wrong-wires.ts';
 import type { Effect } from '../../../src/core/effect.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { Core } from '../../../src/core/server.ts';
 import { Monitors } from '../../../src/monitors/monitors.ts';

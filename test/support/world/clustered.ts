@@ -6,7 +6,7 @@ import type { NodeOrder } from '../../../src/cluster/node/node.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Feature } from '../../../src/core/kernel/feature.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { AnyOrder, Input, StreamId } from '../../../src/core/input.ts';
 import { createCore, type Core } from '../../../src/core/server.ts';
 import { PRE_AUTH, shardOf } from '../../../src/core/shards.ts';

@@ -3,7 +3,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import { hasCapability } from '../../../src/core/store/capabilities.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import { defaultConfig } from '../../../src/core/config.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
 import type { Effect, ServerHeader } from '../../../src/core/effect.ts';

@@ -1,7 +1,7 @@
 /** What an absent user gets, and what her application is told, when messages are erased and memberships end. With two
  *  shards, her name and the sender's have different homes, and the rooms have both. @module */
 import { expect } from 'vitest';
-import { conversationName } from '../../../src/core/rooms/creation.ts';
+import { conversationName } from '../../../src/core/modules/rooms/creation.ts';
 import { shardOf } from '../../../src/core/shards.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { nameAt } from '../../src/cluster/workers/serving.ts';

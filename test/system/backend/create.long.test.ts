@@ -8,7 +8,7 @@ import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { drain, joining, temporaryFolder, until } from '../../src/embedded/embedded.ts';
 import type { MissedEvent } from '../../../src/core/chat-event.ts';
 import { Receiver } from '../../src/server/webhooks/receiver.ts';
-import { conversationName } from '../../../src/core/rooms/creation.ts';
+import { conversationName } from '../../../src/core/modules/rooms/creation.ts';
 import { display, marker, say, withBackend } from './backend.ts';
 
 const order = { id: 'order-17', members: ['juliet', 'romeo'] };

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
-import { pubsub } from '../../src/core/pubsub/asking.ts';
+import { pubsub } from '../../src/core/modules/pubsub/asking.ts';
 import { drain, joining, until } from '../../src/embedded/embedded.ts';
 import { withBackend } from './backend.ts';
 import { formXml } from '../../../properties/models/stanzas.ts';

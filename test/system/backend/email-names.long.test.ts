@@ -1,7 +1,7 @@
 /** A room that hides addresses shows nobody the e-mail address in a user name. @module */
 import { expect, test } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { options, pubsub } from '../../src/core/pubsub/asking.ts';
+import { options, pubsub } from '../../src/core/modules/pubsub/asking.ts';
 import { drain, joining, until } from '../../src/embedded/embedded.ts';
 import { bySecret } from '../../src/server/logins/jwt/application.ts';
 import { withBackend } from './backend.ts';

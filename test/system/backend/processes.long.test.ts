@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { EmbeddedServerOptions } from '../../../src/index.ts';
-import { conversationName } from '../../../src/core/rooms/creation.ts';
+import { conversationName } from '../../../src/core/modules/rooms/creation.ts';
 import { performAt } from '../../../src/server/control/control.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { ownerOf } from '../../../src/stores/sqlite/owner.ts';

@@ -2,7 +2,7 @@
  *  (properties/models/authority/removal.ts). @module */
 import { expect, test } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { options, pubsub } from '../../src/core/pubsub/asking.ts';
+import { options, pubsub } from '../../src/core/modules/pubsub/asking.ts';
 import { joining, until } from '../../src/embedded/embedded.ts';
 import type { Connection } from '../../support/world/connection.ts';
 import { correction, retraction, say, withBackend, withWebhooks } from './backend.ts';

@@ -1,5 +1,5 @@
 /** Filters, moderators and the backend decide about subscribers: with workers that are killed, and with nodes on
- *  PostgreSQL. Not here: each rule (test/src/core/rooms/subscriber-rights.test.ts). @module */
+ *  PostgreSQL. Not here: each rule (test/src/core/modules/rooms/subscriber-rights.test.ts). @module */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -7,7 +7,7 @@ import { performAt } from '../../../src/server/control/control.ts';
 import { ownerOf } from '../../../src/stores/sqlite/owner.ts';
 import { secret, withNodes } from '../../src/cluster/network/suite.ts';
 import { nameAt, Served, until } from '../../src/cluster/workers/serving.ts';
-import * as to from '../../src/core/rooms/venue.ts';
+import * as to from '../../src/core/modules/rooms/venue.ts';
 import { temporaryFolder } from '../../src/embedded/embedded.ts';
 import type { Connection } from '../../support/world/connection.ts';
 import { backendOf, scopes, withBackend } from './backend.ts';

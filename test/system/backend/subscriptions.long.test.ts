@@ -11,7 +11,7 @@ import { ownerOf } from '../../../src/stores/sqlite/owner.ts';
 import { main } from '../../src/cli/server-process.ts';
 import { eventually, secret, withNodes } from '../../src/cluster/network/suite.ts';
 import { nameAt, Served, until } from '../../src/cluster/workers/serving.ts';
-import { subscribe, subscriptions } from '../../src/core/rooms/venue.ts';
+import { subscribe, subscriptions } from '../../src/core/modules/rooms/venue.ts';
 import { drain, temporaryFolder } from '../../src/embedded/embedded.ts';
 import type { Connection } from '../../support/world/connection.ts';
 import { codeBlocks } from '../docs/pages.ts';

@@ -1,6 +1,6 @@
 /** What users publish for themselves and for contacts, by slixmpp. Where it is not installed the tests are skipped,
  *  with the reason in their title; where WAYSTATE_REQUIRE_ALL is set, as in CI, that is a failure. Not here: clients
- *  with windows (family.full.test.ts), each case of the protocol (test/src/core/pubsub). @module */
+ *  with windows (family.full.test.ts), each case of the protocol (test/src/core/modules/pubsub). @module */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

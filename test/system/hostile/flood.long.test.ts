@@ -2,7 +2,7 @@
  *  Not here: one stanza that is too much (limits.long.test.ts), what waits to be read (slow.test.ts). @module */
 import { describe, expect, it } from 'vitest';
 import { defaultConfig } from '../../../src/core/config.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { saslAuthenticator } from '../../../src/runtime/sasl/authenticator.ts';

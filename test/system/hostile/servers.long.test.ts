@@ -1,5 +1,5 @@
 /** Other servers that lie, over real sockets with TLS: each gets the right error, and harms nobody else. The whole table of
- *  what a peer may not do is in test/src/core/federation/peers.test.ts; here is what depends on certificates and bytes. @module */
+ *  what a peer may not do is in test/src/core/modules/federation/peers.test.ts; here is what depends on certificates and bytes. @module */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { Socket } from 'node:net';

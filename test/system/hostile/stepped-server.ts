@@ -3,7 +3,7 @@ import { onTestFinished } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { SteppedClock } from '../../../properties/random/world/stepped-clock.ts';
 import { defaultConfig } from '../../../src/core/config.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { Authorities } from '../../../src/runtime/tls/authorities.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';

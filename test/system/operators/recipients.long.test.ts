@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { Recipients } from '../../../src/inspector/views/recipients.ts';
 import type { List } from '../../../src/inspector/views/view.ts';
-import { configure, enter, groupchat, room as anyRoom, subscribe } from '../../src/core/rooms/venue.ts';
+import { configure, enter, groupchat, room as anyRoom, subscribe } from '../../src/core/modules/rooms/venue.ts';
 import { ask, cookieOf, Listening, person } from '../../src/inspector/looking.ts';
 import { juliet, nameAt, pair, patience, romeo } from './pair.ts';
 

@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { referenceProgram } from '../clients/claims.ts';
 import { startClient } from '../clients/client.ts';
 import { password } from '../clients/server.ts';
-import { subscribe } from '../../src/core/rooms/venue.ts';
+import { subscribe } from '../../src/core/modules/rooms/venue.ts';
 import { until } from '../../src/embedded/embedded.ts';
 import { isInstalled } from '../../src/inspector/browser/browsing.ts';
 import { act, button, follow, installedConsole, logIn, rowsOf, sees, settled, unfold } from './console.ts';

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ask } from '../../src/core/pubsub/asking.ts';
+import { ask } from '../../src/core/modules/pubsub/asking.ts';
 import { InProcess } from '../../support/world/in-process.ts';
 import { host, isThere, relayFrom } from './turn-client.ts';
 

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { publishedMessageIn } from '../../../properties/random/world/copies.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
-import * as to from '../../src/core/rooms/venue.ts';
+import * as to from '../../src/core/modules/rooms/venue.ts';
 import {
   affiliate,
   configure,
@@ -14,7 +14,7 @@ import {
   subscribe,
   subscriptions,
   unsubscribe,
-} from '../../src/core/rooms/venue.ts';
+} from '../../src/core/modules/rooms/venue.ts';
 import { importPath } from '../../src/import-export/fixtures.ts';
 import { Connection } from '../../support/world/connection.ts';
 import { createAuthority } from './authority.ts';

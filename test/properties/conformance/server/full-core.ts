@@ -7,7 +7,7 @@ import { Driver } from '../../../../properties/random/world/driver.ts';
 import { parse } from '../../../../properties/random/world/parse.ts';
 import { defaultConfig, defaultDelays } from '../../../../src/core/config.ts';
 import type { CoreConfig } from '../../../../src/core/config.ts';
-import { standardFeatures } from '../../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
 import type { Feature } from '../../../../src/core/kernel/feature.ts';
 import { createCore } from '../../../../src/core/server.ts';
 import type { StoreRequest } from '../../../../src/core/store/store.ts';

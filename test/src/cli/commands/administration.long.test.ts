@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RunningServer } from '../../../../src/server/running-server.ts';
 import { startServer } from '../../../../src/server/start.ts';
-import { run } from '../../core/features/commanding.ts';
+import { run } from '../../core/modules/features/commanding.ts';
 import { Connection } from '../../../support/world/connection.ts';
 import { clientAt, quiet, settingsOf } from '../../../support/world/sockets.ts';
 import type { Client } from '../../../support/world/world.ts';

@@ -1,6 +1,6 @@
 /** Presence and what users publish, between homes. Spec: RFC 6121 §4, XEP-0163, XEP-0060. @module */
 import { describe, expect, test } from 'vitest';
-import { ask, eventsIn, itemsIn, publishing, pubsub, reading, show } from '../../core/pubsub/asking.ts';
+import { ask, eventsIn, itemsIn, publishing, pubsub, reading, show } from '../../core/modules/pubsub/asking.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { all } from '../../../support/world/all.ts';
 import { apart, blocking, presenceIn, say, subscribe, watchRequests } from './people.ts';

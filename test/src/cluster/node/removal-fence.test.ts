@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Core } from '../../../../src/core/server.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
-import { ask } from '../../core/pubsub/asking.ts';
+import { ask } from '../../core/modules/pubsub/asking.ts';
 import { apart, founding, hall, say } from './people.ts';
-import { standardFeatures } from '../../../../src/core/features/all.ts';
-import { register } from '../../../../src/core/features/register.ts';
+import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
+import { register } from '../../../../src/core/modules/features/register.ts';
 
 const account = 'romeo@localhost' as BareJid;
 const features = [...standardFeatures, register()];

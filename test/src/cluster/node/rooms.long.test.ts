@@ -2,7 +2,7 @@
  *  @module */
 import { expect, test } from 'vitest';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
-import { ask } from '../../core/pubsub/asking.ts';
+import { ask } from '../../core/modules/pubsub/asking.ts';
 import { all } from '../../../support/world/all.ts';
 import type { Client } from '../../../support/world/world.ts';
 import { apart, bodiesIn, founding, hall, joining, say, watchRequests } from './people.ts';

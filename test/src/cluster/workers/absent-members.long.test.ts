@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { withBackend } from '../../../system/backend/backend.ts';
-import { affiliate, configure, enter, groupchat, privateGroup } from '../../core/rooms/venue.ts';
+import { affiliate, configure, enter, groupchat, privateGroup } from '../../core/modules/rooms/venue.ts';
 import type { Connection } from '../../../support/world/connection.ts';
 import { eventually, secret, withNodes } from '../network/suite.ts';
 import { nameAt, Served, until } from './serving.ts';

@@ -6,7 +6,7 @@ import { Monitors } from '../../../../src/monitors/monitors.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';
-import { all } from '../pubsub/asking.ts';
+import { all } from '../modules/pubsub/asking.ts';
 
 const names = ['juliet', 'nurse', 'tybalt'];
 const everybody = { Verona: ['@all'] };

@@ -2,14 +2,14 @@
  *  T5, T6. @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { standardFeatures } from '../../../../src/core/features/all.ts';
-import { register } from '../../../../src/core/features/register.ts';
+import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
+import { register } from '../../../../src/core/modules/features/register.ts';
 import type { Groups } from '../../../../src/core/groups.ts';
 import { parseBare } from '../../../../src/core/stanzas/jid.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';
-import { all, ask } from '../pubsub/asking.ts';
+import { all, ask } from '../modules/pubsub/asking.ts';
 
 const family = ['juliet@localhost', 'nurse@localhost', 'nobody@localhost'];
 

@@ -2,7 +2,7 @@
  *  @module */
 import { expect, test } from 'vitest';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
-import { admin, affiliate, configure, enter, form, groupchat, room, toRoom, Venue } from '../rooms/venue.ts';
+import { admin, affiliate, configure, enter, form, groupchat, room, toRoom, Venue } from '../modules/rooms/venue.ts';
 
 const block = (jid: string) => `<iq id="b" type="set"><block xmlns="${NS.blocking}"><item jid="${jid}"/></block></iq>`;
 const readOwnArchive = `<iq id="q" type="set"><query xmlns="${NS.archive}"/></iq>`;

@@ -3,7 +3,7 @@
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { deliverCopies } from '../../../../src/core/routing/arrive.ts';
-import { standardFeatures } from '../../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
 import type { Feature } from '../../../../src/core/kernel/feature.ts';
 import { parseJid } from '../../../../src/core/stanzas/jid.ts';
 import { Kernel } from '../../../../src/core/kernel/kernel.ts';

@@ -2,8 +2,8 @@
  *  XEP-0016 §2.2, THEOREMS T3, T4, T6, T10. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Fate } from '../../../../src/core/kernel/observer.ts';
-import { standardFeatures } from '../../../../src/core/features/all.ts';
-import { register } from '../../../../src/core/features/register.ts';
+import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
+import { register } from '../../../../src/core/modules/features/register.ts';
 import type { Store } from '../../../../src/core/store/store.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../../support/world/in-process.ts';

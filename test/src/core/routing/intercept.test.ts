@@ -2,7 +2,7 @@
  *  may send as well. Spec: RFC 6120 §8.3, §10.1, RFC 6121 §8. @module */
 import { Element } from 'ltx';
 import { afterEach, describe, expect, test } from 'vitest';
-import { standardFeatures } from '../../../../src/core/features/all.ts';
+import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
 import type { EnteringStanza, Feature, StanzaVerdict } from '../../../../src/core/kernel/feature.ts';
 import type { Fate } from '../../../../src/core/kernel/observer.ts';
 import { createCore } from '../../../../src/core/server.ts';

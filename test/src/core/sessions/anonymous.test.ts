@@ -5,7 +5,7 @@ import type { FederationConfig } from '../../../../src/core/config.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { all } from '../../../support/world/all.ts';
 import type { Client } from '../../../support/world/world.ts';
-import { affiliate, configure, enter, iq, outcomeOf, register, room, toRoom, Venue } from '../rooms/venue.ts';
+import { affiliate, configure, enter, iq, outcomeOf, register, room, toRoom, Venue } from '../modules/rooms/venue.ts';
 
 /** A session without an account. */
 async function logIn({ world }: Venue, name: string, mechanism = 'ANONYMOUS') {

@@ -1,10 +1,10 @@
 /** An account that is removed is gone everywhere: for itself, for others, and for whoever takes its name.
- *  XEP-0077 §3.2. Not here: its rooms (test/src/core/rooms/forget.test.ts). @module */
+ *  XEP-0077 §3.2. Not here: its rooms (test/src/core/modules/rooms/forget.test.ts). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { register } from '../../../../src/core/features/register.ts';
-import { standardFeatures } from '../../../../src/core/features/all.ts';
+import { register } from '../../../../src/core/modules/features/register.ts';
+import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
 import type { Removal } from '../../../../src/core/kernel/observer.ts';
 import type { Store } from '../../../../src/core/store/store.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';

@@ -3,11 +3,11 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { expect, test } from 'vitest';
-import { standardFeatures } from '../../../../src/core/features/all.ts';
-import { noticeOf, summaryOf } from '../../../../src/core/features/push/push-summary.ts';
+import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
+import { noticeOf, summaryOf } from '../../../../src/core/modules/features/push/push-summary.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
-import { ask, options, pubsub } from '../pubsub/asking.ts';
+import { ask, options, pubsub } from '../modules/pubsub/asking.ts';
 import registries from './registries.json' with { type: 'json' };
 
 /** Fields that differ from the registry or are missing there, each with its type and the reason. */

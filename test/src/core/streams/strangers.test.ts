@@ -1,8 +1,8 @@
 /** What a stranger, or a client that breaks the rules, may not do to a stream. Spec: RFC 6120 §4-§8. @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { register } from '../../../../src/core/features/register.ts';
-import { standardFeatures } from '../../../../src/core/features/all.ts';
+import { register } from '../../../../src/core/modules/features/register.ts';
+import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
 import type { Channel } from '../../../../src/core/input.ts';
 import { all } from '../../../support/world/all.ts';
 import { InProcess } from '../../../support/world/in-process.ts';

@@ -1,7 +1,7 @@
 /** A room's message in "Why", in a real browser on the default server: its recipients, and the questions about a user
  *  who got no copy. Not here: each reason (views/story.test.ts). @module */
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
-import { configure, enter, groupchat, room, subscribe } from '../../core/rooms/venue.ts';
+import { configure, enter, groupchat, room, subscribe } from '../../core/modules/rooms/venue.ts';
 import { lookedAt, person } from '../looking.ts';
 import { browsing, isInstalled, looks } from './browsing.ts';
 

@@ -8,8 +8,8 @@ import { Recorder, recorderLimits } from '../../../../src/inspector/record/recor
 import { recipientFactsOf, recipientsOf, recipientsQueryOf } from '../../../../src/inspector/views/recipients.ts';
 import { listOf, openedOf, queryOf } from '../../../../src/inspector/views/view.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
-import * as to from '../../core/rooms/venue.ts';
-import { affiliate, configure, enter, room, subscribe, Venue } from '../../core/rooms/venue.ts';
+import * as to from '../../core/modules/rooms/venue.ts';
+import { affiliate, configure, enter, room, subscribe, Venue } from '../../core/modules/rooms/venue.ts';
 
 const say = (id: string): string => to.groupchat('<body>It is the east</body>', id);
 const block = (jid: string): string =>

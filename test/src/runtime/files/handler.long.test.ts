@@ -1,14 +1,14 @@
 /** Files over HTTP, on the server's own ports and on a program's own. Spec: XEP-0363 §7, §8, §9.1, RFC 9110. Not here:
- *  slots (test/src/core/features/upload.test.ts), storages (storage.test.ts). @module */
+ *  slots (test/src/core/modules/features/upload.test.ts), storages (storage.test.ts). @module */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { request as requestSecurely } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { writeDisabled } from '../../../../src/core/accounts/disabled.ts';
-import { SlotTokens } from '../../../../src/core/features/upload/upload-token.ts';
-import type { Slot } from '../../../../src/core/features/upload/upload-token.ts';
-import { usageDocument } from '../../../../src/core/features/upload/upload-usage.ts';
+import { SlotTokens } from '../../../../src/core/modules/features/upload/upload-token.ts';
+import type { Slot } from '../../../../src/core/modules/features/upload/upload-token.ts';
+import { usageDocument } from '../../../../src/core/modules/features/upload/upload-usage.ts';
 import { parseBare } from '../../../../src/core/stanzas/jid.ts';
 import type { Store } from '../../../../src/core/store/store.ts';
 import { FileHandler } from '../../../../src/runtime/files/handler.ts';

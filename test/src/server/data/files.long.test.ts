@@ -1,5 +1,5 @@
 /** Files that users send each other, with a server as it is started. Spec: XEP-0363. Not here: each refusal
- *  (test/src/runtime/files, test/src/core/features). @module */
+ *  (test/src/runtime/files, test/src/core/modules/features). @module */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

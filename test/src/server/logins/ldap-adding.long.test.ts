@@ -10,7 +10,7 @@ import type { Outcome } from '../../../../src/cli/terminal/outcome.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { operationsByName } from '../../../../src/server/operations/all.ts';
 import { withConsole } from '../../console/client.ts';
-import { step, submitted } from '../../core/features/commanding.ts';
+import { step, submitted } from '../../core/modules/features/commanding.ts';
 import { temporaryFolder } from '../../embedded/embedded.ts';
 import { contextOf } from '../operations/adapters.ts';
 import { clientAt } from '../../../support/world/sockets.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Store } from '../../../../src/core/store/store.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { withConsole } from '../../console/client.ts';
-import { run } from '../../core/features/commanding.ts';
+import { run } from '../../core/modules/features/commanding.ts';
 import { embedded, temporaryFolder, until } from '../../embedded/embedded.ts';
 import { clientAt } from '../../../support/world/sockets.ts';
 import { administered, refusalOf } from './administered.ts';

@@ -11,7 +11,7 @@ import { BackendError, type EmbeddedServer } from '../../../../src/index.ts';
 import { operationsByName } from '../../../../src/server/operations/all.ts';
 import { hasForm } from '../../../../src/server/operations/members.ts';
 import type { Client } from '../../console/client.ts';
-import { step, submitted } from '../../core/features/commanding.ts';
+import { step, submitted } from '../../core/modules/features/commanding.ts';
 import type { Connection } from '../../../support/world/connection.ts';
 import { clientAt } from '../../../support/world/sockets.ts';
 import { command } from './administered.ts';

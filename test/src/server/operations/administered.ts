@@ -2,7 +2,7 @@
 import { operationNodePrefix } from '../../../../src/core/operation.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import type { EmbeddedServerOptions } from '../../../../src/index.ts';
-import { step, submitted, type Step } from '../../core/features/commanding.ts';
+import { step, submitted, type Step } from '../../core/modules/features/commanding.ts';
 import { embedded } from '../../embedded/embedded.ts';
 import { KeptLog } from '../../runtime/running.ts';
 import type { Connection } from '../../../support/world/connection.ts';

@@ -11,7 +11,7 @@ import { operationsByName } from '../../../../src/server/operations/all.ts';
 import { membersOf } from '../../../../src/server/operations/members.ts';
 import { ownerOf } from '../../../../src/stores/sqlite/owner.ts';
 import { waystate } from '../../cli/command-line.ts';
-import { step } from '../../core/features/commanding.ts';
+import { step } from '../../core/modules/features/commanding.ts';
 import { temporaryFolder } from '../../embedded/embedded.ts';
 import { clientAt } from '../../../support/world/sockets.ts';
 import { administered, command, menuOf, refusalOf } from './administered.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { addAccount, setDisabled } from '../../../../src/cli/commands/account.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { moveDomain } from '../../../../src/stores/sqlite/move.ts';
-import { submitted } from '../../core/features/commanding.ts';
+import { submitted } from '../../core/modules/features/commanding.ts';
 import { chat, drain, embedded, ports, temporaryFolder } from '../../embedded/embedded.ts';
 import { contextOf } from './adapters.ts';
 import { administered } from './administered.ts';

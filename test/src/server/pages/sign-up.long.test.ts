@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { defaultConfig } from '../../../../src/core/config.ts';
-import { find, idOf, isReserved, issue } from '../../../../src/core/features/invitations/records.ts';
-import { signUp } from '../../../../src/core/features/invitations/sign-up.ts';
+import { find, idOf, isReserved, issue } from '../../../../src/core/modules/features/invitations/records.ts';
+import { signUp } from '../../../../src/core/modules/features/invitations/sign-up.ts';
 import type { Store, StoreRequest } from '../../../../src/core/store/store.ts';
 import { type Derivation, type Task } from '../../../../src/core/store/task.ts';
 import { deriveCredentials } from '../../../../src/runtime/sasl/credentials.ts';

@@ -1,7 +1,7 @@
 /** A member whose session waits to be resumed is absent from a group, whichever worker has her account. @module */
 import { expect, onTestFinished, test } from 'vitest';
 import { nameAt, Served, until } from '../../cluster/workers/serving.ts';
-import { affiliate, configure, enter, groupchat, leave, privateGroup } from '../../core/rooms/venue.ts';
+import { affiliate, configure, enter, groupchat, leave, privateGroup } from '../../core/modules/rooms/venue.ts';
 import { temporaryFolder } from '../../embedded/embedded.ts';
 import type { Connection } from '../../../support/world/connection.ts';
 import { eventually, Receiver } from './receiver.ts';

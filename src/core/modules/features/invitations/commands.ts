@@ -1,0 +1,89 @@
+/** The ad-hoc commands that make invitations. Spec: XEP-0401. Not here: `waystate invite`
+ *  (src/cli/commands/invite.ts). @module */
+import { hmac } from '@noble/hashes/hmac.js';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { grantFor } from '../../../accounts/grant.ts';
+import { registerAdmin, type Issuer } from '../../../accounts/issuer.ts';
+import type { CoreConfig } from '../../../config.ts';
+import { audit } from '../../../kernel/audit.ts';
+import { isAdmin, isLocalUser } from '../../../kernel/authority.ts';
+import type { Command, CommandCall, CommandResult, Host } from '../../../kernel/feature.ts';
+import { StanzaError } from '../../../stanzas/error.ts';
+import { booleanOf } from '../../../stanzas/forms.ts';
+import { prepareLocalpart } from '../../../stanzas/jid.ts';
+import type { Task } from '../../../store/task.ts';
+import { NS } from '../../../xml/namespaces.ts';
+import { onlyAdmins } from '../commands/commands.ts';
+import { kernelOf } from '../kernel-of.ts';
+import { landingUrlOf, uriOf } from './link.ts';
+import { creationOf, idOf, invitationLimits, issue } from './records.ts';
+import type { Invitation } from './records.ts';
+
+const formType = `${NS.invite}#invitation`;
+
+/** The two commands; none where nobody could run them. Tokens are derived from the server's secret, since the core has
+ *  no entropy of its own. */
+export function invitationCommands({ invitations, secret = '', admins = [] }: CoreConfig): readonly Command[] {
+  if (invitations === undefined || (invitations.users === 'none' && admins.length === 0)) return [];
+  const { time, users, ...pages } = invitations;
+  let made = 0;
+
+  function* invite(
+    host: Host,
+    { from, source }: CommandCall,
+    terms: Pick<Invitation, 'mayRegister' | 'name' | 'contact'>,
+  ): Task<CommandResult | StanzaError> {
+    const { config, at } = host;
+    const unique = `invitation ${from.bare} ${at} ${(made += 1)}`;
+    const token = bytesToHex(hmac(sha256, utf8ToBytes(secret), utf8ToBytes(unique))).slice(0, 32);
+    const asAdmin = isAdmin(config, from, source);
+    const grant = yield* grantFor(from.bare, at);
+    const issuer: Issuer = asAdmin ? yield* registerAdmin(config.domain, grant, at) : { type: 'user', grant };
+    const invitation = { ...terms, issuer, id: idOf(token), at, expires: at + time };
+    const refusal = yield* issue(config.domain, invitation, asAdmin ? Infinity : invitationLimits.perUser);
+    if (refusal !== undefined) return refusal;
+    if (asAdmin) audit(kernelOf(host), from, creationOf(invitation));
+    const uri = uriOf(config.domain, token, invitation);
+    const url = landingUrlOf(pages, token, uri);
+    const fields = [
+      { var: 'uri', label: 'Link', values: [uri] },
+      ...(url === undefined ? [] : [{ var: 'landing-url', label: 'Web page', values: [url] }]),
+      { var: 'expire', label: 'Valid until', values: [new Date(invitation.expires).toISOString()] },
+    ];
+    return { fields: fields.map((field) => ({ ...field, type: 'text-single' })) };
+  }
+
+  return [
+    {
+      node: `${NS.invite}#invite`,
+      name: 'Invite a contact',
+      formType,
+      mayRun: ({ config }, from, source) => (users === 'none' ? isAdmin : isLocalUser)(config, from, source),
+      run(host, call) {
+        const mayRegister = users === 'accounts' || isAdmin(host.config, call.from, call.source);
+        return invite(host, call, { contact: call.from.local, mayRegister });
+      },
+    },
+    {
+      node: `${NS.invite}#create-account`,
+      name: 'Invite a new user',
+      formType,
+      mayRun: onlyAdmins,
+      form: () => ({
+        fields: [
+          { var: 'username', type: 'text-single', label: 'User name (leave it empty to let the user choose)' },
+          { var: 'roster-subscription', type: 'boolean', label: 'Add the user to my contacts' },
+        ],
+      }),
+      run(host, call) {
+        const { from, values } = call;
+        const written = values.get('username')?.[0]?.trim() ?? '';
+        const name = written === '' ? undefined : prepareLocalpart(written);
+        if (written !== '' && name === undefined) return new StanzaError('not-acceptable', "The name can't be used.");
+        const contact = booleanOf(values.get('roster-subscription')?.[0]) === true ? from.local : undefined;
+        return invite(host, call, { name, contact, mayRegister: true });
+      },
+    },
+  ];
+}

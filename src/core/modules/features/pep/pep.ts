@@ -1,0 +1,252 @@
+/** Personal eventing: the nodes at which users publish for their own devices and for contacts. Spec: XEP-0163,
+ *  XEP-0222, XEP-0223. Not here: what can be asked of nodes (pubsub/requests.ts), who hears of them
+ *  (account-nodes.ts). @module */
+import { Element } from 'ltx';
+import type { PubsubConfig } from '../../../config.ts';
+import { defaultPubsubLimits } from '../../../config.ts';
+import type { Discovery, Feature, Host, IqAnswer, IqRequest, PrivateDocument } from '../../../kernel/feature.ts';
+import { kernelOf, resourceOf } from '../kernel-of.ts';
+import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';
+import { expires } from '../../pubsub/expiry.ts';
+import type { Relation } from '../../../state/nodes.ts';
+import { answerPubsub } from '../../pubsub/requests.ts';
+import { StanzaError } from '../../../stanzas/error.ts';
+import { childElements } from '../../../stanzas/stanza.ts';
+import { isTask } from '../../../store/task.ts';
+import type { Task } from '../../../store/task.ts';
+import { NS } from '../../../xml/namespaces.ts';
+import { nodesOf } from './account-nodes.ts';
+import {
+  changePhoto,
+  dropReplacedPicture,
+  photoFor,
+  photoOf,
+  pictureRefusal,
+  publishPicture,
+  showPhoto,
+  withPicture,
+} from './avatars.ts';
+import { PubsubService } from './service.ts';
+import { answerAsList, answerDocument, emptyNode, hasBookmarks, mergeBookmarks, tellList } from './bookmarks.ts';
+
+const feature = (name: string): string => `${NS.pubsub}#${name}`;
+
+/** The features that clients check before they use PEP (§6.1, XEP-0060 §10, XEP-0402 §6). */
+const nodeFeatures = [
+  NS.pubsub,
+  ...[
+    'access-open',
+    'access-presence',
+    'access-roster',
+    'access-whitelist',
+    'auto-create',
+    'auto-subscribe',
+    'config-node',
+    'config-node-max',
+    'create-and-configure',
+    'create-nodes',
+    'delete-items',
+    'delete-nodes',
+    'filtered-notifications',
+    'instant-nodes',
+    'item-ids',
+    'last-published',
+    'manage-subscriptions',
+    'member-affiliation',
+    'meta-data',
+    'modify-affiliations',
+    'multi-items',
+    'outcast-affiliation',
+    'persistent-items',
+    'presence-subscribe',
+    'publish',
+    'publish-only-affiliation',
+    'publish-options',
+    'publisher-affiliation',
+    'purge-nodes',
+    'retrieve-affiliations',
+    'retrieve-default',
+    'retrieve-items',
+    'retrieve-subscriptions',
+    'rsm',
+    'subscribe',
+  ].map(feature),
+];
+/** The features that clients look for at the domain: Smack before it uses PEP or OMEMO or stores a secret key, others
+ *  for XEP-0223. */
+const serverFeatures = [
+  NS.pubsub,
+  ...['access-open', 'access-presence', 'access-roster', 'access-whitelist'].map(feature),
+  ...['auto-create', 'auto-subscribe', 'filtered-notifications', 'publish-options'].map(feature),
+];
+const bookmarkFeatures = [`${NS.bookmarks}#compat`, `${NS.bookmarks}#compat-pep`, 'urn:xmpp:bookmarks-conversion:0'];
+const avatarFeatures = ['urn:xmpp:pep-vcard-conversion:0'];
+const identity = { category: 'pubsub', type: 'pep' } as const;
+/** The features of the public service, which has none that depend on presence. */
+const publicFeatures = [...nodeFeatures, feature('access-authorize')].filter(
+  (name) => !/presence|roster|filtered|auto-subscribe/.test(name),
+);
+
+/** The requests that remove items. */
+const removals = ['retract', 'purge', 'delete'];
+
+const nobody: Relation = { isOwner: false, isSubscriber: false, groups: [] };
+
+/** The PEP extension; a core has it when its configuration has `pubsub`. */
+export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars = true }: PubsubConfig): Feature {
+  const accountFeatures = [
+    ...nodeFeatures,
+    ...(convertsBookmarks ? bookmarkFeatures : []),
+    ...(convertsAvatars ? avatarFeatures : []),
+  ];
+
+  const allLimits = { ...defaultPubsubLimits, ...limits };
+
+  function answer(host: Host, { type, payload, from, account: owner = from.bare }: IqRequest): Task<IqAnswer> {
+    const nodes = nodesOf(host);
+    const [element] = childElements(payload);
+    const node = element?.attrs.node;
+    return nodes.with<IqAnswer>(owner, function* (owned) {
+      const isOwn = owner === from.bare;
+      if (owned === undefined && isOwn) return new StanzaError('not-allowed');
+      if (owned === undefined) {
+        // A missing account answers as one without nodes does to a stranger, so that no request tells them apart.
+        const collection = { owner, limits: allLimits, nodes: new Map(), named: 0, relationOf: () => nobody };
+        const asked = { collection, from, relation: nobody, at: host.at, payload, tell: () => {} };
+        const given = answerPubsub(kernelOf(host), type, asked);
+        return isTask(given) ? yield* given : given;
+      }
+      const { account, collection } = owned;
+      const asked = {
+        collection,
+        from,
+        relation: collection.relationOf(from),
+        at: host.at,
+        payload,
+        tell: nodes.tell.bind(nodes, account),
+        ...(isOwn && { changed: nodes.changed.bind(nodes, account) }),
+      };
+      if (convertsBookmarks && isOwn && hasBookmarks(node)) yield* mergeBookmarks(nodes, owned, host.at);
+      if (convertsBookmarks && isOwn && element !== undefined && node === NS.bookmarkStorage)
+        return yield* answerAsList(nodes, owned, { ...asked, element });
+      if (type === 'get' && isOwn && node === NS.bookmarks && element?.name === 'items' && !collection.nodes.has(node))
+        return emptyNode();
+      const changesAvatar = convertsAvatars && type === 'set' && isOwn && node === NS.avatarMetadata;
+      if (changesAvatar && removals.includes(element?.name ?? '')) yield* dropReplacedPicture(owner);
+      const given = answerPubsub(kernelOf(host), type, asked);
+      const answered = isTask(given) ? yield* given : given;
+      if (changesAvatar) yield* changePhoto(nodes, account);
+      if (changesAvatar && element?.name === 'publish' && !(answered instanceof StanzaError))
+        yield* dropReplacedPicture(owner);
+      if (convertsBookmarks && type === 'set' && node === NS.bookmarks && !(answered instanceof StanzaError))
+        yield* tellList(nodes, owned);
+      return answered;
+    });
+  }
+
+  /** Whether a request only publishes at a loaded node, with no conversion to follow. */
+  function isWrite(host: Host, { payload, from }: IqRequest): boolean {
+    const [publish] = childElements(payload);
+    const account = kernelOf(host).accounts.get(from.bare);
+    const { node = '' } = publish?.attrs ?? {};
+    return (
+      publish?.name === 'publish'
+      && account?.exists === true
+      && account.roster !== undefined
+      && account.nodes?.nodes.has(node) === true
+      && node !== NS.avatarMetadata
+      && !hasBookmarks(node)
+      && !expires(account.nodes.nodes.get(node)?.options ?? {})
+    );
+  }
+
+  function vcard(
+    host: Host,
+    { type, payload, from, account: owner = from.bare }: IqRequest,
+    answered: Task<IqAnswer>,
+  ): Task<IqAnswer> {
+    const nodes = nodesOf(host);
+    return nodes.with<IqAnswer>(owner, function* (owned) {
+      const refusal =
+        owned && type === 'set' && owner === from.bare ? yield* pictureRefusal(owned, payload) : undefined;
+      if (refusal !== undefined) return refusal;
+      const given = yield* answered;
+      if (owned === undefined) return given;
+      if (type === 'get') {
+        // A user with a published avatar and no stored vCard gets a vCard with the avatar alone.
+        const kept = given instanceof Element ? given : new Element('vCard', { xmlns: NS.vcardTemp });
+        const shown = yield* withPicture(owned, kept, from);
+        return given instanceof Element || shown.getChild('PHOTO') !== undefined ? shown : given;
+      }
+      if (!(given instanceof StanzaError)) yield* publishPicture(nodes, owned, payload, host.at);
+      return given;
+    });
+  }
+
+  function discover(host: Host, { account: owner, node, about, from }: Discovery): Task<IqAnswer> | undefined {
+    if (owner === undefined || (node === undefined && about === 'info')) return undefined;
+    return nodesOf(host).with<IqAnswer>(owner, function* (owned) {
+      const relation = owned?.collection.relationOf(from) ?? nobody;
+      if (node !== undefined) {
+        const answered =
+          about === 'info'
+            ? aboutNode(owned?.collection, node, relation, from)
+            : yield* itemsOfNode(owned?.collection, node, relation, from, host.at);
+        // To a stranger, a node that it may not read looks like one that doesn't exist (XEP-0030 §8).
+        if (relation.isSubscriber || !(answered instanceof StanzaError)) return answered;
+        return about === 'info'
+          ? new StanzaError('service-unavailable')
+          : new Element('query', { xmlns: NS.discoItems, node });
+      }
+      return listNodes(owned?.collection, relation, from);
+    });
+  }
+
+  const avatars: Pick<Feature, 'vcard' | 'complete'> = {
+    vcard,
+    complete(_, presence, resource) {
+      const { account } = resourceOf(resource);
+      if (account.photo !== undefined)
+        return showPhoto(presence, photoFor(account, account.photo, presence.attrs.to)) as undefined;
+      return account.exists !== true
+        ? undefined
+        : (function* (): Task {
+            showPhoto(presence, photoFor(account, yield* photoOf(account), presence.attrs.to));
+          })();
+    },
+  };
+  const bookmarks: Pick<Feature, 'document'> = {
+    document: (host, request: PrivateDocument) =>
+      request.document.attrs.xmlns !== NS.bookmarkStorage || request.document.name !== 'storage'
+        ? undefined
+        : nodesOf(host).with(request.account, function* (owned) {
+            return owned === undefined
+              ? new StanzaError('not-allowed')
+              : yield* answerDocument(nodesOf(host), owned, request, host.at);
+          }),
+  };
+
+  return {
+    name: 'pep',
+    ...(domain !== undefined && {
+      service: (host: Host) => new PubsubService(kernelOf(host), domain, allLimits, publicFeatures),
+    }),
+    serverIdentities: [identity],
+    serverFeatures,
+    accountIdentities: [identity],
+    accountFeatures,
+    iq: [NS.pubsub, NS.pubsubOwner].map((xmlns) => ({
+      name: 'pubsub',
+      xmlns,
+      types: ['get', 'set'],
+      to: ['own', 'contact'],
+      answer,
+      isWrite,
+    })),
+    discover,
+    passed: (host, presence) => nodesOf(host).see(presence),
+    met: (host, meeting) => nodesOf(host).meet(meeting),
+    ...(convertsAvatars && avatars),
+    ...(convertsBookmarks && bookmarks),
+  };
+}

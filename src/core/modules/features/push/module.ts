@@ -1,0 +1,47 @@
+/** Joins push notifications to the core. Not here: who is notified of what (notifier.ts), the requests of clients
+ *  (push.ts). @module */
+import { PushServices, revokeStored, withoutDevice } from '../../../accounts/push-services.ts';
+import { awaitReturn } from '../../../host/timers.ts';
+import type { Kernel } from '../../../kernel/kernel.ts';
+import type { Module } from '../../../kernel/modules.ts';
+import { perCore } from '../../../kernel/per-core.ts';
+import { followUp } from '../../../messages/report.ts';
+import { request } from '../../../routing/questions.ts';
+import type { UnreadMessages } from './host.ts';
+import { Notifier } from './notifier.ts';
+
+const stateOf = perCore((): { notifier?: Notifier } => ({}));
+
+/** The notifier of a core; undefined where push is switched off. */
+export const notifierOf = (kernel: Kernel): Notifier | undefined => stateOf(kernel).notifier;
+
+export function pushModule(kernel: Kernel, missed: UnreadMessages): Module {
+  const notifier = new Notifier(kernel, {
+    missed,
+    request: (question, answered) => request(kernel, question, answered),
+    awaitReturn: (session) => awaitReturn(kernel, session),
+  });
+  stateOf(kernel).notifier = notifier;
+  return {
+    on: {
+      sessionBound: (session) => notifier.bound(session),
+      loginsRevoked: (account, spared) => notifier.revoke(account, spared),
+      messageRepeated: (message, notice) => notifier.repeated(message, notice),
+      messagesUnsent: (session, parcels) => notifier.returned(session, parcels),
+    },
+    answers: {
+      noticeOf: (account, message, addressees) => notifier.reached(account, message, addressees),
+      whileHeld: (message, copy, to) => notifier.held(message, copy, to),
+      forgetDevice: (account, device) => notifier.forgetDevice(account, device),
+    },
+  };
+}
+
+/** Push may be switched on again, so a lost telephone's registrations end also while it is off. */
+export const withoutPush = (kernel: Kernel): Module => ({
+  on: {
+    loginsRevoked: (account) => kernel.run(revokeStored(account)),
+    messageStored: (account, message) => followUp(kernel, message, account, { code: 'push-skipped', why: 'off' }),
+  },
+  answers: { forgetDevice: (account, device) => new PushServices().change(account, withoutDevice(device)) },
+});

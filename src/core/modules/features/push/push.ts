@@ -1,0 +1,67 @@
+/** Push notifications: the requests by which a client enables and disables them. Spec: XEP-0357 §5, §6. Not here: who
+ *  is notified of what (notifier.ts), how services are kept (accounts/push-services.ts). @module */
+import { invariant } from '../../../invariant.ts';
+import type { Feature, Host, IqAnswer, IqRequest } from '../../../kernel/feature.ts';
+import { beyond, StanzaError } from '../../../stanzas/error.ts';
+import { formIn } from '../../../stanzas/forms.ts';
+import { parseJid } from '../../../stanzas/jid.ts';
+import type { Task } from '../../../store/task.ts';
+import { detached } from '../../../xml/detached.ts';
+import { NS } from '../../../xml/namespaces.ts';
+import { serialize } from '../../../xml/writer.ts';
+import { kernelOf, resourceOf } from '../kernel-of.ts';
+import { notifierOf } from './module.ts';
+import type { Notifier } from './notifier.ts';
+import { without } from '../../../accounts/push-services.ts';
+import type { Enabled } from '../../../accounts/push-services.ts';
+import { deviceOf } from './push-session.ts';
+
+/** Services that one account may name: a few devices, each perhaps with several apps. */
+const MOST_SERVICES = 10;
+/** The most characters of node and publish options in one registration. */
+const MOST_CHARACTERS = 4_096;
+
+export const push: Feature = {
+  name: 'push',
+  accountFeatures: [NS.push],
+  iq: [
+    { name: 'enable', xmlns: NS.push, types: ['set'], to: ['own'], answer: enable },
+    { name: 'disable', xmlns: NS.push, types: ['set'], to: ['own'], answer: disable },
+  ],
+  removed: (host, account) => notifierIn(host).services.forget(account),
+};
+
+function notifierIn(host: Host): Notifier {
+  const notifier = notifierOf(kernelOf(host));
+  invariant(notifier !== undefined, 'a core with push has a notifier');
+  return notifier;
+}
+
+/** §5; the same service and node replace an earlier registration. */
+function* enable(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
+  if (resource?.account.exists !== true) return new StanzaError('not-allowed');
+  const { jid: text = '', node = '' } = payload.attrs;
+  const jid = parseJid(text);
+  if (jid === undefined) return new StanzaError('jid-malformed');
+  const form = formIn(payload);
+  const options = form === undefined ? '' : serialize(form);
+  if (node.length + options.length > MOST_CHARACTERS) return beyond(MOST_CHARACTERS, 'characters to send along');
+  const session = resourceOf(resource);
+  const service = { jid: detached(jid.full ?? jid.bare), node: detached(node) };
+  const { loginExpiry: expiry } = session.stream;
+  const enabled = { ...service, client: deviceOf(session), options: detached(options), expiry };
+  // The oldest may be of a device that is no more.
+  const change = (all: readonly Enabled[]): readonly Enabled[] =>
+    [...without(all, service), enabled].slice(-MOST_SERVICES);
+  yield* notifierIn(host).change(session.account.jid, change, session);
+  return null;
+}
+
+/** §6: one node, or all of a service. */
+function* disable(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
+  const jid = parseJid(payload.attrs.jid ?? '');
+  if (jid === undefined || resource === undefined) return new StanzaError('jid-malformed');
+  const gone = { jid: jid.full ?? jid.bare, node: payload.attrs.node };
+  yield* notifierIn(host).change(resource.account.jid, (all) => without(all, gone));
+  return null;
+}

@@ -1,0 +1,83 @@
+/** The stanzas that wait for a link to another server, in their order.
+ *  Spec: RFC 6120 §10.1. Not here: when they go out (link.ts), what becomes of those that were on their way when a stream was lost
+ *  (repetition.ts). @module */
+import type { StanzaErrorCondition } from '../../../../../machines/vocabulary.ts';
+import type { Kernel } from '../../../kernel/kernel.ts';
+import type { FateReason } from '../../../kernel/reason.ts';
+import { isRequest } from '../answers.ts';
+import type { Answers } from '../answers.ts';
+import { refuse } from '../outbound-stanza.ts';
+import type { OutboundStanza, Sender } from '../outbound-stanza.ts';
+import { sortLost } from './repetition.ts';
+
+const byNumber = (a: OutboundStanza, b: OutboundStanza): number => a.number - b.number;
+
+/** What waits for one link, and where it goes. */
+export class LinkQueue implements Sender {
+  readonly #kernel: Kernel;
+  readonly #limit: number;
+  readonly #answers: Answers;
+  #waiting: OutboundStanza[] = [];
+  /** What was on its way over a stream that is gone. */
+  #returned: OutboundStanza[] = [];
+
+  constructor(kernel: Kernel, limit: number, answers: Answers) {
+    this.#kernel = kernel;
+    this.#answers = answers;
+    this.#limit = limit;
+  }
+
+  /** How much waits. */
+  get length(): number {
+    return this.#waiting.length;
+  }
+
+  /** All that waits, in its order. */
+  get stanzas(): readonly OutboundStanza[] {
+    return [...this.#returned, ...this.#waiting];
+  }
+
+  /** Keeps a stanza behind the others; one too many goes back.
+   *  @returns whether it waits */
+  add(outbound: OutboundStanza): boolean {
+    const hasRoom = this.#waiting.length < this.#limit;
+    if (hasRoom) this.#waiting.push(outbound);
+    else {
+      const reason = { code: 'link-queue-full', domain: outbound.to.domain, limit: this.#limit } as const;
+      refuse(this.#kernel, outbound, 'resource-constraint', reason);
+    }
+    return hasRoom;
+  }
+
+  takeBack(stanzas: readonly OutboundStanza[]): void {
+    this.#returned = [...this.#returned, ...stanzas];
+  }
+
+  /** Puts what was taken back in front of what waits; what does not go out once more goes back to who has sent it. */
+  restore(): void {
+    const { again, failed } = sortLost(this.#returned.sort(byNumber));
+    this.#returned = [];
+    this.#waiting = [...again, ...this.#waiting];
+    for (const outbound of failed) {
+      if (isRequest(outbound.stanza) && !this.#answers.giveUp(outbound.stanza)) continue;
+      refuse(this.#kernel, outbound, 'remote-server-timeout', { code: 'link-lost', domain: outbound.to.domain });
+    }
+  }
+
+  /** Puts goodbyes that were kept among what waits, each in its former place. They don't count against the limit. */
+  merge(goodbyes: readonly OutboundStanza[]): void {
+    if (goodbyes.length > 0) this.#waiting = [...goodbyes, ...this.#waiting].sort(byNumber);
+  }
+
+  /** Hands over all that waits. What is added meanwhile waits for the next time. */
+  empty(take: (outbound: OutboundStanza) => void): void {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const outbound of waiting) take(outbound);
+  }
+
+  /** Sends back all that waits. */
+  refuse(condition: StanzaErrorCondition, reason: FateReason): void {
+    this.empty((outbound) => refuse(this.#kernel, outbound, condition, reason));
+  }
+}

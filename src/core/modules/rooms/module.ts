@@ -1,0 +1,34 @@
+/** What the rooms hear of the centre: what becomes of the events for their subscribers. Not here: stanzas for a room
+ *  (service.ts). @module */
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { Module } from '../../kernel/modules.ts';
+import { publishedIn } from '../../stanzas/room-event.ts';
+import { roomsOf } from './service.ts';
+
+export function roomsModule(kernel: Kernel): Module {
+  const events = roomsOf(kernel)?.events;
+  if (events === undefined) return {};
+  const { unreceived, overflow } = events;
+  return {
+    on: {
+      entryAdded: (entry) => entry.event && unreceived.entered(entry),
+      entryLeft: (entry) => entry.event && unreceived.left(entry),
+      notesUpdating: () => unreceived.update(),
+      // A notice of an overflow may be among them.
+      storedRemoving: (account) => overflow.forget(account),
+      accountRemoved: (account) => overflow.forget(account),
+    },
+    answers: {
+      authorOf: (event) => events.authorOf(event),
+      afterExpiry: (account, since) => overflow.renew(account, since),
+      afterRefusal(account, message, entry, why) {
+        if (why === 'no-account' || publishedIn(kernel.config, message) === undefined) return undefined;
+        if (why !== 'full') return void events.retry(account, message);
+        // She has missed it all the same, and finds it in the room's archive.
+        kernel.modules.messageMissed?.(account, message, entry);
+        kernel.modules.noticeOf?.(account, message, { routes: [], isForAll: true });
+        return overflow.tell(account, message);
+      },
+    },
+  };
+}

@@ -1,0 +1,31 @@
+/** Finds what rooms have left among the stored messages of an account. @module */
+import type { BareJid } from '../../../../../machines/vocabulary.ts';
+import { pageLengthOf } from '../../../config.ts';
+import type { Kernel } from '../../../kernel/kernel.ts';
+import { messageNameOf } from '../../../messages/report.ts';
+import { ask, type Task } from '../../../store/task.ts';
+
+export interface Stored {
+  readonly room: string;
+  readonly id: string;
+  /** No client has received it. */
+  readonly isWaiting: boolean;
+}
+
+/** The messages from the bare JIDs of this server's rooms that wait for an account, or are set aside. */
+export function* storedByRooms({ config }: Kernel, account: BareJid): Task<readonly Stored[]> {
+  const found: Stored[] = [];
+  // A store that sets nothing aside can't be read from a number on.
+  const isPaged = (yield* ask({ op: 'account.read', account })).aside !== undefined;
+  for (let after = 0, more = true; more;) {
+    const range = isPaged ? { after, maxBytes: pageLengthOf(config) } : { maxBytes: 2 ** 31 - 1 };
+    const page = yield* ask({ op: 'offline.read', account, ...range });
+    for (const { xml, aside, archived } of page.messages) {
+      const { from: room = '', id = '' } = messageNameOf(xml, account);
+      const isOfRoom = archived === undefined && !room.includes('/') && room.endsWith(`@${config.rooms?.domain}`);
+      if (isOfRoom) found.push({ room, id, isWaiting: aside === undefined });
+    }
+    [after, more] = [page.messages.at(-1)?.sequence ?? after, isPaged && page.more];
+  }
+  return found;
+}

@@ -1,0 +1,84 @@
+/** The events in an inbox's memory die with their core. For each account and room, a note names the oldest, and the
+ *  next core reads the room's archive from there. The note lags, so some come twice, with the same id. Spec: THEOREMS
+ *  T15. Not here: that reading (recovery.ts), the same for direct messages (../../messages/unreceived.ts). @module */
+import type { BareJid } from '../../../../../machines/vocabulary.ts';
+import type { Kernel } from '../../../kernel/kernel.ts';
+import { askSockets, NOTE_PAUSE_MS } from '../../../messages/unreceived.ts';
+import type { Entry } from '../../../state/resources.ts';
+
+const TIMER = 'unreceived events';
+
+/** By room, the number that its note has. */
+type Noted = Map<BareJid, number>;
+
+export class UnreceivedEvents {
+  readonly #kernel: Kernel;
+  readonly #noted = new Map<BareJid, Noted>();
+  /** The accounts whose notes may name an event that has left. */
+  readonly #stale = new Set<BareJid>();
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+  }
+
+  has(account: BareJid, room: BareJid): boolean {
+    return this.#noted.get(account)?.has(room) === true;
+  }
+
+  /** Who owes the note of an inbox that has come from another core; undefined if no event has come with it. */
+  debtorOf(account: BareJid, room: BareJid): object | undefined {
+    return this.has(account, room) ? this.#noted.get(account) : undefined;
+  }
+
+  entered({ account: { jid }, event, traits }: Entry): void {
+    if (event?.number === undefined || !traits.isStorable || this.#kernel.notes === undefined) return;
+    const noted = this.#noted.get(jid) ?? new Map<BareJid, number>();
+    if ((noted.get(event.room) ?? Infinity) <= event.number) return;
+    this.#noted.set(jid, noted);
+    this.#note(jid, noted, event.room, event.number);
+    this.#updateLater(jid);
+  }
+
+  left({ account }: Entry): void {
+    if (this.#noted.has(account.jid)) this.#updateLater(account.jid);
+  }
+
+  /** Brings the notes up to date. */
+  update(): void {
+    this.#kernel.cancelTimer(TIMER);
+    for (const account of this.#stale) {
+      const noted = this.#noted.get(account) ?? new Map<BareJid, number>();
+      const oldest: Noted = new Map();
+      for (const { event, traits } of this.#kernel.accounts.get(account)?.inbox.entries() ?? []) {
+        if (event?.number !== undefined && traits.isStorable)
+          oldest.set(event.room, Math.min(event.number, oldest.get(event.room) ?? Infinity));
+      }
+      for (const [room, first] of noted)
+        if (oldest.get(room) !== first) this.#note(account, noted, room, oldest.get(room));
+      if (noted.size === 0) this.#noted.delete(account);
+    }
+    this.#stale.clear();
+  }
+
+  #updateLater(account: BareJid): void {
+    const isDue = this.#stale.size > 0;
+    this.#stale.add(account);
+    if (isDue) return;
+    const update = (): void => {
+      for (const each of this.#stale) askSockets(this.#kernel, each);
+      this.update();
+    };
+    this.#kernel.startTimer(TIMER, '', update, NOTE_PAUSE_MS);
+  }
+
+  #note(account: BareJid, noted: Noted, room: BareJid, first: number | undefined): void {
+    if (first === undefined) noted.delete(room);
+    else noted.set(room, first);
+    this.#kernel.notes?.owe(
+      noted,
+      account,
+      room,
+      first === undefined ? undefined : { type: 'room-events', room, first },
+    );
+  }
+}

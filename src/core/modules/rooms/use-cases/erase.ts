@@ -1,0 +1,228 @@
+/** Takes back a message of a room. Corrections repeat the text, so they go with it. Spec: XEP-0424 §4, §5, XEP-0425 §4.
+ *  Not here: who may ask for that (retraction.ts), from where the text is cleared (../../erasure/places.ts). @module */
+import { parse, type Element } from 'ltx';
+import { isSameAccount, type RemovalTimes } from '../../../accounts/predecessors.ts';
+import { clear } from '../../erasure/places.ts';
+import { eraserOf } from '../../erasure/room-events.ts';
+import { isSameAuthor, VersionSearch, versionOf } from '../../erasure/versions.ts';
+import type { Kernel } from '../../../kernel/kernel.ts';
+import type { ShardRequest, Version } from '../../../kernel/shard-request.ts';
+import { keptId } from '../../missed/unread.ts';
+import { childIn, ownText } from '../../../stanzas/stanza.ts';
+import type { ArchivedMessage, ArchiveQuery } from '../../../store/archive-operations.ts';
+import { ask, unlessFailed, type Task } from '../../../store/task.ts';
+import { NS } from '../../../xml/namespaces.ts';
+import { attributeXml, serialize } from '../../../xml/writer.ts';
+import { audienceUpdate } from '../account-updates.ts';
+import { isUnarchivedId, stanzaIdElement } from '../state/identifiers.ts';
+import type { Occupant, Room } from '../state/room.ts';
+import { isSubjectChange } from '../state/subject.ts';
+import { fillHistory, numberOf } from './archive.ts';
+import { ownCopiesOf } from './own-copies.ts';
+
+/** An archive has no index of authors, and a nick may change. So many entries before and after a message are searched
+ *  for its other versions, a page at a time; beyond them, one page of those with its nick. */
+const NEIGHBOURS = 5_000;
+const PAGE = 250;
+
+export interface ErasureRequest {
+  /** Names the message. */
+  readonly id: string;
+  /** The stanza ids of corrections that the room may not find by itself. */
+  readonly versions?: readonly string[];
+  /** What is shown instead of the text. */
+  readonly marks: readonly Element[];
+  /** If given, only a message of this user is erased. */
+  readonly author?: Occupant | undefined;
+}
+
+/** Erases a message and its other versions. The room must take no other stanza until this ends.
+ *  @returns whether the room had such a message
+ *  @throws StoreFailure */
+export function* erase(kernel: Kernel, room: Room, request: ErasureRequest): Task<boolean> {
+  const erasure = new MessageErasure(kernel, room, request);
+  yield* erasure.search();
+  return yield* erasure.clear();
+}
+
+/** Does the part of a home that doesn't have the room.
+ *  @returns the versions that it knows then */
+export function* eraseAtHome(kernel: Kernel, request: ShardRequest<'versions.erase'>): Task<readonly Version[]> {
+  const search = new VersionSearch(request.wanted, request.versions);
+  yield* search.searchWaiting(kernel, false);
+  const { versions } = search;
+  const { room } = request.wanted;
+  const stanzaIds = versions.map(({ id }) => serialize(stanzaIdElement(room, id)));
+  yield* clear(kernel, eraserOf({ room, stanzaIds, marks: request.marks }));
+  yield* kernel.untilStored() ?? [];
+  return versions;
+}
+
+/** One request, at the home of its room. */
+class MessageErasure {
+  readonly #kernel: Kernel;
+  readonly #room: Room;
+  readonly #request: ErasureRequest;
+  readonly #search: VersionSearch;
+  /** By stanza id, what has been read from the archive. */
+  readonly #archived = new Map<string, Element>();
+
+  constructor(kernel: Kernel, room: Room, request: ErasureRequest) {
+    this.#kernel = kernel;
+    this.#room = room;
+    this.#request = request;
+    const id = this.#issued(request.id);
+    const author = request.author && { sender: request.author.user, occupant: request.author.id };
+    const isOwnName = author !== undefined && !isUnarchivedId(id) && room.archiveIds.numberOf(id) === undefined;
+    // A trace shows an attribute, and hides the id within an element.
+    const part = isOwnName ? attributeXml('id', id) : serialize(stanzaIdElement(room.jid.bare, id));
+    const history = room.history.all.map((said) => versionOf(parse(said.xml), said.id ?? '', said.at));
+    this.#search = new VersionSearch({ room: room.jid.bare, id, author, part }, history);
+  }
+
+  /** Looks for the versions in all places of this home. */
+  *search(): Task {
+    const search = this.#search;
+    if (yield* this.#searchArchive(search.target?.id ?? search.wanted.id)) return yield* this.#searchWaiting();
+    yield* this.#searchWaiting();
+    const { target } = search;
+    if (target === undefined || !this.#room.state.hasTag('persistent')) return;
+    // The archive may have been switched on or off between two versions.
+    if (target.id === search.wanted.id || !(yield* this.#searchArchive(target.id))) yield* this.#searchAround(target);
+    yield* this.#searchWaiting();
+  }
+
+  /** @returns whether there was anything to clear */
+  *clear(): Task<boolean> {
+    const isSubject = this.#hasSetSubject();
+    const isKnown = this.#search.target !== undefined;
+    const { id, author } = this.#search.wanted;
+    // Only another home may have a message that is not archived.
+    if (isKnown || isSubject || author !== undefined || isUnarchivedId(id)) yield* this.#clear(isSubject);
+    if (isKnown) yield* fillHistory(this.#room);
+    return isKnown || isSubject;
+  }
+
+  #searchWaiting(): Task {
+    return this.#search.searchWaiting(this.#kernel, true);
+  }
+
+  #clear(isSubject: boolean): Task {
+    const [kernel, room] = [this.#kernel, this.#room];
+    const { wanted, target, versions } = this.#search;
+    const others = [...(this.#request.versions ?? []).map((id) => this.#issued(id)), ...versions.map(({ id }) => id)];
+    // A moderator needs no proof of the author, so a home of an earlier release can erase by the id alone.
+    const named = target?.id ?? (wanted.author === undefined ? wanted.id : undefined);
+    const ids = [...new Set(others.filter((id) => id !== named)), ...(named === undefined ? [] : [named])];
+    const { marks } = this.#request;
+    const erased = {
+      room: wanted.room,
+      stanzaIds: ids.map((id) => serialize(stanzaIdElement(wanted.room, id))),
+      marks: marks.map((mark) => serialize(mark)),
+      unread: versions.flatMap(({ id, name, mayBeUnread }) =>
+        mayBeUnread ? { id: keptId(name), number: room.archiveIds.numberOf(id) } : [],
+      ),
+    };
+    const { uncount, asks } = audienceUpdate(kernel, room, erased);
+    const stored = { ...eraserOf(erased), scope: { room: wanted.room } };
+    const request = { type: 'versions.erase', wanted, versions, marks: erased.marks } as const;
+    // The room doesn't wait for other homes, since one may be down.
+    const tellHomes = (): undefined => {
+      if (kernel.home !== undefined) kernel.run(unlessFailed(this.#followHomes(request, asks, clear(kernel, stored))));
+    };
+    const own = ownCopiesOf({ room, ids, archived: this.#archived, marks, isSubject });
+    return clear(kernel, { ...stored, uncount, tellHomes, own });
+  }
+
+  /** Other homes may know further versions, and may have stored events meanwhile. A home of an earlier release fails
+   *  the request, and takes only the `asks`. */
+  *#followHomes(request: ShardRequest<'versions.erase'>, asks: readonly Task<unknown>[], clearStored: Task): Task {
+    const kernel = this.#kernel;
+    const search = this.#search;
+    function* learn(shard: number): Task {
+      search.add((yield* kernel.home?.ask(shard, request) ?? []) ?? []);
+    }
+    const tasks = [...(kernel.home?.otherShards ?? []).map(learn), ...asks];
+    yield* kernel.all(tasks.map((task) => unlessFailed<unknown>(task)));
+    yield* this.#searchWaiting();
+    const isNew = ({ id }: Version): boolean => request.versions.every((each) => each.id !== id);
+    yield* search.versions.some(isNew) ? this.#clear(false) : clearStored;
+  }
+
+  /** An id as this room's archive issues it. In the replay of a trace, a request has only the number of the id. */
+  #issued(id: string): string {
+    const { archiveIds } = this.#room;
+    const number = archiveIds.numberOf(id);
+    return number === undefined ? id : archiveIds.idOf(number);
+  }
+
+  /** Reads an archived message, and those among which its other versions are.
+   *  @returns whether the archive has it */
+  *#searchArchive(id: string): Task<boolean> {
+    const { surroundings } = this.#room;
+    const number = yield* numberOf(this.#room, id);
+    const [found] = number === undefined ? [] : (yield* this.#read({ ids: [number], isLast: false })).messages;
+    if (found === undefined) return false;
+    const removals = (yield* (found.sender && surroundings.removalsOf?.(found.sender)) ?? []) ?? [];
+    const { author } = this.#search.wanted;
+    if (author !== undefined && !isSameAccount(removals, found.at)) return true;
+    const [target] = this.#take([found]);
+    // The named message is cleared last, so a repetition, or a request of somebody else, need not read on.
+    const isDone = childIn(parse(found.xml), 'retracted', NS.retraction) !== undefined;
+    if (target === undefined || (author !== undefined && (isDone || !isSameAuthor(target, author)))) return true;
+    yield* this.#searchAround(target, found.id, removals);
+    return true;
+  }
+
+  /** @param number that of the message in the archive; without one, its time tells where to begin
+   *  @param removals those of its author's name */
+  *#searchAround(target: Version, number?: number, removals: RemovalTimes = []): Task {
+    if (this.#room.surroundings.hasArchive !== true) return;
+    const mayBeHers = ({ sender, peer, xml }: ArchivedMessage): boolean =>
+      sender !== undefined && target.sender !== undefined
+        ? sender === target.sender
+        : peer === target.from || (target.occupant !== undefined && xml.includes(target.occupant));
+    for (const isLast of target.corrects === undefined ? [false] : [true, false]) {
+      const beyond = (id: number) => (isLast ? { before: id } : { after: id });
+      let range = number === undefined ? { [isLast ? 'end' : 'start']: target.at } : beyond(number);
+      for (let count = 0, more = true; more;) {
+        const nick = count >= NEIGHBOURS && { with: target.from ?? '' };
+        const page = yield* this.#read({ ...range, ...nick, isLast });
+        this.#take(page.messages.filter((each) => mayBeHers(each) && isSameAccount(removals, each.at, target.at)));
+        const edge = page.messages.at(isLast ? 0 : -1);
+        more = page.more && !nick && edge !== undefined;
+        count += page.messages.length;
+        if (edge !== undefined) range = beyond(edge.id);
+      }
+    }
+  }
+
+  *#read(query: Omit<ArchiveQuery, 'owner' | 'limit' | 'maxLength'>) {
+    const { jid, surroundings } = this.#room;
+    const bounds = { limit: PAGE, maxLength: surroundings.pageLength };
+    return (yield* ask({ op: 'archive.read', owner: jid.bare, ...bounds, ...query })) ?? { messages: [], more: false };
+  }
+
+  #take(messages: readonly ArchivedMessage[]): readonly Version[] {
+    const versions = messages.map((archived) => {
+      const [id, message] = [this.#room.archiveIds.idOfMessage(archived), parse(archived.xml)];
+      this.#archived.set(id, message);
+      return { ...versionOf(message, id, archived.at, archived.sender), number: archived.id };
+    });
+    this.#search.add(versions);
+    return versions;
+  }
+
+  /** An archived subject has no stanza id in the room, and is known by its text. */
+  #hasSetSubject(): boolean {
+    const { subject } = this.#room;
+    const { wanted, versions } = this.#search;
+    if (subject === undefined) return false;
+    if (subject.stanzaId === wanted.id) return wanted.author === undefined || wanted.author.sender === subject.by;
+    const isSet = (message: Element | undefined): boolean =>
+      message !== undefined && isSubjectChange(message) && ownText(message, 'subject') === subject.texts[0]?.subject;
+    return versions.some(
+      ({ id, sender }) => id === subject.stanzaId || (sender === subject.by && isSet(this.#archived.get(id))),
+    );
+  }
+}
