@@ -40,7 +40,7 @@ export type { PostgresStoreOptions } from './stores/postgres/options.ts';
 export { startServer } from './runtime/server.ts';
 export type { RunningServer, ServerOptions } from './runtime/server.ts';
 export type { DriverOptions, TraceListener } from './runtime/driver/driver.ts';
-export type { OperationReply, OperationRequest } from './core/operation.ts';
+export type { OperationReply, OperationRequest } from './core/application/operation.ts';
 export type { AddressMapping } from './runtime/driver/address-mapping.ts';
 export type { LoginProtection } from './runtime/logins/guard.ts';
 export type { CountAttempt, ThrottleOptions } from './runtime/logins/throttle.ts';

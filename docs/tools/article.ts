@@ -3,8 +3,8 @@
  *  them; a room on a component answers when it is told to, so that the drain can be seen. Not here: the other
  *  examples (examples.ts). @module */
 import { createHash } from 'node:crypto';
-import { defaultConfig } from '../../src/core/config.ts';
-import type { CoreConfig } from '../../src/core/config.ts';
+import { defaultConfig } from '../../src/core/config/config.ts';
+import type { CoreConfig } from '../../src/core/config/config.ts';
 import type { Channel } from '../../src/core/input.ts';
 import { roster } from '../../src/core/modules/features/roster.ts';
 import { session } from '../../src/core/modules/features/session.ts';

@@ -1,8 +1,8 @@
 /** One history of a model: its chance, its world, its dialogue and its verdict. @module */
 import { isDeepStrictEqual } from 'node:util';
 import { crc32 } from 'node:zlib';
-import { defaultSizes } from '../../src/core/sizes.ts';
-import type { Sizes } from '../../src/core/sizes.ts';
+import { defaultSizes } from '../../src/core/config/sizes.ts';
+import type { Sizes } from '../../src/core/config/sizes.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { LATE_MS, bounds } from '../simulator/bounds.ts';
 import type { Session } from '../simulator/client/session.ts';

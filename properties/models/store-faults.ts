@@ -1,7 +1,7 @@
 /** Makes chosen requests to the store fail, or holds them back, so that a model can stage a race or a failure exactly.
  *  Spec: src/core/store/store.ts. Not here: a whole disk that stalls or fails (simulator/environment/disk.ts).
  *  @module */
-import type { NoteOperations } from '../../src/core/shards.ts';
+import type { NoteOperations } from '../../src/core/store/shards.ts';
 import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
 import { DiskFailure } from '../simulator/environment/disk.ts';
 import type { Perform } from '../simulator/environment/disk.ts';

@@ -1,6 +1,6 @@
 /** The bounds that the theorems of the simulation state, beside those of the configuration. The reference prints them
  *  from here. @module */
-import { defaultDelays } from '../../src/core/config.ts';
+import { defaultDelays } from '../../src/core/config/config.ts';
 
 const { linkTimeout, returnTimeout, ackDelay } = defaultDelays;
 

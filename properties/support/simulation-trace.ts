@@ -1,7 +1,7 @@
 /** The trace of a simulation: every input of each core, with the servers' steps interleaved. It is replayed on cores
  *  alone, so that this needs nothing of Node. Not here: how it is recorded (simulator/recording.ts).
  *  @module */
-import { defaultConfig, defaultFederation } from '../../src/core/config.ts';
+import { defaultConfig, defaultFederation } from '../../src/core/config/config.ts';
 import { standardFeatures } from '../../src/core/modules/features/all.ts';
 import { replaySession, sessionHeader } from '../../src/core/traces/session-trace.ts';
 import { TraceError } from '../../src/core/traces/trace.ts';

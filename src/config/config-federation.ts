@@ -1,7 +1,7 @@
 /** The part of the configuration that is about other domains: rooms, components, other servers. What follows
  *  from what was left out, and what contradicts what. @module */
 import { isIP } from 'node:net';
-import type { RoomsConfig } from '../core/config.ts';
+import type { RoomsConfig } from '../core/config/config.ts';
 import { prepareDomainpart } from '../core/stanzas/jid.ts';
 import { isLoopback } from '../runtime/address.ts';
 import { conflict } from './config-check.ts';

@@ -1,6 +1,6 @@
 /** The events of a server. A listener runs after the core's step, so it may call the server, and its failure hurts
  *  nobody. @module */
-import { chatEventTypes, type ChatEvent, type ChatEventType } from '../core/chat-event.ts';
+import { chatEventTypes, type ChatEvent, type ChatEventType } from '../core/application/chat-event.ts';
 import type { Fate, Observer } from '../core/kernel/observer.ts';
 import { keepsArchives } from '../core/store/archive-operations.ts';
 import { pack, unpack } from '../core/xml/packed.ts';

@@ -2,7 +2,7 @@
 import type { Element } from 'ltx';
 import type { ServerSettings } from '../config/settings.ts';
 import type { Reloaded } from '../server/reload.ts';
-import type { ChatEvent, ChatEventType } from '../core/chat-event.ts';
+import type { ChatEvent, ChatEventType } from '../core/application/chat-event.ts';
 import type { Observer } from '../core/kernel/observer.ts';
 import type { ListenerKind } from '../runtime/listeners/listener.ts';
 import type { Log } from '../runtime/log.ts';

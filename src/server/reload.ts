@@ -1,7 +1,7 @@
 /** What a running server takes from a configuration that was read again, on SIGHUP or by `reload()` of a program. Not
  *  here: how the parts take it (start.ts, primary.ts). @module */
 import { isDeepStrictEqual } from 'node:util';
-import type { ReloadableConfig } from '../core/config.ts';
+import type { ReloadableConfig } from '../core/config/config.ts';
 import type { Log } from '../runtime/log.ts';
 import { domainsOf, sharedKeys } from '../config/config-domains.ts';
 import { configKeys } from '../config/config-schema.ts';

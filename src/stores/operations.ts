@@ -7,7 +7,7 @@ import type { BackendOperations } from '../core/store/backend-operations.ts';
 import type { EventOperations } from '../core/store/event-operations.ts';
 import type { SurveyOperations } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
-import type { NoteOperations } from '../core/shards.ts';
+import type { NoteOperations } from '../core/store/shards.ts';
 import type { OfflineOperations } from '../core/store/offline-operations.ts';
 import type { AllOperations } from '../core/store/operations.ts';
 import type { OriginOperations } from '../core/store/origin.ts';

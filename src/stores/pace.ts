@@ -1,6 +1,6 @@
 /** How often a store commits. A commit costs more processor time than all else that a message needs, so a
  *  stream of writes shares its commits. @module */
-import { pauseAfter } from '../core/retention.ts';
+import { pauseAfter } from '../core/config/retention.ts';
 
 /** So many writes make the commit's share of their cost small. */
 const enoughWrites = 32;

@@ -1,7 +1,7 @@
 /** Gives each note to the shard that will recover from it, since the number of workers may have changed since the note
  *  was written. Not here: the same for nodes, which do it while they join (postgres/cluster/join.ts). @module */
-import { shardOf } from '../core/shards.ts';
-import type { NoteStore } from '../core/shards.ts';
+import { shardOf } from '../core/store/shards.ts';
+import type { NoteStore } from '../core/store/shards.ts';
 import { isAccount } from './operations.ts';
 
 /** To be called before any core runs. A note is written before it is removed, so an interruption loses none.

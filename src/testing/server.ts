@@ -2,8 +2,8 @@
  *  look inside. The core, the driver and the connections are those of any server. Not here: the faults themselves (wire.ts,
  *  store.ts, login.ts), the clock (clock.ts). @module */
 import type { BareJid, StreamErrorCondition } from '../../machines/vocabulary.ts';
-import { defaultConfig } from '../core/config.ts';
-import type { CoreConfig } from '../core/config.ts';
+import { defaultConfig } from '../core/config/config.ts';
+import type { CoreConfig } from '../core/config/config.ts';
 import { standardFeatures } from '../core/modules/features/all.ts';
 import type { Input, StreamId } from '../core/input.ts';
 import { parseOwnBare } from '../core/stanzas/jid.ts';

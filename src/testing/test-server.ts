@@ -1,7 +1,7 @@
 /** A server for a test, as the test sees it. Not here: what it is made of (server.ts). @module */
 import type { Edition } from '../../machines/editions.ts';
 import type { StreamErrorCondition } from '../../machines/vocabulary.ts';
-import type { CoreConfig, FilesConfig } from '../core/config.ts';
+import type { CoreConfig, FilesConfig } from '../core/config/config.ts';
 import type { Feature } from '../core/kernel/feature.ts';
 import type { OfflineMessage, RosterRecord } from '../core/store/store.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';

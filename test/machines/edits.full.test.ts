@@ -71,7 +71,7 @@ test('an edited delay is the default of the server, the core, the account, the a
     `import { catalogue, initialAccount } from './machines/index.ts';
     import { resourceDelays } from './machines/resource/timers.ts';
     import { defaults } from './src/config/config-schema.ts';
-    import { defaultConfig } from './src/core/config.ts';
+    import { defaultConfig } from './src/core/config/config.ts';
     import { tableOf } from './src/machine-formats/table.ts';
     const table = tableOf(catalogue.find(({ name }) => name === 'route'));
     const all = [defaultConfig.delays, initialAccount().settings, resourceDelays, table.delays];

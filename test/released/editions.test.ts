@@ -2,8 +2,8 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { editions } from '../../machines/editions.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { defaultConfig, type CoreConfig } from '../../src/core/config.ts';
-import { withEdition } from '../../src/core/edition.ts';
+import { defaultConfig, type CoreConfig } from '../../src/core/config/config.ts';
+import { withEdition } from '../../src/core/config/edition.ts';
 import { InProcess } from '../support/world/in-process.ts';
 import type { Client } from '../support/world/world.ts';
 

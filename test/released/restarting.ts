@@ -1,6 +1,6 @@
 /** A core that saves Juliet's session at a stop, and a component with rooms that say what they are told to. @module */
 import type { Element } from 'ltx';
-import type { Note } from '../../src/core/shards.ts';
+import type { Note } from '../../src/core/store/shards.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { Component } from '../support/world/component.ts';
 import { InProcess } from '../support/world/in-process.ts';

@@ -1,6 +1,6 @@
 /** A session that 0.4.0 has saved keeps its visits, and so does one of today. @module */
 import { expect, test } from 'vitest';
-import { HANDOFF_KEY } from '../../src/core/shards.ts';
+import { HANDOFF_KEY } from '../../src/core/store/shards.ts';
 import saved from './data-b6b4fd04/visits.json' with { type: 'json' };
 import { Restarting, enter, goodbye, leave, lost, welcome } from './restarting.ts';
 import type { Saved } from './restarting.ts';

@@ -1,12 +1,12 @@
 /** What keeps the house standing: the direction of imports, no cycles, nothing impure below the
  *  runtime, and for each machine a citation for every state and transition. @module */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
 import { checkMachines } from '../../src/machine-formats/source/derived.ts';
 import {
-  folders, importsAgainstOrder, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore,
+  commonToCore, folders, importsAgainstOrder, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore,
   partsOfServer, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore,
 } from '../../docs/tools/layers.ts';
 import { catalogue, machineFile } from '../../machines/catalogue.ts';
@@ -62,7 +62,7 @@ describe('imports', () => {
 
   test('each part of the core builds on those before it, and on what all share', () => {
     const partOf = (file: string): number => partsOfCore.findIndex((part) => isIn(file, `src/core/${part}`));
-    const isShared = (file: string): boolean => partOf(file) < 0 && !wholeOfCore.includes(file);
+    const isShared = (file: string): boolean => isIn(file, ...commonToCore);
     const mayUse = (file: string, target: string): boolean => {
       if (isShared(target) || wholeOfCore.includes(file)) return true;
       if (isShared(file)) return isIn(target, ...sharedByCore);
@@ -70,7 +70,9 @@ describe('imports', () => {
     };
     const strays = files.filter((file) => isIn(file, 'src/core')).flatMap((file) => importsOf(file).filter((target) => isIn(target, 'src/core') && !mayUse(file, target)).map((target) => `${file} → ${target}`));
     expect(strays).toEqual([]);
-    expect(readdirSync(join(import.meta.dirname, '../../src/core'), { withFileTypes: true }).filter((entry) => entry.isDirectory()).map(({ name }) => name).sort()).toEqual(partsOfCore.toSorted());
+    const isPlaced = (file: string): boolean => partOf(file) >= 0 || isShared(file) || wholeOfCore.includes(file);
+    expect(files.filter((file) => isIn(file, 'src/core') && !isPlaced(file))).toEqual([]);
+    expect(partsOfCore.filter((part) => !files.some((file) => isIn(file, `src/core/${part}`)))).toEqual([]);
   });
 
   test('machines and the hub import no package but xstate; the core none of Node\'s', () => {

@@ -82,7 +82,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: '`createServer` is the whole server, with an API for backend code.',
       guide: 'guides/embed-server.md',
       first: ['createServer', 'EmbeddedServerOptions', 'EmbeddedServer'],
-      paths: ['src/embedded/', 'src/server/', 'src/core/chat-event.ts'],
+      paths: ['src/embedded/', 'src/server/', 'src/core/application/chat-event.ts'],
     },
   ],
   'See what happens': [
@@ -160,7 +160,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'The configuration has types, defaults and errors with a code.',
       guide: 'reference/config.md',
       first: ['ServerSettings', 'loadConfig'],
-      paths: ['src/config/', 'src/core/config'],
+      paths: ['src/config/', 'src/core/config/config.ts', 'src/core/config/services.ts'],
     },
     {
       title: 'Write an extension',

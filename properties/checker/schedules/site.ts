@@ -2,8 +2,8 @@
  *  (network.ts). @module */
 import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { defaultConfig, defaultFederation } from '../../../src/core/config.ts';
-import type { CoreConfig } from '../../../src/core/config.ts';
+import { defaultConfig, defaultFederation } from '../../../src/core/config/config.ts';
+import type { CoreConfig } from '../../../src/core/config/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Fate, Transition } from '../../../src/core/kernel/observer.ts';
 import type { Core } from '../../../src/core/server.ts';

@@ -1,7 +1,7 @@
 /** Traces as runs of cores, each of which is followed on its own, and what came of it in words. Not here: how one is
  *  followed (ways.ts). @module */
-import { HANDOFF_KEY } from '../../../src/core/shards.ts';
-import type { Note } from '../../../src/core/shards.ts';
+import { HANDOFF_KEY } from '../../../src/core/store/shards.ts';
+import type { Note } from '../../../src/core/store/shards.ts';
 import { TraceError } from '../../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../../src/core/traces/trace.ts';
 import { coresOf } from '../../support/simulation-trace.ts';

@@ -3,7 +3,7 @@
  *  @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { defaultConfig, defaultFederation } from '../../../src/core/config.ts';
+import { defaultConfig, defaultFederation } from '../../../src/core/config/config.ts';
 import type { Feature } from '../../../src/core/kernel/feature.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';

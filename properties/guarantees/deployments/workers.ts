@@ -5,7 +5,7 @@ import { Node } from '../../../src/cluster/node/node.ts';
 import type { AsyncFeature } from '../../../src/core/kernel/feature.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
-import type { HomeConfig } from '../../../src/core/shards.ts';
+import type { HomeConfig } from '../../../src/core/store/shards.ts';
 import { featuresOf } from '../../../src/server/engine/start-core.ts';
 import { stopTimeoutOf } from '../../../src/server/network/start-runtime.ts';
 import { Random } from '../../random/world/random.ts';

@@ -1,5 +1,5 @@
 /** A gateway acts for a user, under any grant, while her clients come and go. @module */
-import type { Privileges } from '../../../src/core/config.ts';
+import type { Privileges } from '../../../src/core/config/config.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { COMPONENT_SECRET } from '../../simulator/client/scripted-peers.ts';
 import type { Session } from '../../simulator/client/session.ts';

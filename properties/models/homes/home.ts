@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { defaultConfig } from '../../../src/core/config.ts';
+import { defaultConfig } from '../../../src/core/config/config.ts';
 import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { AnyOrder, Input } from '../../../src/core/input.ts';
 import type { AuthenticatedStream } from '../../../src/core/kernel/shard-request.ts';

@@ -3,7 +3,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parse } from 'ltx';
 import type { ShardRequest } from '../../../src/core/kernel/shard-request.ts';
-import { PRE_AUTH } from '../../../src/core/shards.ts';
+import { PRE_AUTH } from '../../../src/core/store/shards.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { secureChannel } from '../../random/world/driver.ts';
 import type { Random } from '../../random/world/random.ts';

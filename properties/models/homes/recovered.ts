@@ -1,7 +1,7 @@
 /** What a server still owes after its end, as somebody on another server sees it. Spec: RFC 6121 §4.5.2, §4.6.3,
  *  XEP-0045 §7.14, docs/explanation/failure-model.md. Not here: the ways to end (restarts.ts). @module */
 import type { Element } from 'ltx';
-import { defaultDelays } from '../../../src/core/config.ts';
+import { defaultDelays } from '../../../src/core/config/config.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import { deviceOf, nickOf } from '../../simulator/perform/cast.ts';

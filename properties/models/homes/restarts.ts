@@ -1,8 +1,8 @@
 /** The ways in which the first server of a world ends and starts again, with a store that fails during the recovery.
  *  Spec: docs/explanation/failure-model.md. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { HANDOFF_KEY } from '../../../src/core/shards.ts';
-import type { Note, NoteRequest } from '../../../src/core/shards.ts';
+import { HANDOFF_KEY } from '../../../src/core/store/shards.ts';
+import type { Note, NoteRequest } from '../../../src/core/store/shards.ts';
 import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
 import { Stage } from '../stage.ts';

@@ -1,7 +1,7 @@
 /** One node with a home for each shard in a model's world, which moves and kills these homes.
  *  Spec: src/cluster/node/cluster.ts. Not here: several nodes, frames and leases (../../simulator/cluster). @module */
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
-import { keepsNotes, shardOf } from '../../../src/core/shards.ts';
+import { keepsNotes, shardOf } from '../../../src/core/store/shards.ts';
 import { reshardNotes } from '../../../src/stores/reshard.ts';
 import { nodeWrapper, tellNode } from '../../simulator/cluster/node.ts';
 import type { CoreWrapper } from '../../simulator/environment/server.ts';

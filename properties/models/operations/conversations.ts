@@ -1,6 +1,6 @@
 /** The steps of the operations on an application's conversations. Not here: the other steps (operations.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Submitted } from '../../../src/core/call.ts';
+import type { Submitted } from '../../../src/core/application/call.ts';
 import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROMEO } from '../cast.ts';
 import { ask } from './contract.ts';

@@ -1,6 +1,6 @@
 /** When an absent device gets a notification that can't go out at once. Not here: the wait for an acknowledgement
  *  (timing.ts), the errors of a service (refusals.ts). @module */
-import { defaultDelays } from '../../../src/core/config.ts';
+import { defaultDelays } from '../../../src/core/config/config.ts';
 import { bounds } from '../../simulator/bounds.ts';
 import type { Random } from '../../random/world/random.ts';
 import { JULIET, ROOM } from '../cast.ts';

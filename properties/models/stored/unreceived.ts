@@ -1,5 +1,5 @@
 /** A phone stops reading, and then its session ends, or its server stops or crashes. Spec: decision 0033. @module */
-import type { NoteStore } from '../../../src/core/shards.ts';
+import type { NoteStore } from '../../../src/core/store/shards.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../random/world/random.ts';
 import { JULIET } from '../cast.ts';

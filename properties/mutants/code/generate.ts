@@ -12,7 +12,7 @@ import type { CodeMutant } from './schemata.ts';
 const measured = [
   /^machines\/messages\//,
   /^machines\/(account\/(advance|delivery-events|lifecycle)|resource\/(run|visits))\./,
-  /^src\/core\/(messages|host|sessions|presence|homes|federation|backend|features\/push)\//,
+  /^src\/core\/(messages|host|sessions|presence|homes|modules\/(federation|backend|features\/push))\//,
   /^src\/runtime\/bosh\//,
   /^src\/server\/operations\//,
   /^src\/server\/changes\/(accounts|invitations|rooms)\./,

@@ -11,7 +11,7 @@ import { unpack } from '../../../src/core/xml/packed.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Census, Core } from '../../../src/core/server.ts';
-import { shardOf } from '../../../src/core/shards.ts';
+import { shardOf } from '../../../src/core/store/shards.ts';
 import type { StoreReply } from '../../../src/core/store/store.ts';
 import { NAMES } from '../arbitrary/history.ts';
 import type { HandoverObserver } from './node-watch.ts';

@@ -1,5 +1,5 @@
-/** The notes of a simulated store. Spec: src/core/shards.ts. @module */
-import type { Note, NoteRequest } from '../../../src/core/shards.ts';
+/** The notes of a simulated store. Spec: src/core/store/shards.ts. @module */
+import type { Note, NoteRequest } from '../../../src/core/store/shards.ts';
 
 export const isForNotes = (request: { readonly op: string }): request is NoteRequest => request.op.startsWith('note.');
 

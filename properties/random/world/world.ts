@@ -2,8 +2,8 @@
  *  clock but the one that counts steps. Nothing here is asynchronous: a history has one outcome. @module */
 import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { defaultConfig } from '../../../src/core/config.ts';
-import type { CoreConfig } from '../../../src/core/config.ts';
+import { defaultConfig } from '../../../src/core/config/config.ts';
+import type { CoreConfig } from '../../../src/core/config/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { Input } from '../../../src/core/input.ts';

@@ -2,7 +2,7 @@
 import type { Element } from 'ltx';
 import type { ShardRequest } from '../../../src/core/kernel/shard-request.ts';
 import type { AnyRequest } from '../../../src/core/store/operations.ts';
-import type { HomeConfig, NoteRequest } from '../../../src/core/shards.ts';
+import type { HomeConfig, NoteRequest } from '../../../src/core/store/shards.ts';
 import { unpack } from '../../../src/core/xml/packed.ts';
 import { DOMAIN, wordsOf } from './plan.ts';
 import type { Happening } from './plan.ts';

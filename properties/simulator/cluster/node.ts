@@ -6,7 +6,7 @@ import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input } from '../../../src/core/input.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
-import type { HomeConfig } from '../../../src/core/shards.ts';
+import type { HomeConfig } from '../../../src/core/store/shards.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
 import { featuresOf } from '../../../src/server/engine/start-core.ts';
 import type { CoreWrapper, Server } from '../environment/server.ts';

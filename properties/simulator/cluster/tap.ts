@@ -2,7 +2,7 @@
  *  request. A request carries its number in a field of its own, as one of a later release might. @module */
 import type { Effect } from '../../../src/core/effect.ts';
 import type { HomeRequest, HomeNotice } from '../../../src/core/kernel/shard-request.ts';
-import type { HomeConfig } from '../../../src/core/shards.ts';
+import type { HomeConfig } from '../../../src/core/store/shards.ts';
 import type { StoreRequest } from '../../../src/core/store/store.ts';
 import { nameOf } from './event.ts';
 import type { Asked, Request } from './event.ts';

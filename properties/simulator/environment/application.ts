@@ -2,7 +2,7 @@
  *  without its delays, and nobody waits for its timers, so an endpoint that is down keeps no world from resting.
  *  Not here: HTTP and signatures (test/src/server/webhooks). @module */
 import type { WebhookSettings } from '../../../src/config/settings.ts';
-import type { ChatEvent, MissedEvent } from '../../../src/core/chat-event.ts';
+import type { ChatEvent, MissedEvent } from '../../../src/core/application/chat-event.ts';
 import type { FullStore } from '../../../src/core/store/operations.ts';
 import { disabledMarkOf } from '../../../src/server/webhooks/disabled.ts';
 import type { Failure } from '../../../src/server/webhooks/endpoint.ts';

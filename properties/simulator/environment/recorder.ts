@@ -3,7 +3,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyCall } from '../../../src/core/call.ts';
+import type { AnyCall } from '../../../src/core/application/call.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input, StreamId } from '../../../src/core/input.ts';
 import type { Kernel } from '../../../src/core/kernel/kernel.ts';

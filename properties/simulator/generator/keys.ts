@@ -6,7 +6,7 @@
  *  @module */
 import fc from 'fast-check';
 import { configKeys, schemaAt } from '../../../src/config/config-schema.ts';
-import { defaultSizes } from '../../../src/core/sizes.ts';
+import { defaultSizes } from '../../../src/core/config/sizes.ts';
 import { Random } from '../../random/world/random.ts';
 import base from './base-keys.json' with { type: 'json' };
 

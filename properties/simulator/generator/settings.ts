@@ -1,7 +1,7 @@
 /** What stays the same throughout a history: the servers' configuration, the network, the store and the devices. Most
  *  histories have the default configuration. Not here: which keys the others change (keys.ts). @module */
 import fc from 'fast-check';
-import type { Sizes } from '../../../src/core/sizes.ts';
+import type { Sizes } from '../../../src/core/config/sizes.ts';
 import type { Trouble } from '../environment/application.ts';
 import type { DiskOptions } from '../environment/disk.ts';
 import type { LineOptions } from '../environment/line.ts';

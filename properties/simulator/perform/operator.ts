@@ -2,7 +2,7 @@
  *  @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Call } from '../../../src/core/call.ts';
+import type { Call } from '../../../src/core/application/call.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { BackendError } from '../../../src/server/calls/backend-error.ts';
 import { operator } from '../../../src/server/operations/operation.ts';

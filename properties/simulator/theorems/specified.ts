@@ -1,5 +1,5 @@
 /** Joins a world to the specification: its premises, its messages, and its statements as theorems. @module */
-import { defaultSizes } from '../../../src/core/sizes.ts';
+import { defaultSizes } from '../../../src/core/config/sizes.ts';
 import { lingerOf } from '../../../src/runtime/limits.ts';
 import type { Context, Ledger } from '../specification/context.ts';
 import type { Message, Premises } from '../specification/log.ts';

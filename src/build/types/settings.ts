@@ -40,9 +40,9 @@ const programKeys = Object.fromEntries(
   Object.entries(configSchema.properties ?? {}).filter(([key]) => key !== 'domains' && key !== 'siblingServices'),
 );
 
-export const settingsSource = (): string => `import type { ChatEventType } from '../core/chat-event.ts';
-import type { AccountLimits, ContactAddresses, PrivacyLimits, RoomLimits, RoomsConfig } from '../core/config.ts';
-import type { Groups } from '../core/groups.ts';
+export const settingsSource = (): string => `import type { ChatEventType } from '../core/application/chat-event.ts';
+import type { AccountLimits, ContactAddresses, PrivacyLimits, RoomLimits, RoomsConfig } from '../core/config/config.ts';
+import type { Groups } from '../core/state/groups.ts';
 import type { Endpoint } from '../runtime/dns/endpoint.ts';
 import type { Limits } from '../runtime/limits.ts';
 import type { ProxyProtocolOptions } from '../runtime/listeners/listener.ts';

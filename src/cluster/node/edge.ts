@@ -5,7 +5,7 @@ import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { HomeNotice } from '../../core/kernel/shard-request.ts';
 import type { StreamId } from '../../core/input.ts';
-import { PRE_AUTH, FIRST_SHARD, shardOf } from '../../core/shards.ts';
+import { PRE_AUTH, FIRST_SHARD, shardOf } from '../../core/store/shards.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { pack } from '../../core/xml/packed.ts';
 import { elementNameOf } from '../../core/xml/start-tag.ts';

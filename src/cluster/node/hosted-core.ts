@@ -6,7 +6,7 @@ import type { ShardRequest, HomeRequest, HomeNotice } from '../../core/kernel/sh
 import { isOrder } from '../../core/input.ts';
 import type { AnyOrder, Input, StreamId } from '../../core/input.ts';
 import type { Core } from '../../core/server.ts';
-import { PRE_AUTH } from '../../core/shards.ts';
+import { PRE_AUTH } from '../../core/store/shards.ts';
 import type { StoreReply, StoreRequest } from '../../core/store/store.ts';
 import { RequestSender } from './request-sender.ts';
 import { HandoffBarrier } from './handoff-barrier.ts';

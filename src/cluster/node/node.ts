@@ -2,16 +2,16 @@
  *  it is one core; the same inputs at the same times give the same effects and frames. Not here: who is there and has
  *  which shard (cluster.ts), promises and clocks (member.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ReloadableConfig } from '../../core/config.ts';
+import type { ReloadableConfig } from '../../core/config/config.ts';
 import type { Effect } from '../../core/effect.ts';
 import type { LinkStatus } from '../../core/modules/federation/link-status.ts';
-import { applyEdit, type WantedGroups } from '../../core/groups.ts';
+import { applyEdit, type WantedGroups } from '../../core/state/groups.ts';
 import type { AnyOrder, Input, StreamId } from '../../core/input.ts';
 import type { Observer, Place } from '../../core/kernel/observer.ts';
 import type { WaitingMessage } from '../../core/kernel/wait.ts';
 import type { Census, Core, Usage } from '../../core/server.ts';
-import { PRE_AUTH, shardOf } from '../../core/shards.ts';
-import type { HomeConfig } from '../../core/shards.ts';
+import { PRE_AUTH, shardOf } from '../../core/store/shards.ts';
+import type { HomeConfig } from '../../core/store/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { SessionStatus } from '../../core/watching/sessions.ts';
 import { Edge } from './edge.ts';

@@ -8,7 +8,7 @@ import type { Task } from '../store/task.ts';
 import type { Account } from '../state/resources.ts';
 import type { Roster } from '../state/presence-records.ts';
 import { shareContacts } from './shared.ts';
-import { invariant } from '../invariant.ts';
+import { invariant } from '../support/invariant.ts';
 
 /** Has an account at hand for a task, which must {@link release} it. */
 export function* acquire(kernel: Kernel, jid: BareJid): Task<Account> {

@@ -3,7 +3,7 @@
  *  links need no step, since each use compares them with the account (grant.ts).
  *  Spec: XEP-0133 §4.1, §4.2, §4.3, §4.4, §4.7. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { CoreConfig } from '../config.ts';
+import type { CoreConfig } from '../config/config.ts';
 import type { AuditedChange } from '../kernel/audit.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { parseOwnBare } from '../stanzas/jid.ts';

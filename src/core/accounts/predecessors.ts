@@ -5,7 +5,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { CoreConfig } from '../config.ts';
+import type { CoreConfig } from '../config/config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { removalNode, unbounded } from '../store/server-list.ts';
 import { ask, type Task } from '../store/task.ts';

@@ -2,7 +2,7 @@
  *  when they are told (features/push/notifier.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { Recent } from '../recent.ts';
+import { Recent } from '../support/recent.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';

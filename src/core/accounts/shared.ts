@@ -2,7 +2,7 @@
  *  stored, so they reappear unchanged when a group is removed. Not here: who is in which group
  *  (../groups.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { SharedGroups } from '../groups.ts';
+import type { SharedGroups } from '../state/groups.ts';
 import type { Roster } from '../state/presence-records.ts';
 import type { RosterRecord } from '../store/store.ts';
 

@@ -4,7 +4,7 @@
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RecoveryNote } from '../kernel/notes.ts';
-import type { Note } from '../shards.ts';
+import type { Note } from '../store/shards.ts';
 import type { RemovalRecord } from '../state/removal.ts';
 import type { StoreRequest } from '../store/store.ts';
 import { ask, type Task } from '../store/task.ts';

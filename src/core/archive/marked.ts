@@ -3,9 +3,9 @@
  *  (messages/content.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { CoreConfig } from '../config.ts';
-import { invariant } from '../invariant.ts';
-import type { Recent } from '../recent.ts';
+import type { CoreConfig } from '../config/config.ts';
+import { invariant } from '../support/invariant.ts';
+import type { Recent } from '../support/recent.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { OFFLINE_STORAGE, kindOf } from '../stanzas/kind.ts';
 import type { OfflineMessage } from '../store/store.ts';

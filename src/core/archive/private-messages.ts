@@ -2,7 +2,7 @@
  *  message in the archive and in the inbox. Spec: XEP-0313 §6.1.1, XEP-0045 §7.5. Not here: archiving it
  *  (messages/accept.ts). @module */
 import type { Element } from 'ltx';
-import { Recent } from '../recent.ts';
+import { Recent } from '../support/recent.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import { detached } from '../xml/detached.ts';
 import { serialize } from '../xml/writer.ts';

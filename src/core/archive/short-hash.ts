@@ -2,7 +2,7 @@
  *  costs twice as much as its compression function, so this fills the one block itself. Spec: FIPS 180-4 §5.1.1, §6.2.
  *  @module */
 import { _SHA256 } from '@noble/hashes/sha2.js';
-import { invariant } from '../invariant.ts';
+import { invariant } from '../support/invariant.ts';
 
 const BLOCK_BYTES = 64;
 /** The padding takes one byte, and the length eight. */

@@ -13,7 +13,7 @@ import { readPrivacy } from '../privacy/document.ts';
 import { denialBy, subscriptionOf } from '../state/privacy-list.ts';
 import { roomsOf } from '../modules/rooms/service.ts';
 import { partFrom } from '../sessions/expel.ts';
-import { HANDOFF_KEY, type Note } from '../shards.ts';
+import { HANDOFF_KEY, type Note } from '../store/shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { ask, type Task } from '../store/task.ts';
 

@@ -5,7 +5,7 @@ import type { Notes } from '../kernel/notes.ts';
 import type { RoomEventsNote, ShardRequest } from '../kernel/shard-request.ts';
 import { roomsOf } from '../modules/rooms/service.ts';
 import { publicationOf } from '../modules/rooms/subscriptions/publication.ts';
-import type { Note } from '../shards.ts';
+import type { Note } from '../store/shards.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
 import { unpack } from '../xml/packed.ts';

@@ -6,7 +6,7 @@ import type { Session } from '../../../machines/messages/host.ts';
 import { prefixEndOf } from '../../../machines/messages/ranges.ts';
 import { hasJoined } from '../../../machines/messages/sessions/joining.ts';
 import { Fetched } from '../archive/fetched.ts';
-import { Recent } from '../recent.ts';
+import { Recent } from '../support/recent.ts';
 import type { SavedCursor, SessionCursor } from '../state/session-cursor.ts';
 import type { OfflineMessage } from '../store/store.ts';
 import { messageNameOf } from '../messages/report.ts';

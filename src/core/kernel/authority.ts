@@ -4,7 +4,7 @@
  *  rights in rooms (rooms/state/access.ts), when a right ends (accounts/grant.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
-import type { CoreConfig } from '../config.ts';
+import type { CoreConfig } from '../config/config.ts';
 import { isNameOfOthers, parseJid, type Jid } from '../stanzas/jid.ts';
 
 /** How a stanza has entered the server: from a `session` of a local account, a `component`, another `server`, or the

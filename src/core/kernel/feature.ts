@@ -3,7 +3,7 @@
  *  server. @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { CoreConfig } from '../config.ts';
+import type { CoreConfig } from '../config/config.ts';
 import type { FormField, Submitted } from '../stanzas/forms.ts';
 import type { Identity } from '../stanzas/info.ts';
 import type { Jid } from '../stanzas/jid.ts';

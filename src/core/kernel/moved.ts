@@ -2,8 +2,8 @@
  *  here: the handoff state itself (homes/handoff-state.ts). @module */
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import type { Stepper } from '../../../machines/engine/step.ts';
-import { invariant } from '../invariant.ts';
-import type { Recent } from '../recent.ts';
+import { invariant } from '../support/invariant.ts';
+import type { Recent } from '../support/recent.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 

@@ -3,8 +3,8 @@
  *  (homes/recovery.ts). @module */
 import { STORE_RETRY_MS } from '../../../machines/resource/clock.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { SessionEventData } from '../chat-event.ts';
-import type { HomeConfig, Note, NoteRequest } from '../shards.ts';
+import type { SessionEventData } from '../application/chat-event.ts';
+import type { HomeConfig, Note, NoteRequest } from '../store/shards.ts';
 import type { StoreRequest } from '../store/store.ts';
 import type { Home } from './home.ts';
 import type { TaskRunner } from './task-runner.ts';

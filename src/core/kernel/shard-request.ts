@@ -4,9 +4,9 @@
  *  key `errand`. Not here: how a request is sent (home.ts), how it is carried out
  *  (homes/request-handlers.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Call, CallResult, WaitingCall, WaitingVersion } from '../call.ts';
+import type { Call, CallResult, WaitingCall, WaitingVersion } from '../application/call.ts';
 import type { Channel, Input, StreamId } from '../input.ts';
-import type { NoteOperations } from '../shards.ts';
+import type { NoteOperations } from '../store/shards.ts';
 import type { Packed } from '../xml/packed.ts';
 import type { Credentials, RoomListing } from '../store/store.ts';
 import type { Source } from './authority.ts';

@@ -4,7 +4,7 @@
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idsOf } from '../archive/marked.ts';
-import type { ChatEvent, MessageEventData } from '../chat-event.ts';
+import type { ChatEvent, MessageEventData } from '../application/chat-event.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
 import type { PendingEvent } from '../kernel/events.ts';
 import type { Kernel } from '../kernel/kernel.ts';

@@ -3,7 +3,7 @@
  *  XEP-0447, XEP-0461. Not here: whether the author of a correction or a retraction has written the message that
  *  it names, which only an archive can tell (src/server/conversations/originals.ts). @module */
 import { Element } from 'ltx';
-import type { Attachment, ChatContent } from '../chat-event.ts';
+import type { Attachment, ChatContent } from '../application/chat-event.ts';
 import { childElements, childIn, ownChildren, ownText } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 import { isReceipt, isText, noStoreRuleOf } from './content.ts';

@@ -6,7 +6,7 @@ import { toNobody, whetherToBare, whetherToFull } from '../../../machines/whethe
 import type { Reach } from '../../../machines/whether.ts';
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
-import { archivesAccounts } from '../config.ts';
+import { archivesAccounts } from '../config/config.ts';
 import type { ChoiceHost } from '../kernel/delivery-hosts.ts';
 import { isArchived, noStoreRuleOf, routingTypeOf } from './content.ts';
 import type { Jid } from '../stanzas/jid.ts';

@@ -3,7 +3,7 @@
  *  DESIGN D16, D27. Not here: how a message is recognized (repeated.ts), the mark (kernel/doubt.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { pageLengthOf } from '../config.ts';
+import { pageLengthOf } from '../config/config.ts';
 import { isOfDomain, isSibling } from '../kernel/destination.ts';
 import { removeWrittenDoubt, writtenDoubtOf } from '../kernel/doubt.ts';
 import type { Kernel } from '../kernel/kernel.ts';

@@ -6,7 +6,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
-import { archivesAccounts, pageLengthOf } from '../config.ts';
+import { archivesAccounts, pageLengthOf } from '../config/config.ts';
 import type { RefusalHost } from '../kernel/delivery-hosts.ts';
 import { isOfDomain, isRemote } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';

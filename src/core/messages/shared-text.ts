@@ -3,7 +3,7 @@
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { claimedNumberOf } from '../archive/ids.ts';
-import type { CoreConfig } from '../config.ts';
+import type { CoreConfig } from '../config/config.ts';
 import { isPublication } from '../stanzas/room-event.ts';
 import { NO_RECIPIENT, type SharedText } from '../store/shared-operations.ts';
 import { attributeXml } from '../xml/writer.ts';

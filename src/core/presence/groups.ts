@@ -3,8 +3,8 @@
  *  (../groups.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, pushContact, shareContact, staysSubscriber } from '../accounts/contacts.ts';
-import { isSameItem, namedIn } from '../groups.ts';
-import type { DisplayNames, Groups, GroupsEdit } from '../groups.ts';
+import { isSameItem, namedIn } from '../state/groups.ts';
+import type { DisplayNames, Groups, GroupsEdit } from '../state/groups.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Account } from '../state/resources.ts';
 import type { Roster } from '../state/presence-records.ts';

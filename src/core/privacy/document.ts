@@ -1,7 +1,7 @@
 /** Privacy lists as XML: as a client sends and gets them, and as the store keeps them. Spec: XEP-0016 §2.1.
  *  Not here: requests about them (features/privacy-lists.ts). @module */
 import { Element, parse } from 'ltx';
-import type { PrivacyLimits } from '../config.ts';
+import type { PrivacyLimits } from '../config/config.ts';
 import { detached } from '../xml/detached.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { NS } from '../xml/namespaces.ts';

@@ -2,7 +2,7 @@
  *  filter that refuses an entry must keep the user from what occupants read. Spec: XEP-0045 §6.4, §7.2.1, §7.2.5,
  *  §7.10, §9.5, XEP-0313 §6.1.2. Not here: asking the filters (intercept.ts). @module */
 import { Element } from 'ltx';
-import type { CoreConfig } from '../config.ts';
+import type { CoreConfig } from '../config/config.ts';
 import { withSource } from '../kernel/authority.ts';
 import type { EnteringStanza } from '../kernel/feature.ts';
 import { formIn } from '../stanzas/forms.ts';

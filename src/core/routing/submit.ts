@@ -2,7 +2,7 @@
  *  (streams/receive.ts, federation/). @module */
 import type { Element } from 'ltx';
 import { accept } from '../messages/accept.ts';
-import { invariant } from '../invariant.ts';
+import { invariant } from '../support/invariant.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';

@@ -4,7 +4,7 @@
  *  @module */
 import { isWithin } from '../../../machines/resource/acknowledged.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import { defaultDelays } from '../config.ts';
+import { defaultDelays } from '../config/config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { Outbox } from '../state/outbox.ts';
 import type { Account, Resource, Stream } from '../state/resources.ts';

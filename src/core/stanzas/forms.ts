@@ -1,6 +1,6 @@
 /** Data forms: reading what is submitted, writing what is asked. Spec: XEP-0004, XEP-0068. @module */
 import { Element } from 'ltx';
-import type { RoomLimits } from '../config.ts';
+import type { RoomLimits } from '../config/config.ts';
 import { NS } from '../xml/namespaces.ts';
 import { beyond, StanzaError } from './error.ts';
 import { childIn, ownChildren, ownText } from './stanza.ts';

@@ -2,7 +2,7 @@
  *  resource. Not here: its machine and its copies (machines/messages/entry.ts). @module */
 import type { Element } from 'ltx';
 import type { CopyOf, EntryOf, Recipient } from '../../../machines/messages/entry.ts';
-import { invariant } from '../invariant.ts';
+import { invariant } from '../support/invariant.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { SharedText } from '../store/shared-operations.ts';
 import type { About, Notice, Parcel } from './parcel.ts';

@@ -1,7 +1,7 @@
 /** The nodes of an account or a service: data. Spec: XEP-0060 §4. Not here: what happens to them (pubsub/). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { PubsubLimits } from '../config.ts';
-import type { QueueState } from '../ordered-queue.ts';
+import type { PubsubLimits } from '../config/config.ts';
+import type { QueueState } from '../support/ordered-queue.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { NodeAffiliation, NodeRecord } from '../store/node-operations.ts';
 

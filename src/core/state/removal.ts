@@ -1,7 +1,7 @@
 /** What a core keeps of an account's removal. Not here: its steps (../sessions/removal.ts). @module */
 import { stepRemoval } from '../../../machines/account/removal.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Note } from '../shards.ts';
+import type { Note } from '../store/shards.ts';
 
 /** What the store has of a removal. */
 export interface RemovalRecord {

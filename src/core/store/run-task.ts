@@ -1,5 +1,5 @@
 /** Runs a task of the core directly on a store, so that a rule of the core also holds where no core runs. @module */
-import type { OperationRequest } from '../operation.ts';
+import type { OperationRequest } from '../application/operation.ts';
 import type { Store, StoreReply, StoreRequest } from './store.ts';
 import { StoreFailure, type Derivation, type Task } from './task.ts';
 

@@ -2,12 +2,12 @@
  *  the store holds up the next ones of this stream, and of no other. Spec: RFC 6120 §10.1. @module */
 import type { Element } from 'ltx';
 import { settleAccount } from '../../../machines/account/advance.ts';
-import { archivesAccounts } from '../config.ts';
+import { archivesAccounts } from '../config/config.ts';
 import { arriveOrNot } from '../messages/coming.ts';
 import { hasOtherWithCarbons } from '../messages/carbons.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
+import { OrderedQueue, hasRoomForWrite } from '../support/ordered-queue.ts';
 import { isWrite } from '../routing/iq.ts';
 import { answerInTime, mayOvertake } from './acknowledgements.ts';
 import { receive } from './receive.ts';

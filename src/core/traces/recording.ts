@@ -11,8 +11,8 @@ import { redacted } from '../watching/redaction.ts';
 import type { Redaction } from '../watching/redaction.ts';
 import { isSealed, REDACTED } from '../watching/sealed.ts';
 import type { Core } from '../server.ts';
-import { HANDOFF_KEY } from '../shards.ts';
-import type { Note } from '../shards.ts';
+import { HANDOFF_KEY } from '../store/shards.ts';
+import type { Note } from '../store/shards.ts';
 import { TraceError } from './trace.ts';
 import type { TraceStep } from './trace.ts';
 

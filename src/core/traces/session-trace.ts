@@ -1,8 +1,8 @@
 /** The trace of a live session: every input of a whole core, from its first on, so that a fresh core with the same
  *  configuration and features can be fed them again. Not here: what is recorded of a step (recording.ts), where
  *  the lines go (src/server/engine/record.ts). @module */
-import type { CoreConfig } from '../config.ts';
-import { withEdition } from '../edition.ts';
+import type { CoreConfig } from '../config/config.ts';
+import { withEdition } from '../config/edition.ts';
 import type { Store } from '../store/store.ts';
 import type { Feature } from '../kernel/feature.ts';
 import { standardFeatures } from '../modules/features/all.ts';

@@ -4,7 +4,7 @@
  *  fed redacted inputs orders effects that, redacted, are the recorded ones. Not here: the log, which
  *  has rules of its own (src/server/logging/log.ts). @module */
 import { Element, parse } from 'ltx';
-import { operationNodePrefix } from '../operation.ts';
+import { operationNodePrefix } from '../application/operation.ts';
 import { offlineField } from '../stanzas/offline-request.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';

@@ -1,7 +1,7 @@
 /** Stages the PEP nodes of accounts. Spec: XEP-0227 §4.10. @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { defaultPubsubLimits } from '../../core/config-services.ts';
+import { defaultPubsubLimits } from '../../core/config/services.ts';
 import { fixedIn, usualOf } from '../../core/modules/pubsub/known-nodes.ts';
 import { readOptions, usualOptions } from '../../core/modules/pubsub/options.ts';
 import type { Options } from '../../core/modules/pubsub/options.ts';

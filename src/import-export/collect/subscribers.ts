@@ -1,7 +1,7 @@
 /** Adds the subscriptions (MUC/Sub) of an imported room to its affiliations. Spec: XEP-0045 §7.2. Not here: those of
  *  users without an account (../load/load.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { defaultRoomLimits } from '../../core/config.ts';
+import { defaultRoomLimits } from '../../core/config/config.ts';
 import { nickOf } from '../../core/modules/rooms/state/nick.ts';
 import { nodesAmong } from '../../core/modules/rooms/state/subscriber-notices.ts';
 import { StanzaError } from '../../core/stanzas/error.ts';

@@ -1,7 +1,7 @@
 /** Reads the PEP nodes of Openfire's users, and the private XML that it keeps in them. @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { defaultPubsubLimits } from '../../core/config-services.ts';
+import { defaultPubsubLimits } from '../../core/config/services.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { addPrivate } from '../collect/documents.ts';
 import { addItem, addNode, addNodeAffiliation, addSubscriber } from '../collect/nodes.ts';

@@ -1,7 +1,7 @@
 /** One home as the pages of all nodes see it. A querying node may die unnoticed, so each query keeps the recording on
  *  only for a while. @module */
-import { PRE_AUTH } from '../../core/shards.ts';
-import type { HomeConfig } from '../../core/shards.ts';
+import { PRE_AUTH } from '../../core/store/shards.ts';
+import type { HomeConfig } from '../../core/store/shards.ts';
 import type { MessageRow } from '../views/message.ts';
 import { Holds } from '../record/holds.ts';
 import type { Recorder } from '../record/recorder.ts';

@@ -2,7 +2,7 @@
  *  @module */
 import type { AskAll, Replies } from '../../cluster/node/admin-queries.ts';
 import type { Status } from '../../cluster/node/status.ts';
-import { FIRST_SHARD, shardOf } from '../../core/shards.ts';
+import { FIRST_SHARD, shardOf } from '../../core/store/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { Door } from '../http/door.ts';
 import type { Gate } from '../http/gate.ts';

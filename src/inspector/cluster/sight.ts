@@ -1,6 +1,6 @@
 /** Whether one address sees another online, where each of them has a home of its own. Not here: the words of the answer
  *  (../views/sight.ts). @module */
-import { FIRST_SHARD, shardOf } from '../../core/shards.ts';
+import { FIRST_SHARD, shardOf } from '../../core/store/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { Party } from '../../core/watching/sight.ts';
 import type { Sighted } from '../views/people.ts';

@@ -3,8 +3,8 @@
  *  the browser. Not here: how it is shown (page/views/play/play-server.js), the store, which is given. @module */
 import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import { parse } from 'ltx';
-import { defaultConfig, defaultFederation } from '../../core/config.ts';
-import type { CoreConfig } from '../../core/config.ts';
+import { defaultConfig, defaultFederation } from '../../core/config/config.ts';
+import type { CoreConfig } from '../../core/config/config.ts';
 import type { Effect } from '../../core/effect.ts';
 import { standardFeatures } from '../../core/modules/features/all.ts';
 import type { Input, StreamId } from '../../core/input.ts';

@@ -4,7 +4,7 @@
 import type { Decision, Fate, FollowUp, FollowUpEvent, MessageName, Refusal } from '../../core/kernel/observer.ts';
 import type { FateReason } from '../../core/kernel/reason.ts';
 import type { Wait, WaitingMessage } from '../../core/kernel/wait.ts';
-import { Recent } from '../../core/recent.ts';
+import { Recent } from '../../core/support/recent.ts';
 import { clippedCopy, clippedName, isAnswerTo, isSameName, isSameWait, keyOf } from './message-entry.ts';
 import type { FateEntry, MessageEntry, TimedEvent, TimedWait, WaitingEntry } from './message-entry.ts';
 import { Ring } from './ring.ts';

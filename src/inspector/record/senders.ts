@@ -1,6 +1,6 @@
 /** Who has sent the event that a reported actor takes. A report tells of an event when it is sent, and of the step
  *  later; an actor takes its events in order. @module */
-import { Recent } from '../../core/recent.ts';
+import { Recent } from '../../core/support/recent.ts';
 import { fieldsOf } from '../own/definition.ts';
 import type { Said } from './reported-message.ts';
 import { slotOf } from './reported-rows.ts';

@@ -2,7 +2,7 @@
  *  Not here: the copies and their fates (fates.ts), how they are shown together (../views/story.ts). @module */
 import type { Audience, Broadcast } from '../../core/kernel/broadcast.ts';
 import type { MessageName } from '../../core/kernel/observer.ts';
-import { Recent } from '../../core/recent.ts';
+import { Recent } from '../../core/support/recent.ts';
 import { clipped, preparedBareOf } from './message-entry.ts';
 import type { FateEntry, Sending, Story } from './message-entry.ts';
 

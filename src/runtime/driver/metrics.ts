@@ -1,7 +1,7 @@
 /** What a server counts, for whatever collects it: numbers by name and labels, and the text that Prometheus and OpenMetrics collectors
  *  read. No address, and nothing that a peer has chosen, is in it: labels come from short lists. Not here: who asks for it. @module */
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
-import { isOperationRequest } from '../../core/operation.ts';
+import { isOperationRequest } from '../../core/application/operation.ts';
 import type { Effect } from '../../core/effect.ts';
 import type { AnyOrder, Input } from '../../core/input.ts';
 import type { Core } from '../../core/server.ts';

@@ -7,8 +7,8 @@ import type { AnyOrder, ConnectCause, ConnectFailure, Input, StreamId } from '..
 import { PluginFailure } from '../../core/kernel/plugin-failure.ts';
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
 import type { VerdictReply, VerdictRequest } from '../../core/kernel/promised.ts';
-import { isOperationRequest } from '../../core/operation.ts';
-import type { OperationReply, OperationRequest } from '../../core/operation.ts';
+import { isOperationRequest } from '../../core/application/operation.ts';
+import type { OperationReply, OperationRequest } from '../../core/application/operation.ts';
 import type { Credentials, Store, StoreReply, StoreRequest } from '../../core/store/store.ts';
 import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from '../authenticator.ts';
 import { LoginTurns } from './login-turns.ts';

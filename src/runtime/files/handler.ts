@@ -2,8 +2,8 @@
  *  §8. Not here: uploads (uploads.ts), downloads (download.ts), where files are kept (storage.ts). @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { filesOf } from '../../core/config.ts';
-import type { FilesConfig } from '../../core/config.ts';
+import { filesOf } from '../../core/config/config.ts';
+import type { FilesConfig } from '../../core/config/config.ts';
 import { dayMs, dayOf, SlotTokens } from '../../core/modules/features/upload/upload-token.ts';
 import { lastGoneDay } from '../../core/modules/features/upload/upload-usage.ts';
 import type { Allowance } from '../../core/modules/features/upload/upload-usage.ts';

@@ -1,6 +1,6 @@
 /** Counts failed logins by key, and spaces out the answers to further attempts. Spec: XEP-0205 §4.2. Not here: which
  *  keys an attempt has, and the waiting itself (guard.ts). @module */
-import { Recent } from '../../core/recent.ts';
+import { Recent } from '../../core/support/recent.ts';
 
 /** How failed logins slow down later ones. */
 export interface ThrottleOptions {

@@ -1,7 +1,7 @@
 /** Respells the addresses of this server's accounts and rooms as a server with Nodeprep does, before the core sees
  *  them (docs/decisions/0038-nodeprep-at-the-edge.md). Not here: the mappings of a name (fold.ts). @module */
 import type { Element } from 'ltx';
-import { Recent } from '../../core/recent.ts';
+import { Recent } from '../../core/support/recent.ts';
 import { parseJid, prepareDomainpart } from '../../core/stanzas/jid.ts';
 import { childElements } from '../../core/stanzas/stanza.ts';
 import { detached } from '../../core/xml/detached.ts';

@@ -2,7 +2,7 @@
  *  offer them. Not here: the operations (operations/), when these parts start (start.ts). @module */
 import { randomUUID } from 'node:crypto';
 import type { Config } from '../../config/config.ts';
-import type { CoreConfig } from '../../core/config.ts';
+import type { CoreConfig } from '../../core/config/config.ts';
 import type { AnyOrder } from '../../core/input.ts';
 import { loginThrottle, type CountAttempt } from '../../runtime/logins/throttle.ts';
 import type { ServerOptions } from '../../runtime/server.ts';

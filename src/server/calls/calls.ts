@@ -1,7 +1,7 @@
 /** Turns the calls of backend code into orders for the core, and their results into promises. Not here: what the core
  *  does with them (src/core/modules/backend). @module */
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import type { AnyCall, Call, CallResult } from '../../core/call.ts';
+import type { AnyCall, Call, CallResult } from '../../core/application/call.ts';
 import type { Driver } from '../../runtime/driver/driver.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
 import { BackendError } from './backend-error.ts';
@@ -25,7 +25,7 @@ export class Calls {
     this.#parts = parts;
   }
 
-  /** @returns the value that src/core/call.ts describes for the call
+  /** @returns the value that src/core/application/call.ts describes for the call
    *  @throws (rejects) BackendError */
   async make<Value>(call: AnyCall): Promise<Value> {
     this.requireRunning();

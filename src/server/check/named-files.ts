@@ -1,7 +1,7 @@
 /** Checks the files that a configuration names: secrets, groups, plugins and trusted authorities. Not here: the
  *  server's own certificate (certificate.ts), the keys for JWTs (jwt.ts). @module */
 import { accessSync, constants, statSync } from 'node:fs';
-import type { Groups } from '../../core/groups.ts';
+import type { Groups } from '../../core/state/groups.ts';
 import { pathText, type KeyPath } from '../../config/config-schema.ts';
 import { settingsText } from '../../config/config-source.ts';
 import { signingKeysOf } from '../../config/config-webhooks.ts';

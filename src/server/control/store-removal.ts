@@ -2,14 +2,14 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { writeDisabled } from '../../core/accounts/disabled.ts';
 import { ensureRemoval, newRemoval, removingNoteOf } from '../../core/accounts/stored-removal.ts';
-import { defaultConfig } from '../../core/config.ts';
+import { defaultConfig } from '../../core/config/config.ts';
 import { noteRemoval } from '../../core/homes/removed-while-stopped.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
 import { Kernel } from '../../core/kernel/kernel.ts';
 import { roomsService } from '../../core/modules/rooms/service.ts';
 import { createCore } from '../../core/server.ts';
 import type { Service } from '../../core/kernel/service.ts';
-import { FIRST_SHARD, keepsNotes } from '../../core/shards.ts';
+import { FIRST_SHARD, keepsNotes } from '../../core/store/shards.ts';
 import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';

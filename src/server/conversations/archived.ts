@@ -5,7 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
 import { importedNumber } from '../../core/archive/lookup.ts';
 import { meaningOf, namesOf, tombstoneOf, type Meaning } from '../../core/messages/meaning.ts';
-import { defaultSizes } from '../../core/sizes.ts';
+import { defaultSizes } from '../../core/config/sizes.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { childIn } from '../../core/stanzas/stanza.ts';
 import type { ArchivedMessage, ArchiveQuery, ArchivingStore } from '../../core/store/archive-operations.ts';

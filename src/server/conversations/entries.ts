@@ -2,7 +2,7 @@
  *  as clients show it, and such a retraction is nothing. Spec: XEP-0308 §3, XEP-0424 §5. Not here: the check
  *  (originals.ts), what follows from the entries (summary.ts). @module */
 import type { ArchiveIds } from '../../core/archive/ids.ts';
-import type { ChatEdit } from '../../core/chat-event.ts';
+import type { ChatEdit } from '../../core/application/chat-event.ts';
 import type { ArchiveQuery } from '../../core/store/archive-operations.ts';
 import { isOfRoom, scan, type Archives, type Conversation, type Unchecked } from './archived.ts';
 import { isEdit, Originals, type Edited } from './originals.ts';

@@ -2,7 +2,7 @@
  *  not wait for a search of the archive. Not here: the check (originals.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
-import type { ChatEvent } from '../../core/chat-event.ts';
+import type { ChatEvent } from '../../core/application/chat-event.ts';
 import type { StoredEvent } from '../../core/store/event-operations.ts';
 import { entryAt, type Archives } from './archived.ts';
 import { editOf } from './entries.ts';

@@ -1,7 +1,7 @@
 /** Finds the versions of a message that wait for its recipients, and that no archive of theirs has. Not here: the
  *  search at their homes (src/core/modules/erasure), archived versions (versions.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { WaitingCall, WaitingVersion } from '../../core/call.ts';
+import type { WaitingCall, WaitingVersion } from '../../core/application/call.ts';
 import { correctedBy } from '../../core/modules/erasure/chat.ts';
 import type { Calls } from '../calls/calls.ts';
 import { inTime } from '../calls/deadline.ts';

@@ -3,7 +3,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { AskAll, Questions } from '../../cluster/node/admin-queries.ts';
 import type { NodeState, Status } from '../../cluster/node/status.ts';
-import type { CoreConfig } from '../../core/config.ts';
+import type { CoreConfig } from '../../core/config/config.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
 import type { Core } from '../../core/server.ts';
 import type { Find } from '../../inspector/views/find.ts';

@@ -4,7 +4,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { AskAll } from '../../cluster/node/admin-queries.ts';
 import type { RunningMember } from '../../cluster/node/member.ts';
 import { statusOf, type NodeState, type Report, type Status } from '../../cluster/node/status.ts';
-import { PRE_AUTH, shardOf } from '../../core/shards.ts';
+import { PRE_AUTH, shardOf } from '../../core/store/shards.ts';
 import type { Driver } from '../../runtime/driver/driver.ts';
 import type { Metric, Metrics } from '../../runtime/driver/metrics.ts';
 import { version } from '../../support/version.ts';

@@ -5,7 +5,7 @@ import { nodeOf } from '../../cluster/node/admin-queries.ts';
 import { RunningMember } from '../../cluster/node/member.ts';
 import type { NodeState } from '../../cluster/node/status.ts';
 import { createCore, type Core } from '../../core/server.ts';
-import { FIRST_SHARD, PRE_AUTH, shardOf, type HomeConfig } from '../../core/shards.ts';
+import { FIRST_SHARD, PRE_AUTH, shardOf, type HomeConfig } from '../../core/store/shards.ts';
 import { clusterFinderOf } from '../../inspector/cluster/find.ts';
 import { HomeInspector } from '../../inspector/cluster/home-inspector.ts';
 import { answerersOf } from '../../inspector/cluster/questions.ts';

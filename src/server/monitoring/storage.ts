@@ -2,7 +2,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Config } from '../../config/config.ts';
-import { Recent } from '../../core/recent.ts';
+import { Recent } from '../../core/support/recent.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import { folderIn } from '../data/files.ts';
 

@@ -2,7 +2,7 @@
  *  (src/runtime/transfer-proxy). @module */
 import { defaults } from '../../config/config-schema.ts';
 import type { Config } from '../../config/config.ts';
-import type { TransferProxyConfig } from '../../core/config.ts';
+import type { TransferProxyConfig } from '../../core/config/config.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
 import { bounceOf } from '../../core/stanzas/error.ts';
 import { resultOf } from '../../core/stanzas/stanza.ts';

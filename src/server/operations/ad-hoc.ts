@@ -1,8 +1,8 @@
 /** The operations as ad-hoc commands: a form for each input, and one for each output. Spec: XEP-0004, XEP-0050. Not
  *  here: who may run them (src/core/modules/features/commands/operations.ts). @module */
 import { parse } from 'ltx';
-import { operationNodePrefix } from '../../core/operation.ts';
-import type { OfferedOperation, OperationReply, OperationRequest } from '../../core/operation.ts';
+import { operationNodePrefix } from '../../core/application/operation.ts';
+import type { OfferedOperation, OperationReply, OperationRequest } from '../../core/application/operation.ts';
 import { formElement, type FormField } from '../../core/stanzas/forms.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { serialize } from '../../core/xml/writer.ts';

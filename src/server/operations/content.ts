@@ -1,6 +1,6 @@
 /** The content of a message, in the input and the output of operations. Not here: how a stanza carries it
  *  (src/core/messages/meaning.ts). @module */
-import type { ChatContent } from '../../core/chat-event.ts';
+import type { ChatContent } from '../../core/application/chat-event.ts';
 import { deepestData, isNestedAtMost, isWebAddress } from '../../core/messages/meaning.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { anyObject, integer, listOf, object, text } from '../calls/schema.ts';

@@ -1,7 +1,7 @@
 /** Operations on the links to other servers. Not here: how a block is stored (../network/blocked-domains.ts) and
  *  what it does (src/core/modules/federation/federation.ts). @module */
 import type { Config } from '../../config/config.ts';
-import { defaultConfig } from '../../core/config.ts';
+import { defaultConfig } from '../../core/config/config.ts';
 import type { LinkStatus, LinkTest } from '../../core/modules/federation/link-status.ts';
 import { prepareDomainpart } from '../../core/stanzas/jid.ts';
 import { BackendError } from '../calls/backend-error.ts';

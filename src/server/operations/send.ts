@@ -2,8 +2,8 @@
 import { hash } from 'node:crypto';
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Submitted } from '../../core/call.ts';
-import type { ChatContent } from '../../core/chat-event.ts';
+import type { Submitted } from '../../core/application/call.ts';
+import type { ChatContent } from '../../core/application/chat-event.ts';
 import { elementsOf } from '../../core/messages/meaning.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';

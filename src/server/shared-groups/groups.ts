@@ -1,6 +1,6 @@
 /** The groups of the configuration, from the server's start to its end: a file with them is read again when it has
  *  changed. Not here: what groups do (src/core/presence/groups.ts). @module */
-import type { Groups } from '../../core/groups.ts';
+import type { Groups } from '../../core/state/groups.ts';
 import { parseBare } from '../../core/stanzas/jid.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';

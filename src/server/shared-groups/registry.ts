@@ -3,7 +3,7 @@
  *  (src/core/presence/groups.ts). @module */
 import { isDeepStrictEqual } from 'node:util';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Groups } from '../../core/groups.ts';
+import type { Groups } from '../../core/state/groups.ts';
 import type { Order } from '../../core/input.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
 import type { Log } from '../../runtime/log.ts';

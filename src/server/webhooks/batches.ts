@@ -3,8 +3,8 @@
 import { hash } from 'node:crypto';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
-import type { ChatEvent } from '../../core/chat-event.ts';
-import { Recent } from '../../core/recent.ts';
+import type { ChatEvent } from '../../core/application/chat-event.ts';
+import { Recent } from '../../core/support/recent.ts';
 import { stampOf } from '../../core/stanzas/time.ts';
 import type { EventBatch, StoredEvent } from '../../core/store/event-operations.ts';
 

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { ServerList } from '../../core/store/server-list.ts';
 import type { Store } from '../../core/store/store.ts';
-import { invariant } from '../../core/invariant.ts';
+import { invariant } from '../../core/support/invariant.ts';
 
 const node = 'urn:waystate:disabled-webhooks';
 

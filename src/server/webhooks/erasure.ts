@@ -2,7 +2,7 @@
  *  endpoint knows a repetition. Not here: that nobody else changes batches meanwhile (sender.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { defaults } from '../../config/config-schema.ts';
-import type { ChatEvent } from '../../core/chat-event.ts';
+import type { ChatEvent } from '../../core/application/chat-event.ts';
 import { withoutText } from '../../core/kernel/events.ts';
 import { keepsArchives } from '../../core/store/archive-operations.ts';
 import { eventsOf, keepsEvents, type BatchSummary, type EventStore } from '../../core/store/event-operations.ts';

@@ -2,7 +2,7 @@
  *  sends them all, so those of a node that never returns are sent too. Not here: the sending (sender.ts). @module */
 import { signingKeysOf } from '../../config/config-webhooks.ts';
 import type { WebhookSettings } from '../../config/settings.ts';
-import { invariant } from '../../core/invariant.ts';
+import { invariant } from '../../core/support/invariant.ts';
 import { keepsArchives } from '../../core/store/archive-operations.ts';
 import { keepsEvents } from '../../core/store/event-operations.ts';
 import type { Store } from '../../core/store/store.ts';

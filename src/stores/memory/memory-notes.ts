@@ -1,5 +1,5 @@
 /** The notes from which a server recovers, in memory. Not here: what they mean (src/core/kernel/notes.ts). @module */
-import type { Note } from '../../core/shards.ts';
+import type { Note } from '../../core/store/shards.ts';
 import type { OperationsOf } from '../operations.ts';
 
 /** @internal */

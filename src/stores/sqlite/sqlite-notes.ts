@@ -1,7 +1,7 @@
 /** The notes from which a server recovers, as SQL statements. Not here: what they mean (src/core/kernel/notes.ts).
  *  @module */
 import type { DatabaseSync } from 'node:sqlite';
-import type { Note } from '../../core/shards.ts';
+import type { Note } from '../../core/store/shards.ts';
 import type { OperationsOf } from '../operations.ts';
 
 /** @internal */

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { ChatEvent } from '../../../src/core/chat-event.ts';
+import type { ChatEvent } from '../../../src/core/application/chat-event.ts';
 
 export interface BenchEndpoint {
   /** The keys that have a server send all events to it, with their text. */

@@ -29,7 +29,7 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     ...['supersede', 'jid.full'].map((text) => `presence/directed.ts: ${text}`),
   ],
   'It only tells an operator or a backend.': [
-    'core/chat-event.ts',
+    'application/chat-event.ts',
     'administration/overview.ts',
     'missed/group-messages.ts',
     'sessions/visits.ts: of owingRooms',

@@ -8,7 +8,7 @@ import { requestsInOrder } from '../../../properties/models/homes/requests.ts';
 import { Summaries } from '../../../properties/models/homes/summary.ts';
 import { ModelRun } from '../../../properties/models/run.ts';
 import { Stage } from '../../../properties/models/stage.ts';
-import type { NoteRequest } from '../../../src/core/shards.ts';
+import type { NoteRequest } from '../../../src/core/store/shards.ts';
 import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 
 /** A store that answers some requests with something else. */

@@ -13,7 +13,7 @@ import { inputTypes, tell } from '../../../src/core/traces/recording.ts';
 import { accountsAt } from '../../../src/server/control/control.ts';
 import { operationsByName } from '../../../src/server/operations/all.ts';
 
-const callSource = readFileSync(new URL('../../../src/core/call.ts', import.meta.url), 'utf8');
+const callSource = readFileSync(new URL('../../../src/core/application/call.ts', import.meta.url), 'utf8');
 const callTypes = [...callSource.matchAll(/readonly type: '(.+?)'/g)].map(([, type]) => type!);
 
 const variantOf = (act: Act) => JSON.stringify(act, ['do', 'what', 'how', 'who', 'isRevoked']);

@@ -14,8 +14,8 @@ test('a new key and a new size are drawn, and change nothing else in any history
     const real = await load<typeof import('../../../src/config/config-schema.ts')>();
     return { ...real, configKeys: new Map([['offline.added', { type: 'boolean' } as object], ...real.configKeys]) };
   });
-  vi.doMock('../../../src/core/sizes.ts', async (load) => {
-    const real = await load<typeof import('../../../src/core/sizes.ts')>();
+  vi.doMock('../../../src/core/config/sizes.ts', async (load) => {
+    const real = await load<typeof import('../../../src/core/config/sizes.ts')>();
     return { ...real, defaultSizes: { addedBatch: 100, ...real.defaultSizes } };
   });
   const after = await sample();

@@ -9,7 +9,7 @@ import { ConfigError, configErrorCodes, type ConfigErrorCode } from '../../../sr
 import { configKeys, configSchema, defaults } from '../../../src/config/config-schema.ts';
 import { loadConfig, parseConfig, type Config } from '../../../src/config/config.ts';
 import { configOptions } from '../../../src/config/options.ts';
-import { defaultConfig, defaultRoomLimits } from '../../../src/core/config.ts';
+import { defaultConfig, defaultRoomLimits } from '../../../src/core/config/config.ts';
 import type { Endpoint } from '../../../src/runtime/dns/endpoint.ts';
 import { defaultLimits } from '../../../src/runtime/limits.ts';
 

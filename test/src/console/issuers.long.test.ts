@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ApiTokens } from '../../../src/console/api-tokens.ts';
 import { credentialsFrom } from '../../../src/core/store/keys.ts';
-import { operationNodePrefix } from '../../../src/core/operation.ts';
+import { operationNodePrefix } from '../../../src/core/application/operation.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { deriveCredentials } from '../../../src/runtime/sasl/credentials.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { sessionLimits, Sessions } from '../../../src/console/sessions.ts';
-import { operationNodePrefix } from '../../../src/core/operation.ts';
+import { operationNodePrefix } from '../../../src/core/application/operation.ts';
 import { credentialsFrom } from '../../../src/core/store/keys.ts';
 import { passwordAuthenticator } from '../../../src/runtime/sasl/password-authenticator.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';

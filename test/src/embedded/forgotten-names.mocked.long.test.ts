@@ -3,7 +3,7 @@
 import { text } from 'node:stream/consumers';
 import { getHeapSnapshot } from 'node:v8';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import type * as recent from '../../../src/core/recent.ts';
+import type * as recent from '../../../src/core/support/recent.ts';
 import { parseJid } from '../../../src/core/stanzas/jid.ts';
 import { createServer, passwordAuthenticator } from '../../../src/index.ts';
 import type { EmbeddedServer } from '../../../src/index.ts';
@@ -16,7 +16,7 @@ import { chat, joining, ports, temporaryFolder, until } from './embedded.ts';
 const ENTRIES = vi.hoisted(() => 8);
 vi.hoisted(() => vi.resetModules());
 afterAll(() => void vi.resetModules());
-vi.mock('../../../src/core/recent.ts', async (original) => ({
+vi.mock('../../../src/core/support/recent.ts', async (original) => ({
   Recent: class<V> extends (await original<typeof recent>()).Recent<V> {
     constructor(limit: number) {
       super(Math.min(limit, ENTRIES));

@@ -4,7 +4,7 @@ import { tell } from '../../../src/core/traces/recording.ts';
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { contentsOf } from '../../../properties/random/world/contents.ts';
-import { defaultConfig } from '../../../src/core/config.ts';
+import { defaultConfig } from '../../../src/core/config/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { Channel, Input, StreamId } from '../../../src/core/input.ts';

@@ -1,7 +1,7 @@
 /** What the package's stores do with the notes from which a server recovers. @module */
 import { expect, test } from 'vitest';
-import { shardOf } from '../../../src/core/shards.ts';
-import type { Note, NoteStore } from '../../../src/core/shards.ts';
+import { shardOf } from '../../../src/core/store/shards.ts';
+import type { Note, NoteStore } from '../../../src/core/store/shards.ts';
 import { reshardNotes } from '../../../src/stores/reshard.ts';
 import { jid, juliet, romeo } from './fixtures.ts';
 

@@ -3,13 +3,13 @@
 import { Notes, isForNotes } from '../../../properties/random/world/notes.ts';
 import { Node } from '../../../src/cluster/node/node.ts';
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
-import type { CoreConfig } from '../../../src/core/config.ts';
+import type { CoreConfig } from '../../../src/core/config/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Feature } from '../../../src/core/kernel/feature.ts';
 import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { AnyOrder, Input, StreamId } from '../../../src/core/input.ts';
 import { createCore, type Core } from '../../../src/core/server.ts';
-import { PRE_AUTH, shardOf } from '../../../src/core/shards.ts';
+import { PRE_AUTH, shardOf } from '../../../src/core/store/shards.ts';
 import type { Store } from '../../../src/core/store/store.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
 import { Monitors } from '../../../src/monitors/monitors.ts';

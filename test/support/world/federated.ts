@@ -1,8 +1,8 @@
 /** Several cores in this process, joined by lines without a network: what one writes the other reads in a later turn, and
  *  each line can be cut, or can say nothing. @module */
 import type { Channel, StreamId } from '../../../src/core/input.ts';
-import { defaultFederation } from '../../../src/core/config.ts';
-import type { CoreConfig, FederationConfig } from '../../../src/core/config.ts';
+import { defaultFederation } from '../../../src/core/config/config.ts';
+import type { CoreConfig, FederationConfig } from '../../../src/core/config/config.ts';
 import type { Core } from '../../../src/core/server.ts';
 import { Clustered } from './clustered.ts';
 import { InProcess } from './in-process.ts';

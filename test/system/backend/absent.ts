@@ -2,7 +2,7 @@
  *  shards, her name and the sender's have different homes, and the rooms have both. @module */
 import { expect } from 'vitest';
 import { conversationName } from '../../../src/core/modules/rooms/creation.ts';
-import { shardOf } from '../../../src/core/shards.ts';
+import { shardOf } from '../../../src/core/store/shards.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { nameAt } from '../../src/cluster/workers/serving.ts';
 import { drain, joining, until } from '../../src/embedded/embedded.ts';

@@ -6,7 +6,7 @@ import { writeRoom } from '../../../properties/random/world/contents.ts';
 import type { StoreRequest } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { drain, joining, temporaryFolder, until } from '../../src/embedded/embedded.ts';
-import type { MissedEvent } from '../../../src/core/chat-event.ts';
+import type { MissedEvent } from '../../../src/core/application/chat-event.ts';
 import { Receiver } from '../../src/server/webhooks/receiver.ts';
 import { conversationName } from '../../../src/core/modules/rooms/creation.ts';
 import { display, marker, say, withBackend } from './backend.ts';

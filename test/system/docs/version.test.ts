@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import packageFile from '../../../package.json' with { type: 'json' };
-import { defaultConfig } from '../../../src/core/config.ts';
+import { defaultConfig } from '../../../src/core/config/config.ts';
 import { version } from '../../../src/support/version.ts';
 import { pages, root } from './pages.ts';
 

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { shardOf } from '../../../src/core/shards.ts';
+import { shardOf } from '../../../src/core/store/shards.ts';
 import { serveCommand } from '../../src/cli/server-process.ts';
 import { freeNetwork } from '../../support/free-port.ts';
 import { Daemon } from './daemon.ts';

@@ -1,7 +1,7 @@
 /** Too many stanzas, elements and connections. Spec: RFC 6120 §13.12, XEP-0205.
  *  Not here: one stanza that is too much (limits.long.test.ts), what waits to be read (slow.test.ts). @module */
 import { describe, expect, it } from 'vitest';
-import { defaultConfig } from '../../../src/core/config.ts';
+import { defaultConfig } from '../../../src/core/config/config.ts';
 import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { createCore } from '../../../src/core/server.ts';

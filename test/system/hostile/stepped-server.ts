@@ -2,7 +2,7 @@
 import { onTestFinished } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { SteppedClock } from '../../../properties/random/world/stepped-clock.ts';
-import { defaultConfig } from '../../../src/core/config.ts';
+import { defaultConfig } from '../../../src/core/config/config.ts';
 import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { Authorities } from '../../../src/runtime/tls/authorities.ts';

@@ -9,7 +9,7 @@ import type { JsonObject } from '../../../src/config/config-source.ts';
 import type { RunningServer } from '../../../src/server/running-server.ts';
 import { startServer } from '../../../src/server/start.ts';
 import type { Cluster, Member } from '../../../src/cluster/node/cluster.ts';
-import { shardOf } from '../../../src/core/shards.ts';
+import { shardOf } from '../../../src/core/store/shards.ts';
 import type { Store } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { own } from '../../../src/stores/sqlite/owner.ts';

@@ -2,7 +2,7 @@
  *  @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
-import { FIRST_SHARD } from '../../../src/core/shards.ts';
+import { FIRST_SHARD } from '../../../src/core/store/shards.ts';
 import { nameAt, pair } from '../operators/pair.ts';
 import { Connection } from '../../support/world/connection.ts';
 import { createAuthority } from './authority.ts';

@@ -1,6 +1,6 @@
 /** C1, C3 and C4: what homes write, and what they say to each other. Spec: THEOREMS T11. @module */
 import { groupNodes } from '../../../../src/core/accounts/group-entries.ts';
-import { shardOf } from '../../../../src/core/shards.ts';
+import { shardOf } from '../../../../src/core/store/shards.ts';
 import { requestText, nameOf } from '../event.ts';
 import { accountsIn } from '../../../../src/core/store/shared-operations.ts';
 import type { Asked, Request } from '../event.ts';

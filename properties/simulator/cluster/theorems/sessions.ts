@@ -1,6 +1,6 @@
 /** C7 and C8: who is believed to be there, and what is left of who is not. Spec: THEOREMS T11, RFC 6121 §4.5.2,
  *  XEP-0045 §7.14. @module */
-import { shardOf } from '../../../../src/core/shards.ts';
+import { shardOf } from '../../../../src/core/store/shards.ts';
 import type { Client } from '../client.ts';
 import { BYSTANDER } from '../operator.ts';
 import { ROOM, accountOf } from '../plan.ts';

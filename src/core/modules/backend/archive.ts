@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { runQuery } from '../../archive/lookup.ts';
 import { idsOf } from '../../archive/marked.ts';
-import { pageLengthOf } from '../../config.ts';
+import { pageLengthOf } from '../../config/config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { Task } from '../../store/task.ts';

@@ -4,7 +4,7 @@ import { Element, parse } from 'ltx';
 import { askConversationStore } from '../../store/conversation-operations.ts';
 import { importedNumber } from '../../archive/lookup.ts';
 import { idsOf } from '../../archive/marked.ts';
-import type { ReadPosition } from '../../call.ts';
+import type { ReadPosition } from '../../application/call.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { inTurn, type Turns } from '../pubsub/turns.ts';
 import { answerOwnRequest } from '../../routing/iq.ts';

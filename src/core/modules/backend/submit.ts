@@ -4,9 +4,9 @@
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { idsOf } from '../../archive/marked.ts';
-import type { Submission, Submitted } from '../../call.ts';
-import { archivesAccounts, pageLengthOf } from '../../config.ts';
-import { invariant } from '../../invariant.ts';
+import type { Submission, Submitted } from '../../application/call.ts';
+import { archivesAccounts, pageLengthOf } from '../../config/config.ts';
+import { invariant } from '../../support/invariant.ts';
 import { canReach, isOfDomain } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Fate } from '../../kernel/observer.ts';

@@ -4,7 +4,7 @@
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Question } from '../../kernel/feature.ts';
-import { Recent } from '../../recent.ts';
+import { Recent } from '../../support/recent.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { childElements, childIn, ownChildren } from '../../stanzas/stanza.ts';
 import { detached } from '../../xml/detached.ts';

@@ -3,7 +3,7 @@
  *  (src/server/operations/erase.ts). @module */
 import { Element } from 'ltx';
 import { numberIn } from '../../archive/marked.ts';
-import type { WaitingCall, WaitingVersion } from '../../call.ts';
+import type { WaitingCall, WaitingVersion } from '../../application/call.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { meaningOf, namesOf, tombstoneOf } from '../../messages/meaning.ts';
 import { missedOf } from '../missed/missed.ts';

@@ -2,8 +2,8 @@
  *  XEP-0313 §3.2. @module */
 import type { Kernel } from '../../kernel/kernel.ts';
 import { perCore } from '../../kernel/per-core.ts';
-import { forever, pauseAfter, retentionOf } from '../../retention.ts';
-import { PRE_AUTH } from '../../shards.ts';
+import { forever, pauseAfter, retentionOf } from '../../config/retention.ts';
+import { PRE_AUTH } from '../../store/shards.ts';
 import { isWaiting } from '../../stanzas/time.ts';
 
 /** Milliseconds between two times that it is looked for. */

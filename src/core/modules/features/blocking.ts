@@ -3,7 +3,7 @@
 import { Element } from 'ltx';
 import { rosterOf } from '../../accounts/account.ts';
 import type { Feature, Host, IqAnswer } from '../../kernel/feature.ts';
-import { invariant } from '../../invariant.ts';
+import { invariant } from '../../support/invariant.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import { Kernel } from '../../kernel/kernel.ts';
 import { NS } from '../../xml/namespaces.ts';

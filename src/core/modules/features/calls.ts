@@ -5,7 +5,7 @@ import { sha1 } from '@noble/hashes/legacy.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element } from 'ltx';
-import type { CallsConfig } from '../../config.ts';
+import type { CallsConfig } from '../../config/config.ts';
 import type { Feature, Host, IqAnswer, IqRequest } from '../../kernel/feature.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';

@@ -1,6 +1,6 @@
 /** The extensions that a core has because of its configuration, at its start and after a change. Not here: those that
  *  the caller passes (all.ts). @module */
-import type { CoreConfig, ReloadableConfig } from '../../config.ts';
+import type { CoreConfig, ReloadableConfig } from '../../config/config.ts';
 import type { Feature } from '../../kernel/feature.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { administration } from './administration/administration.ts';

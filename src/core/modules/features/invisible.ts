@@ -2,7 +2,7 @@
  *  wants to be visible again. Spec: XEP-0186. Not here: what the mode does (machines/presence.ts). @module */
 import { rosterOf } from '../../accounts/account.ts';
 import type { Feature, Host, IqAnswer } from '../../kernel/feature.ts';
-import { invariant } from '../../invariant.ts';
+import { invariant } from '../../support/invariant.ts';
 import { Kernel } from '../../kernel/kernel.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { StanzaError } from '../../stanzas/error.ts';

@@ -1,7 +1,7 @@
 /** The core behind the host that extensions see, for the core's own. Not here: what every extension may use
  *  (../kernel/feature.ts). @module */
 import type { Host, IqRequest } from '../../kernel/feature.ts';
-import { invariant } from '../../invariant.ts';
+import { invariant } from '../../support/invariant.ts';
 import { Kernel } from '../../kernel/kernel.ts';
 import type { ResourceView } from '../../state/resource-view.ts';
 import { Resource } from '../../state/resources.ts';

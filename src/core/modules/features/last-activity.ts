@@ -4,7 +4,7 @@ import { Element } from 'ltx';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
 import { isSubscriber } from '../../accounts/contacts.ts';
 import type { Feature, Host, IqAnswer, IqRequest } from '../../kernel/feature.ts';
-import { invariant } from '../../invariant.ts';
+import { invariant } from '../../support/invariant.ts';
 import { Kernel } from '../../kernel/kernel.ts';
 import { lastSeenOf, loadLastSeen } from '../../presence/last-seen.ts';
 import { shownTo } from '../../presence/subscribers.ts';

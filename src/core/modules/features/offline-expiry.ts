@@ -3,8 +3,8 @@
  *  for its own accounts, whose queues nobody else changes. @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { pauseAfter } from '../../retention.ts';
-import { PRE_AUTH } from '../../shards.ts';
+import { pauseAfter } from '../../config/retention.ts';
+import { PRE_AUTH } from '../../store/shards.ts';
 import { askAccountPage } from '../../store/account-pages.ts';
 import type { OfflineMessage } from '../../store/store.ts';
 import { ask, unlessFailed, type Task } from '../../store/task.ts';

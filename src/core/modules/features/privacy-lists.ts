@@ -4,7 +4,7 @@ import { Element } from 'ltx';
 import { rosterOf } from '../../accounts/account.ts';
 import { detached } from '../../xml/detached.ts';
 import type { Feature, Host, IqAnswer } from '../../kernel/feature.ts';
-import { invariant } from '../../invariant.ts';
+import { invariant } from '../../support/invariant.ts';
 import { Kernel } from '../../kernel/kernel.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { listElement, readItems } from '../../privacy/document.ts';

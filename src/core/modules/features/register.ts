@@ -13,7 +13,7 @@ import { childElements, ownChildren, ownText } from '../../stanzas/stanza.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { Task } from '../../store/task.ts';
 import type { ShardRequest } from '../../kernel/shard-request.ts';
-import { shardOf } from '../../shards.ts';
+import { shardOf } from '../../store/shards.ts';
 import { isReserved } from './invitations/records.ts';
 import { kernelOf, resourceOf } from './kernel-of.ts';
 

@@ -8,7 +8,7 @@ import { detached } from '../../xml/detached.ts';
 import type { Feature, Host, IqAnswer } from '../../kernel/feature.ts';
 import { parseBare } from '../../stanzas/jid.ts';
 import { Kernel } from '../../kernel/kernel.ts';
-import { invariant } from '../../invariant.ts';
+import { invariant } from '../../support/invariant.ts';
 import { NS } from '../../xml/namespaces.ts';
 import type { Account, Resource } from '../../state/resources.ts';
 import type { Roster } from '../../state/presence-records.ts';

@@ -3,7 +3,7 @@
 import { sha1 } from '@noble/hashes/legacy.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element } from 'ltx';
-import type { TransferProxyConfig } from '../../config.ts';
+import type { TransferProxyConfig } from '../../config/config.ts';
 import { isLocalUser, parseAddress, sourceOf } from '../../kernel/authority.ts';
 import type { IqAnswer } from '../../kernel/feature.ts';
 import type { Kernel } from '../../kernel/kernel.ts';

@@ -2,7 +2,7 @@
  *  after a broken connection, or after the request was given up. Spec: RFC 6120 §8.2.3, XEP-0198 §4. Not here: when a
  *  request is given up (repetition.ts). @module */
 import type { Element } from 'ltx';
-import { Recent } from '../../recent.ts';
+import { Recent } from '../../support/recent.ts';
 
 /** The most answered requests that are remembered. */
 const MOST_REMEMBERED = 1_000;

@@ -6,7 +6,7 @@ import type { Element } from 'ltx';
 import { stepComponent } from '../../../../machines/streams/component.ts';
 import type { ComponentEvent } from '../../../../machines/streams/component.ts';
 import type { EffectOf, TimerEvent } from '../../../../machines/engine/step.ts';
-import type { ComponentConfig } from '../../config.ts';
+import type { ComponentConfig } from '../../config/config.ts';
 import { grantOf, privilegedPartOf } from '../features/privileges/grant.ts';
 import { reportsOf } from '../features/privileges/reports.ts';
 import { usePrivilege } from '../features/privileges/use.ts';

@@ -7,7 +7,7 @@ import type { StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { isLasting, isText } from '../../messages/content.ts';
 import { settle } from '../../messages/fate.ts';
-import { Recent } from '../../recent.ts';
+import { Recent } from '../../support/recent.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { childElements } from '../../stanzas/stanza.ts';
 import { NS } from '../../xml/namespaces.ts';

@@ -1,9 +1,9 @@
 /** All links to other servers, the streams that they have opened, and the components: who is asked for which domain.
  *  Spec: RFC 6120 §10.4, §10.5. Not here: one link (link.ts), one stream (inbound.ts, component.ts). @module */
 import { Element } from 'ltx';
-import type { FederationConfig } from '../../config.ts';
+import type { FederationConfig } from '../../config/config.ts';
 import type { Channel, PeerKind, StreamId } from '../../input.ts';
-import { invariant } from '../../invariant.ts';
+import { invariant } from '../../support/invariant.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { isServed, maySpeakFor } from '../../kernel/authority.ts';
 import type { Kernel } from '../../kernel/kernel.ts';

@@ -2,7 +2,7 @@
  *  both kinds (XEP-0288), and is processed in the order in which it came. Only what a stream has proved that it may say counts.
  *  Spec: RFC 6120 §10.1, THEOREMS T4. Not here: the order of one stream (inbox.ts). @module */
 import type { StreamId } from '../../input.ts';
-import { Recent } from '../../recent.ts';
+import { Recent } from '../../support/recent.ts';
 
 /** For how many pairs of domains the last presence is remembered. */
 const MOST_PAIRS = 10_000;

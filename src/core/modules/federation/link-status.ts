@@ -1,7 +1,7 @@
 /** Links to other servers, as an administrator's list has them, and the last failure of each. Not here: why a link
  *  has failed (link/diagnosis.ts). @module */
 import type { LinkCause } from '../../kernel/link-cause.ts';
-import { Recent } from '../../recent.ts';
+import { Recent } from '../../support/recent.ts';
 import type { Pair } from './dialback.ts';
 
 /** Users choose the domains, so only the latest failures are kept. */

@@ -3,7 +3,7 @@
  *  (acknowledgements.ts), the streams that this server resumes (link-management.ts). @module */
 import type { Element } from 'ltx';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { Recent } from '../../recent.ts';
+import { Recent } from '../../support/recent.ts';
 import { countIn, failedXml } from '../../stanzas/acknowledgements.ts';
 import { NS } from '../../xml/namespaces.ts';
 import type { Acknowledgements, CountedStream } from './acknowledgements.ts';

@@ -4,7 +4,7 @@
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { notifierOf } from '../features/push/module.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { Recent } from '../../recent.ts';
+import { Recent } from '../../support/recent.ts';
 import type { Task } from '../../store/task.ts';
 import { Conversations } from './conversations.ts';
 import { isReported } from './reported.ts';

@@ -13,7 +13,7 @@ import type { Kernel } from '../../kernel/kernel.ts';
 import type { GroupMember, MissedMessage } from '../../kernel/shard-request.ts';
 import { admits, isAllowed } from '../../privacy/filter.ts';
 import { autojoinOf } from '../pubsub/bookmarks.ts';
-import { Recent } from '../../recent.ts';
+import { Recent } from '../../support/recent.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Position, Unread } from '../../state/parcel.ts';
 import type { Account, Resource } from '../../state/resources.ts';

@@ -11,7 +11,7 @@ import { deviceOf } from '../features/push/push-session.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { markedBy } from '../../messages/content.ts';
 import { autojoinOf } from '../pubsub/bookmarks.ts';
-import { Recent } from '../../recent.ts';
+import { Recent } from '../../support/recent.ts';
 import { asExplicitLeave } from '../../stanzas/explicit-leave.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';

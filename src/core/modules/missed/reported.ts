@@ -1,4 +1,4 @@
 /** Whether the application has asked to be told who has missed something. @module */
-import type { CoreConfig } from '../../config.ts';
+import type { CoreConfig } from '../../config/config.ts';
 
 export const isReported = ({ config }: { readonly config: CoreConfig }): boolean => config.events?.missed === true;

@@ -4,7 +4,11 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { BatchedRequests } from '../../kernel/batched-requests.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { askConversationStore, missedDocument, type ConversationOperations } from '../../store/conversation-operations.ts';
+import {
+  askConversationStore,
+  missedDocument,
+  type ConversationOperations,
+} from '../../store/conversation-operations.ts';
 import type { SharedRequest } from '../../store/shared-operations.ts';
 import { ask, StoreFailure, type Task } from '../../store/task.ts';
 import { serialize } from '../../xml/writer.ts';

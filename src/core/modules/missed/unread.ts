@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { claimedNumberOf } from '../../archive/ids.ts';
 import { idIn } from '../../archive/marked.ts';
-import type { CoreConfig } from '../../config.ts';
+import type { CoreConfig } from '../../config/config.ts';
 import { isNews } from '../features/push/push-summary.ts';
 import { isPrivate } from '../../messages/carbons.ts';
 import { noStoreRuleOf } from '../../messages/content.ts';

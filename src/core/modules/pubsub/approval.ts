@@ -2,7 +2,7 @@
  *  anybody else is one that waits, and the store keeps nothing more for it. Spec: XEP-0060 §4.5, §6.1.4, §8.6.
  *  Not here: asking for one (read.ts). @module */
 import { Element } from 'ltx';
-import { defaultRoomLimits } from '../../config.ts';
+import { defaultRoomLimits } from '../../config/config.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { booleanOf, formElement, formIn, readForm } from '../../stanzas/forms.ts';
 import type { Jid } from '../../stanzas/jid.ts';

@@ -1,7 +1,7 @@
 /** The options of a node: what there is, how it is written in a form, and whether a publisher's conditions hold. Spec:
  *  XEP-0060 §7.1.5, §8.2, §16.4.3. Not here: what each option leads to (access.ts, events.ts, publish.ts). @module */
 import type { Element } from 'ltx';
-import type { PubsubLimits } from '../../config.ts';
+import type { PubsubLimits } from '../../config/config.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { booleanOf, formElement, readForm } from '../../stanzas/forms.ts';
 import type { FormField } from '../../stanzas/forms.ts';

@@ -1,8 +1,8 @@
 /** The order of the requests to one node. A request that reads items to decide what it may write has the node to
  *  itself, so that its decision still holds when it writes. Not here: which requests do that (requests.ts). @module */
 import type { Kernel } from '../../kernel/kernel.ts';
-import { OrderedQueue } from '../../ordered-queue.ts';
-import type { QueueState } from '../../ordered-queue.ts';
+import { OrderedQueue } from '../../support/ordered-queue.ts';
+import type { QueueState } from '../../support/ordered-queue.ts';
 import type { Task } from '../../store/task.ts';
 import type { Collection } from '../../state/nodes.ts';
 

@@ -3,7 +3,7 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import type { CoreConfig, RoomLimits } from '../../config.ts';
+import type { CoreConfig, RoomLimits } from '../../config/config.ts';
 import { isAdmin, type Source } from '../../kernel/authority.ts';
 import type { Survey } from '../../kernel/shard-request.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';

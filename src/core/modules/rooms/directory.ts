@@ -2,7 +2,7 @@
  *  of rooms is read once, and its list stays in memory. Spec: XEP-0045 §4.2, §6.3. Not here: when a room leaves
  *  memory (residences.ts), writing (saving.ts), counts and pages (survey.ts), waiting stanzas (inbox.ts). @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { invariant } from '../../invariant.ts';
+import { invariant } from '../../support/invariant.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { askRoomStore } from '../../store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../store/store.ts';

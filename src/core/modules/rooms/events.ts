@@ -1,5 +1,5 @@
 /** The events of rooms, for applications. Not here: where they go (kernel/events.ts). @module */
-import type { ChatEvent } from '../../chat-event.ts';
+import type { ChatEvent } from '../../application/chat-event.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { hasEvent, isConnected as hasConnectedClient, messageEvent } from '../../messages/events.ts';
 import { absentMembers } from './state/absence.ts';

@@ -3,7 +3,7 @@
 import { stepOccupant } from '../../../../machines/rooms/occupant.ts';
 import { stepRoom } from '../../../../machines/rooms/room.ts';
 import type { BareJid, FullJid } from '../../../../machines/vocabulary.ts';
-import { invariant } from '../../invariant.ts';
+import { invariant } from '../../support/invariant.ts';
 import { mapEntries, packJid, packState, refill, unpackJid, unpackState } from '../../kernel/moved.ts';
 import type { Entries, MovedState, NoneUndecided } from '../../kernel/moved.ts';
 import type { RoomRecord } from '../../store/store.ts';

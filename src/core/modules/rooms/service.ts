@@ -3,8 +3,8 @@
  *  (receive.ts and what it leads to). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { defaultRoomLimits, pageLengthOf } from '../../config.ts';
-import type { RoomLimits, RoomsConfig } from '../../config.ts';
+import { defaultRoomLimits, pageLengthOf } from '../../config/config.ts';
+import type { RoomLimits, RoomsConfig } from '../../config/config.ts';
 import { faultOf } from '../../stanzas/iq-fault.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -19,7 +19,7 @@ import type { RoomBatch } from '../../state/removal.ts';
 import type { Task } from '../../store/task.ts';
 import { isAdmin, isServer, sourceOf } from '../../kernel/authority.ts';
 import { audit } from '../../kernel/audit.ts';
-import { retentionOf } from '../../retention.ts';
+import { retentionOf } from '../../config/retention.ts';
 import { refuse } from './state/answer.ts';
 import { answerLater } from './use-cases/archive.ts';
 import { isCreation } from './use-cases/backend.ts';

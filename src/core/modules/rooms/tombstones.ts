@@ -2,7 +2,7 @@
  *  member with a bookmark would create the room anew, open to all, and the others would follow. Spec: XEP-0045 §10.9,
  *  RFC 6120 §8.3.3.5. Not here: the rooms that exist (directory.ts). @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import type { RoomLimits } from '../../config.ts';
+import type { RoomLimits } from '../../config/config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { RoomListing, RoomRecord } from '../../store/store.ts';

@@ -12,7 +12,7 @@ import type { WakeNote } from '../../kernel/notes.ts';
 import type { GroupMember, MissedMessage } from '../../kernel/shard-request.ts';
 import { markedBy } from '../../messages/content.ts';
 import { missedOf } from '../missed/missed.ts';
-import { shardOf } from '../../shards.ts';
+import { shardOf } from '../../store/shards.ts';
 import { unlessFailed } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { pack } from '../../xml/packed.ts';

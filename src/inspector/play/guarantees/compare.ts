@@ -3,7 +3,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Wiring } from '../../../../machines/wires.ts';
-import { defaultDelays } from '../../../core/config.ts';
+import { defaultDelays } from '../../../core/config/config.ts';
 import { userNames, users } from './cases.ts';
 import type { Case, Step, User } from './cases.ts';
 import { Network } from './network.ts';

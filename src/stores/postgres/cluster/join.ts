@@ -1,6 +1,6 @@
 /** Begins an incarnation of a node, in one transaction: a node that is refused has changed nothing. Nodes join one at a
  *  time. Not here: which nodes are compatible (src/cluster/network/compatibility.ts). @module */
-import { shardOf } from '../../../core/shards.ts';
+import { shardOf } from '../../../core/store/shards.ts';
 import { startNumbers } from '../archive.ts';
 import { connected } from '../connected.ts';
 import type { Connection } from '../connection.ts';

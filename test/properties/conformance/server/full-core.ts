@@ -5,8 +5,8 @@ import type { TestedClient, TestedServer } from '../../../../properties/index.ts
 import { contentsOf, writeRoom } from '../../../../properties/random/world/contents.ts';
 import { Driver } from '../../../../properties/random/world/driver.ts';
 import { parse } from '../../../../properties/random/world/parse.ts';
-import { defaultConfig, defaultDelays } from '../../../../src/core/config.ts';
-import type { CoreConfig } from '../../../../src/core/config.ts';
+import { defaultConfig, defaultDelays } from '../../../../src/core/config/config.ts';
+import type { CoreConfig } from '../../../../src/core/config/config.ts';
 import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
 import type { Feature } from '../../../../src/core/kernel/feature.ts';
 import { createCore } from '../../../../src/core/server.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { replay } from '../../../../src/cli/commands/replay.ts';
-import { defaultConfig } from '../../../../src/core/config.ts';
+import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { createCore } from '../../../../src/core/server.ts';
 import { recorded } from '../../../../src/core/traces/recording.ts';
 import { sessionHeader } from '../../../../src/core/traces/session-trace.ts';

@@ -1,7 +1,7 @@
 /** The store of a node does what every store must, also while others write. @module */
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { shardOf } from '../../../../src/core/shards.ts';
+import { shardOf } from '../../../../src/core/store/shards.ts';
 import { postgresStore } from '../../../../src/stores/postgres.ts';
 import { joined } from '../../../../src/stores/postgres/appends.ts';
 import { fencedFunction } from '../../../../src/stores/postgres/cluster/functions.ts';

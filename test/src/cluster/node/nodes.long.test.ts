@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { Node } from '../../../../src/cluster/node/node.ts';
-import { defaultFederation } from '../../../../src/core/config.ts';
+import { defaultFederation } from '../../../../src/core/config/config.ts';
 import { createCore } from '../../../../src/core/server.ts';
-import { shardOf } from '../../../../src/core/shards.ts';
+import { shardOf } from '../../../../src/core/store/shards.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { all } from '../../../support/world/all.ts';
 import { Clustered } from '../../../support/world/clustered.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Element } from 'ltx';
 import { expect } from 'vitest';
-import { shardOf } from '../../../../src/core/shards.ts';
+import { shardOf } from '../../../../src/core/store/shards.ts';
 import { main, spawnServer, type Facts } from '../../cli/server-process.ts';
 import { Connection } from '../../../support/world/connection.ts';
 

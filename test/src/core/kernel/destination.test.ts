@@ -1,7 +1,7 @@
 /** Who answers for an address of this server: the server itself, a service of its own, or the account. Nobody else is asked.
  *  Spec: RFC 6120 §10.3, §10.5. Not here: other domains (federation/links.test.ts), delivery to accounts (scenarios). @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { defaultFederation } from '../../../../src/core/config.ts';
+import { defaultFederation } from '../../../../src/core/config/config.ts';
 import { Component } from '../../../support/world/component.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';

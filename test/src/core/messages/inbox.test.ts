@@ -1,7 +1,7 @@
 /** An account has one inbox: what no client has received follows its sessions, and one receipt is enough. Each case
  *  runs on one core and with homes apart. Spec: DESIGN D10, D11, RFC 6120 §10.1, XEP-0198 §5. @module */
 import { afterEach, describe, expect, test } from 'vitest';
-import type { CoreConfig } from '../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../src/core/config/config.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { Clustered } from '../../../support/world/clustered.ts';
 import { heard } from '../../../support/world/heard.ts';

@@ -1,7 +1,7 @@
 /** Messages for who is not there: where nothing is kept of them (XEP-0160 §1, RFC 6121 §8.5.2.2.1), and how long those are that only resources without
  *  available presence have had (DESIGN D10). Not here: who gets them (test/scenarios/offline-aside.txt). @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { CoreConfig } from '../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../src/core/config/config.ts';
 import type { Store, StoreReply } from '../../../../src/core/store/store.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { heard } from '../../../support/world/heard.ts';

@@ -1,6 +1,6 @@
 /** Many unacknowledged messages are decided about again over many steps. Spec: XEP-0198 §5, DESIGN D7, D12. @module */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { defaultSizes } from '../../../../src/core/sizes.ts';
+import { defaultSizes } from '../../../../src/core/config/sizes.ts';
 import { heard } from '../../../support/world/heard.ts';
 import { InProcess, worldConfig } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';

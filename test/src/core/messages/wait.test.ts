@@ -2,7 +2,7 @@
  *  T1.e). Not here: other transports and libraries (test/system/clients/claims.ts), random histories (properties/).
  *  @module */
 import { afterEach, expect, test } from 'vitest';
-import type { CoreConfig } from '../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../src/core/config/config.ts';
 import { heard } from '../../../support/world/heard.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';

@@ -2,7 +2,7 @@
  *  Not here: the wait (wait.test.ts), every order of events (properties/checker/account). @module */
 import { afterEach, describe, expect, test } from 'vitest';
 import { parseConfig } from '../../../../src/config/config.ts';
-import type { CoreConfig } from '../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../src/core/config/config.ts';
 import { coreConfigWith } from '../../../../src/server/engine/start-core.ts';
 import { heard } from '../../../support/world/heard.ts';
 import { InProcess } from '../../../support/world/in-process.ts';

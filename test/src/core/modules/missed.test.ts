@@ -3,7 +3,7 @@
 import { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import { jid as bare, withAllOperations } from '../../stores/fixtures.ts';
-import type { CoreConfig } from '../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../src/core/config/config.ts';
 import type { Feature } from '../../../../src/core/kernel/feature.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { all } from '../../../support/world/all.ts';

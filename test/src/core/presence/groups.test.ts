@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
 import { register } from '../../../../src/core/modules/features/register.ts';
-import type { Groups } from '../../../../src/core/groups.ts';
+import type { Groups } from '../../../../src/core/state/groups.ts';
 import { parseBare } from '../../../../src/core/stanzas/jid.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../../support/world/in-process.ts';

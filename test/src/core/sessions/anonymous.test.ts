@@ -1,7 +1,7 @@
 /** What anonymous users may not do, and what ends with their session. Not here: crashes and several homes
  *  (properties/models/stored/guests.ts). Spec: XEP-0175 §3. @module */
 import { describe, expect, test } from 'vitest';
-import type { FederationConfig } from '../../../../src/core/config.ts';
+import type { FederationConfig } from '../../../../src/core/config/config.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { all } from '../../../support/world/all.ts';
 import type { Client } from '../../../support/world/world.ts';

@@ -2,7 +2,7 @@
  *  that comes back as it should (scenarios/sessions-*.txt), the counts (machines). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { CoreConfig } from '../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../src/core/config/config.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { InProcess, worldConfig } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';

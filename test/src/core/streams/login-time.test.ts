@@ -1,6 +1,6 @@
 /** How long a login may take. RFC 6120 §13.12. @module */
 import { expect, onTestFinished, test } from 'vitest';
-import { defaultConfig } from '../../../../src/core/config.ts';
+import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { MOST_SLOW_LOGINS } from '../../../../src/core/streams/login-time.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
 

@@ -2,8 +2,8 @@
 import { Element } from 'ltx';
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { defaultConfig, defaultFederation } from '../../../../src/core/config.ts';
-import type { CoreConfig } from '../../../../src/core/config.ts';
+import { defaultConfig, defaultFederation } from '../../../../src/core/config/config.ts';
+import type { CoreConfig } from '../../../../src/core/config/config.ts';
 import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
 import type { Channel, StreamId } from '../../../../src/core/input.ts';
 import { recorded } from '../../../../src/core/traces/recording.ts';

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { catalogue } from '../../../../machines/catalogue.ts';
 import type { RunningServer } from '../../../../src/server/running-server.ts';
 import { createCore } from '../../../../src/core/server.ts';
-import { defaultConfig } from '../../../../src/core/config.ts';
+import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { Recorder } from '../../../../src/inspector/record/recorder.ts';
 import { startInspector } from '../../../../src/inspector/server.ts';
 import { loadConfig, parseConfig } from '../../../../src/config/config.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { defaultConfig } from '../../../../src/core/config.ts';
+import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { createCore } from '../../../../src/core/server.ts';
 import { Recorder } from '../../../../src/inspector/record/recorder.ts';
 import { createInspector } from '../../../../src/inspector/server.ts';

@@ -8,7 +8,7 @@ import type { AnyStateMachine } from 'xstate';
 import { WebSocket } from 'ws';
 import { catalogue } from '../../../../machines/catalogue.ts';
 import type { RunningServer } from '../../../../src/server/running-server.ts';
-import { defaultConfig } from '../../../../src/core/config.ts';
+import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { createCore } from '../../../../src/core/server.ts';
 import { Recorder } from '../../../../src/inspector/record/recorder.ts';
 import { Told } from '../../../../src/inspector/http/stately.ts';

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { assign, createActor, fromPromise, setup } from 'xstate';
 import type { InspectionEvent } from 'xstate';
 import { stepRoute } from '../../../../machines/route.ts';
-import { defaultConfig } from '../../../../src/core/config.ts';
+import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { createCore } from '../../../../src/core/server.ts';
 import { Actors } from '../../../../src/inspector/record/actors.ts';
 import { bounded } from '../../../../src/inspector/data/bounded.ts';

@@ -1,7 +1,7 @@
 /** A room's message with all its recipients, and the question about a user who got no copy. Not here: the page
  *  (browser/browser-recipients.long.test.ts), a cluster (test/system/operators/recipients.long.test.ts). @module */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { CoreConfig } from '../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../src/core/config/config.ts';
 import type { Core } from '../../../../src/core/server.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { Recorder, recorderLimits } from '../../../../src/inspector/record/recorder.ts';

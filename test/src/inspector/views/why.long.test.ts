@@ -1,7 +1,7 @@
 /** Why a route was closed, and why one does not see another online: each cause and each reason, told from what a real
  *  core has done. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { defaultFederation } from '../../../../src/core/config.ts';
+import { defaultFederation } from '../../../../src/core/config/config.ts';
 import { listOf, openedOf, queryOf } from '../../../../src/inspector/views/view.ts';
 import { peopleLike, seenBy, watchersOf } from '../../../../src/inspector/views/people.ts';
 import { Recorder, recorderLimits } from '../../../../src/inspector/record/recorder.ts';

@@ -1,6 +1,6 @@
 /** What a server counts, and what the program sends by it, over real sockets. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { defaultConfig } from '../../../../src/core/config.ts';
+import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
 import { parseBare } from '../../../../src/core/stanzas/jid.ts';
 import { createCore } from '../../../../src/core/server.ts';

@@ -1,5 +1,5 @@
 /** A server with an administrator, whose client runs ad-hoc commands. @module */
-import { operationNodePrefix } from '../../../../src/core/operation.ts';
+import { operationNodePrefix } from '../../../../src/core/application/operation.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import type { EmbeddedServerOptions } from '../../../../src/index.ts';
 import { step, submitted, type Step } from '../../core/modules/features/commanding.ts';

@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { replay } from '../../../../src/cli/commands/replay.ts';
 import { addOperations } from '../../../../src/cli/syntax/admin.ts';
-import { operationNodePrefix } from '../../../../src/core/operation.ts';
+import { operationNodePrefix } from '../../../../src/core/application/operation.ts';
 import { performAt } from '../../../../src/server/control/control.ts';
 import { operationsByName } from '../../../../src/server/operations/all.ts';
 import { membersOf } from '../../../../src/server/operations/members.ts';

@@ -2,7 +2,7 @@
  *  @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../../../src/config/config.ts';
-import { SharedGroups } from '../../../../src/core/groups.ts';
+import { SharedGroups } from '../../../../src/core/state/groups.ts';
 import { readAccountPageWith, readEach } from '../../../../src/core/store/account-pages.ts';
 import { createServer } from '../../../../src/index.ts';
 import { checkStore } from '../../../../src/server/check/store.ts';

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { operationNodePrefix } from '../../../../src/core/operation.ts';
+import { operationNodePrefix } from '../../../../src/core/application/operation.ts';
 import { fieldIn, gistOf, gists, serve, settings, submit, temporaryFolder } from './visiting.ts';
 
 test('a link sets a password once, ends the old sessions, and is in neither the store nor the log', async () => {

@@ -1,7 +1,7 @@
 /** Registrations with one invitation, interleaved request by request, any of which may crash. @module */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { defaultConfig } from '../../../../src/core/config.ts';
+import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { find, idOf, isReserved, issue } from '../../../../src/core/modules/features/invitations/records.ts';
 import { signUp } from '../../../../src/core/modules/features/invitations/sign-up.ts';
 import type { Store, StoreRequest } from '../../../../src/core/store/store.ts';

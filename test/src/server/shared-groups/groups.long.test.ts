@@ -8,7 +8,7 @@ import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { GroupsKeeper, groupsIn } from '../../../../src/server/shared-groups/groups.ts';
 import type { RunningServer } from '../../../../src/server/running-server.ts';
 import { startServer } from '../../../../src/server/start.ts';
-import type { Groups } from '../../../../src/core/groups.ts';
+import type { Groups } from '../../../../src/core/state/groups.ts';
 import { deriveCredentials } from '../../../../src/runtime/sasl/credentials.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { KeptLog } from '../../runtime/running.ts';

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { replay } from '../../../../src/cli/commands/replay.ts';
-import { chatEventTypes } from '../../../../src/core/chat-event.ts';
+import { chatEventTypes } from '../../../../src/core/application/chat-event.ts';
 import { memoryStore, type ChatEvent, type EmbeddedServerOptions, type Store } from '../../../../src/index.ts';
 import { sqliteTables } from '../../../../src/stores/sqlite/sqlite-tables.ts';
 import { copyTables } from '../../../../src/stores/tables.ts';

@@ -1,6 +1,6 @@
 /** The server is administered from any client that knows commands. Spec: XEP-0133. Not here: how a command is run
  *  (commands/commands.ts), the same from the command line (src/cli/commands/account.ts). @module */
-import type { CoreConfig } from '../../../config.ts';
+import type { CoreConfig } from '../../../config/config.ts';
 import type { Feature } from '../../../kernel/feature.ts';
 import { parseBare } from '../../../stanzas/jid.ts';
 import { NS } from '../../../xml/namespaces.ts';

@@ -1,7 +1,7 @@
 /** Ad-hoc commands: who may list and run each, its form, and its result. Spec: XEP-0050. Not here: the commands
  *  themselves, which are other extensions' (`Feature.commands`). @module */
 import { Element } from 'ltx';
-import { defaultRoomLimits } from '../../../config.ts';
+import { defaultRoomLimits } from '../../../config/config.ts';
 import type {
   Command,
   CommandForm,

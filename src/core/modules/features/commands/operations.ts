@@ -2,10 +2,10 @@
  *  forms on; the program validates, runs and logs it. Spec: XEP-0050. Not here: what travels (../../operation.ts).
  *  @module */
 import { parse } from 'ltx';
-import type { CoreConfig } from '../../../config.ts';
+import type { CoreConfig } from '../../../config/config.ts';
 import type { Command, CommandCall, CommandResult } from '../../../kernel/feature.ts';
-import { operationNodePrefix } from '../../../operation.ts';
-import type { OfferedOperation, OperationReply, OperationRequest } from '../../../operation.ts';
+import { operationNodePrefix } from '../../../application/operation.ts';
+import type { OfferedOperation, OperationReply, OperationRequest } from '../../../application/operation.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
 import { formElement } from '../../../stanzas/forms.ts';
 import type { StoreRequest } from '../../../store/store.ts';

@@ -5,7 +5,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { grantFor } from '../../../accounts/grant.ts';
 import { registerAdmin, type Issuer } from '../../../accounts/issuer.ts';
-import type { CoreConfig } from '../../../config.ts';
+import type { CoreConfig } from '../../../config/config.ts';
 import { audit } from '../../../kernel/audit.ts';
 import { isAdmin, isLocalUser } from '../../../kernel/authority.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../../kernel/feature.ts';

@@ -2,7 +2,7 @@
  *  so this asks for its operation. Not here: how bookmarks are converted (../pep/bookmarks.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import { operationNodePrefix, type OperationReply, type OperationRequest } from '../../../operation.ts';
+import { operationNodePrefix, type OperationReply, type OperationRequest } from '../../../application/operation.ts';
 import { formElement } from '../../../stanzas/forms.ts';
 import type { StoreRequest } from '../../../store/store.ts';
 import { ask, type Task } from '../../../store/task.ts';

@@ -1,6 +1,6 @@
 /** Invitations: links that work once, to create an account or to become somebody's contact. Spec: XEP-0401, XEP-0379,
  *  XEP-0445. Not here: the commands that make them (commands.ts), which come and go with the administrators. @module */
-import type { CoreConfig } from '../../../config.ts';
+import type { CoreConfig } from '../../../config/config.ts';
 import type { Feature } from '../../../kernel/feature.ts';
 import { NS } from '../../../xml/namespaces.ts';
 import { preauthenticated } from './contacts.ts';

@@ -6,7 +6,7 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../../accounts/disabled.ts';
 import { hasAuthority, isRevoked, issuerIn, withIssuer, type Issuer } from '../../../accounts/issuer.ts';
-import type { CoreConfig } from '../../../config.ts';
+import type { CoreConfig } from '../../../config/config.ts';
 import type { AuditedChange } from '../../../kernel/audit.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
 import type { ItemRecord } from '../../../store/node-operations.ts';

@@ -7,7 +7,7 @@ import { hearsOfPresence, isSubscriber, subscribersOf, subscriptionsOf } from '.
 import type { Interests } from '../../caps/capabilities.ts';
 import { isOfDomain } from '../../../kernel/destination.ts';
 import type { Host, Meeting, PassedPresence } from '../../../kernel/feature.ts';
-import type { PubsubLimits } from '../../../config.ts';
+import type { PubsubLimits } from '../../../config/config.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { repeatPresence } from '../../../presence/broadcast.ts';
 import { isAllowed } from '../../../privacy/filter.ts';
@@ -26,7 +26,7 @@ import { parseJid } from '../../../stanzas/jid.ts';
 import type { Jid } from '../../../stanzas/jid.ts';
 import { ask } from '../../../store/task.ts';
 import type { Task } from '../../../store/task.ts';
-import { defaultPubsubLimits } from '../../../config.ts';
+import { defaultPubsubLimits } from '../../../config/config.ts';
 import type { ShardRequest } from '../../../kernel/shard-request.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import { unpack } from '../../../xml/packed.ts';

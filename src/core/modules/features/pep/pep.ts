@@ -2,8 +2,8 @@
  *  XEP-0222, XEP-0223. Not here: what can be asked of nodes (pubsub/requests.ts), who hears of them
  *  (account-nodes.ts). @module */
 import { Element } from 'ltx';
-import type { PubsubConfig } from '../../../config.ts';
-import { defaultPubsubLimits } from '../../../config.ts';
+import type { PubsubConfig } from '../../../config/config.ts';
+import { defaultPubsubLimits } from '../../../config/config.ts';
 import type { Discovery, Feature, Host, IqAnswer, IqRequest, PrivateDocument } from '../../../kernel/feature.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';

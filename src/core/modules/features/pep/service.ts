@@ -4,7 +4,7 @@ import { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { deliver } from '../../../kernel/destination.ts';
 import type { IqAnswer } from '../../../kernel/feature.ts';
-import type { PubsubLimits } from '../../../config.ts';
+import type { PubsubLimits } from '../../../config/config.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';
 import { eventMessage } from '../../pubsub/events.ts';

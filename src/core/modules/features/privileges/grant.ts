@@ -1,7 +1,7 @@
 /** What the operator has granted to a component, and which of its stanzas make use of that. Spec: XEP-0356 §4.1, §4.2,
  *  §5.2, §6.2, §7.2. Not here: what such a stanza does (use.ts). @module */
 import { Element } from 'ltx';
-import type { CoreConfig, PrivilegeAccess, Privileges } from '../../../config.ts';
+import type { CoreConfig, PrivilegeAccess, Privileges } from '../../../config/config.ts';
 import type { Jid } from '../../../stanzas/jid.ts';
 import { childIn } from '../../../stanzas/stanza.ts';
 import { NS } from '../../../xml/namespaces.ts';

@@ -1,7 +1,7 @@
 /** The presence that a privileged component has been told, so that it hears each change once, and after a new
  *  connection hears of the contacts that are there. Spec: XEP-0356 §8. @module */
 import type { Element } from 'ltx';
-import { Recent } from '../../../recent.ts';
+import { Recent } from '../../../support/recent.ts';
 import type { Jid } from '../../../stanzas/jid.ts';
 import { presence } from '../../../stanzas/stanza.ts';
 import { detached } from '../../../xml/detached.ts';

@@ -3,7 +3,7 @@
 import type { Element } from 'ltx';
 import { acquire, release } from '../../../accounts/account.ts';
 import { isDisabledMark, readDisabled } from '../../../accounts/disabled.ts';
-import type { Privileges } from '../../../config.ts';
+import type { Privileges } from '../../../config/config.ts';
 import { parseAddress, withSource } from '../../../kernel/authority.ts';
 import { deliver, isLocal, isOfDomain } from '../../../kernel/destination.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';

@@ -3,7 +3,7 @@
  *  (notifier.ts), the request to a service (publisher.ts). @module */
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import type { Enabled } from '../../../accounts/push-services.ts';
-import { Recent } from '../../../recent.ts';
+import { Recent } from '../../../support/recent.ts';
 import type { Notice } from '../../../state/parcel.ts';
 import type { PushHost, PushPorts } from './host.ts';
 import type { Publisher } from './publisher.ts';

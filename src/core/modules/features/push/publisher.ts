@@ -3,7 +3,7 @@
 import { Element, parse } from 'ltx';
 import type { BareJid, StanzaErrorCondition } from '../../../../../machines/vocabulary.ts';
 import type { FollowUpEvent } from '../../../kernel/observer.ts';
-import { Recent } from '../../../recent.ts';
+import { Recent } from '../../../support/recent.ts';
 import { conditionOf } from '../../../stanzas/error.ts';
 import { parseJid } from '../../../stanzas/jid.ts';
 import { childIn, ownChildren } from '../../../stanzas/stanza.ts';

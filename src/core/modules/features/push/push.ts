@@ -1,6 +1,6 @@
 /** Push notifications: the requests by which a client enables and disables them. Spec: XEP-0357 §5, §6. Not here: who
  *  is notified of what (notifier.ts), how services are kept (accounts/push-services.ts). @module */
-import { invariant } from '../../../invariant.ts';
+import { invariant } from '../../../support/invariant.ts';
 import type { Feature, Host, IqAnswer, IqRequest } from '../../../kernel/feature.ts';
 import { beyond, StanzaError } from '../../../stanzas/error.ts';
 import { formIn } from '../../../stanzas/forms.ts';

@@ -2,7 +2,7 @@
  *  DESIGN D10, D19. Not here: the protocol (retrieval.ts). @module */
 import { parse } from 'ltx';
 import type { Ranges } from '../../../../../machines/messages/ranges.ts';
-import { pageLengthOf } from '../../../config.ts';
+import { pageLengthOf } from '../../../config/config.ts';
 import { asideOfFetched, hadByName, hasHad, noteShown, owedTo } from '../../../host/fetching.ts';
 import type { Filter } from '../../../host/fetching.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';

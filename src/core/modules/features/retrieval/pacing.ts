@@ -1,7 +1,7 @@
 /** A session's requests for stored messages run one after the other, and only as fast as its client reads. A request
  *  that waits for the client releases the stream, whose acknowledgements would otherwise wait behind it. Spec: RFC 6120
  *  §10.1, §13.12, XEP-0198 §4. @module */
-import { pageLengthOf } from '../../../config.ts';
+import { pageLengthOf } from '../../../config/config.ts';
 import type { IqAnswer } from '../../../kernel/feature.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { advanceOutbox, lastUnacknowledged, whenRead, whenReceived } from '../../../kernel/write.ts';

@@ -4,12 +4,12 @@
 import { Element, parse } from 'ltx';
 import { noteSession } from '../../../../../machines/account/advance.ts';
 import { textOf } from '../../../archive/marked.ts';
-import { archivesAccounts } from '../../../config.ts';
+import { archivesAccounts } from '../../../config/config.ts';
 import type { Discovery, Feature, Host, IqAnswer, IqRequest } from '../../../kernel/feature.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { write } from '../../../kernel/write.ts';
 import { followUp } from '../../../messages/report.ts';
-import { defaultSizes } from '../../../sizes.ts';
+import { defaultSizes } from '../../../config/sizes.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
 import { formElement } from '../../../stanzas/forms.ts';
 import { infoElement } from '../../../stanzas/info.ts';

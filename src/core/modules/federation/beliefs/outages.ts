@@ -1,7 +1,7 @@
 /** Tells every home when a connection to another domain has failed, and when one is back. Spec: THEOREMS T17. Not here:
  *  what they do then (reconciler.ts). @module */
 import type { Kernel } from '../../../kernel/kernel.ts';
-import { Recent } from '../../../recent.ts';
+import { Recent } from '../../../support/recent.ts';
 import { reconcilerOf } from './reconciler.ts';
 
 const MOST_DOMAINS = 10_000;

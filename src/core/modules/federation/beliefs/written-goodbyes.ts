@@ -1,7 +1,7 @@
 /** The goodbyes that were lately written to a component. It acknowledges nothing, and many answer no ping, so they are
  *  said again if its connection turns out to be dead. Spec: XEP-0114 §3, THEOREMS T17. Not here: where they wait for
  *  its return (goodbyes.ts). @module */
-import { Recent } from '../../../recent.ts';
+import { Recent } from '../../../support/recent.ts';
 import { isGoodbye, partiesOf } from '../outbound-stanza.ts';
 import type { OutboundStanza } from '../outbound-stanza.ts';
 

@@ -1,6 +1,6 @@
 /** What another server is offered on a stream that it has opened. Spec: RFC 6120 §4.3.2, XEP-0178 §3, XEP-0220 §2.4,
  *  XEP-0198 §3, XEP-0288 §2.1. Not here: what it does with it (inbound-stream.ts). @module */
-import type { FederationConfig } from '../../../config.ts';
+import type { FederationConfig } from '../../../config/config.ts';
 import type { Channel } from '../../../input.ts';
 import { NS } from '../../../xml/namespaces.ts';
 

@@ -1,7 +1,7 @@
 /** The headers of a stream that another server has opened: what that calls itself, whom it wants, and what it is answered.
  *  Spec: RFC 6120 §4.7, §4.8, §4.9.3. Not here: whether it is who it says (proofs.ts), which features follow (features.ts). @module */
 import type { PeerEvent } from '../../../../../machines/streams/peer.ts';
-import type { CoreConfig, FederationConfig } from '../../../config.ts';
+import type { CoreConfig, FederationConfig } from '../../../config/config.ts';
 import type { ServerHeader } from '../../../effect.ts';
 import type { StreamHeader, StreamId } from '../../../input.ts';
 import { parseJid } from '../../../stanzas/jid.ts';

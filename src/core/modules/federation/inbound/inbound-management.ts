@@ -3,7 +3,7 @@
  *  (acknowledgements.ts), which streams may be resumed (resumptions.ts), the streams that this server opens
  *  (link-management.ts). @module */
 import type { Element } from 'ltx';
-import { defaultDelays } from '../../../config.ts';
+import { defaultDelays } from '../../../config/config.ts';
 import type { StreamId } from '../../../input.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { failedXml, isTrue } from '../../../stanzas/acknowledgements.ts';

@@ -1,7 +1,7 @@
 /** Finds why a link has failed, from what its stream has brought. Spec: RFC 6120 §4.9, §5.4, §13.7.2, XEP-0220 §2.4.
  *  Not here: the words (kernel/link-cause.ts). @module */
 import type { Element } from 'ltx';
-import type { FederationConfig } from '../../../config.ts';
+import type { FederationConfig } from '../../../config/config.ts';
 import type { Channel, Input } from '../../../input.ts';
 import type { LinkCause } from '../../../kernel/link-cause.ts';
 import { childElements } from '../../../stanzas/stanza.ts';

@@ -4,7 +4,7 @@
 import { Element } from 'ltx';
 import type { LinkEvent } from '../../../../../machines/streams/link.ts';
 import { hasClosedLinks } from '../../../../../machines/server/shutdown.ts';
-import type { FederationConfig } from '../../../config.ts';
+import type { FederationConfig } from '../../../config/config.ts';
 import type { Channel, Input, StreamHeader, StreamId } from '../../../input.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { parseJid } from '../../../stanzas/jid.ts';

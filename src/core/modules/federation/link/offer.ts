@@ -2,7 +2,7 @@
  *  XEP-0178 §3, XEP-0220 §2.4. Not here: in which order (machines/streams/link.ts). @module */
 import type { Element } from 'ltx';
 import type { Offer } from '../../../../../machines/streams/link.ts';
-import type { FederationConfig } from '../../../config.ts';
+import type { FederationConfig } from '../../../config/config.ts';
 import type { Channel } from '../../../input.ts';
 import { NS } from '../../../xml/namespaces.ts';
 import { vouchesFor } from '../certificate.ts';

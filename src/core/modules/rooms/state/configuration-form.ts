@@ -1,6 +1,6 @@
 /** The form in which a room is configured: every option of XEP-0045 §16.5.3, how it is shown, and which of its
  *  values make sense. Spec: XEP-0045 §10.1.3, §10.2. Not here: what a change leads to (owner.ts). @module */
-import type { RoomLimits } from '../../../config.ts';
+import type { RoomLimits } from '../../../config/config.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
 import { allowsSubscription, presentRoles, sizesOf } from './configuration.ts';
 import type { Configuration } from './configuration.ts';

@@ -1,7 +1,7 @@
 /** The options of a room. Spec: XEP-0045 §16.5.3. Not here: the form in which they are shown and
  *  submitted (configuration-form.ts). @module */
 import type { Role } from '../../../../../machines/vocabulary.ts';
-import type { RoomLimits } from '../../../config.ts';
+import type { RoomLimits } from '../../../config/config.ts';
 
 /** Who may send private messages (`muc#roomconfig_allowpm`). */
 export type PrivateMessages = 'anyone' | 'participants' | 'moderators' | 'none';

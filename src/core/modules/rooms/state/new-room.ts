@@ -1,6 +1,6 @@
 /** Makes a room with the options that the operator has chosen for new ones. Spec: XEP-0045 §10.1.1. Not here: a stored
  *  room, which keeps its own (record.ts). @module */
-import type { CoreConfig, RoomDefaults } from '../../../config.ts';
+import type { CoreConfig, RoomDefaults } from '../../../config/config.ts';
 import { childIn } from '../../../stanzas/stanza.ts';
 import { NS } from '../../../xml/namespaces.ts';
 import type { Configuration } from './configuration.ts';

@@ -1,7 +1,7 @@
 /** Nicks: in which form they are used, which of them are the same, who may have one. Spec: XEP-0045 §7.2.8, §17.1,
  *  RFC 8266. Not here: how one is registered (registration.ts). @module */
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import type { RoomLimits } from '../../../config.ts';
+import type { RoomLimits } from '../../../config/config.ts';
 import { prepareResourcepart } from '../../../stanzas/jid.ts';
 import { comparableNickname, enforceNickname } from '../../../stanzas/precis.ts';
 import { StanzaError } from '../../../stanzas/error.ts';

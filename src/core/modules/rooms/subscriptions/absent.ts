@@ -3,7 +3,7 @@
  *  @module */
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { notifierOf } from '../../features/push/module.ts';
-import { invariant } from '../../../invariant.ts';
+import { invariant } from '../../../support/invariant.ts';
 import { BatchedRequests } from '../../../kernel/batched-requests.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { whenScreenable } from '../../../messages/admission.ts';

@@ -9,7 +9,7 @@ import type { Kernel } from '../../../kernel/kernel.ts';
 import { deliverCopy, deliverMessage } from '../../../messages/admission.ts';
 import { stamped } from '../../../messages/offline.ts';
 import { sharedTextOf } from '../../../messages/shared-text.ts';
-import { Recent } from '../../../recent.ts';
+import { Recent } from '../../../support/recent.ts';
 import type { Jid } from '../../../stanzas/jid.ts';
 import { eventFor, type Publication } from '../../../stanzas/room-event.ts';
 import type { Resource } from '../../../state/resources.ts';

@@ -5,7 +5,7 @@ import { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { keepNotice } from '../../../messages/offline.ts';
-import { Recent } from '../../../recent.ts';
+import { Recent } from '../../../support/recent.ts';
 import { askOfflineStore } from '../../../store/offline-operations.ts';
 import { unlessFailed, type Task } from '../../../store/task.ts';
 import { NS } from '../../../xml/namespaces.ts';

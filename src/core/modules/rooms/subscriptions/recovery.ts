@@ -6,7 +6,7 @@ import type { Element } from 'ltx';
 import { STORE_RETRY_MS } from '../../../../../machines/resource/clock.ts';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { idsOf } from '../../../archive/marked.ts';
-import { pageLengthOf } from '../../../config.ts';
+import { pageLengthOf } from '../../../config/config.ts';
 import { deliver, isLocal, isOfDomain } from '../../../kernel/destination.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import type { RoomEventsNote } from '../../../kernel/shard-request.ts';

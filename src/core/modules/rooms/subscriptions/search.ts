@@ -3,7 +3,7 @@
  *  a message that its room knows (../../erasure/room-events.ts). @module */
 import { Element } from 'ltx';
 import { removalsOf } from '../../../accounts/predecessors.ts';
-import type { WaitingCall, WaitingVersion } from '../../../call.ts';
+import type { WaitingCall, WaitingVersion } from '../../../application/call.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import type { ShardRequest } from '../../../kernel/shard-request.ts';
 import { namesOf } from '../../../messages/meaning.ts';

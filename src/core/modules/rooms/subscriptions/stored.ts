@@ -1,6 +1,6 @@
 /** Finds what rooms have left among the stored messages of an account. @module */
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import { pageLengthOf } from '../../../config.ts';
+import { pageLengthOf } from '../../../config/config.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { messageNameOf } from '../../../messages/report.ts';
 import { ask, type Task } from '../../../store/task.ts';

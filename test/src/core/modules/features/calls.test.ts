@@ -2,7 +2,7 @@
  *  (test/system/peers/coturn.long.test.ts). @module */
 import { createHmac } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { CallsConfig } from '../../../../../src/core/config.ts';
+import type { CallsConfig } from '../../../../../src/core/config/config.ts';
 import { redacted } from '../../../../../src/core/watching/redaction.ts';
 import { InProcess } from '../../../../support/world/in-process.ts';
 import type { Client } from '../../../../support/world/world.ts';

@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../../../../src/core/accounts/disabled.ts';
-import type { CoreConfig } from '../../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import type { AuditEntry } from '../../../../../src/core/kernel/observer.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
 import { blocking, bodiesIn, founding, hall, joining, say, subscribe } from '../../../cluster/node/people.ts';

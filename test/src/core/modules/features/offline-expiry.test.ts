@@ -2,7 +2,7 @@
  *  @module */
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import type { CoreConfig } from '../../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import type { Store } from '../../../../../src/core/store/store.ts';
 import { wrapStore } from '../../../../../src/core/store/wrap.ts';
 import { memoryStore } from '../../../../../src/stores/memory/memory.ts';

@@ -3,7 +3,7 @@ import type { Element } from 'ltx';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { writeDisabled } from '../../../../../src/core/accounts/disabled.ts';
-import type { CoreConfig, Privileges } from '../../../../../src/core/config.ts';
+import type { CoreConfig, Privileges } from '../../../../../src/core/config/config.ts';
 import { standardFeatures } from '../../../../../src/core/modules/features/all.ts';
 import type { Feature } from '../../../../../src/core/kernel/feature.ts';
 import type { AuditEntry } from '../../../../../src/core/kernel/observer.ts';

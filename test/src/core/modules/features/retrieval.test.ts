@@ -9,7 +9,7 @@ import type { StageOptions } from '../../../../../properties/models/stage.ts';
 import { nodesIn, retrieval } from '../../../../../properties/simulator/client/retrieval.ts';
 import type { Iq } from '../../../../../properties/simulator/client/stanzas.ts';
 import type { Profile, Settings } from '../../../../../properties/simulator/generator/settings.ts';
-import { defaultConfig } from '../../../../../src/core/config.ts';
+import { defaultConfig } from '../../../../../src/core/config/config.ts';
 import { withStandard } from '../../../../../src/core/modules/features/configured.ts';
 
 interface Options extends StageOptions, Partial<Pick<Profile, 'management'>> {

@@ -2,7 +2,7 @@
  *  (test/src/runtime/files). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { FilesConfig } from '../../../../../src/core/config.ts';
+import type { FilesConfig } from '../../../../../src/core/config/config.ts';
 import { dayMs, dayOf, shownTypeOf, SlotTokens } from '../../../../../src/core/modules/features/upload/upload-token.ts';
 import { fitsFrom, usageDocument, withFile } from '../../../../../src/core/modules/features/upload/upload-usage.ts';
 import { standardFeatures } from '../../../../../src/core/modules/features/all.ts';

@@ -1,7 +1,7 @@
 /** What servers acknowledge of each other's stanzas, and what becomes of those that were on their way when a line
  *  broke. The other end is another server of this project, or plays one that does less, or what it must not. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { defaultFederation } from '../../../../../src/core/config.ts';
+import { defaultFederation } from '../../../../../src/core/config/config.ts';
 import type { Channel, StreamId } from '../../../../../src/core/input.ts';
 import type { Fate } from '../../../../../src/core/kernel/observer.ts';
 import { Federated } from '../../../../support/world/federated.ts';

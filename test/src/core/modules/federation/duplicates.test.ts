@@ -1,6 +1,6 @@
 /** Which messages of another server are repetitions, and which only look alike. Spec: XEP-0198 §4. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { defaultFederation } from '../../../../../src/core/config.ts';
+import { defaultFederation } from '../../../../../src/core/config/config.ts';
 import type { StreamId } from '../../../../../src/core/input.ts';
 import { all } from '../../../../support/world/all.ts';
 import { InProcess } from '../../../../support/world/in-process.ts';

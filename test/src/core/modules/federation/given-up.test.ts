@@ -1,6 +1,6 @@
 /** What is no longer awaited: a key of a stream that has begun anew, and a connection that was given up. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { defaultFederation } from '../../../../../src/core/config.ts';
+import { defaultFederation } from '../../../../../src/core/config/config.ts';
 import type { Channel, StreamId } from '../../../../../src/core/input.ts';
 import { InProcess } from '../../../../support/world/in-process.ts';
 

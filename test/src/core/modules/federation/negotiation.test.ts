@@ -2,7 +2,7 @@
  *  XEP-0178. Not here: what a server does that it must not (peers.test.ts), two servers at once (links.test.ts). @module */
 import { parse } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { defaultFederation } from '../../../../../src/core/config.ts';
+import { defaultFederation } from '../../../../../src/core/config/config.ts';
 import type { Effect } from '../../../../../src/core/effect.ts';
 import type { Channel, StreamId } from '../../../../../src/core/input.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';

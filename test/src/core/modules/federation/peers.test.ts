@@ -1,7 +1,7 @@
 /** Another server that does what it must not: each fault has its answer, and harms nobody else. @module */
 import { parse } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { defaultFederation } from '../../../../../src/core/config.ts';
+import { defaultFederation } from '../../../../../src/core/config/config.ts';
 import { dialbackKey } from '../../../../../src/core/modules/federation/dialback.ts';
 import type { Channel, StreamId } from '../../../../../src/core/input.ts';
 import type { Client } from '../../../../support/world/world.ts';

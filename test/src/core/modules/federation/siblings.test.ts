@@ -1,6 +1,6 @@
 /** A link to another domain of the same process: its attempts, and its mark for repetitions (DESIGN D27). @module */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { defaultFederation } from '../../../../../src/core/config.ts';
+import { defaultFederation } from '../../../../../src/core/config/config.ts';
 import type { Channel, StreamId } from '../../../../../src/core/input.ts';
 import { InProcess } from '../../../../support/world/in-process.ts';
 

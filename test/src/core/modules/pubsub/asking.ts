@@ -2,7 +2,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { verificationOf } from '../../../../../src/core/modules/caps/hash.ts';
-import type { CoreConfig } from '../../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
 import { all } from '../../../../support/world/all.ts';
 import { InProcess } from '../../../../support/world/in-process.ts';

@@ -4,15 +4,15 @@ import { Element, parse } from 'ltx';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import { defaultRoomLimits } from '../../../../../src/core/config.ts';
+import { defaultRoomLimits } from '../../../../../src/core/config/config.ts';
 import { parseJid } from '../../../../../src/core/stanzas/jid.ts';
 import type { Jid } from '../../../../../src/core/stanzas/jid.ts';
 import { receive } from '../../../../../src/core/modules/rooms/use-cases/receive.ts';
 import { restoreRoom } from '../../../../../src/core/modules/rooms/state/record.ts';
 import { addressOf } from '../../../../../src/core/modules/rooms/state/room.ts';
 import type { Room, Sent } from '../../../../../src/core/modules/rooms/state/room.ts';
-import { secretsOf } from '../../../../../src/core/secrets.ts';
-import { defaultSizes } from '../../../../../src/core/sizes.ts';
+import { secretsOf } from '../../../../../src/core/modules/secrets.ts';
+import { defaultSizes } from '../../../../../src/core/config/sizes.ts';
 import { runs } from '../../../../support/effort.ts';
 
 const limits = { ...defaultRoomLimits, sessions: 3 };

@@ -1,7 +1,7 @@
 /** Empty rooms leave memory, and clients notice nothing. Spec: XEP-0045 §4.2, §6.3, XEP-0059. @module */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { CoreConfig } from '../../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
 import * as to from './venue.ts';
 import { affiliate, configure, enter, leave, outcomeOf, privateGroup, room, Venue } from './venue.ts';

@@ -2,7 +2,7 @@
  *  §10.2, XEP-0004 §3.3, XEP-0106. @module */
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import type { CoreConfig } from '../../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
 import { configure, enter, form, iq, outcomeOf, owner, room, Venue } from './venue.ts';
 

@@ -3,7 +3,7 @@
 import { Element, parse } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import { publishedMessageIn } from '../../../../../properties/random/world/copies.ts';
-import type { CoreConfig } from '../../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import type { Feature } from '../../../../../src/core/kernel/feature.ts';
 import { accountsIn, sharingIn } from '../../../../../src/core/store/shared-operations.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';

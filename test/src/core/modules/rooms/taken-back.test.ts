@@ -1,6 +1,6 @@
 /** Cases of taking a text back that its model doesn't draw (properties/models/erasure). @module */
 import { expect, test } from 'vitest';
-import type { CoreConfig } from '../../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
 import { configure, enter, groupchat, moderate, owner, retract, room, stanzaIdIn, subscribe, Venue } from './venue.ts';
 

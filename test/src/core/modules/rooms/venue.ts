@@ -1,6 +1,6 @@
 /** One room on a server in this process, and the requests that tests make of it. @module */
 import type { Element } from 'ltx';
-import type { CoreConfig } from '../../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import { standardFeatures } from '../../../../../src/core/modules/features/all.ts';
 import { register as registration } from '../../../../../src/core/modules/features/register.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';

@@ -2,7 +2,7 @@
  *  Not here: crashes and homes (test/properties/simulator/absent-members.long.test.ts). @module */
 import { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
-import type { CoreConfig } from '../../../../../src/core/config.ts';
+import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import type { Feature } from '../../../../../src/core/kernel/feature.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
 import * as to from './venue.ts';

@@ -1,7 +1,7 @@
 /** The options of a room: what is shown is what was submitted, and what makes no sense is refused. @module */
 import { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
-import { defaultRoomLimits as limits } from '../../../../../../src/core/config.ts';
+import { defaultRoomLimits as limits } from '../../../../../../src/core/config/config.ts';
 import { configured, fieldsOf, optionsOf, restored } from '../../../../../../src/core/modules/rooms/state/configuration-form.ts';
 import { defaultConfiguration, statusesOfChange } from '../../../../../../src/core/modules/rooms/state/configuration.ts';
 import type { Configuration } from '../../../../../../src/core/modules/rooms/state/configuration.ts';

@@ -1,6 +1,6 @@
 /** Nicks: the profile Nickname (RFC 8266) and what an occupant JID asks for. @module */
 import { describe, expect, test } from 'vitest';
-import { defaultRoomLimits as limits } from '../../../../../../src/core/config.ts';
+import { defaultRoomLimits as limits } from '../../../../../../src/core/config/config.ts';
 import { comparableNickname, enforceNickname } from '../../../../../../src/core/stanzas/precis.ts';
 import { nickOf } from '../../../../../../src/core/modules/rooms/state/nick.ts';
 

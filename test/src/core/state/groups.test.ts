@@ -1,8 +1,8 @@
 /** An edit of the shared groups has the result of filling them anew. @module */
 import { expect, test } from 'vitest';
-import type { BareJid } from '../../../machines/vocabulary.ts';
-import { Random } from '../../../properties/random/world/random.ts';
-import { applyEdit, SharedGroups, type GroupsEdit } from '../../../src/core/groups.ts';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { Random } from '../../../../properties/random/world/random.ts';
+import { applyEdit, SharedGroups, type GroupsEdit } from '../../../../src/core/state/groups.ts';
 
 const people = [...'abcdef'].map((name) => `${name}@localhost` as BareJid);
 

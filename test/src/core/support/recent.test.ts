@@ -1,6 +1,6 @@
 /** The map that forgets the oldest of what it keeps. @module */
 import { expect, test } from 'vitest';
-import { Recent } from '../../../src/core/recent.ts';
+import { Recent } from '../../../../src/core/support/recent.ts';
 
 test('recent: the oldest gives way, and what is set again is new', () => {
   const recent = new Recent<number>(2);

@@ -1,7 +1,7 @@
 /** A bounded map that drops its oldest entry, so that no peer can make it grow. @module */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import { detached } from './xml/detached.ts';
+import { detached } from '../xml/detached.ts';
 
 /** Characters of a key that is kept as it is. A longer one, such as one made of an `id` that a client has chosen, is kept as its hash. */
 const MOST_CHARACTERS = 256;

@@ -1,7 +1,7 @@
 /** `false` switches an optional feature off, as JavaScript programs expect. @module */
 import { expect, test } from 'vitest';
-import { createCore, defaultConfig, standardFeatures } from '../../../src/core/index.ts';
-import type { CoreConfig, Host } from '../../../src/core/index.ts';
+import { createCore, defaultConfig, standardFeatures } from '../../../../src/core/index.ts';
+import type { CoreConfig, Host } from '../../../../src/core/index.ts';
 
 function madeWith(keys: object): { readonly features: readonly string[]; readonly config: CoreConfig | undefined } {
   let host: Host | undefined;

@@ -1,12 +1,12 @@
 /** The two implementations of `Secrets`: that of a server, and that of a replay, whose trace has no secrets. Not here:
  *  what a trace leaves out (watching/redaction.ts). @module */
-import { ArchiveIds, claimedNumberOf } from './archive/ids.ts';
-import type { CoreConfig } from './config.ts';
-import { handshakeOf } from './modules/federation/component.ts';
-import { dialbackKey } from './modules/federation/dialback.ts';
-import type { Secrets } from './kernel/secrets.ts';
-import { stanzaIdOf, timeOfId } from './modules/rooms/state/identifiers.ts';
-import { REDACTED } from './watching/sealed.ts';
+import { ArchiveIds, claimedNumberOf } from '../archive/ids.ts';
+import type { CoreConfig } from '../config/config.ts';
+import { handshakeOf } from './federation/component.ts';
+import { dialbackKey } from './federation/dialback.ts';
+import type { Secrets } from '../kernel/secrets.ts';
+import { stanzaIdOf, timeOfId } from './rooms/state/identifiers.ts';
+import { REDACTED } from '../watching/sealed.ts';
 
 const known: Secrets = {
   dialbackKey,

@@ -1,8 +1,8 @@
 /** The ordered queue under random arrivals and completions. @module */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { OrderedQueue, hasRoomForWrite } from '../../../src/core/ordered-queue.ts';
-import type { Limited, QueueState } from '../../../src/core/ordered-queue.ts';
+import { OrderedQueue, hasRoomForWrite } from '../../../../src/core/support/ordered-queue.ts';
+import type { Limited, QueueState } from '../../../../src/core/support/ordered-queue.ts';
 
 /** `write`: may overlap with other writes. `read`: runs alone. `instant`: ends inside `begin`. */
 interface Item {

@@ -1,8 +1,8 @@
 /** Fills a core's configuration from its edition and its store. Not here: the tables (machines/editions.ts). @module */
-import { NEWEST_EDITION, defaultsOf, editions } from '../../machines/editions.ts';
+import { NEWEST_EDITION, defaultsOf, editions } from '../../../machines/editions.ts';
 import type { CoreConfig } from './config.ts';
-import { hasFlag, requireGuarantees } from './store/capabilities.ts';
-import type { Store } from './store/store.ts';
+import { hasFlag, requireGuarantees } from '../store/capabilities.ts';
+import type { Store } from '../store/store.ts';
 
 /** The configuration with a value for each switch of its edition, so that a trace replays without the store.
  *  @param store without it, an edition counts on all that the built-in stores can do

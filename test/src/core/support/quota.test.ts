@@ -1,6 +1,6 @@
 /** A quota is counted for each key, and starts again after an hour. @module */
 import { expect, test } from 'vitest';
-import { HourlyQuota } from '../../../src/core/quota.ts';
+import { HourlyQuota } from '../../../../src/core/support/quota.ts';
 
 test('a quota of two', () => {
   const quota = new HourlyQuota(2);

@@ -3,8 +3,8 @@
  *  it changes (presence/groups.ts). @module */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import type { BareJid } from '../../machines/vocabulary.ts';
-import type { RosterRecord } from './store/store.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { RosterRecord } from '../store/store.ts';
 
 /** Members by the name of their group: accounts of the server, or `@all` for all of them. */
 export type Groups = Readonly<Record<string, readonly string[]>>;

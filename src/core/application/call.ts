@@ -1,7 +1,7 @@
 /** What backend code asks of a core and waits for, as data: the order `call.made`, and its result. All of it is JSON,
  *  since a cluster carries a call to the home of its address. Not here: how a call is carried out (backend/), the
  *  promises around it (src/embedded). @module */
-import type { BareJid, StanzaErrorCondition } from '../../machines/vocabulary.ts';
+import type { BareJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 
 /** A request of backend code. `createServer` offers each as a method. */
 export type Call =

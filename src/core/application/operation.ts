@@ -1,7 +1,7 @@
 /** Operations of the program around a core, which administrators run as ad-hoc commands. All of it is data, so a trace
  *  has it and a replay needs no program. Forms travel as XML, which traces redact. Not here: the commands
  *  (features/commands/operations.ts), the operations (src/server/operations). @module */
-import type { StanzaErrorCondition } from '../../machines/vocabulary.ts';
+import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 
 /** The node of an operation's command, which is also its FORM_TYPE, is this and the operation's name. */
 export const operationNodePrefix = 'urn:waystate:operations#';

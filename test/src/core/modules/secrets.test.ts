@@ -1,12 +1,12 @@
 /** A server refuses what is not made from its secrets; only a replay takes what a trace has in their place. @module */
 import { describe, expect, test } from 'vitest';
-import type { BareJid } from '../../../machines/vocabulary.ts';
-import { parseConfig } from '../../../src/config/config.ts';
-import { ArchiveIds } from '../../../src/core/archive/ids.ts';
-import { defaultFederation } from '../../../src/core/config.ts';
-import { dialbackKey } from '../../../src/core/modules/federation/dialback.ts';
-import type { PeerKind } from '../../../src/core/input.ts';
-import { InProcess } from '../../support/world/in-process.ts';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { parseConfig } from '../../../../src/config/config.ts';
+import { ArchiveIds } from '../../../../src/core/archive/ids.ts';
+import { defaultFederation } from '../../../../src/core/config/config.ts';
+import { dialbackKey } from '../../../../src/core/modules/federation/dialback.ts';
+import type { PeerKind } from '../../../../src/core/input.ts';
+import { InProcess } from '../../../support/world/in-process.ts';
 
 const secret = 'a secret that is long enough, surely';
 const channel = { secure: true, startTls: false, tlsRequired: false, mechanisms: [], channelBindings: [] };

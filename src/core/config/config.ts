@@ -1,16 +1,16 @@
 /** What the core is told about itself. Not here: what it offers beside chat (config-services.ts), addresses, certificates, limits of the sockets
  *  (runtime), the configuration file (cli). @module */
-import { machineDelays } from '../../machines/server/delays.ts';
-import { defaultQueueLimits } from '../../machines/resource/counts.ts';
-import type { Edition } from '../../machines/editions.ts';
+import { machineDelays } from '../../../machines/server/delays.ts';
+import { defaultQueueLimits } from '../../../machines/resource/counts.ts';
+import type { Edition } from '../../../machines/editions.ts';
 import type {
   ArchiveConfig, CallsConfig, FilesConfig, Privileges, PubsubConfig, RoomsConfig, TransferProxyConfig,
-} from './config-services.ts';
-import type { OfferedOperation } from './operation.ts';
-import type { ChatEventType } from './chat-event.ts';
+} from './services.ts';
+import type { OfferedOperation } from '../application/operation.ts';
+import type { ChatEventType } from '../application/chat-event.ts';
 import { defaultSizes, type Sizes } from './sizes.ts';
 
-export * from './config-services.ts';
+export * from './services.ts';
 
 /** The delays that the machines name. */
 export interface Delays {

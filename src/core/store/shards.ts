@@ -1,7 +1,7 @@
 /** Accounts and rooms are spread over shards, and each shard has one home: a core, in some process. This file maps
  *  addresses to shards, and declares the store operations for notes. Not here: what homes ask each other
  *  (shard-request.ts), where they are (src/cluster/node). @module */
-import type { BareJid } from '../../machines/vocabulary.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 
 /** Which part of a server a core is. */
 export interface HomeConfig {

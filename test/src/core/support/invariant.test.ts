@@ -1,10 +1,10 @@
 /** A broken invariant ends one stream, and the server goes on. Spec: RFC 6120 §4.9.3.8, DESIGN §2. @module */
 import { expect, test } from 'vitest';
-import { standardFeatures } from '../../../src/core/modules/features/all.ts';
-import type { Feature } from '../../../src/core/kernel/feature.ts';
-import { invariant } from '../../../src/core/invariant.ts';
-import { ask } from '../../../src/core/store/task.ts';
-import { InProcess } from '../../support/world/in-process.ts';
+import { standardFeatures } from '../../../../src/core/modules/features/all.ts';
+import type { Feature } from '../../../../src/core/kernel/feature.ts';
+import { invariant } from '../../../../src/core/support/invariant.ts';
+import { ask } from '../../../../src/core/store/task.ts';
+import { InProcess } from '../../../support/world/in-process.ts';
 
 /** A feature of which the server's author was too sure. */
 const faulty: Feature = {
