@@ -5,12 +5,12 @@
 /** The name of a table of defaults. Give a new program the newest one. A key that you set wins over the edition, and a
  *  program without an edition keeps the defaults of 0.6.0.
  *  @example
- *  const edition: Edition = '0.8';
+ *  const edition: Edition = '0.10';
  *  initialAccount({ edition }).settings.window; // 100 */
-export type Edition = '0.7' | '0.8';
+export type Edition = '0.7' | '0.8' | '0.9' | '0.10';
 
 /** The edition of the server, the simulators and the inspector. */
-export const NEWEST_EDITION = '0.8' as const satisfies Edition;
+export const NEWEST_EDITION = '0.10' as const satisfies Edition;
 
 const edition07 = {
   account: { storeRanges: true, window: 100, queueLimit: 10_000 },
@@ -42,10 +42,14 @@ const edition07 = {
   driver: { confirmsWrites: true },
 } as const;
 
+const edition08 = { ...edition07, store: { ...edition07.store, sharesEvents: 'sharesEvents' } } as const;
+
 /** The defaults of each edition, by the part that reads them. */
 export const editions = {
   '0.7': edition07,
-  '0.8': { ...edition07, store: { ...edition07.store, sharesEvents: 'sharesEvents' } },
+  '0.8': edition08,
+  '0.9': edition08,
+  '0.10': edition08,
 } as const satisfies Record<Edition, object>;
 
 /** The defaults of an edition; undefined for a program that names none.

@@ -43,14 +43,14 @@ function storeWithCards() {
     const [name] = request.account.split('@');
     return users.has(name) ? String(new Element('vCard', { xmlns: 'vcard-temp' }).c('FN').t(name).root()) : null;
   };
-  return wrapStore(memoryStore(), readCards, { edition: '0.8' });
+  return wrapStore(memoryStore(), readCards, { edition: '0.10' });
 }
 
 /** A server for one domain. Its clients come by the program's HTTP server; other servers, by a port of its own. */
 async function serverFor(domain, { directory, targets }) {
   const store = storeWithCards();
   const secret = randomBytes(32).toString('base64url');
-  const config = { domain, ...defaultConfig, edition: '0.8', secret, federation: defaultFederation };
+  const config = { domain, ...defaultConfig, edition: '0.10', secret, federation: defaultFederation };
   const core = createCore(config, [...standardFeatures, civility, clerk(domain)], store);
   const recorder = new Recorder(core, { keepBodies: false });
   const metrics = new Metrics(recorder.core);

@@ -35,7 +35,7 @@ function forbid(): never {
 }
 
 const hub: Hub<string, string> = createHub<string, string, Calls>({
-  edition: '0.8',
+  edition: '0.10',
   store: sqliteHubStore('team-hub.db'),
   defaultStatus: 'online',
   persistent: () => true,

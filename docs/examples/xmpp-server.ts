@@ -23,7 +23,7 @@ let host: StanzaHost<Element>;
 
 function start(store: AccountsStore<StoredStanza>, inspect?: Inspect): Promise<void> {
   host = createStanzaHost({
-    edition: '0.8',
+    edition: '0.10',
     domain: 'localhost',
     store,
     parse,

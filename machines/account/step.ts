@@ -24,7 +24,7 @@ const defaults: AccountSettings = {
  *  @throws RangeError for a setting that is not a whole number from 0 to 2³¹ - 1, for a `pageSize` or `window`
  *  that is not from 1 to `queueLimit`, for a `storeRanges` that is not true or false, or for an unknown `edition`
  *  @example
- *  initialAccount<string>({ edition: '0.8', offlineWait: 1_000 }).sessions; // [] */
+ *  initialAccount<string>({ edition: '0.10', offlineWait: 1_000 }).sessions; // [] */
 export function initialAccount<Message = unknown>(
   settings: Partial<AccountSettings> & AccountOptions = {},
 ): AccountState<Message> {
@@ -53,7 +53,7 @@ export function initialAccount<Message = unknown>(
  *  is in use
  *  @example
  *  // Juliet logs in and sends no presence. Romeo writes, and she gets what is stored first.
- *  const initial = initialAccount<string>({ edition: '0.8' });
+ *  const initial = initialAccount<string>({ edition: '0.10' });
  *  const bound = stepAccount(initial, { type: 'resource.bound', session: 's1', resource: 'balcony' });
  *  const from = 'romeo@mantua.test/orchard';
  *  const written = stepAccount(bound.state, { type: 'message.accepted', message: 'Are you there?', from });

@@ -35,7 +35,7 @@ const methods = ['append', 'load', 'delete', 'setAside', 'save', 'restore'] as c
  *  @example
  *  const written: string[] = [];
  *  const accounts = createAccounts<string>({
- *    edition: '0.8',
+ *    edition: '0.10',
  *    store: memoryAccountsStore(),
  *    perform: (_user, effect) => effect.type === 'write' && written.push(effect.message),
  *  });

@@ -11,7 +11,7 @@ import type { EmbeddedServer } from './server.ts';
  *  @public
  *  @example
  *  const ports = { c2s: 0, c2sTls: false, http: false, https: false } as const;
- *  const server = await createServer({ edition: '0.8', memory: true, ports, logLevel: 'warn' });
+ *  const server = await createServer({ edition: '0.10', memory: true, ports, logLevel: 'warn' });
  *  await server.accounts.create('juliet', 'a secret');
  *  const { fate } = await server.sendMessage({ to: 'juliet', body: 'Welcome!' });
  *  fate; // 'stored'

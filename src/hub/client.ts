@@ -28,7 +28,7 @@ const newId = (): string => crypto.getRandomValues(new Uint32Array(3)).join('-')
 
 /** Creates a client, which connects at once.
  *  @example
- *  const hub = createHub<string>({ edition: '0.8' });
+ *  const hub = createHub<string>({ edition: '0.10' });
  *  const heard: string[] = [];
  *  const romeo = createHubClient<string>({
  *    // In a browser: connect: 'wss://example.org/hub'

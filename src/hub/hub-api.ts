@@ -162,7 +162,7 @@ export interface Hub<Message, Status> {
 
 /** A request that a hub has refused, or that has failed.
  *  @example
- *  const hub = createHub<string>({ edition: '0.8', queueLimit: 1 });
+ *  const hub = createHub<string>({ edition: '0.10', queueLimit: 1 });
  *  await hub.send({ user: 'romeo' }, 'one');
  *  await hub.send({ user: 'romeo' }, 'two').catch((error: HubError) => error.code); // 'full' */
 export class HubError extends Error {

@@ -59,7 +59,7 @@ const withoutEdition = { offlineRanges: true, postponesWait: true };
  *  @throws (rejects) Error when an account can't be made, or a port can't be opened; RangeError for an unknown edition
  *  @public
  *  @example
- *  const server = await startTestServer({ edition: '0.8', accounts: { juliet: 'secret' } });
+ *  const server = await startTestServer({ edition: '0.10', accounts: { juliet: 'secret' } });
  *  const socket = new WebSocket(server.webSocketUrl, 'xmpp');
  *  socket.onopen = () => socket.send('<open xmlns="urn:ietf:params:xml:ns:xmpp-framing" to="localhost" version="1.0"/>');
  *  await new Promise((heard) => (socket.onmessage = heard));

@@ -94,7 +94,7 @@ export interface TestServer extends AsyncDisposable {
    *  @param options `afterMs`: sends it that many milliseconds later, by the test's clock
    *  @throws Error when there is no such client
    *  @example
-   *  const server = await startTestServer({ edition: '0.8' });
+   *  const server = await startTestServer({ edition: '0.10' });
    *  const socket = new WebSocket(server.webSocketUrl, 'xmpp');
    *  const heard = new Promise<MessageEvent>((resolve) => (socket.onmessage = resolve));
    *  await new Promise((opened) => (socket.onopen = opened));
@@ -106,7 +106,7 @@ export interface TestServer extends AsyncDisposable {
   /** Arranges for a fault of the next stanza that matches.
    *  @returns the stanza, once it has been met
    *  @example
-   *  const server = await startTestServer({ edition: '0.8' });
+   *  const server = await startTestServer({ edition: '0.10' });
    *  const dropped = server.interfere({ on: 'sent', fault: 'drop', matches: (stanza) => stanza.is('message') });
    *  void dropped.then((message) => console.log('lost', message));
    *  await server.stop(); */

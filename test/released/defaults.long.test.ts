@@ -23,8 +23,9 @@ const changed: Partial<Record<Commit, Defaults>> = {
   '86051ed': { 'config.strangersMayAsk': undefined },
   '46862e80': leftToStore,
   '741f7705': leftToStore,
-  // The server's core has the newest edition (DESIGN D24). This one only adds what a store may offer.
-  '57bea4d0': { 'core.edition': '0.8' },
+  // The server's core has the newest edition (DESIGN D24). Later ones only add what a store may offer.
+  '57bea4d0': { 'core.edition': '0.10' },
+  '1eae53bf': { 'core.edition': '0.10' },
 };
 
 test.each(commits)('the defaults of %s differ from today only as listed', async (commit) => {

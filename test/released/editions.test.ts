@@ -11,6 +11,10 @@ test.each(['0.7', '0.8'] as const)('edition %s is as it was released', async (na
   await expect(`${JSON.stringify(editions[name], null, 2)}\n`).toMatchFileSnapshot(`defaults/edition-${name}.json`);
 });
 
+test('release 0.9 has added no switch', () => {
+  expect(editions['0.9']).toEqual(editions['0.8']);
+});
+
 test('a configuration without an edition gains no key', () => {
   const config = { domain: 'localhost', ...defaultConfig };
   expect(withEdition(config)).toStrictEqual(config);

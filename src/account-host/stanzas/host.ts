@@ -38,7 +38,7 @@ const SOCKET_WAIT_MS = 2_000;
  *  @example
  *  import { parse } from 'ltx';
  *  const store = memoryAccountsStore<StoredStanza>();
- *  const host = createStanzaHost({ edition: '0.8', domain: 'localhost', store, parse, hasUser: () => true });
+ *  const host = createStanzaHost({ edition: '0.10', domain: 'localhost', store, parse, hasUser: () => true });
  *  await host.start();
  *  const read: string[] = [];
  *  const client = host.attach('juliet@localhost', {

@@ -30,7 +30,7 @@ const columnsOf = (ranges: Ranges): number[][] => [ranges.map(({ after }) => aft
  *  @example
  *  // `pool` is a `new pg.Pool()`.
  *  const accountsIn = (pool: PostgresConnection) =>
- *    createAccounts<string>({ edition: '0.8', store: postgresAccountsStore(pool), perform() {} });
+ *    createAccounts<string>({ edition: '0.10', store: postgresAccountsStore(pool), perform() {} });
  *  typeof accountsIn; // 'function' */
 export function postgresAccountsStore<Message>(
   connection: PostgresConnection,

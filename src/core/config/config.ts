@@ -129,7 +129,7 @@ export interface ResumptionLimits {
 /** The limits of lost sessions, unless they are told otherwise.
  *  @example
  *  const resumption = { sessions: 2 * defaultResumption.sessions };
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.8', resumption }, standardFeatures);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10', resumption }, standardFeatures);
  *  resumption.sessions; // 20 */
 export const defaultResumption: ResumptionLimits = {
   longest: 3_600_000, sessions: 10, ...defaultQueueLimits, waiting: 268_435_456,
@@ -318,7 +318,7 @@ export const pageLengthOf = (config: CoreConfig): number => {
  *  @example
  *  const federation: FederationConfig = { ...defaultFederation, deny: ['montague.lit'] };
  *  const secret = 'known to nobody else';
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.8', secret, federation }, standardFeatures);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10', secret, federation }, standardFeatures);
  *  federation.tlsRequired; // true */
 export const defaultFederation: FederationConfig = { deny: [], tlsRequired: true, dialback: true, queueLimit: 1_000, linkLimit: 1_000 };
 
@@ -338,7 +338,7 @@ export const defaultDelays: Required<Delays> = {
 
 /** The defaults of everything but the domain.
  *  @example
- *  const config: CoreConfig = { domain: 'capulet.lit', ...defaultConfig, edition: '0.8', offlineLimit: 100 };
+ *  const config: CoreConfig = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10', offlineLimit: 100 };
  *  config.delays.drainTimeout; // 5_000 */
 export const defaultConfig: Omit<CoreConfig, 'domain'> = {
   lang: 'en',

@@ -76,7 +76,7 @@ export interface RoomLimits {
  *  @example
  *  const rooms: RoomsConfig = { domain: 'rooms.capulet.lit', limits: { history: 2 * defaultRoomLimits.history } };
  *  const secret = 'known to nobody else';
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.8', secret, rooms }, standardFeatures);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10', secret, rooms }, standardFeatures);
  *  rooms.limits; // { history: 100 } */
 export const defaultRoomLimits: RoomLimits = {
   rooms: 1_000,

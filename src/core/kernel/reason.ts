@@ -20,7 +20,7 @@ export interface DenyingItem {
 /** Why a message was delivered, stored, routed, bounced or dropped, or an IQ request refused. Later releases may add
  *  codes, so a `switch` needs a `default`.
  *  @example
- *  const core = createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.8' }, standardFeatures);
+ *  const core = createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10' }, standardFeatures);
  *  const misspelt: string[] = [];
  *  core.observe({ onFate: ({ to, reason }) => void (reason?.code === 'no-such-account' && misspelt.push(to)) });
  *  misspelt; // [] */

@@ -27,7 +27,7 @@ export type StoreMiddleware = (
  *    seen.push(request.op);
  *    return next(request);
  *  };
- *  const store = wrapStore(memoryStore(), logging, { edition: '0.8' });
+ *  const store = wrapStore(memoryStore(), logging, { edition: '0.10' });
  *  await store.perform({ op: 'room.list', domain: 'rooms.capulet.lit' });
  *  seen; // ['room.list'] */
 export function wrapStore<Inner extends Store>(

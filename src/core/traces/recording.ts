@@ -28,7 +28,7 @@ export type StepListener = (step: TraceStep) => boolean;
 /** Makes a core tell of its steps. Once the listener wants no more, it is the core inside and nothing else.
  *  @example
  *  const lines: string[] = [];
- *  const inner = createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.8' }, standardFeatures);
+ *  const inner = createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10' }, standardFeatures);
  *  const core = recorded(inner, (step) => lines.push(encodeLine(step)) < 1000, { keepBodies: false });
  *  core.step({ type: 'server.stopping' }, 0);
  *  lines.length; // 1 */

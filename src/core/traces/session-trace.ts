@@ -37,7 +37,7 @@ interface SessionReplay {
 
 /** The first line of a session's trace.
  *  @example
- *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.8' } as const;
+ *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10' } as const;
  *  const header = sessionHeader({ config, features: standardFeatures, keepBodies: false });
  *  header.title; // 'Sessions of capulet.lit' */
 export function sessionHeader({ config, features, registration, store, keepBodies }: SessionMaking): TraceHeader {

@@ -108,7 +108,7 @@ function refuseNonFinite(key: string, value: unknown): unknown {
 /** Writes a whole trace.
  *  @throws TraceError as {@link encodeLine} does
  *  @example
- *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.8' } as const;
+ *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10' } as const;
  *  const header = sessionHeader({ config: config, features: standardFeatures, keepBodies: false });
  *  const text = encodeTrace({ header, steps: [{ step: 1, label: 's1 connects', transitions: [], shown: [] }] });
  *  text.endsWith('"label":"s1 connects","transitions":[],"shown":[]}\n'); // true */

@@ -97,6 +97,11 @@ export const unpromised: readonly Difference[] = [
     tests: { 'embedded/editions': ['the bundle refuses an unknown edition'] },
   },
   {
+    reason: 'The test expects the log to recommend the edition that was the newest then.',
+    commits: ['1eae53bf'],
+    tests: { 'embedded/editions': ['the log recommends the edition to a core that would repeat messages'] },
+  },
+  {
     reason: "The test takes '0.8' for an unknown edition, or expects the log to recommend 0.7.",
     commits: ['57bea4d0'],
     tests: {

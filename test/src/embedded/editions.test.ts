@@ -11,7 +11,7 @@ import { Connection } from '../../support/world/connection.ts';
 import { chat, embedded, until } from './embedded.ts';
 
 const { createCore, createHub, deriveCredentials, initialAccount, memoryStore, startTestServer, wrapStore } = waystate;
-const edition = '0.8';
+const edition = '0.10';
 const released = { domain: 'localhost', ...waystate.defaultConfig };
 const config = { ...released, edition } as const;
 
@@ -95,7 +95,7 @@ describe('a store that lacks a capability', () => {
 });
 
 test('the log recommends the edition to a core that would repeat messages', async () => {
-  expect(await start(createCore(released, []), memoryStore())).toContain("set edition: '0.8'");
+  expect(await start(createCore(released, []), memoryStore())).toContain("set edition: '0.10'");
   expect(await start(createCore(config, []), memoryStore())).toBe('');
 });
 
