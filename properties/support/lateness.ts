@@ -1,0 +1,59 @@
+/** T4, the order of one sender's messages, as the one statement that the judges of the simulation, of an account and of
+ *  the two guarantees share. Each judge gathers the facts in its own way. Spec: RFC 6120 §10.1, XEP-0203, DESIGN D28.
+ *  @module */
+
+export const ORDER_STATEMENT =
+  'A session reads the messages of one sender to its user in their order. One may be late, and then has a delay stamp, '
+  + 'only after an opt-out, a failed login or a failed store, or where a client without presence has passed it over. '
+  + 'That another session has had it first is an excuse only if it is never stored, if the later message has another '
+  + "address, or if the later one could not wait for that session's socket.";
+
+/** Why a message may be late. A run counts each case under its name. */
+export const latenessReasons = {
+  'late-after-opt-out': 'the message is late, since its reader, or a session that had it, has opted out',
+  'late-after-login': 'the message is late, since a login has ended or lost its line without a receipt of it',
+  'late-after-failure': 'the message is late, since the store has failed or the server has crashed',
+  'passed-over': 'the message is late, since its reader had no presence when another client had received it',
+  'late-unstored': 'the message is late and is never stored, and another session has had it first',
+  'other-address': 'the message is behind one for another address, and another session has had it first',
+  'could-not-wait': "the message was in an ended session's socket, and a later one could not wait in memory for that",
+} as const;
+
+export type LatenessReason = keyof typeof latenessReasons;
+
+/** What a judge knows of a message that a session reads behind a later one of its sender. */
+export interface Lateness {
+  /** It has a delay stamp. */
+  readonly isDelayed: boolean;
+  /** It is of a kind that is stored for an absent user. */
+  readonly isStorable: boolean;
+  /** The later message was sent to the same bare or full JID. */
+  readonly hasSameAddress: boolean;
+  /** Its reader, or a session that had it, has had a negative priority since it came. */
+  readonly followsOptOut: boolean;
+  /** It was written during a login that has failed (DESIGN D22). */
+  readonly followsFailedLogin: boolean;
+  /** The store has failed, or the server has crashed, since it came. */
+  readonly followsFailedStore: boolean;
+  /** Another client had received it when its reader, without available presence, got the later one (DESIGN D19). */
+  readonly isPassedOver: boolean;
+  /** Another session has had it first, or was the one that it waited for. */
+  readonly wasWithAnother: boolean;
+  /** That session had ended with the message in its socket, and the later one went to the store meanwhile: it was not
+   *  archived, so a crash would have lost it, or too many messages waited. */
+  readonly couldNotWait: boolean;
+}
+
+/** Why a message may be late.
+ *  @returns undefined if it may not, which breaks T4 */
+export function reasonToBeLate(facts: Lateness): LatenessReason | undefined {
+  if (!facts.isDelayed) return undefined;
+  if (facts.isPassedOver) return 'passed-over';
+  if (facts.followsFailedLogin) return 'late-after-login';
+  if (facts.followsFailedStore) return 'late-after-failure';
+  if (facts.followsOptOut) return 'late-after-opt-out';
+  if (!facts.wasWithAnother) return undefined;
+  if (!facts.isStorable) return 'late-unstored';
+  if (!facts.hasSameAddress) return 'other-address';
+  return facts.couldNotWait ? 'could-not-wait' : undefined;
+}
