@@ -26,6 +26,7 @@ import type { MovedAccount } from './moved-account.ts';
 import { packShard, unpackShard } from './moved-shard.ts';
 import type { MovedShard } from './moved-shard.ts';
 import { forgetRestored, isRemovalNote } from './removed-while-stopped.ts';
+import { withPortableXml } from '../xml/portable.ts';
 
 const version = 1;
 
@@ -120,7 +121,7 @@ export function* abandonHandoffState(kernel: Kernel, { config }: Notes, note: No
 }
 
 function read({ shards }: HomeConfig, { owner, text }: Note): OwnedState {
-  const state = JSON.parse(text) as HandoffState;
+  const state = withPortableXml(JSON.parse(text) as HandoffState);
   invariant(
     state.version === version && state.shards === shards && Number.isFinite(state.at),
     'the handoff state is for this release and these shards',

@@ -9,6 +9,7 @@ import type { StreamId } from '../input.ts';
 import type { Credentials, StoreReply, StoreRequest } from '../store/store.ts';
 import { StoreFailure } from '../store/task.ts';
 import type { Derivation, Task } from '../store/task.ts';
+import { portableReply } from '../xml/portable.ts';
 
 interface Pending {
   readonly stream: StreamId | undefined;
@@ -147,9 +148,10 @@ export class TaskRunner {
 
   /** Goes on where a reply was awaited. */
   settle(request: number, reply: StoreReply | Credentials): void {
+    const op = this.#pending.get(request)?.operation?.op;
     const pending = this.#take(request);
     try {
-      pending?.replied(reply);
+      pending?.replied(portableReply(op, reply));
     } finally {
       pending?.waiters?.forEach((next) => next());
     }

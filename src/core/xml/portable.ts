@@ -1,0 +1,80 @@
+/** Leaves out what a common parser refuses, wherever XML enters the core: from a stream, from a program, or from the
+ *  store, which earlier releases and imports have filled. So no stanza is checked for each of its receivers. Spec: RFC
+ *  6120 §11.3; DESIGN D30. Not here: the rule (machines/stanzas/portable.ts). @module */
+import { Element, parse } from 'ltx';
+import type { XmlElement } from '../../../machines/stanzas/element.ts';
+import { isPortable, mayBeUnportable, portableCopyOf } from '../../../machines/stanzas/portable.ts';
+import { serialize } from './writer.ts';
+
+const changed = new WeakSet<Element>();
+
+/** Whether {@link makePortable} has left something out of an element. */
+export const hasLostParts = (element: Element): boolean => changed.has(element);
+
+/** Changes an element in place. One whose own name is refused is no stanza, and stays as it is. */
+export function makePortable(element: Element): void {
+  const copy = isPortable(element) ? undefined : portableCopyOf(element);
+  if (copy !== undefined) changed.add(fill(element, copy));
+}
+
+function fill(element: Element, { attrs, children }: XmlElement): Element {
+  element.attrs = { ...attrs } as Element['attrs'];
+  element.children = [];
+  for (const child of children) {
+    if (typeof child === 'string') element.t(child);
+    else element.cnode(fill(new Element(child.name), child));
+  }
+  return element;
+}
+
+/** The same for a text; empty if nothing is left. */
+function portableXml(xml: string): string {
+  const element = xml.startsWith('<') && mayBeUnportable(xml) ? parsed(xml) : undefined;
+  if (element === undefined || isPortable(element)) return xml;
+  const copy = portableCopyOf(element);
+  return copy === undefined ? '' : serialize(fill(element, copy));
+}
+
+/** A damaged text is left to the code that has asked for it. */
+function parsed(xml: string): Element | undefined {
+  try {
+    return parse(xml);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The fields of stored records that hold XML. Others hold a user's text, which may only look like it. */
+const XML_FIELDS: ReadonlySet<string> = new Set(['xml', 'request', 'vcard', 'deferred']);
+
+/** Stored data with all its XML made portable. A store may hand out its own records, so changed ones are copied.
+ *  @param isXml whether a string at this place is XML */
+export function withPortableXml<T>(data: T, isXml = false): T {
+  if (typeof data === 'string') return isXml ? (portableXml(data) as T) : data;
+  if (typeof data !== 'object' || data === null || ArrayBuffer.isView(data)) return data;
+  const isList = Array.isArray(data);
+  let copy: T | undefined;
+  for (const key in data) {
+    const value = withPortableXml(data[key], isList ? isXml : XML_FIELDS.has(key));
+    if (Object.is(value, data[key])) continue;
+    copy ??= isList ? ([...data] as T) : { ...data };
+    copy[key] = value;
+  }
+  return copy ?? data;
+}
+
+/** The operations of a store whose replies have XML that users have written. */
+const READS: ReadonlySet<string> = new Set([
+  'archive.read',
+  'item.last',
+  'item.read',
+  'offline.read',
+  'room.read',
+  'roster.read',
+]);
+
+/** The reply of a store to an operation, made portable. A document of which nothing is left is missing. */
+export function portableReply<T>(op: string | undefined, reply: T): T | null {
+  if (op === 'document.read' && typeof reply === 'string' && reply !== '') return (portableXml(reply) as T) || null;
+  return op !== undefined && READS.has(op) ? withPortableXml(reply) : reply;
+}
