@@ -1,6 +1,7 @@
 /** The cases in which a judge of the two guarantees demands nothing, or less than usual. Each run counts them by these
  *  names. Spec: DESIGN D23. Not here: the simulation's obligations that get no verdict (simulator/skips.ts), and what a
  *  failure excuses (simulator/excuses.ts). @module */
+import { latenessReasons } from './lateness.ts';
 
 /** The README's exceptions. The simulation counts a client's filters as the skips `block` and `inactive`. */
 const exceptions = {
@@ -32,7 +33,7 @@ const others = {
   'empty-history': 'the history owes nothing, and another is drawn in its place',
 } as const;
 
-export const allowances = { ...exceptions, ...others };
+export const allowances = { ...exceptions, ...others, ...latenessReasons };
 
 export type Allowance = keyof typeof allowances;
 
