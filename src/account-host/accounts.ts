@@ -82,6 +82,7 @@ class Host implements Shared {
   isReplaced = false;
   #phase: 'new' | 'starting' | 'running' | 'stopping' | 'closed' = 'new';
   #wasStopped = false;
+  readonly #sharesCommits: boolean;
   readonly #stopping: Stopping;
   #lastNumber = 0;
   #lastOrder = 0;
@@ -106,6 +107,8 @@ class Host implements Shared {
     this.storeTimeout = limitOf('storeTimeout');
     this.storeAttempts = limitOf('storeAttempts');
     this.calls = new CallLimit(limitOf('storeConcurrency'));
+    const defaults: Partial<Shared['options']> | undefined = defaultsOf(edition)?.accounts;
+    this.#sharesCommits = options.sharesCommits ?? defaults?.sharesCommits ?? false;
     this.#stopping = new Stopping(this);
     const now = (): number => (this.clock as Partial<HubClock>).now?.() ?? Date.now();
     this.counts = new EndedCounts(now, (name) => {
@@ -136,7 +139,11 @@ class Host implements Shared {
     this.#phase = 'starting';
     try {
       const { store, onReplaced } = this.options;
-      const records = onReplaced ? store.restore({ onReplaced: () => this.#noteReplaced() }) : store.restore();
+      const wishes = {
+        ...(onReplaced && { onReplaced: () => this.#noteReplaced() }),
+        ...(this.#sharesCommits && { sharesCommits: true }),
+      };
+      const records = Object.keys(wishes).length > 0 ? store.restore(wishes) : store.restore();
       const all = [...(isPromise(records) ? await records : records)];
       if (!this.isClosed) this.#restore(all);
     } finally {

@@ -43,9 +43,11 @@ export interface AccountsStore<Message> {
   save(user: string, records: readonly { readonly key: string; readonly text: string | undefined }[]): unknown;
   /** Reads all that `save` has kept, in any order. It is the first call of a process.
    *  @param options with `onReplaced`, a store may first make this process its owner. Once there is a newer owner,
-   *  `append` and `save` call that function, change nothing, and fail. */
+   *  `append` and `save` call that function, change nothing, and fail. With `sharesCommits`, a store that would
+   *  answer at once may commit the changes of several users together, and answer with promises. */
   restore(options?: {
     readonly onReplaced?: () => void;
+    readonly sharesCommits?: boolean;
   }): Iterable<AccountsRecord> | PromiseLike<Iterable<AccountsRecord>>;
 }
 
@@ -84,6 +86,9 @@ export interface AccountsOptions<Message, Cause = undefined> {
   readonly storeAttempts?: number | undefined;
   /** How many calls of the store may be open, beside those that a client waits for: 64. Without an edition, any. */
   readonly storeConcurrency?: number | undefined;
+  /** Whether SQLite commits the changes of one turn of the event loop together. A message is then safe a turn later,
+   *  and not within `send`. True from the edition '0.10' on. */
+  readonly sharesCommits?: boolean | undefined;
   /** Carries out an effect. It may call `send`. A message in `return` stays saved until the error that you `send` for
    *  it is safe, and until a promise that you return is fulfilled. For `closeRoute`, return one that is settled when
    *  the socket has sent its last byte: `stop` waits for it, up to `drainTimeout`. */

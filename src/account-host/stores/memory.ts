@@ -12,6 +12,12 @@ interface Row {
   had: readonly string[] | undefined;
 }
 
+/** One user's rows, each list in the order of sequences. They are apart so that `append` needn't count them. */
+interface Rows {
+  readonly waiting: Row[];
+  readonly aside: Row[];
+}
+
 /** A store for `createAccounts` that ends with the process, for tests and first steps. It answers at once.
  *  @throws RangeError for a limit that is not a whole number
  *  @example
@@ -19,34 +25,40 @@ interface Row {
  *  await store.append('juliet', [{ message: 'one' }, { message: 'two' }]); // [true, false] */
 export function memoryAccountsStore<Message>(options: AccountsStoreOptions = {}): AccountsStore<Message> {
   const { limit, asideLimit, asideMs, clock } = settingsOf(options);
-  const stored = new Map<string, Row[]>();
+  const stored = new Map<string, Rows>();
   const saved = new Map<string, AccountsRecord>();
   const takenIds = new TakenIds();
   let lastSequence = 0;
-  const rowsOf = (user: string): Row[] => stored.get(user) ?? [];
 
-  function remove(user: string, isGone: (row: Row) => boolean): void {
-    const rows = rowsOf(user).filter((row) => !isGone(row));
-    if (rows.length > 0) stored.set(user, rows);
+  function rowsOf(user: string): Row[] {
+    const { waiting = [], aside = [] } = stored.get(user) ?? {};
+    return [...waiting, ...aside].sort((one, other) => one.sequence - other.sequence);
+  }
+
+  function keep(user: string, rows: Rows): void {
+    rows.aside.splice(0, rows.aside.length - asideLimit);
+    if (rows.waiting.length + rows.aside.length > 0) stored.set(user, rows);
     else stored.delete(user);
   }
 
-  function trimAside(user: string): void {
-    let excess = rowsOf(user).filter(({ had }) => had).length - asideLimit;
-    if (excess > 0) remove(user, ({ had }) => had !== undefined && (excess -= 1) >= 0);
-  }
+  const replace = (user: string, rows: readonly Row[]): void =>
+    keep(user, { waiting: rows.filter(({ had }) => !had), aside: rows.filter(({ had }) => had) });
+  const remove = (user: string, isGone: (row: Row) => boolean): void =>
+    replace(
+      user,
+      rowsOf(user).filter((row) => !isGone(row)),
+    );
 
   return {
     append(user, messages, { ignoresLimit = false, ids } = {}) {
-      const rows = rowsOf(user);
-      const room = ignoresLimit ? Infinity : limit - rows.filter(({ had }) => !had).length;
-      const plan = takenIds.plan(user, messages, ids, room);
+      const rows = stored.get(user) ?? { waiting: [], aside: [] };
+      const plan = takenIds.plan(user, messages, ids, ignoresLimit ? Infinity : limit - rows.waiting.length);
       for (const { message, had } of plan.rows) {
         const expires = had ? clock.now() + asideMs : Infinity;
-        rows.push({ sequence: (lastSequence += 1), json: JSON.stringify(message), had, expires });
-        stored.set(user, rows);
+        const row = { sequence: (lastSequence += 1), json: JSON.stringify(message), had, expires };
+        (had ? rows.aside : rows.waiting).push(row);
       }
-      if (messages.some(({ had }) => had)) trimAside(user);
+      keep(user, rows);
       takenIds.add(user, plan.ids);
       return plan.taken;
     },
@@ -58,9 +70,10 @@ export function memoryAccountsStore<Message>(options: AccountsStoreOptions = {})
     },
     delete: (user, ranges) => remove(user, ({ sequence }) => includes(ranges, sequence)),
     setAside(user, ranges, resource) {
-      for (const row of rowsOf(user))
+      const rows = rowsOf(user);
+      for (const row of rows)
         if (includes(ranges, row.sequence) && !row.had?.includes(resource)) row.had = [...(row.had ?? []), resource];
-      trimAside(user);
+      replace(user, rows);
     },
     save(user, records) {
       for (const { key, text } of records) {

@@ -7,22 +7,23 @@ import { refuseFormerOwner } from './failures.ts';
 import type { Owner } from './failures.ts';
 import { settingsOf } from './options.ts';
 import type { SqlAccountsStoreOptions } from './options.ts';
+import { planTrim } from './postgres-counts.ts';
+import type { LastAppend } from './postgres-counts.ts';
 import { rowsOf } from './postgres-driver.ts';
 import type { PostgresConnection } from './postgres-driver.ts';
 import { claimOf, statementsOf } from './postgres-statements.ts';
 import { TakenIds } from './taken.ts';
 
-/** What the database notes of a user's last append. `nonce` tells apart two that have no ids. */
-interface LastAppend {
-  readonly nonce: string;
-  readonly ids: readonly string[];
-}
-
 /** JSON in ASCII, which a database of any encoding takes. */
 const encode = (value: unknown): string =>
   JSON.stringify(value).replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 const decode = <Value = string>(json: string): Value => JSON.parse(json) as Value;
-const columnsOf = (ranges: Ranges): number[][] => [ranges.map(({ after }) => after), ranges.map(({ upTo }) => upTo)];
+/** The bounds of some ranges, and a new nonce for the note of the last append. */
+const changeOf = (ranges: Ranges): unknown[] => [
+  ranges.map(({ after }) => after),
+  ranges.map(({ upTo }) => upTo),
+  `"nonce":"${randomPrefix()}"`,
+];
 
 /** A store for `createAccounts` in your PostgreSQL database. `accounts.start()` creates its two tables if they are
  *  missing. It writes all names and texts as JSON in ASCII, so the database may have any encoding.
@@ -50,22 +51,40 @@ export function postgresAccountsStore<Message>(
     return row === undefined && writer !== undefined ? refuseFormerOwner(writer) : (row as Row);
   }
 
+  /** A bound of her unreceived messages, which is exact if it refuses one of `wanted` more. */
+  async function waitingOf(user: string, noted: number | undefined, wanted: number): Promise<number | undefined> {
+    if (wanted === 0 || (noted !== undefined && noted + wanted <= limit)) return noted;
+    return Number((await query<{ count: string }>('countWaiting', encode(user)))[0]?.count);
+  }
+
+  async function asideOf(user: string, from: number, count?: number): Promise<number[]> {
+    const rows = await query<{ sequence: string }>('aside', encode(user), from, count ?? null);
+    return rows.map(({ sequence }) => Number(sequence));
+  }
+
   const append: AccountsStore<Message>['append'] = async (user, messages, { ignoresLimit = false, ids } = {}) => {
-    const [before] = await query('beforeAppend', encode(user), !ignoresLimit);
-    const { count, last } = before as { count: string; last: string | null };
+    const lastText = (await query<{ text: string }>('lastAppend', encode(user)))[0]?.text ?? null;
+    const last = lastText === null ? undefined : decode<LastAppend>(lastText);
     // That append may be one of this process whose answer was lost.
-    if (last !== null) takenIds.add(user, decode<LastAppend>(last).ids);
-    const plan = takenIds.plan(user, messages, ids, ignoresLimit ? Infinity : limit - Number(count));
-    if (plan.rows.length > 0) {
-      const next = encode({ nonce: randomPrefix(), ids: plan.ids } satisfies LastAppend);
-      const texts = plan.rows.map(({ message }) => encode(message));
-      const hads = plan.rows.map(({ had }) => had?.map(encode).join('\n') ?? null);
-      const swaps = await asOwner<{ count: string }>('append', user, last, next, texts, hads, clock.now() + asideMs);
-      // Another append has come between, perhaps with the same messages.
-      if (Number(swaps.count) === 0) return append(user, messages, { ignoresLimit, ids });
-      takenIds.add(user, plan.ids);
-    }
-    if (messages.some(({ had }) => had)) await query('trim', encode(user), asideLimit);
+    if (last !== undefined) takenIds.add(user, last.ids);
+    const before = await waitingOf(user, last?.waiting, ignoresLimit ? 0 : messages.filter(({ had }) => !had).length);
+    const plan = takenIds.plan(user, messages, ids, ignoresLimit ? Infinity : limit - (before ?? 0));
+    if (plan.rows.length === 0) return plan.taken;
+    const added = plan.rows.filter(({ had }) => had).length;
+    const trim = await planTrim(last, { added, limit: asideLimit }, (from, count) => asideOf(user, from, count));
+    const nonce = randomPrefix();
+    const waiting = before === undefined ? undefined : before + plan.rows.length - added;
+    const aside = trim.aside && { ...trim.aside, nonce };
+    const next = encode({ nonce, ids: plan.ids, waiting, aside } satisfies LastAppend);
+    let place = 0;
+    const rows = plan.rows.filter(({ had }) => !had || (place += 1) > trim.skipped);
+    const texts = rows.map(({ message }) => encode(message));
+    const hads = rows.map(({ had }) => had?.map(encode).join('\n') ?? null);
+    const values = [lastText, next, texts, hads, clock.now() + asideMs, trim.removed];
+    const swaps = await asOwner<{ count: string }>('append', user, ...values);
+    // Another change has come between, perhaps an append of the same messages.
+    if (Number(swaps.count) === 0) return append(user, messages, { ignoresLimit, ids });
+    takenIds.add(user, plan.ids);
     return plan.taken;
   };
 
@@ -79,12 +98,12 @@ export function postgresAccountsStore<Message>(
       });
     },
     async delete(user, ranges) {
-      await query('delete', encode(user), ...columnsOf(ranges));
+      await query('delete', encode(user), ...changeOf(ranges));
       // Only `removeUser` deletes this far, and her name must not stay.
       if (ranges.at(-1)?.upTo === Number.MAX_SAFE_INTEGER) await query('forgetAppend', encode(user));
     },
     async setAside(user, ranges, resource) {
-      await query('setAside', encode(user), ...columnsOf(ranges), encode(resource));
+      await query('setAside', encode(user), ...changeOf(ranges), encode(resource));
       await query('trim', encode(user), asideLimit);
     },
     save(user, records) {

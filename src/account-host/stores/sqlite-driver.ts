@@ -17,6 +17,8 @@ export interface DurableSqliteStorage {
 }
 
 export interface SqliteDriver extends SqliteConnection {
+  /** A Durable Object does that by itself, and holds its output back until the commit. */
+  readonly sharesCommits?: true;
   transaction<Result>(change: () => Result): Result;
 }
 
@@ -37,6 +39,7 @@ export function driverOf(database: SqliteConnection | DurableSqliteStorage): Sql
   if (typeof database?.transactionSync !== 'function')
     throw new TypeError('sqliteAccountsStore needs an open database, or the `ctx.storage` of a Durable Object.');
   return {
+    sharesCommits: true,
     exec: (sql) => database.sql.exec(sql),
     prepare(sql) {
       const all = (...values: (string | number | null)[]) => database.sql.exec(sql, ...values).toArray();

@@ -1,10 +1,14 @@
-/** The store of `createAccounts` in the embedder's SQLite database. Each change is one transaction. @module */
+/** The store of `createAccounts` in the embedder's SQLite database. Each change is made whole or not at all.
+ *  @module */
 import { randomPrefix } from '../../hub/platform.ts';
 import type { AccountsRecord, AccountsStore } from '../api.ts';
 import { refuseFormerOwner } from './failures.ts';
 import type { Owner } from './failures.ts';
 import { settingsOf } from './options.ts';
 import type { SqlAccountsStoreOptions } from './options.ts';
+import { Commits } from './sqlite-commits.ts';
+import { countsIn } from './sqlite-counts.ts';
+import type { Counts } from './sqlite-counts.ts';
 import { driverOf } from './sqlite-driver.ts';
 import type { DurableSqliteStorage, SqliteConnection } from './sqlite-driver.ts';
 import { TakenIds } from './taken.ts';
@@ -21,8 +25,9 @@ interface Row {
   readonly had: string | null;
 }
 
-/** A store for `createAccounts` in your SQLite database. It creates two tables if they are missing, and answers at
- *  once. It changes no pragma, and its writes fail while you have a transaction open on the same connection.
+/** A store for `createAccounts` in your SQLite database. It creates its tables and their triggers if they are
+ *  missing. It answers at once, but with `sharesCommits` of `createAccounts` its writes answer with promises. It
+ *  changes no pragma, and its writes fail while you have a transaction open on the same connection.
  *  @throws TypeError for what is not a database; RangeError for a bad option; and what the database throws
  *  @example
  *  const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
@@ -37,51 +42,61 @@ export function sqliteAccountsStore<Message>(
   const statements = prepare(driver, tablePrefix);
   const takenIds = new TakenIds();
   let owner: Owner | undefined;
-  const countOf = (user: string): number => Number((statements.count.all(user)[0] as { count: Integer }).count);
-  const asOwner = <Result>(change: () => Result): Result =>
-    driver.transaction(() => {
-      if (owner !== undefined && statements.has.all(...OWNER, owner.epoch).length === 0) refuseFormerOwner(owner);
-      return change();
-    });
+  const commits = new Commits(driver);
+  let knownCounts: Counts | undefined;
+  // They are set up at the first change of a message, since a tool that only reads may be unable to write.
+  const counts = (): Counts => (knownCounts ??= driver.transaction(() => countsIn(driver, `${tablePrefix}stored`)));
+  function checkOwner(): void {
+    if (owner !== undefined && statements.has.all(...OWNER, owner.epoch).length === 0) refuseFormerOwner(owner);
+  }
+  const write = (user: string, change: () => void) => commits.write(user, change, () => undefined);
   return {
     append(user, messages, { ignoresLimit = false, ids } = {}) {
-      const written = asOwner(() => {
-        const plan = takenIds.plan(user, messages, ids, ignoresLimit ? Infinity : limit - countOf(user));
+      const { waitingOf, trim } = counts();
+      const insert = () => {
+        checkOwner();
+        const plan = takenIds.plan(user, messages, ids, ignoresLimit ? Infinity : limit - waitingOf(user));
         for (const { message, had } of plan.rows) {
           const aside = had ? [JSON.stringify(had), clock.now() + asideMs] : [null, null];
           statements.insert.run(user, JSON.stringify(message), ...aside);
         }
-        if (messages.some(({ had }) => had)) statements.trim.run(user, asideLimit);
+        if (messages.some(({ had }) => had)) trim(user, asideLimit);
         return plan;
-      });
-      takenIds.add(user, written.ids);
-      return written.taken;
+      };
+      return commits.write(user, insert, (plan) => (takenIds.add(user, plan.ids), plan.taken));
     },
-    load: (user, after, count) =>
-      (statements.load.all(user, after, clock.now(), count) as Row[]).map(({ sequence, message, had }) => {
+    load(user, after, count) {
+      commits.settle(user);
+      return (statements.load.all(user, after, clock.now(), count) as Row[]).map(({ sequence, message, had }) => {
         return {
           sequence: Number(sequence),
           message: JSON.parse(message),
           had: had === null ? undefined : JSON.parse(had),
         };
-      }),
+      });
+    },
     delete: (user, ranges) =>
-      driver.transaction(() => {
+      write(user, () => {
         for (const { after, upTo } of ranges) statements.delete.run(user, after, upTo);
       }),
-    setAside: (user, ranges, resource) =>
-      driver.transaction(() => {
+    setAside(user, ranges, resource) {
+      const { trim } = counts();
+      return write(user, () => {
         for (const { after, upTo } of ranges) statements.setAside.run(resource, user, after, upTo, resource);
-        statements.trim.run(user, asideLimit);
-      }),
+        trim(user, asideLimit);
+      });
+    },
     save: (user, records) =>
-      asOwner(() => {
+      write(user, () => {
+        checkOwner();
         for (const { key, text } of records) {
           if (text === undefined) statements.forget.run(user, key);
           else statements.save.run(user, key, text);
         }
       }),
-    restore({ onReplaced } = {}) {
+    restore({ onReplaced, sharesCommits = false } = {}) {
+      commits.settle();
+      commits.areShared ||= sharesCommits && !driver.sharesCommits;
       if (onReplaced !== undefined) {
         const epoch = randomPrefix();
         driver.transaction(() => statements.save.run(...OWNER, epoch));
@@ -103,10 +118,7 @@ function prepare(database: SqliteConnection, prefix: string) {
     CREATE TABLE IF NOT EXISTS ${saved} (user, key, text, PRIMARY KEY (user, key))`);
   const within = 'user = ? AND sequence > ? AND sequence <= ?';
   return {
-    count: database.prepare(`SELECT count(*) AS count FROM ${stored} WHERE user = ? AND had IS NULL`),
     insert: database.prepare(`INSERT INTO ${stored} VALUES (NULL, ?, ?, ?, ?)`),
-    trim: database.prepare(`DELETE FROM ${stored} WHERE sequence IN
-      (SELECT sequence FROM ${stored} WHERE user = ? AND had IS NOT NULL ORDER BY sequence DESC LIMIT -1 OFFSET ?)`),
     load: database.prepare(`SELECT sequence, message, had FROM ${stored}
       WHERE user = ? AND sequence > ? AND (expires IS NULL OR expires > ?) ORDER BY sequence LIMIT ? + 0`),
     delete: database.prepare(`DELETE FROM ${stored} WHERE ${within}`),

@@ -7,7 +7,7 @@ import { accountsStoresAgree, judgeStores } from '../../../properties/models/dec
 import { checkAccountsStore } from '../../../properties/conformance/store/accounts-contract.ts';
 import { withPostgres } from '../stores/postgres/suite.ts';
 import { expectOverlap, expectTakeover } from './deployments.ts';
-import { expectLimits, expectRepetitions } from './limits.ts';
+import { expectForeignWrites, expectLimits, expectRepetitions, expectSharedLimits } from './limits.ts';
 import { startProcess, storedIn } from './process.ts';
 
 function poolOf(connectionString: string): pg.Pool {
@@ -111,6 +111,38 @@ withPostgres('the store of accounts in PostgreSQL', (cluster) => {
     await client.query('COMMIT');
     expect([await appended, await restored]).toEqual([[true], [{ user: 'juliet', key: 'a', text: 'late' }]]);
     expect(await storedIn(slow)).toEqual(['1', '2']);
+  });
+
+  test('keeps its limits beside the writes of another process, and of plain SQL', async () => {
+    const pool = poolOf(cluster.url());
+    const open = (tablePrefix: string) => (options: object) =>
+      postgresAccountsStore<string>(pool, { ...options, tablePrefix });
+    await expectSharedLimits(open('both_'));
+    await expectForeignWrites(open('hand_'), (sql) => pool.query(sql.replace('stored', 'hand_stored')));
+  });
+
+  test('an append reads a few rows, however many wait or are set aside', async () => {
+    const client = await clientOf(cluster.url());
+    const stores = [0, 1].map(() => postgresAccountsStore<string>(client, { tablePrefix: 'flat_' }));
+    await stores[0]!.restore();
+    await stores[0]!.append('juliet', Array(900).fill({ message: 'waits' }));
+    await stores[0]!.append('juliet', Array(1_000).fill({ message: 'aside', had: ['bot'] }));
+    await stores[0]!.append('juliet', [{ message: 'aside', had: ['bot'] }]);
+    const read = async () => {
+      const sql =
+        "SELECT seq_tup_read + idx_tup_fetch AS n FROM pg_stat_xact_user_tables WHERE relname = 'flat_stored'";
+      return Number((await client.query(sql)).rows[0].n);
+    };
+    // The planner must choose well without statistics, and with them.
+    for (const first of ['BEGIN', 'BEGIN; ANALYZE flat_stored']) {
+      await client.query(first);
+      const before = await read();
+      for (let turn = 0; turn < 20; turn += 1)
+        await stores[turn % 2]!.append('juliet', [{ message: 'aside', had: ['bot'] }, { message: 'waits' }]);
+      expect((await read()) - before).toBeLessThan(20 * 10);
+      await client.query('COMMIT');
+    }
+    expect(await stores[0]!.load('juliet', 0, 9_999)).toHaveLength(1_940);
   });
 
   test('two processes lose nothing', () => expectOverlap(opener('overlap_')));
