@@ -17,8 +17,13 @@ export interface Sizes {
 export interface Row {
   readonly measure: string;
   readonly unit: string;
-  /** The highest ratio that meets the goal in the default configuration: to one peer, or to the best. */
-  readonly goal?: { readonly ratio: number; readonly to: 'Prosody' | 'ejabberd' | 'best' };
+  /** The highest ratio that meets the goal in the default configuration: to one server, or to the best peer. */
+  readonly goal?: {
+    readonly ratio: number;
+    /** Waystate unless given. */
+    readonly of?: 'Stanza host';
+    readonly to: 'Prosody' | 'ejabberd' | 'best' | 'Waystate';
+  };
 }
 
 /** One scenario of the generator. */
@@ -116,7 +121,12 @@ export const scenarios: readonly Scenario[] = [
     rows: [{ measure: 'chat-kept-w1', unit: 'µs per message' }],
     notFor: ['Prosody', 'ejabberd'],
   },
-  { name: 'chat-acks', about: 'as chat, every tenth message acknowledged', accounts: pairs, rows: [{ measure: 'chat-acks', unit: 'µs per message' }] },
+  {
+    name: 'chat-acks',
+    about: 'as chat, every tenth message acknowledged',
+    accounts: pairs,
+    rows: [{ measure: 'chat-acks', unit: 'µs per message', goal: { ratio: 1.2, of: 'Stanza host', to: 'Waystate' } }],
+  },
   {
     name: 'flood',
     about: `${FLOODERS} users write thousands of messages each at once, while another one pings and a third chats`,

@@ -45,6 +45,18 @@ describe('bench: report', () => {
     expect(table.split('\n')[2]?.split('|').at(-2)?.trim()).toBe(met);
   });
 
+  test.each([
+    [120, 'yes'],
+    [121, 'NO'],
+  ])('bench: a goal of the stanza host, which takes %i beside 100', (value, met) => {
+    const goal = { ratio: 1.2, of: 'Stanza host', to: 'Waystate' } as const;
+    const chosen = [{ ...chat[0]!, rows: [{ measure: 'chat', unit: 'µs', goal }] }];
+    const all = [...results('Waystate', 100), ...results('Stanza host', value)];
+    expect(comparison(chosen, ['Waystate', 'Stanza host'], all)).toMatch(
+      new RegExp(`Stanza host ≤ 1.2 of Waystate \\| ${met}`),
+    );
+  });
+
   test('bench: a scenario that failed leaves its cells empty', () => {
     const cells = line(results('Prosody', 40), ['Waystate', 'Prosody']);
     expect(cells).toEqual(['chat', 'µs per message', '', '40', '', '≤ 0.12 of Prosody', '']);

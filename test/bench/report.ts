@@ -69,8 +69,9 @@ function ratio(ours: number | undefined, theirs: number | undefined): string {
 function verdict(goal: Row['goal'], value: (server: string) => number | undefined): readonly [string, string] {
   if (goal === undefined) return ['', ''];
   const peers = goal.to === 'best' ? PEERS : [goal.to];
-  const measured = (value(OURS) ?? NaN) / Math.min(...peers.map((peer) => value(peer) ?? NaN));
-  return [`≤ ${goal.ratio} of ${goal.to}`, Number.isNaN(measured) ? '' : measured <= goal.ratio ? 'yes' : 'NO'];
+  const measured = (value(goal.of ?? OURS) ?? NaN) / Math.min(...peers.map((peer) => value(peer) ?? NaN));
+  const text = `${goal.of ?? ''} ≤ ${goal.ratio} of ${goal.to}`.trimStart();
+  return [text, Number.isNaN(measured) ? '' : measured <= goal.ratio ? 'yes' : 'NO'];
 }
 
 /** Three significant digits. */

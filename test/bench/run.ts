@@ -22,6 +22,7 @@ import { openEndpoint, type BenchEndpoint } from './servers/endpoint.ts';
 import { least } from './servers/least.ts';
 import { nodes } from './servers/nodes.ts';
 import { prosody } from './servers/prosody.ts';
+import { stanzaHost } from './servers/stanza-host.ts';
 import { waystate } from './servers/waystate.ts';
 import { slowDisk } from './slow-disk.ts';
 import { runSolo, soloRunOf, soloUsage } from './solo.ts';
@@ -46,7 +47,10 @@ const command = {
     full: { type: 'boolean', about: 'idle sessions up to 5,000 instead of 3,000' },
     memory: { type: 'boolean', about: 'Waystate keeps accounts in memory instead of SQLite' },
     inspector: { type: 'boolean', about: 'Waystate runs with its inspector and the monitors' },
-    servers: { type: 'string', value: 'LIST', default: 'waystate,prosody', about: 'of waystate, prosody, ejabberd, least' },
+    servers: {
+      type: 'string', value: 'LIST', default: 'waystate,prosody',
+      about: 'of waystate, prosody, ejabberd, least, host',
+    },
     ejabberd: { type: 'boolean', about: 'measure ejabberd as well' },
     workers: { type: 'integer', min: 2, about: 'measure Waystate with N workers as well' },
     nodes: { type: 'integer', min: 1, about: 'measure Waystate as N nodes as well, with PostgreSQL and NATS' },
@@ -130,6 +134,7 @@ function usable(
     prosody,
     ejabberd: ejabberd(),
     least,
+    host: stanzaHost,
   };
   const recipes = names.map((name) => {
     const recipe = known[name];
