@@ -21,6 +21,21 @@ const host = createStanzaHost({
 });
 await host.start();
 
+/** The library's parser, ltx, loses the text behind a CDATA section. So it gets each section as escaped text. */
+function escapingCdata() {
+  let [held, isInside] = ['', false];
+  return (chunk) => {
+    const text = held + chunk;
+    // A delimiter may be cut in two.
+    held = /(<(!(\[[CDAT]{0,5})?)?|\]\]?)$/.exec(text)?.[0] ?? '';
+    return text.slice(0, text.length - held.length).replace(/<!\[CDATA\[|\]\]>|[<>&]/g, (token) => {
+      if (token !== (isInside ? ']]>' : '<![CDATA[')) return isInside ? xmpp.ltx.escapeXMLText(token) : token;
+      isInside = !isInside;
+      return '';
+    });
+  };
+}
+
 function accept(socket) {
   const { session } = socket;
   const { connection } = session;
@@ -45,9 +60,10 @@ function accept(socket) {
   // The library answers a closing tag at once. A route closes only after the user has been told that they left.
   connection.end = () => (client ? client.end() : close());
   connection.error = () => (client ? client.end('not-well-formed') : close());
+  const escapeCdata = escapingCdata();
   connection.boundOnData = (text) => {
     try {
-      connection.onData(text);
+      connection.onData(escapeCdata(text));
     } catch {
       connection.error();
     }
