@@ -129,6 +129,7 @@ Examples:
   waystate verify localhost:5222 --accounts a:secret,b:secret,c:secret
   waystate verify localhost:5222 --register --profile strict --traces traces
   waystate verify 127.0.0.1:5222 --domain example.org --register --junit verify.xml
+  waystate verify ws://localhost:5280/xmpp-websocket --register
   waystate verify localhost:5222 --register --as-server s2.test`;
 
 /** Under the help of `export`. */

@@ -1,22 +1,25 @@
-/** One client's stream over TCP: opened, secured, authenticated, bound. Spec: RFC 6120 §4 to §7. Not here: SCRAM
- *  (scram.ts), what is sent then (remote-server.ts). @module */
-import { connect } from 'node:net';
+/** One client's stream over TCP or WebSocket: opened, secured, authenticated, bound. Spec: RFC 6120 §4 to §7. Not
+ *  here: SCRAM (scram.ts), the framing (web-socket.ts), what is sent then (remote-server.ts). @module */
+import type { EventEmitter } from 'node:events';
+import { connect, isIP } from 'node:net';
 import type { LookupFunction, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { escapeXML } from 'ltx';
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { StreamReader } from '../../../src/core/xml/reader.ts';
+import type { ReaderEvent } from '../../../src/core/xml/reader.ts';
 import { beginScram, scramMechanisms } from './scram.ts';
 import { printable } from '../../../src/support/printable.ts';
 import type { VerifyTarget } from './target.ts';
+import { FramedStream } from './web-socket.ts';
 
 /** How a server is reached. */
 export interface Access {
   readonly target: VerifyTarget;
   /** The server's domain. */
   readonly domain: string;
-  /** TLS from the first byte (XEP-0368). */
+  /** TLS from the first byte (XEP-0368). The scheme of a WebSocket's URL decides that itself. */
   readonly isDirect: boolean;
   /** The certificates that vouch for the server's, as PEM; the system's when undefined. */
   readonly ca?: string;
@@ -60,6 +63,7 @@ export class ClientStream {
   isGone = false;
   readonly #access: Access;
   #socket: Socket;
+  #framed: FramedStream | undefined;
   #reader = new StreamReader(limits);
   /** What has arrived and was no answer to a step of the login, until somebody listens. */
   readonly #waiting: (Element | 'closed')[] = [];
@@ -96,6 +100,7 @@ export class ClientStream {
 
   async #negotiate(): Promise<void> {
     const { target, isDirect } = this.#access;
+    if (target.url !== undefined) return this.#upgrade(target.url);
     if (isDirect) await this.#secure();
     const features = await this.openStream();
     if (isDirect) return;
@@ -110,12 +115,29 @@ export class ClientStream {
     await this.openStream();
   }
 
+  /** There is no STARTTLS over WebSocket (RFC 7395 §3.9). */
+  async #upgrade(url: string): Promise<void> {
+    const { target, domain } = this.#access;
+    if (url.startsWith('wss:')) await this.#secure();
+    else if (!target.isHere) throw new ServerFault('without TLS no password is sent to another machine. Use wss://');
+    // The WebSocket may still have messages to give when its socket has closed.
+    this.#socket.removeAllListeners('data').off('close', this.#noteGone);
+    const framed = (this.#framed = new FramedStream(this.#socket, url, domain, limits));
+    framed.webSocket
+      .on('message', (message: Buffer) => this.#take(framed.read(message.toString())))
+      .on('error', () => {})
+      .on('close', this.#noteGone);
+    await arrival(framed.webSocket, 'open', 'it takes no WebSocket for XMPP at this URL');
+    await this.openStream();
+  }
+
   /** The stream features that the server offers at the moment. */
   features: Element | undefined;
 
   /** Opens the stream, or opens it anew, and waits for the features. */
   async openStream(): Promise<Element> {
     this.#reader = new StreamReader(limits);
+    this.#framed?.restart();
     const header =
       `<?xml version="1.0"?><stream:stream xmlns="${NS.client}" `
       + `xmlns:stream="${NS.streams}" to="${escapeXML(this.#access.domain)}" version="1.0">`;
@@ -203,13 +225,17 @@ export class ClientStream {
   }
 
   send(xml: string): void {
-    if (!this.#hasClosed && !this.#socket.destroyed && this.#socket.writable) this.#socket.write(xml);
+    if (!this.#hasClosed && !this.#socket.destroyed && this.#socket.writable) {
+      if (this.#framed === undefined) this.#socket.write(xml);
+      else this.#framed.send(xml);
+    }
     this.#hasClosed ||= xml === '</stream:stream>';
   }
 
   /** Ends the connection without a word, and waits until the server has seen that. */
   async leave(ms: number): Promise<void> {
-    this.#socket.end();
+    if (this.#hasClosed && this.#framed !== undefined) this.#framed.webSocket.close(1000);
+    else this.#socket.end();
     await within(this.gone, ms);
     this.cut();
   }
@@ -237,15 +263,17 @@ export class ClientStream {
 
   async #secure(): Promise<void> {
     const {
-      target: { host, port, isHere },
+      target: { host, port, isHere, url },
       domain,
       ca,
     } = this.#access;
     this.#socket.removeAllListeners();
     const socket = connectTls({
       socket: this.#socket,
-      servername: domain,
-      ALPNProtocols: ['xmpp-client'],
+      // The certificate of a WebSocket is for the host of its URL, as in a browser.
+      ...(url === undefined
+        ? { servername: domain, ALPNProtocols: ['xmpp-client'] }
+        : { host, ...(isIP(host) === 0 && { servername: host }), ALPNProtocols: ['http/1.1'] }),
       rejectUnauthorized: !isHere || ca !== undefined,
       ...(ca !== undefined && { ca }),
       ...(sessions.has(this.#access) && { session: sessions.get(this.#access) }),
@@ -257,20 +285,21 @@ export class ClientStream {
   }
 
   #attach(socket: Socket): void {
-    socket.on('data', (bytes) => this.#read(bytes as Buffer));
+    socket.on('data', (bytes) => this.#take(this.#reader.push(bytes as Buffer)));
     socket.on('error', () => {});
-    socket.on('close', () => {
-      if (socket !== this.#socket) return;
-      this.isGone = true;
-      this.#fault ??= 'the server has ended the connection';
-      this.#end();
-      this.#wake?.();
-    });
+    socket.on('close', this.#noteGone);
   }
 
-  #read(bytes: Uint8Array): void {
+  readonly #noteGone = (): void => {
+    this.isGone = true;
+    this.#fault ??= 'the server has ended the connection';
+    this.#end();
+    this.#wake?.();
+  };
+
+  #take(events: readonly ReaderEvent[]): void {
     if (this.#hear !== undefined && this.#access.target.isHere) this.send(keepalive);
-    for (const event of this.#reader.push(bytes)) {
+    for (const event of events) {
       if (event.type === 'header') continue;
       if (event.type === 'error') this.#fault = `the server's XML is wrong: ${event.condition}`;
       if (event.type === 'end') this.#fault = 'the server has closed the stream';
@@ -296,15 +325,20 @@ export async function within(event: Promise<unknown>, ms: number): Promise<boole
   }
 }
 
-async function arrival(socket: Socket, event: string, complaint: string): Promise<void> {
+async function arrival(
+  socket: EventEmitter & ({ destroy(): unknown } | { terminate(): unknown }),
+  event: string,
+  complaint: string,
+): Promise<void> {
   const settled = new Promise<void>((resolve, reject) => {
     socket.once(event, () => resolve());
-    socket.once('error', (error) => reject(new ServerFault(`${complaint}: ${error.message}`)));
+    socket.once('error', (error: Error) => reject(new ServerFault(`${complaint}: ${printable(error.message)}`)));
     socket.once('close', () => reject(new ServerFault(`${complaint}: the connection is closed`)));
   });
   settled.catch(() => {});
   if (await within(settled, patienceMs)) return;
-  socket.destroy();
+  if ('terminate' in socket) socket.terminate();
+  else socket.destroy();
   throw new ServerFault(`${complaint} within ${patienceMs / 1000} seconds`);
 }
 

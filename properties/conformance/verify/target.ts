@@ -11,6 +11,8 @@ export interface VerifyTarget {
   readonly port: number;
   /** The host is this machine, whatever any name server says. */
   readonly isHere: boolean;
+  /** Where it takes streams over WebSocket (RFC 7395), if it is reached that way. */
+  readonly url?: string;
 }
 
 const pattern = /^(?:\[(?<literal>[^\]]+)\]|(?<name>[^:[\]\s]+)):(?<digits>\d{1,5})$/;
@@ -24,6 +26,16 @@ export function readVerifyTarget(text: string): VerifyTarget | undefined {
   const host = literal ?? name;
   const isValid = literal === undefined ? isIP(name) !== 0 || isHostname(name) : isIPv6(literal);
   return isValid ? { host, port, isHere: isLoopback(host.toLowerCase()) } : undefined;
+}
+
+/** Reads the address for clients: a host and a port, or a URL with `ws://` or `wss://`. One with a name or a password
+ *  is none, since reports show the address. */
+export function readClientTarget(text: string): VerifyTarget | undefined {
+  if (!/^wss?:\/\//i.test(text)) return readVerifyTarget(text);
+  const url = URL.parse(text);
+  if (url === null || `${url.username}${url.password}${url.hash}` !== '') return undefined;
+  const target = readVerifyTarget(`${url.hostname}:${url.port || (url.protocol === 'wss:' ? 443 : 80)}`);
+  return target && { ...target, url: url.href };
 }
 
 /** Why the check may not begin; undefined when it may. The check logs in and writes messages hundreds of times: only

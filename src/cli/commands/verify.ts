@@ -37,7 +37,7 @@ import { goesTo } from '../../../properties/conformance/verify/room.ts';
 import { scenarioOf } from '../../../properties/conformance/verify/scenario.ts';
 import { ServerFault } from '../../../properties/conformance/verify/stream.ts';
 import type { Access } from '../../../properties/conformance/verify/stream.ts';
-import { readOtherTarget, readVerifyTarget, refusalOf } from '../../../properties/conformance/verify/target.ts';
+import { readClientTarget, readOtherTarget, refusalOf } from '../../../properties/conformance/verify/target.ts';
 import type { OtherServerText } from '../../../properties/conformance/verify/target.ts';
 
 /** The options of the command. */
@@ -84,14 +84,17 @@ const random = (): string => Array.from({ length: 8 }, () => letters[randomInt(l
  *  @returns 0 when every theorem holds that was seen, 1 when one fails or the server can't be checked, 2 when the
  *  command line is wrong */
 export async function verifyServer(address: string, options: VerifyOptions, context: VerifyContext): Promise<Outcome> {
-  const target = readVerifyTarget(address);
+  const target = readClientTarget(address);
   if (target === undefined)
     return misused(
-      `"${address}" is not the address of a server; `
-        + 'it must have a host and a port, such as localhost:5222. See docs/reference/cli.md',
+      `"${address.replace(/\/\/.*@/, '//…@')}" is not the address of a server; `
+        + 'it must have a host and a port, such as localhost:5222, or be a URL without a password, '
+        + 'such as ws://localhost:5280/xmpp-websocket. See docs/reference/cli.md',
     );
   const refusal = refusalOf(target, options.iRunThisServer === true);
   if (refusal !== undefined) return misused(refusal);
+  if (target.url?.startsWith('ws:') === true && (options.tls === true || !target.isHere))
+    return misused(`ws:// has no TLS, which ${target.isHere ? '--tls' : 'another machine'} needs. Use wss://`);
   const wanted = readAccounts(options.accounts, options.register === true, random);
   if (typeof wanted === 'string') return misused(`${wanted}. See docs/reference/cli.md`);
   const ca = options.ca === undefined ? undefined : textIn(options.ca);
@@ -176,7 +179,7 @@ const commandFor =
     const words = Object.entries(flags).flatMap(([name, value]) =>
       value === undefined || value === false ? [] : value === true ? `--${name}` : `--${name} ${quoted(String(value))}`,
     );
-    return ['waystate verify', /^[\w.:-]+$/.test(address) ? address : quoted(address), ...words].join(' ');
+    return ['waystate verify', /^[\w.:/-]+$/.test(address) ? address : quoted(address), ...words].join(' ');
   };
 
 /** The options of a check. */

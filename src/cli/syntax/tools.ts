@@ -58,7 +58,7 @@ export function addToolCommands(program: Command): void {
     .description(
       'Checks an XMPP server that you run: random histories of three users, judged by RFC 6120 and RFC 6121.',
     )
-    .argument('<server>', 'its host and port for clients, such as localhost:5222')
+    .argument('<server>', 'its host and port for clients, such as localhost:5222, or its ws:// or wss:// URL')
     .addOption(
       new Option(
         '--accounts <list>',

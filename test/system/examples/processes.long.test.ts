@@ -53,6 +53,18 @@ test('xmpp-server.ts at SIGTERM: a client reads both goodbyes, and gets its unac
   await logIn((await start('xmpp-server.ts', file)).address);
 });
 
+test('xmpp-server.ts: every theorem of waystate verify --profile strict holds over WebSocket', async () => {
+  const { address } = await start('xmpp-server.ts', ':memory:');
+  const printed: string[] = [];
+  const accounts = 'juliet:secret,romeo:secret,nurse:secret';
+  await verifyServer(
+    address,
+    { accounts, profile: 'strict', runs: 20, seed: 1, room: 'garden@rooms.localhost' },
+    { print: (text) => void printed.push(text), signals: new EventEmitter() },
+  );
+  expect(printed.join('\n')).toMatch(/histories: \d\d hold, 0 fail/);
+});
+
 describe('node-xmpp-server.js', () => {
   const example = 'node-xmpp-server.js';
 
@@ -93,6 +105,18 @@ describe('node-xmpp-server.js', () => {
     await end('SIGKILL');
     const later = await logIn((await start(example, file)).address, 'juliet');
     expect([(await later.ask('<presence/>')).name, (await later.element()).attrs.id]).toEqual(['presence', '1']);
+  });
+
+  test('text in and behind CDATA arrives whole, wherever TCP cuts it', async () => {
+    const { address } = await start(example, ':memory:');
+    const [juliet, romeo] = [await logIn(address, 'juliet'), await logIn(address, 'romeo')];
+    const xml = CHAT.replace('Good night', 'a]<![CDATA[<?xml?><![CDATA[&amp;]]]>b<![CDATA[]]>&lt;');
+    for (let cut = xml.indexOf('a]'); cut < xml.indexOf('</body>'); cut += 1) {
+      // The answer shows that the server has read the first piece.
+      await romeo.ask(`<iq type="get" id="p"><ping xmlns="urn:xmpp:ping"/></iq>${xml.slice(0, cut)}`);
+      romeo.send(xml.slice(cut));
+      expect((await juliet.element()).getChildText('body')).toBe('a]<?xml?><![CDATA[&amp;]b<');
+    }
   });
 
   test('at SIGTERM a client reads its goodbye before the closing tag', async () => {

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { escapeXML, parse } from 'ltx';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { WebSocket, WebSocketServer } from 'ws';
 import { startServer } from '../../../../src/server/start.ts';
 import { checkTheorems, verifyServer } from '../../../../src/cli/commands/verify.ts';
 import type { VerifyContext, VerifyOptions } from '../../../../src/cli/commands/verify.ts';
@@ -90,6 +91,68 @@ describe('a server that is right', () => {
     const { exitCode, complaint } = await check(new URL(own.url).host);
     expect([exitCode, complaint]).toEqual([1, expect.stringContaining('a has the contact friend@localhost')]);
     expect(await contactsOf(access, { username: 'a', password: 'secret' })).toEqual(['friend@localhost']);
+  });
+});
+
+describe('over WebSocket (RFC 7395)', () => {
+  const replay = 'echo: juliet/a connect, juliet/a available 0, juliet/a unavailable';
+
+  test('a right server holds as over TCP, with a room and resumptions, and its accounts are as they were', async () => {
+    const options = { profile: 'strict', room: 'garden@rooms.localhost' } as const;
+    const verdictsOf = ({ printed }: { printed: string }) => printed.match(/^(holds|fails|not seen) +\S+ \S+/gm);
+    const [framed, plain] = [await check(server.webSocketUrl, options), await check(address, options)];
+    expect([framed.exitCode, verdictsOf(framed)]).toEqual([0, verdictsOf(plain)]);
+    expect([await server.roster('a'), await server.offline('a')]).toEqual([[], []]);
+  });
+
+  test('a server that swallows goodbyes fails, and the command that replays it has the URL', async () => {
+    const proxy = new WebSocketServer({ host: '127.0.0.1', port: 0 }).on('connection', (near) => {
+      const far = new WebSocket(server.webSocketUrl, 'xmpp');
+      const opened = once(far, 'open');
+      near.on('message', (data) => void opened.then(() => far.send(String(data))));
+      far.on('message', (data) => /type=.unavailable/.test(String(data)) || near.send(String(data)));
+      near.on('close', () => void opened.then(() => far.terminate()));
+      far.on('close', () => near.close());
+    });
+    onTestFinished(() => proxy.close());
+    await once(proxy, 'listening');
+    const url = `ws://127.0.0.1:${(proxy.address() as AddressInfo).port}/xmpp`;
+    const { exitCode, printed } = await check(url, { replay });
+    expect([exitCode, printed]).toEqual([1, expect.stringContaining(`waystate verify ${url} `)]);
+  });
+
+  test('with wss://, --ca must vouch for the host of the URL', async () => {
+    const authority = await createAuthority();
+    const { key, cert } = await authority.issue(['localhost']);
+    const [keyFile, certFile, ca] = [key, cert, authority.cert].map((text, index) => {
+      writeFileSync(join(directory, `wss-${index}.pem`), text);
+      return join(directory, `wss-${index}.pem`);
+    });
+    const settings = settingsOf(['https'], { memory: true, openRegistration: true, tls: { keyFile, certFile } });
+    const own = await startServer(settings, { log: quiet });
+    onTestFinished(() => own.stop());
+    const at = (host: string) => `wss://${host}:${own.addresses.https?.split(':').at(-1)}/xmpp-websocket`;
+    const options = { register: true, replay };
+    expect(await check(at('localhost'), { ...options, ca: ca! })).toMatchObject({ exitCode: 0 });
+    expect(await check(at('127.0.0.1'), options)).toMatchObject({ exitCode: 0 });
+    expect((await check(at('127.0.0.1'), { ...options, ca: ca! })).complaint).toContain('no TLS with');
+  });
+
+  test('a wrong path, and a port that speaks no HTTP, are named', async () => {
+    for (const url of [new URL('/nowhere', server.webSocketUrl).href, `ws://${address}`])
+      expect((await check(url)).complaint).toContain('takes no WebSocket for XMPP');
+  });
+
+  test.each([
+    ['wss://example.test/ws', {}, 'add --i-run-this-server'],
+    ['ws://example.test/ws', { iRunThisServer: true }, 'another machine needs. Use wss://'],
+    ['ws://localhost:5280', { tls: true }, '--tls needs. Use wss://'],
+    ['ws://a:secret@localhost:5280', {}, '"ws://…@localhost:5280" is not the address'],
+    ['ws://', {}, 'is not the address'],
+    ['http://localhost:5280', {}, 'is not the address'],
+  ])('%s is refused before any connection', async (url, options, complaint) => {
+    const outcome = await check(url, options, { check: () => expect.unreachable() });
+    expect([outcome.exitCode, outcome.complaint]).toEqual([2, expect.stringContaining(complaint)]);
   });
 });
 
