@@ -5,6 +5,7 @@ import type { Effect } from '../core/effect.ts';
 import type { AnyOrder, Input } from '../core/input.ts';
 import type { Decision, Fate, Transition } from '../core/kernel/observer.ts';
 import type { Core } from '../core/server.ts';
+import { wrapCore } from '../core/traces/wrapper.ts';
 import { tell } from '../core/traces/recording.ts';
 import type { Fault, Monitor, Watch } from './monitor.ts';
 import { sessionsOf } from './sessions.ts';
@@ -89,24 +90,7 @@ export class Monitors {
     }: { readonly onViolation?: (violation: Violation) => void; readonly theorems?: readonly Monitor[] } = {},
   ) {
     this.#onViolation = onViolation;
-    this.core = {
-      step: (input, at) => take(input, at),
-      order: (order, at) => take(order, at),
-      observe: (observer) => core.observe(observer),
-      standing: (stream) => core.standing(stream),
-      places: () => core.places(),
-      waiting: () => core.waiting(),
-      waitingMessages: () => core.waitingMessages?.() ?? [],
-      sessions: (account) => core.sessions?.(account) ?? [],
-      links: () => core.links?.() ?? [],
-      removals: () => core.removals?.() ?? [],
-      audience: (room) => core.audience?.(room),
-      sight: (watcher, contact) => core.sight(watcher, contact),
-      census: () => core.census(),
-      offlineWait: core.offlineWait,
-      edition: core.edition,
-      storeFlags: core.storeFlags,
-    };
+    this.core = wrapCore(core, { step: (input, at) => take(input, at), order: (order, at) => take(order, at) });
     this.#watched = theorems.map((monitor) => ({
       monitor,
       watch: monitor.begin(this.core),

@@ -7,6 +7,7 @@ import { pageLengthOf } from '../config/config.ts';
 import { isOfDomain, isSibling } from '../kernel/destination.ts';
 import { removeWrittenDoubt, writtenDoubtOf } from '../kernel/doubt.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { perCore } from '../kernel/per-core.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';
 import type { ArchivePage } from '../store/archive-operations.ts';
 import { ask, type Task } from '../store/task.ts';
@@ -27,7 +28,8 @@ interface Said {
   readonly retracted: Set<string | undefined>;
 }
 
-const conversations = new WeakMap<Kernel, Map<string, Said>>();
+/** Set while its timer runs. */
+const stateOf = perCore((): { conversations?: Map<string, Said> | undefined } => ({}));
 
 const nameOf = (from: Jid, to: Jid): string => `${from.bare} ${to.bare}`;
 
@@ -35,7 +37,7 @@ const isRecognizable = (kernel: Kernel, message: Element, to: Jid): boolean =>
   isForRoom(kernel, message, to) || (isOfDomain(kernel, to) && isKnowable(kernel, message));
 
 function knownOf(kernel: Kernel, from: Jid, to: Jid, since: number): Said | undefined {
-  const said = conversations.get(kernel)?.get(nameOf(from, to));
+  const said = stateOf(kernel).conversations?.get(nameOf(from, to));
   return said !== undefined && said.since <= since ? said : undefined;
 }
 
@@ -58,7 +60,7 @@ export function unlessResent(
   if (!isSibling(kernel.config.federation, from.domain)) return pass();
   const since = writtenDoubtOf(stanza);
   // A sibling repeats first. Should it repeat again later, this new message may be among those.
-  if (since === undefined && stanza.name === 'message') conversations.get(kernel)?.delete(nameOf(from, to));
+  if (since === undefined && stanza.name === 'message') stateOf(kernel).conversations?.delete(nameOf(from, to));
   if (since === undefined) return pass();
   if (!isRecognizable(kernel, stanza, to)) {
     removeWrittenDoubt(stanza);
@@ -102,7 +104,9 @@ function* read(kernel: Kernel, from: Jid, to: Jid, since: number): Task<Said> {
 }
 
 function keep(kernel: Kernel, name: string, said: Said): Said {
-  if (!conversations.has(kernel)) kernel.startTimer('resent', '', () => conversations.delete(kernel), KEEP_MS);
-  conversations.set(kernel, (conversations.get(kernel) ?? new Map<string, Said>()).set(name, said));
+  const state = stateOf(kernel);
+  if (state.conversations === undefined)
+    kernel.startTimer('resent', '', () => (state.conversations = undefined), KEEP_MS);
+  (state.conversations ??= new Map()).set(name, said);
   return said;
 }

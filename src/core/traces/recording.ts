@@ -15,6 +15,7 @@ import { HANDOFF_KEY } from '../store/shards.ts';
 import type { Note } from '../store/shards.ts';
 import { TraceError } from './trace.ts';
 import type { TraceStep } from './trace.ts';
+import { wrapCore } from './wrapper.ts';
 
 /** What a core is told. */
 type Told = Input | AnyOrder;
@@ -64,23 +65,7 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
     if (isOver) leave();
     return effects;
   };
-  return {
-    step: take,
-    order: take,
-    observe: (observer) => core.observe(observer),
-    standing: (stream) => core.standing(stream),
-    places: () => core.places(),
-    waiting: () => core.waiting(),
-    waitingMessages: () => core.waitingMessages?.() ?? [],
-    sessions: (account) => core.sessions?.(account) ?? [],
-    links: () => core.links?.() ?? [],
-    audience: (room) => core.audience?.(room),
-    sight: (watcher, contact) => core.sight(watcher, contact),
-    census: () => core.census(),
-    offlineWait: core.offlineWait,
-    edition: core.edition,
-    storeFlags: core.storeFlags,
-  };
+  return wrapCore(core, { step: take, order: take });
 }
 
 /** A replay recovers from the notes that its start has read. Saved sessions are left out: they are full of secrets. */

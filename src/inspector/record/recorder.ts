@@ -9,6 +9,7 @@ import { tell } from '../../core/traces/recording.ts';
 import type { Decision, Fate, Transition } from '../../core/kernel/observer.ts';
 import type { Redaction } from '../../core/watching/redaction.ts';
 import type { Core } from '../../core/server.ts';
+import { wrapCore } from '../../core/traces/wrapper.ts';
 import { inboxesOf } from '../views/inbox.ts';
 import type { Inbox } from '../views/inbox.ts';
 import { Entries } from './entries.ts';
@@ -109,7 +110,7 @@ export class Recorder {
     this.messages = new Fates(limits);
     this.#pace = new Pace(limits);
     this.#entries = new Entries(redaction, limits, this.#pace);
-    this.core = {
+    this.core = wrapCore(core, {
       step: (input, at) => {
         this.#at = at;
         if (input.type === 'stream.broken' && input.text === TOO_LARGE) this.#noteTooLarge(input.stream);
@@ -119,21 +120,7 @@ export class Recorder {
         this.#at = at;
         return this.#leave === undefined ? core.order?.(order, at) ?? [] : this.#step(order, at);
       },
-      observe: (observer) => core.observe(observer),
-      standing: (stream) => core.standing(stream),
-      places: () => core.places(),
-      waiting: () => core.waiting(),
-      waitingMessages: () => core.waitingMessages?.() ?? [],
-      sessions: (account) => core.sessions?.(account) ?? [],
-      links: () => core.links?.() ?? [],
-      removals: () => core.removals?.() ?? [],
-      audience: (room) => core.audience?.(room),
-      sight: (watcher, contact) => core.sight(watcher, contact),
-      census: () => core.census(),
-      offlineWait: core.offlineWait,
-      edition: core.edition,
-      storeFlags: core.storeFlags,
-    };
+    });
     core.observe({
       onFate: (fate) => this.#noteFate(fate),
       onFollowUp: (followUp) => this.#change(() => this.messages.followUp(followUp, this.#at)),

@@ -3,6 +3,7 @@
 import type { Element } from 'ltx';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Fate } from '../../kernel/observer.ts';
+import { perCore } from '../../kernel/per-core.ts';
 import type { Task } from '../../store/task.ts';
 
 type Waiter = (fate: Fate | null) => void;
@@ -45,13 +46,12 @@ class Waiters {
   }
 }
 
-const waitersOf = new WeakMap<Kernel, Waiters>();
+const waitersOf = perCore((kernel: Kernel) => new Waiters(kernel));
 
 /** @param message with a prepared `from`
  *  @returns null when the message has no fate after the time */
 export function* sendAndAwaitFate(kernel: Kernel, message: Element, timeoutMs: number): Task<Fate | null> {
-  const waiters = waitersOf.get(kernel) ?? new Waiters(kernel);
-  waitersOf.set(kernel, waiters);
+  const waiters = waitersOf(kernel);
   return yield* kernel.until<Fate | null>((done) => {
     waiters.add(keyOf(message.attrs.from, message.attrs.id), timeoutMs, done);
     kernel.submit(message);

@@ -6,6 +6,7 @@ import { importedNumber } from '../../archive/lookup.ts';
 import { idsOf } from '../../archive/marked.ts';
 import type { ReadPosition } from '../../application/call.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { perCore } from '../../kernel/per-core.ts';
 import { inTurn, type Turns } from '../pubsub/turns.ts';
 import { answerOwnRequest } from '../../routing/iq.ts';
 import { StanzaError } from '../../stanzas/error.ts';
@@ -13,13 +14,12 @@ import type { Jid } from '../../stanzas/jid.ts';
 import { ask, type Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 
-const turnsOf = new WeakMap<Kernel, Turns>();
+const turnsOf = perCore((): Turns => ({}));
 
 /** Carries out the call `position.publish`. An item replaces the former one, so the calls for one conversation take
  *  turns, and one that comes late publishes nothing. */
 export function publishPosition(kernel: Kernel, reader: Jid, call: ReadPosition): Task<null | StanzaError> {
-  const turns = turnsOf.get(kernel) ?? {};
-  turnsOf.set(kernel, turns);
+  const turns = turnsOf(kernel);
   function* work(): Task<null | StanzaError> {
     if ((yield* publishedNumber(kernel, call)) >= call.number) return null;
     const payload = new Element('pubsub', { xmlns: NS.pubsub });

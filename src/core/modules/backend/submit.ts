@@ -11,6 +11,7 @@ import { canReach, isOfDomain } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Fate } from '../../kernel/observer.ts';
 import { answerTo } from '../../kernel/question.ts';
+import { perCore } from '../../kernel/per-core.ts';
 import { accept } from '../../messages/accept.ts';
 import { routeAgain, SKEW } from '../../messages/repeated.ts';
 import { readPrivacy } from '../../privacy/document.ts';
@@ -47,7 +48,7 @@ interface Attempt {
 /** `archived` is the number in the recipient's archive, or 0. */
 type Outcome = { readonly archived: number; readonly isDuplicate: boolean } | StanzaError;
 
-const turnsOf = new WeakMap<Kernel, Turns>();
+const turnsOf = perCore((): Turns => ({}));
 
 const noAccount = (jid: string): StanzaError => new StanzaError('item-not-found', `There is no account ${jid}.`);
 
@@ -71,8 +72,7 @@ export function* submitMessage(kernel: Kernel, call: Submission): Task<Submitted
 type Idempotency = NonNullable<Submission['idempotency']>;
 
 function sendInTurn(kernel: Kernel, attempt: Attempt, idempotency: Idempotency): Task<Outcome> {
-  const turns = turnsOf.get(kernel) ?? {};
-  turnsOf.set(kernel, turns);
+  const turns = turnsOf(kernel);
   const work = (): Task<Outcome> => sendWithKey(kernel, attempt, idempotency);
   return inTurn(kernel, turns, `${attempt.from} ${idempotency.key}`, () => true, work);
 }

@@ -1,6 +1,7 @@
 /** Removes from the archives what is older than it may be, in batches with pauses that leave the store to users. Spec:
  *  XEP-0313 §3.2. @module */
 import type { Kernel } from '../../kernel/kernel.ts';
+import type { Module } from '../../kernel/modules.ts';
 import { perCore } from '../../kernel/per-core.ts';
 import { forever, pauseAfter, retentionOf } from '../../config/retention.ts';
 import { PRE_AUTH } from '../../store/shards.ts';
@@ -13,9 +14,11 @@ const TIMER = 'expiry';
 /** When the archives are looked through next, in milliseconds since the epoch. */
 const nextOf = perCore(() => ({ at: 0 }));
 
+export const archiveExpiryModule = (kernel: Kernel): Module => ({ on: { elementReceived: () => tidy(kernel) } });
+
 /** Looks for what is too old, unless that was done a while ago. Whatever anybody sends is an occasion: messages grow
  *  old also where no new ones are archived. */
-export function tidy(kernel: Kernel): void {
+function tidy(kernel: Kernel): void {
   const {
     at,
     config: { archive, home },

@@ -3,6 +3,7 @@
  *  for its own accounts, whose queues nobody else changes. @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import type { Module } from '../../kernel/modules.ts';
 import { pauseAfter } from '../../config/retention.ts';
 import { PRE_AUTH } from '../../store/shards.ts';
 import { askAccountPage } from '../../store/account-pages.ts';
@@ -18,7 +19,13 @@ const PROBED = 32;
 /** The inputs that show that a core may use its store. Not every driver announces its start. */
 const occasions = new Set(['server.starting', 'errand.arrived', 'call.made', 'stanza.submitted', 'stream.opened']);
 
-export class OfflineExpiry {
+/** @param keptMs how long a stored message is kept */
+export function offlineExpiryModule(kernel: Kernel, keptMs: number): Module {
+  const expiry = new OfflineExpiry(kernel, keptMs);
+  return { on: { inputProcessed: (input) => expiry.notice(input) } };
+}
+
+class OfflineExpiry {
   readonly #kernel: Kernel;
   readonly #keptMs: number;
   #hasBegun = false;

@@ -13,6 +13,7 @@ import { childElements, ownChildren, ownText } from '../../stanzas/stanza.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { Task } from '../../store/task.ts';
 import type { ShardRequest } from '../../kernel/shard-request.ts';
+import { perCore } from '../../kernel/per-core.ts';
 import { shardOf } from '../../store/shards.ts';
 import { isReserved } from './invitations/records.ts';
 import { kernelOf, resourceOf } from './kernel-of.ts';
@@ -84,12 +85,11 @@ function allowance({ accounts, perMs }: RegistrationLimit): (origin: string, at:
   };
 }
 
-const allowances = new WeakMap<Host, ReturnType<typeof allowance>>();
+const allowanceOf = perCore((): { count?: ReturnType<typeof allowance> } => ({}));
 
 /** In a cluster one home counts for a place, whichever door it comes to. */
 export function countRegistration(host: Host, { origin, accounts, perMs }: ShardRequest<'registration.count'>): boolean {
-  const count = allowances.get(host) ?? allowance({ accounts, perMs });
-  allowances.set(host, count);
+  const count = (allowanceOf(host).count ??= allowance({ accounts, perMs }));
   return count(origin, host.at);
 }
 

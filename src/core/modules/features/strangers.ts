@@ -10,6 +10,7 @@ import type { EnteringStanza, Feature, StanzaVerdict } from '../../kernel/featur
 import { isAdmin, sourceOf, type Source } from '../../kernel/authority.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Module } from '../../kernel/modules.ts';
+import { perCore } from '../../kernel/per-core.ts';
 import { isText } from '../../messages/content.ts';
 import { isAllowed } from '../../privacy/filter.ts';
 import { subscriptionOf } from '../../state/privacy-list.ts';
@@ -35,21 +36,17 @@ interface Strangers {
 const mostPairs = 100_000;
 /** How many messages of a conversation are searched for one that the user has written. */
 const mostSearched = 100;
-const states = new WeakMap<Kernel, Strangers>();
 
-function stateOf(kernel: Kernel): Strangers {
-  const state = states.get(kernel) ?? {
-    quota: new HourlyQuota(kernel.config.strangerMessagesPerHour ?? Infinity),
-    addressed: new Recent<true>(mostPairs),
-  };
-  states.set(kernel, state);
-  return state;
-}
+const stateOf = perCore((kernel: Kernel): Strangers => ({
+  quota: new HourlyQuota(kernel.config.strangerMessagesPerHour ?? Infinity),
+  addressed: new Recent<true>(mostPairs),
+}));
 
-/** The extension; a core has it when its configuration has `strangerMessagesPerHour`. */
-export const strangers: Feature = { name: 'strangers', stanza: (host, entering) => judge(kernelOf(host), entering) };
+const strangers: Feature = { name: 'strangers', stanza: (host, entering) => judge(kernelOf(host), entering) };
 
+/** A core has this module when its configuration has `strangerMessagesPerHour`. */
 export const strangersModule = (kernel: Kernel): Module => ({
+  features: [strangers],
   answers: { admitsRequest: (iq, from, to) => admitRequest(kernel, iq, from, to) },
 });
 

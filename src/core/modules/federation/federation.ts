@@ -3,7 +3,6 @@
 import { Element } from 'ltx';
 import type { FederationConfig } from '../../config/config.ts';
 import type { Channel, PeerKind, StreamId } from '../../input.ts';
-import { invariant } from '../../support/invariant.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { isServed, maySpeakFor } from '../../kernel/authority.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -11,6 +10,7 @@ import type { Place } from '../../kernel/observer.ts';
 import type { WaitingMessage } from '../../kernel/wait.ts';
 import { isBlocked, isPermitted, isSibling, mayFederate } from '../../kernel/destination.ts';
 import { noteRoomMessage } from '../../kernel/room-messages.ts';
+import { perCore } from '../../kernel/per-core.ts';
 import { request } from '../../routing/questions.ts';
 import { conditionOf } from '../../stanzas/error.ts';
 import type { Task } from '../../store/task.ts';
@@ -31,14 +31,8 @@ import { isDurable, isGoodbye, noteOutbound, refuse } from './outbound-stanza.ts
 import type { OutboundStanza } from './outbound-stanza.ts';
 import { Resumptions } from './resumptions.ts';
 
-const federations = new WeakMap<Kernel, Federation>();
-
 /** The links of a core. */
-export function federationOf(kernel: Kernel): Federation {
-  const federation = federations.get(kernel);
-  invariant(federation !== undefined, 'every core has a federation');
-  return federation;
-}
+export const federationOf = perCore((kernel: Kernel) => new Federation(kernel));
 
 /** What is beyond the accounts of this server. */
 export class Federation {
@@ -60,7 +54,6 @@ export class Federation {
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
-    federations.set(kernel, this);
     this.#duplicates = new Duplicates(kernel);
     this.#goodbyes = new Goodbyes(kernel);
     this.#outages = new Outages(kernel);

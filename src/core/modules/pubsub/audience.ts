@@ -9,6 +9,7 @@ import type { PassedPresence } from '../../kernel/feature.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { packJid, unpackJid } from '../../kernel/moved.ts';
 import type { NoneUndecided } from '../../kernel/moved.ts';
+import { perCore } from '../../kernel/per-core.ts';
 import type { Resource } from '../../state/resources.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { pack, unpack } from '../../xml/packed.ts';
@@ -53,14 +54,8 @@ export type ClientInterestsFields = NoneUndecided<
   Exclude<keyof ClientInterests, keyof MovedAudience['wishes'][number] | 'asked'>
 >;
 
-const audiences = new WeakMap<Kernel, Audience>();
-
 /** The audience of a core. */
-export function audienceOf(kernel: Kernel): Audience {
-  const audience = audiences.get(kernel) ?? new Audience(kernel);
-  audiences.set(kernel, audience);
-  return audience;
-}
+export const audienceOf = perCore((kernel: Kernel) => new Audience(kernel));
 
 export class Audience {
   readonly #kernel: Kernel;

@@ -1,13 +1,15 @@
-/** What the rooms hear of the centre: what becomes of the events for their subscribers. Not here: stanzas for a room
- *  (service.ts). @module */
+/** Joins the rooms to the core: their service, and what becomes of the events for their subscribers. Not here: stanzas
+ *  for a room (service.ts). @module */
+import type { RoomsConfig } from '../../config/config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Module } from '../../kernel/modules.ts';
 import { publishedIn } from '../../stanzas/room-event.ts';
-import { roomsOf } from './service.ts';
+import { roomsService } from './service.ts';
 
-export function roomsModule(kernel: Kernel): Module {
-  const events = roomsOf(kernel)?.events;
-  if (events === undefined) return {};
+export function roomsModule(kernel: Kernel, config: RoomsConfig): Module {
+  const rooms = roomsService(kernel, config);
+  kernel.services.set(config.domain, rooms);
+  const { events } = rooms;
   const { unreceived, overflow } = events;
   return {
     on: {

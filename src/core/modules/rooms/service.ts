@@ -61,7 +61,7 @@ const noPage: RoomPage = { listings: [], total: 0, before: 0 };
 
 /** Makes the service.
  *  @throws Error when there is no secret, or no domain for the rooms alone. */
-export function roomsService(kernel: Kernel, config: RoomsConfig): Service {
+export function roomsService(kernel: Kernel, config: RoomsConfig): Rooms {
   const { secret, domain, components = [] } = kernel.config;
   if (secret === undefined || secret === '') throw new Error('`rooms` needs `secret`: the identifiers of occupants are made from it (XEP-0421)');
   if (config.domain === domain || components.some((component) => component.domain === config.domain)) throw new Error(`\`rooms.domain\` is ${config.domain}, which is somebody else's: the rooms need a domain of their own`);

@@ -4,6 +4,7 @@ import { Element } from 'ltx';
 import type { Command, CommandCall, Feature, Host } from '../../../kernel/feature.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
+import { perCore } from '../../../kernel/per-core.ts';
 import type { Account } from '../../../state/resources.ts';
 import type { FormField } from '../../../stanzas/forms.ts';
 import type { Task } from '../../../store/task.ts';
@@ -42,14 +43,8 @@ export function* announce(kernel: Kernel, text: string): Task<null> {
   return null;
 }
 
-const messages = new WeakMap<Host, MessageOfTheDay>();
-
 /** The message of the day of a core. */
-export function motdOf(core: Host): MessageOfTheDay {
-  const message = messages.get(core) ?? new MessageOfTheDay((host, account, text) => tell({ host, account, text }));
-  messages.set(core, message);
-  return message;
-}
+export const motdOf = perCore(() => new MessageOfTheDay((host, account, text) => tell({ host, account, text })));
 
 function sendMotdToAll(kernel: Kernel): void {
   motdOf(kernel).sendToAll(kernel);

@@ -7,6 +7,7 @@ import { idsOf } from '../../../archive/marked.ts';
 import { pageLengthOf } from '../../../config/config.ts';
 import { audit } from '../../../kernel/audit.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
+import { perCore } from '../../../kernel/per-core.ts';
 import { HourlyQuota } from '../../../support/quota.ts';
 import { parseJid } from '../../../stanzas/jid.ts';
 import type { Jid } from '../../../stanzas/jid.ts';
@@ -20,7 +21,7 @@ const reportsPerHour = 20;
 const mostCharacters = 1_000;
 const mostMessages = 3;
 
-const quotas = new WeakMap<Kernel, HourlyQuota>();
+const quotaOf = perCore(() => new HourlyQuota(reportsPerHour));
 
 /** Passes on the reports in a `<block/>` that has been carried out. */
 export function* forwardReports(kernel: Kernel, reporter: Jid, block: Element): Task {
@@ -29,9 +30,7 @@ export function* forwardReports(kernel: Kernel, reporter: Jid, block: Element): 
     const report = item.getChild('report', NS.reporting);
     const reported = parseJid(item.attrs.jid ?? '');
     if (report === undefined || reported === undefined) continue;
-    const quota = quotas.get(kernel) ?? new HourlyQuota(reportsPerHour);
-    quotas.set(kernel, quota);
-    if (!quota.take(reporter.bare, kernel.at)) return;
+    if (!quotaOf(kernel).take(reporter.bare, kernel.at)) return;
     const address = reported.full ?? reported.bare;
     const reason = report.attrs.reason === 'urn:xmpp:reporting:spam' ? 'spam' : 'abuse';
     audit(kernel, reporter, { action: `report-${reason}`, targets: [address] });

@@ -28,6 +28,7 @@ import { ask } from '../../../store/task.ts';
 import type { Task } from '../../../store/task.ts';
 import { defaultPubsubLimits } from '../../../config/config.ts';
 import type { ShardRequest } from '../../../kernel/shard-request.ts';
+import { perCore } from '../../../kernel/per-core.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import { unpack } from '../../../xml/packed.ts';
 import { requestLastItems, recipientsAmong, tellHomes } from './neighbours.ts';
@@ -260,15 +261,10 @@ export class AccountNodes {
   }
 }
 
-const all = new WeakMap<Host, AccountNodes>();
-
 /** The nodes of a core. */
-export function nodesOf(host: Host): AccountNodes {
-  const nodes =
-    all.get(host) ?? new AccountNodes(kernelOf(host), { ...defaultPubsubLimits, ...host.config.pubsub?.limits });
-  all.set(host, nodes);
-  return nodes;
-}
+export const nodesOf = perCore(
+  (host: Host) => new AccountNodes(kernelOf(host), { ...defaultPubsubLimits, ...host.config.pubsub?.limits }),
+);
 
 const keyOf = (owner: BareJid, node: string): string => `${owner} ${node}`;
 

@@ -8,7 +8,7 @@ import { isSubscribed } from '../../../accounts/contacts.ts';
 import type { CoreConfig, Privileges } from '../../../config/config.ts';
 import type { StreamId } from '../../../input.ts';
 import { isOfDomain } from '../../../kernel/destination.ts';
-import type { Feature, PassedPresence } from '../../../kernel/feature.ts';
+import type { PassedPresence } from '../../../kernel/feature.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import type { Module } from '../../../kernel/modules.ts';
 import { perCore } from '../../../kernel/per-core.ts';
@@ -33,12 +33,6 @@ interface Privileged {
   stream?: StreamId | undefined;
 }
 
-/** The extension through which presence is reported; none if no component may see any. */
-export const presenceReports = ({ components = [] }: CoreConfig): readonly Feature[] =>
-  components.some(({ privileges = {} }) => seesAccounts(privileges))
-    ? [{ name: 'privileges', passed: (host, passed) => reportsOf(kernelOf(host))?.notePresence(passed) }]
-    : [];
-
 /** The reports of a core; undefined if no component has privileges. */
 export const reportsOf = perCore((kernel: Kernel): Reports | undefined => {
   const all = (kernel.config.components ?? []).flatMap(({ domain }): Privileged[] => {
@@ -50,7 +44,12 @@ export const reportsOf = perCore((kernel: Kernel): Reports | undefined => {
 
 export function privilegesModule(kernel: Kernel): Module {
   const reports = reportsOf(kernel);
-  return reports ? { on: { rosterChanged: (account, item) => reports.noteRoster(account, item) } } : {};
+  if (reports === undefined) return {};
+  const seesPresence = kernel.config.components?.some(({ privileges = {} }) => seesAccounts(privileges)) === true;
+  return {
+    features: seesPresence ? [{ name: 'privileges', passed: (_, passed) => reports.notePresence(passed) }] : [],
+    on: { rosterChanged: (account, item) => reports.noteRoster(account, item) },
+  };
 }
 
 class Reports {

@@ -9,6 +9,7 @@ import { followUp } from '../../../messages/report.ts';
 import { request } from '../../../routing/questions.ts';
 import type { UnreadMessages } from './host.ts';
 import { Notifier } from './notifier.ts';
+import { pushFeature } from './push.ts';
 
 const stateOf = perCore((): { notifier?: Notifier } => ({}));
 
@@ -23,6 +24,7 @@ export function pushModule(kernel: Kernel, missed: UnreadMessages): Module {
   });
   stateOf(kernel).notifier = notifier;
   return {
+    features: [pushFeature(notifier)],
     on: {
       sessionBound: (session) => notifier.bound(session),
       loginsRevoked: (account, spared) => notifier.revoke(account, spared),

@@ -1,7 +1,6 @@
 /** Push notifications: the requests by which a client enables and disables them. Spec: XEP-0357 §5, §6. Not here: who
  *  is notified of what (notifier.ts), how services are kept (accounts/push-services.ts). @module */
-import { invariant } from '../../../support/invariant.ts';
-import type { Feature, Host, IqAnswer, IqRequest } from '../../../kernel/feature.ts';
+import type { Feature, IqAnswer, IqRequest } from '../../../kernel/feature.ts';
 import { beyond, StanzaError } from '../../../stanzas/error.ts';
 import { formIn } from '../../../stanzas/forms.ts';
 import { parseJid } from '../../../stanzas/jid.ts';
@@ -9,8 +8,7 @@ import type { Task } from '../../../store/task.ts';
 import { detached } from '../../../xml/detached.ts';
 import { NS } from '../../../xml/namespaces.ts';
 import { serialize } from '../../../xml/writer.ts';
-import { kernelOf, resourceOf } from '../kernel-of.ts';
-import { notifierOf } from './module.ts';
+import { resourceOf } from '../kernel-of.ts';
 import type { Notifier } from './notifier.ts';
 import { without } from '../../../accounts/push-services.ts';
 import type { Enabled } from '../../../accounts/push-services.ts';
@@ -21,24 +19,18 @@ const MOST_SERVICES = 10;
 /** The most characters of node and publish options in one registration. */
 const MOST_CHARACTERS = 4_096;
 
-export const push: Feature = {
+export const pushFeature = (notifier: Notifier): Feature => ({
   name: 'push',
   accountFeatures: [NS.push],
   iq: [
-    { name: 'enable', xmlns: NS.push, types: ['set'], to: ['own'], answer: enable },
-    { name: 'disable', xmlns: NS.push, types: ['set'], to: ['own'], answer: disable },
+    { name: 'enable', xmlns: NS.push, types: ['set'], to: ['own'], answer: (_, iq) => enable(notifier, iq) },
+    { name: 'disable', xmlns: NS.push, types: ['set'], to: ['own'], answer: (_, iq) => disable(notifier, iq) },
   ],
-  removed: (host, account) => notifierIn(host).services.forget(account),
-};
-
-function notifierIn(host: Host): Notifier {
-  const notifier = notifierOf(kernelOf(host));
-  invariant(notifier !== undefined, 'a core with push has a notifier');
-  return notifier;
-}
+  removed: (_, account) => notifier.services.forget(account),
+});
 
 /** §5; the same service and node replace an earlier registration. */
-function* enable(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
+function* enable(notifier: Notifier, { payload, resource }: IqRequest): Task<IqAnswer> {
   if (resource?.account.exists !== true) return new StanzaError('not-allowed');
   const { jid: text = '', node = '' } = payload.attrs;
   const jid = parseJid(text);
@@ -53,15 +45,15 @@ function* enable(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
   // The oldest may be of a device that is no more.
   const change = (all: readonly Enabled[]): readonly Enabled[] =>
     [...without(all, service), enabled].slice(-MOST_SERVICES);
-  yield* notifierIn(host).change(session.account.jid, change, session);
+  yield* notifier.change(session.account.jid, change, session);
   return null;
 }
 
 /** §6: one node, or all of a service. */
-function* disable(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
+function* disable(notifier: Notifier, { payload, resource }: IqRequest): Task<IqAnswer> {
   const jid = parseJid(payload.attrs.jid ?? '');
   if (jid === undefined || resource === undefined) return new StanzaError('jid-malformed');
   const gone = { jid: jid.full ?? jid.bare, node: payload.attrs.node };
-  yield* notifierIn(host).change(resource.account.jid, (all) => without(all, gone));
+  yield* notifier.change(resource.account.jid, (all) => without(all, gone));
   return null;
 }

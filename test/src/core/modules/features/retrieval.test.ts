@@ -10,7 +10,7 @@ import { nodesIn, retrieval } from '../../../../../properties/simulator/client/r
 import type { Iq } from '../../../../../properties/simulator/client/stanzas.ts';
 import type { Profile, Settings } from '../../../../../properties/simulator/generator/settings.ts';
 import { defaultConfig } from '../../../../../src/core/config/config.ts';
-import { withStandard } from '../../../../../src/core/modules/features/configured.ts';
+import { createCore, kernelIn } from '../../../../../src/core/server.ts';
 
 interface Options extends StageOptions, Partial<Pick<Profile, 'management'>> {
   readonly config?: Settings['config'];
@@ -220,7 +220,7 @@ test('a failure of the store is an error, and the next request works', async () 
 
 test('a core has the extension only if its store removes ranges', () => {
   const namesOf = (more: object) =>
-    withStandard({ domain: 'a', ...defaultConfig, ...more }, []).map(({ name }) => name);
+    kernelIn(createCore({ domain: 'a', ...defaultConfig, ...more }, []))!.features.map(({ name }) => name);
   expect(namesOf({})).not.toContain('retrieval');
   expect(namesOf({ offlineRanges: true })).toContain('retrieval');
 });
