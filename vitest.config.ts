@@ -44,6 +44,12 @@ export default defineConfig(({ mode }) => {
   const early = process.argv.includes('--project=early')
     ? ['test/machines/tags.test.ts', 'test/scenarios/in-process.test.ts', 'test/src/core/host/wires.test.ts']
     : [];
+  // The tests of the core's centre, once more without any module.
+  const centre = process.argv.includes('--project=centre')
+    ? files.filter(
+        (file) => /^test\/src\/core\/(?!modules|homes|traces)\w+\//.test(file) && projectOf(file) === 'tests',
+      )
+    : [];
   const projects = [
     project('tests', { ...native, globalSetup: 'test/support/built.ts', isolate: false }),
     project('isolated', {
@@ -54,6 +60,12 @@ export default defineConfig(({ mode }) => {
     project('mocked'),
     project('alone', { maxWorkers: 1, sequence: { groupOrder: 1 } }),
     project('early', { ...native, include: early, isolate: false, maxWorkers: 1 }),
+    project('centre', {
+      ...native,
+      include: centre,
+      isolate: false,
+      setupFiles: [...common.setupFiles, 'test/support/without-modules.ts'],
+    }),
     project('guarantees', { ...native, include: guarantees, testTimeout: 0 }),
   ];
   return { test: { projects, reporters: ['default'], slowTestThreshold: 10_000 } };

@@ -1,4 +1,4 @@
-/** Writes the parts of the reference that follow from the declarations of keys, operations and commands.
+/** Writes the parts of the reference that follow from the declarations of keys, operations, commands and events.
  *  `npm run reference` runs it, and test/system/docs/declared.test.ts fails while a page is out of date. @module */
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { reloadableKeys } from '../../src/server/reload.ts';
 import { configTable } from './config-table.ts';
 import { editionTable } from './editions.ts';
+import { hookTable } from './modules.ts';
 import { operationTable, scopeTable } from './operations.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -45,6 +46,7 @@ const parts: Readonly<Record<string, (argument?: string) => string | Promise<str
   operations: operationTable,
   scopes: scopeTable,
   editions: editionTable,
+  modules: hookTable,
   help: helpOf,
 };
 
@@ -63,5 +65,5 @@ export async function regenerated(page: string): Promise<string> {
 }
 
 if (process.argv[1] === import.meta.filename)
-  for (const page of ['config.md', 'operations.md', 'backend.md', 'cli.md', 'compatibility.md'])
+  for (const page of ['config.md', 'operations.md', 'backend.md', 'cli.md', 'compatibility.md', 'modules.md'])
     writeFileSync(pathOf(page), await regenerated(page));

@@ -6,9 +6,13 @@ import { describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
 import { checkMachines } from '../../src/machine-formats/source/derived.ts';
 import {
-  commonToCore, folders, importsAgainstOrder, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore,
+  centreOfCore, commonToCore, folders, importsAgainstOrder, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore,
   partsOfServer, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore,
 } from '../../docs/tools/layers.ts';
+import { hooksOf } from '../../docs/tools/modules.ts';
+import { defaultConfig } from '../../src/core/config/config.ts';
+import { createCore, kernelIn } from '../../src/core/server.ts';
+import { TaskRunner } from '../../src/core/kernel/task-runner.ts';
 import { catalogue, machineFile } from '../../machines/catalogue.ts';
 
 const modules = [...files, ...pageModules];
@@ -150,6 +154,33 @@ describe('imports', () => {
     };
     for (const file of modules) visit(file, []);
     expect(cycles).toEqual([]);
+  });
+});
+
+describe('the centre and its modules (DESIGN D31)', () => {
+  const core = files.filter((file) => isIn(file, 'src/core'));
+  const centre = core.filter((file) => isIn(file, ...commonToCore, ...centreOfCore.map((part) => `src/core/${part}`)));
+
+  test('the centre imports no module, not even a type', () => {
+    expect(centre).toContain('src/core/messages/deliver.ts');
+    expect(reachedFrom(centre).filter((file) => isIn(file, 'src/core') && !centre.includes(file))).toEqual([]);
+  });
+
+  test('the kernel gains no field, since state belongs to the part that uses it', () => {
+    const kernel = kernelIn(createCore({ domain: 'localhost', ...defaultConfig }, []));
+    const inherited = Object.keys(Reflect.construct(TaskRunner, []));
+    expect(Object.keys(kernel!).filter((field) => !inherited.includes(field)).length).toBeLessThanOrEqual(38);
+  });
+
+  test('what is kept for each core is kept with perCore', () => {
+    expect(core.filter((file) => /new WeakMap<(Kernel|Host),/.test(sourceOf(file)))).toEqual([]);
+  });
+
+  test.each(['ModuleEvents', 'ModuleQuestions'] as const)('each member of %s has a caller and a module', (type) => {
+    const hooks = hooksOf(type);
+    const body = sourceOf('src/core/kernel/modules.ts').split(`interface ${type} {`)[1]!.split('\n}')[0]!;
+    expect(hooks.length).toBe(body.match(/^ {2}\w+\(/gm)!.length);
+    expect(hooks.filter(({ callers, modules }) => callers.length === 0 || modules.length === 0)).toEqual([]);
   });
 });
 

@@ -8,6 +8,7 @@ test.each([
   ['config.md', '| `limits.maxStanzaBytes` | `262144` |'],
   ['config.md', '<!-- reloadable: generated from src/server/reload.ts -->\n\n`admins`, `groups`'],
   ['compatibility.md', '| `awaitsLogin` | `createCore` | `true` |'],
+  ['modules.md', '`sessions/binding.ts` | `modules/features/push/module.ts`'],
   ['operations.md', '| `accounts.add` |'],
   ['backend.md', '| `messages:edit` | `messages.correct`, `messages.retract` |'],
 ])('%s is up to date, and has %j', async (page, sample) => {
