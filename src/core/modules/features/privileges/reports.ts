@@ -5,6 +5,7 @@ import { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../../accounts/account.ts';
 import { isSubscribed } from '../../../accounts/contacts.ts';
+import type { Privileges } from '../../../config/config.ts';
 import type { StreamId } from '../../../input.ts';
 import { isOfDomain } from '../../../kernel/destination.ts';
 import type { PassedPresence } from '../../../kernel/feature.ts';
@@ -20,6 +21,7 @@ import type { Task } from '../../../store/task.ts';
 import { NS } from '../../../xml/namespaces.ts';
 import { pack } from '../../../xml/packed.ts';
 import { serialize } from '../../../xml/writer.ts';
+import { resourceOf } from '../kernel-of.ts';
 import { advertisement, getsPushes, grantOf, seesAccounts, seesContacts } from './grant.ts';
 import { KnownPresence } from './known-presence.ts';
 
