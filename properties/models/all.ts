@@ -1,5 +1,6 @@
 /** Every model that `npm run properties` plays. @module */
 import { filterKeepsOut } from './authority/filtered.ts';
+import { wordsPassTheGate } from './authority/gate.ts';
 import { tokensEnd } from './authority/logins.ts';
 import { privilegesAsGranted } from './authority/privileges.ts';
 import { nothingInherited } from './authority/removal.ts';
@@ -106,6 +107,7 @@ export const models: readonly Model[] = [
   tokensEnd,
   privilegesAsGranted,
   filterKeepsOut,
+  wordsPassTheGate,
 
   // Operations
   operationsTakeEffect,

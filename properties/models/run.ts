@@ -91,6 +91,11 @@ export class ModelRun {
     return world;
   }
 
+  /** The world that was started last. */
+  get world(): World {
+    return this.#worlds.at(-1) as World;
+  }
+
   /** One source of chance for each step, so that a step does the same when others are dropped. */
   *steps(count: number): Generator<Random> {
     for (const random of Array.from({ length: count }, () => this.random.fork())) {

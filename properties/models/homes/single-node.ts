@@ -1,6 +1,7 @@
 /** One node with a home for each shard in a model's world, which moves and kills these homes.
  *  Spec: src/cluster/node/cluster.ts. Not here: several nodes, frames and leases (../../simulator/cluster). @module */
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
+import type { Feature } from '../../../src/core/kernel/feature.ts';
 import { keepsNotes, shardOf } from '../../../src/core/store/shards.ts';
 import { reshardNotes } from '../../../src/stores/reshard.ts';
 import { nodeWrapper, tellNode } from '../../simulator/cluster/node.ts';
@@ -21,13 +22,16 @@ export class SingleNode {
   /** By shard, how many more steps its home makes before it hangs. */
   readonly #stepsLeft = new Map<number, number>();
 
-  constructor(shards: number) {
+  constructor(shards: number, extensions?: readonly Feature[]) {
     this.shards = shards;
-    this.wrapCore = nodeWrapper(shards, ({ shard }) => (told, step) => {
-      const left = this.#stepsLeft.get(shard) ?? Infinity;
-      this.#stepsLeft.set(shard, left - 1);
-      return left > 0 ? step(told) : [];
-    });
+    const betweenOf: Parameters<typeof nodeWrapper>[1] =
+      ({ shard }) =>
+      (told, step) => {
+        const left = this.#stepsLeft.get(shard) ?? Infinity;
+        this.#stepsLeft.set(shard, left - 1);
+        return left > 0 ? step(told) : [];
+      };
+    this.wrapCore = nodeWrapper(shards, betweenOf, undefined, extensions);
   }
 
   shardOf(bare: string): number {
@@ -81,4 +85,5 @@ export class SingleNode {
 }
 
 /** With two shards Juliet is alone at her home. With three she shares it with the nurse, and the hall has its own. */
-export const someHomes = (run: ModelRun): SingleNode => new SingleNode(run.random.pick([2, 3]));
+export const someHomes = (run: ModelRun, extensions?: readonly Feature[]): SingleNode =>
+  new SingleNode(run.random.pick([2, 3]), extensions);

@@ -12,7 +12,7 @@ import { Stage } from '../stage.ts';
 import { joinXml } from '../stanzas.ts';
 import { Scene } from './scene.ts';
 
-async function logInAnonymously({ run, world }: Stage): Promise<Session> {
+export async function logInAnonymously({ run, world }: Stage): Promise<Session> {
   const stream = world.connect('verona.test', { kind: 'client', transport: 'tls' }) as ClientStream;
   const connection = new Connection('the guest', stream, '');
   connection.begin(`<auth xmlns="${NS.sasl}" mechanism="ANONYMOUS"/>`).begin(bindXml());

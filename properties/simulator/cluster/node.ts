@@ -4,6 +4,7 @@ import { Node } from '../../../src/cluster/node/node.ts';
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input } from '../../../src/core/input.ts';
+import type { Feature } from '../../../src/core/kernel/feature.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
 import type { HomeConfig } from '../../../src/core/store/shards.ts';
@@ -18,10 +19,15 @@ export type Between = (
 ) => readonly Effect[];
 
 /** @param betweenOf is asked once for each core that the node makes */
-export function nodeWrapper(shards: number, betweenOf: (home: HomeConfig) => Between, Kind = Node): CoreWrapper {
+export function nodeWrapper(
+  shards: number,
+  betweenOf: (home: HomeConfig) => Between,
+  Kind = Node,
+  extensions: readonly Feature[] = [],
+): CoreWrapper {
   return (_core, config, settings) => {
     const coreOf = (home: HomeConfig): Core => {
-      const core = createCore({ ...config, home }, featuresOf(settings));
+      const core = createCore({ ...config, home }, [...featuresOf(settings), ...extensions]);
       const between = betweenOf(home);
       const step = (told: Input | AnyOrder, at: number): readonly Effect[] =>
         between(told, (passed) => tell(core, passed, at));

@@ -92,6 +92,10 @@ export interface EnteringStanza {
   readonly isSubscription?: true;
   /** Set for the presence that stands for a request to read a room from outside, such as a query of its archive. */
   readonly isReading?: true;
+  /** Set for a message that `from` has not sent herself: a room, a node or the server sends its words in her name. */
+  readonly isIndirect?: true;
+  /** Set for such a message that only stands for words of her request, such as the reason of a kick. */
+  readonly isRequest?: true;
 }
 
 /** What is to become of a stanza: `undefined`, it goes on; an element, that goes on in its place, under the same addresses; an

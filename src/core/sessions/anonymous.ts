@@ -4,9 +4,10 @@
 import type { Element } from 'ltx';
 import { STORE_RETRY_MS } from '../../../machines/resource/clock.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { isOfDomain, isRemote, isSibling, mayFederate } from '../kernel/destination.ts';
+import { isOfDomain, isRemote, isSibling, isSiblingService, mayFederate } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';
+import { payloadOf, restrict } from '../stanzas/restriction.ts';
 import { childIn, ownChildren } from '../stanzas/stanza.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -33,6 +34,20 @@ export function forbiddenRecipientOf(kernel: Kernel, stanza: Element, to: Jid): 
     (jid) =>
       isRemote(kernel, jid) && !isSibling(federation, jid.domain) && (isToSibling || mayFederate(kernel, jid.domain)),
   );
+}
+
+/** Tells a room or a node that the sender of a request is anonymous, so that it writes to no other server for her. */
+export function withRestriction(kernel: Kernel, stanza: Element, to: Jid | undefined): Element {
+  const { federation, rooms, components = [] } = kernel.config;
+  const payload = payloadOf(stanza);
+  if (payload === undefined || to === undefined || to.resource !== undefined) return stanza;
+  if (federation === undefined || federation.allowAnonymous === true) return stanza;
+  const { xmlns = '' } = payload.attrs;
+  const isForNode = xmlns === NS.pubsub && ['subscribe', 'unsubscribe'].some((name) => payload.getChild(name));
+  const isForRoom = [NS.mucUser, NS.mucAdmin, NS.mucOwner].some((each) => each === xmlns);
+  const hasRooms = to.domain === rooms?.domain || isSiblingService(federation, to.domain);
+  if (isForRoom ? hasRooms : isForNode && components.every(({ domain }) => domain !== to.domain)) restrict(payload);
+  return stanza;
 }
 
 /** To be called before a stanza of an anonymous user is routed. */

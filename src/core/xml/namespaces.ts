@@ -34,6 +34,7 @@ export const NS = {
   mucAdmin: 'http://jabber.org/protocol/muc#admin',
   /** Requests that only the server itself sends to its rooms. */
   roomsBackend: 'urn:waystate:rooms',
+  restriction: 'urn:waystate:restriction',
   mucSub: 'urn:xmpp:mucsub:0', // ejabberd's MUC/Sub
   roomOverflow: 'urn:waystate:mucsub:0',
   mucOwner: 'http://jabber.org/protocol/muc#owner',

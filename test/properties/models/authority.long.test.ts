@@ -1,11 +1,15 @@
 /** The models of authority hold for the real server, and each refutes one that grants too much, or nothing. @module */
 import { describe, expect, test } from 'vitest';
 import { filterKeepsOut } from '../../../properties/models/authority/filtered.ts';
+import { wordsPassTheGate } from '../../../properties/models/authority/gate.ts';
 import { tokensEnd } from '../../../properties/models/authority/logins.ts';
 import { privilegesAsGranted } from '../../../properties/models/authority/privileges.ts';
 import { nothingInherited } from '../../../properties/models/authority/removal.ts';
 import { rightsOfHolders } from '../../../properties/models/authority/rights.ts';
 import { checkModel } from '../../../properties/models/check.ts';
+import type { Wrappers } from '../../../properties/simulator/world.ts';
+import { createCore } from '../../../src/core/server.ts';
+import { featuresOf } from '../../../src/server/engine/start-core.ts';
 import { rewritten, without, wrongStore } from '../simulator/wrong-servers.ts';
 
 const lenient = rewritten(/^<iq type="error"(.*forbidden.*)/, (_, rest) => `<iq type="result"${rest}`);
@@ -13,6 +17,7 @@ const neverRefuses = rewritten(
   /^(<iq[^>]*)type="error"(.*?)<error.*<\/error>/,
   (_, head, rest) => `${head}type="result"${rest}`,
 );
+const withoutFilters: Wrappers = { wrapCore: (_core, config, settings) => createCore(config, featuresOf(settings)) };
 const everybodyExists = wrongStore('account.read', () => ({ exists: true, offline: 1 }));
 
 describe.each([
@@ -26,6 +31,8 @@ describe.each([
   { model: privilegesAsGranted, wrong: without(/jabber:iq:roster|vcard-temp/), fault: /false; the model has true/ },
   { model: filterKeepsOut, wrong: neverRefuses, fault: /succeeds: true; the model has false/ },
   { model: filterKeepsOut, wrong: without(/<body>/), fault: /reads the room: false; the model has true/ },
+  { model: wordsPassTheGate, wrong: without(/villain/), fault: /arrive: false; the model has true/ },
+  { model: wordsPassTheGate, wrong: withoutFilters, fault: /arrive: true; the model has false/ },
   { model: tokensEnd, wrong: wrongStore('credentials.write', () => true), fault: /true; the model has false/ },
   { model: tokensEnd, wrong: wrongStore('document.write', () => null), fault: /it logs in/ },
 ])('$model.name', ({ model, wrong, fault }) => {
@@ -36,7 +43,7 @@ describe.each([
   });
 });
 
-const models = [rightsOfHolders, nothingInherited, tokensEnd, privilegesAsGranted, filterKeepsOut];
+const models = [rightsOfHolders, nothingInherited, tokensEnd, privilegesAsGranted, filterKeepsOut, wordsPassTheGate];
 
 test.each(models)('$name holds', async (model) => {
   for (const seed of [1, 2]) expect(await checkModel(model, seed)).toBeUndefined();

@@ -55,10 +55,11 @@ const refusal = new StanzaError(
   'This user takes no more messages from strangers. Add the contact first.',
 );
 
-function judge(kernel: Kernel, { stanza, from, to, resource }: EnteringStanza): StanzaVerdict | Task<StanzaVerdict> {
-  if (stanza.name !== 'message' || to === undefined || stanza.attrs.type === 'error') return undefined;
+function judge(kernel: Kernel, entering: EnteringStanza): StanzaVerdict | Task<StanzaVerdict> {
+  const { stanza, from, to, resource, isIndirect, isRequest } = entering;
+  if (stanza.name !== 'message' || to === undefined || stanza.attrs.type === 'error' || isRequest) return undefined;
   const isCounted = childElements(stanza).some(isText) || isWorthwhile(stanza);
-  if (resource !== undefined && (isCounted || acceptsCall(stanza)))
+  if (resource !== undefined && !isIndirect && (isCounted || acceptsCall(stanza)))
     stateOf(kernel).addressed.set(`${from.bare} ${to.bare}`, true);
   if (!isCounted || isExempt(kernel, to, from, sourceOf(stanza))) return undefined;
   // Only a room can say who has invited, and it is believed only about contacts.
@@ -77,14 +78,6 @@ const acceptsCall = (message: Element): boolean =>
 function admitRequest(kernel: Kernel, iq: Element, from: Jid, to: Jid): Task<boolean> | undefined {
   const isCounted = kernel.config.strangerMessagesPerHour !== undefined && noticeOfRequest(iq).isCall;
   return isCounted && !isExempt(kernel, to, from, sourceOf(iq)) ? admitMessage(kernel, to.bare, from) : undefined;
-}
-
-/** Whether an invitation that a room of this server has made may be delivered.
- *  @returns undefined where it may without a question */
-export function admitInvitation(kernel: Kernel, invitation: Element, to: Jid): Task<boolean> | undefined {
-  const inviter = kernel.config.strangerMessagesPerHour === undefined ? undefined : inviterOf(invitation);
-  if (inviter === undefined || isExempt(kernel, to, inviter, 'program')) return undefined;
-  return admitMessage(kernel, to.bare, inviter);
 }
 
 /** Whether a message may wake a member who has never entered its room. It counts as one from its author. */

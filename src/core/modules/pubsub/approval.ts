@@ -15,22 +15,17 @@ import type { Node } from '../../state/nodes.ts';
 const formType = `${NS.pubsub}#subscribe_authorization`;
 
 /** Asks each owner whether an address may subscribe. */
-export function askOwners({ send }: Asked, { name, affiliations }: Node, address: string): void {
-  for (const [owner, affiliation] of affiliations) {
+export function* askOwners(asked: Asked, { name, affiliations }: Node, address: string): Task {
+  for (const [owner, affiliation] of [...affiliations]) {
     if (affiliation !== 'owner') continue;
-    send?.(
-      owner,
-      formElement(
-        'form',
-        formType,
-        [
-          { var: 'pubsub#node', type: 'text-single', label: 'Node', values: [name] },
-          { var: 'pubsub#subscriber_jid', type: 'jid-single', label: 'Who wants to subscribe', values: [address] },
-          { var: 'pubsub#allow', type: 'boolean', label: 'Allow that?', values: ['false'] },
-        ],
-        { title: 'Somebody wants to subscribe' },
-      ),
-    );
+    const fields = [
+      { var: 'pubsub#node', type: 'text-single', label: 'Node', values: [name] },
+      { var: 'pubsub#subscriber_jid', type: 'jid-single', label: 'Who wants to subscribe', values: [address] },
+      { var: 'pubsub#allow', type: 'boolean', label: 'Allow that?', values: ['false'] },
+    ];
+    const form = formElement('form', formType, fields, { title: 'Somebody wants to subscribe' });
+    const passed = yield* asked.gate(form, owner);
+    if (passed !== undefined) asked.send?.(owner, passed);
   }
 }
 

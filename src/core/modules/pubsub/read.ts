@@ -102,9 +102,9 @@ export function* subscribe(asked: Asked): Task<IqAnswer> {
       return beyond(collection.limits.people, 'subscribers of a node');
     node.subscriptions.add(address);
     yield* keep(collection, node, () => node.subscriptions.delete(address));
-    tellOwners(asked, node, address, subscriptionOf(node, address));
+    yield* tellOwners(asked, node, address, subscriptionOf(node, address));
   }
-  if (isPending) askOwners(asked, node, address);
+  if (isPending) yield* askOwners(asked, node, address);
   else if (optionOf(node.options, 'send_last_published_item') !== 'never' && isOn(node.options, 'persist_items')) {
     const page = yield* ask({
       op: 'item.read',
@@ -136,18 +136,22 @@ export function* unsubscribe(asked: Asked): Task<IqAnswer> {
   if (!node.subscriptions.delete(address))
     return readingRefusal(node, relation, from) ?? pubsubError('unexpected-request', 'not-subscribed');
   yield* keep(collection, node, () => node.subscriptions.add(address));
-  tellOwners(asked, node, address, 'none');
+  yield* tellOwners(asked, node, address, 'none');
   return null;
 }
 
 /** Tells the owners of a node that a subscriber has come or gone, if they want that (§16.4.4 `notify_sub`). */
-function tellOwners(asked: Asked, node: Node, jid: string, subscription: string): void {
+function* tellOwners(asked: Asked, node: Node, jid: string, subscription: string): Task {
   if (!isOn(node.options, 'notify_sub')) return;
   const { owner } = asked.collection;
   const owners = [...node.affiliations].flatMap(([each, affiliation]) => (affiliation === 'owner' ? [each] : []));
   // The nodes of a service belong to a domain, which has no clients.
-  for (const each of owner.includes('@') ? [owner, ...owners] : owners)
-    asked.tell(node, new Element('subscription', { node: node.name, jid, subscription }), each);
+  for (const each of owner.includes('@') ? [owner, ...owners] : owners) {
+    const event = new Element('event', { xmlns: NS.pubsubEvent });
+    event.c('subscription', { node: node.name, jid, subscription });
+    const passed = (yield* asked.gate(event, each))?.getChild('subscription');
+    if (passed !== undefined) asked.tell(node, passed, each);
+  }
 }
 
 /** The address to subscribe, which must be the requester's own (§6.1.3.1). */

@@ -1,18 +1,15 @@
 /** The order in which the room service takes stanzas: one at a time, never during a delivery, and behind earlier ones
  *  that wait for the same room. Spec: RFC 6120 §10.1. Not here: what a stanza waits for (service.ts). @module */
-import type { Element } from 'ltx';
-import { admitInvitation } from '../features/strangers.ts';
 import { reportBroadcast } from '../../kernel/broadcast.ts';
 import { deliver } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { WaitingMessage } from '../../kernel/wait.ts';
-import { bounce, reportRefusal, settle } from '../../messages/fate.ts';
+import { reportRefusal, settle } from '../../messages/fate.ts';
 import { messageNameOf } from '../../messages/report.ts';
 import { signError } from '../../messages/returned.ts';
 import { deliverCopies } from '../../routing/arrive.ts';
 import { beyond } from '../../stanzas/error.ts';
-import type { Jid } from '../../stanzas/jid.ts';
-import type { Task } from '../../store/task.ts';
+import { GatedMessages } from './gated.ts';
 import { refuse } from './state/answer.ts';
 import { addressOf } from './state/room.ts';
 import type { Received, Room, Sent } from './state/room.ts';
@@ -32,6 +29,7 @@ interface Receiver {
 
 /** The stanzas that the room service has yet to process. */
 export class RoomInbox {
+  readonly gated: GatedMessages;
   readonly #kernel: Kernel;
   readonly #limit: number;
   readonly #receiver: Receiver;
@@ -45,6 +43,7 @@ export class RoomInbox {
 
   /** @param limit how many stanzas may wait under one key */
   constructor(kernel: Kernel, limit: number, receiver: Receiver) {
+    this.gated = new GatedMessages(kernel);
     this.#kernel = kernel;
     this.#limit = limit;
     this.#receiver = receiver;
@@ -173,30 +172,13 @@ export class RoomInbox {
     }
   }
 
-  #deliver({ stanza, to, refusal }: Sent): void {
+  #deliver({ stanza, to, refusal, askedBy }: Sent): void {
     const [only] = to;
     if (to.length > 1) return deliverCopies(this.#kernel, stanza, to);
     if (only === undefined) return;
     stanza.attrs.to = addressOf(only);
     if (refusal?.of.name === 'message') signError(this.#kernel, stanza, refusal.of, only);
-    const admission = stanza.name === 'message' ? this.#admit(stanza, only) : undefined;
-    if (admission === undefined) deliver(this.#kernel, stanza, only);
-    else
-      this.#kernel.run(
-        admission,
-        (isAdmitted) => this.#invite(stanza, only, isAdmitted),
-        () => this.#invite(stanza, only, false),
-      );
-  }
-
-  /** Occupants can put an invitation into any message, but only the room's own have its bare JID for a sender. */
-  #admit(message: Element, to: Jid): Task<boolean> | undefined {
-    return message.attrs.from?.includes('/') === false ? admitInvitation(this.#kernel, message, to) : undefined;
-  }
-
-  /** An invitation that is refused returns to its room, which tells the inviter. */
-  #invite(invitation: Element, to: Jid, isAdmitted: boolean): void {
-    if (isAdmitted) deliver(this.#kernel, invitation, to);
-    else bounce(this.#kernel, invitation, to, { code: 'extension', name: 'strangers' }, 'policy-violation');
+    if (askedBy === undefined) deliver(this.#kernel, stanza, only);
+    else this.gated.send(stanza, only, askedBy);
   }
 }

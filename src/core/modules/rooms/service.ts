@@ -110,7 +110,8 @@ class Rooms implements Service {
       dispatch: (received) => this.#dispatch(received),
       publish: (room, sent) => publisher.publish(room, sent),
       isOfOccupant: ({ from, to }) => this.loaded.get(to.bare)?.sessions.has(addressOf(from)) === true,
-      finished: ({ to, done }) => done && this.#archiving.whenSent(to.bare, done),
+      finished: (received) =>
+        received.done && this.#archiving.whenSent(received.to.bare, () => this.#inbox.gated.finish(received)),
     });
     const { secrets, config: { archive } } = kernel;
     this.#surroundings = {

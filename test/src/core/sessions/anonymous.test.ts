@@ -5,7 +5,18 @@ import type { FederationConfig } from '../../../../src/core/config/config.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { all } from '../../../support/world/all.ts';
 import type { Client } from '../../../support/world/world.ts';
-import { affiliate, configure, enter, iq, outcomeOf, register, room, toRoom, Venue } from '../modules/rooms/venue.ts';
+import {
+  admin,
+  affiliate,
+  configure,
+  enter,
+  iq,
+  outcomeOf,
+  register,
+  room,
+  toRoom,
+  Venue,
+} from '../modules/rooms/venue.ts';
 
 /** A session without an account. */
 async function logIn({ world }: Venue, name: string, mechanism = 'ANONYMOUS') {
@@ -52,6 +63,17 @@ describe('other servers', () => {
     expect(await outcome(stanza, { allowAnonymous: true })).toEqual(['ok', true]);
   });
 
+  test.each([false, true])(
+    'a membership invites nobody there, unless the key allows it: %s',
+    async (allowAnonymous) => {
+      const venue = new Venue({ federation: { ...federation, allowAnonymous } });
+      const visitor = await logIn(venue, 'visitor');
+      await visitor.send(enter('visitor'), configure({ membersonly: 1, roomsecret: 'Potions' }));
+      expect(outcomeOf(await visitor.send(admin('set', 'jid="romeo@far.test" affiliation="member"')))).toBe('ok');
+      expect(venue.world.effects.some(({ type }) => type === 'connect')).toBe(allowAnonymous);
+    },
+  );
+
   test('an error carries no text there, but a request may be answered', async () => {
     expect(await outcome(message.replace('>', ' type="error">'))).toEqual(['ok', false]);
     expect(await outcome('<iq to="far.test" id="1" type="result"/>')).toEqual(['ok', true]);
@@ -60,6 +82,19 @@ describe('other servers', () => {
   test("a user whom only a program's authenticator knows is not anonymous", async () => {
     expect(await outcome(message, {}, 'PLAIN')).toEqual(['ok', true]);
   });
+});
+
+test.each([
+  ['subscribe', 'not-allowed'],
+  ['subscribed', 'not-allowed'],
+  ['unsubscribe', 'ok'],
+  ['unsubscribed', 'ok'],
+])('her presence of type %s gives %s, and no roster is written', async (type, outcome) => {
+  const venue = await Venue.open({});
+  const visitor = await logIn(venue, 'visitor');
+  const before = venue.world.effects.length;
+  expect(outcomeOf(await visitor.send(`<presence to="juliet@localhost" type="${type}"/>`))).toBe(outcome);
+  expect(JSON.stringify(venue.world.effects.slice(before))).not.toContain('roster.write');
 });
 
 test('a registered nick ends with the session', async () => {

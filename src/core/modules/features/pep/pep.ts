@@ -10,6 +10,7 @@ import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';
 import { expires } from '../../pubsub/expiry.ts';
 import type { Relation } from '../../../state/nodes.ts';
 import { answerPubsub } from '../../pubsub/requests.ts';
+import { authorOf, gateFor } from '../../../routing/gate.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
 import { childElements } from '../../../stanzas/stanza.ts';
 import { isTask } from '../../../store/task.ts';
@@ -102,17 +103,19 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
 
   const allLimits = { ...defaultPubsubLimits, ...limits };
 
-  function answer(host: Host, { type, payload, from, account: owner = from.bare }: IqRequest): Task<IqAnswer> {
+  function answer(host: Host, request: IqRequest): Task<IqAnswer> {
+    const { type, payload, from, source, account: owner = from.bare } = request;
     const nodes = nodesOf(host);
     const [element] = childElements(payload);
     const node = element?.attrs.node;
+    const gate = gateFor(kernelOf(host), authorOf(from, source, payload));
     return nodes.with<IqAnswer>(owner, function* (owned) {
       const isOwn = owner === from.bare;
       if (owned === undefined && isOwn) return new StanzaError('not-allowed');
       if (owned === undefined) {
         // A missing account answers as one without nodes does to a stranger, so that no request tells them apart.
         const collection = { owner, limits: allLimits, nodes: new Map(), named: 0, relationOf: () => nobody };
-        const asked = { collection, from, relation: nobody, at: host.at, payload, tell: () => {} };
+        const asked = { collection, from, relation: nobody, at: host.at, payload, gate, tell: () => {} };
         const given = answerPubsub(kernelOf(host), type, asked);
         return isTask(given) ? yield* given : given;
       }
@@ -123,6 +126,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
         relation: collection.relationOf(from),
         at: host.at,
         payload,
+        gate,
         tell: nodes.tell.bind(nodes, account),
         ...(isOwn && { changed: nodes.changed.bind(nodes, account) }),
       };

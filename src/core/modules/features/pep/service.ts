@@ -2,6 +2,7 @@
  *  for everybody. Spec: XEP-0060. Not here: what can be asked of nodes (pubsub/requests.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
+import { sourceOf, type Source } from '../../../kernel/authority.ts';
 import { deliver } from '../../../kernel/destination.ts';
 import type { IqAnswer } from '../../../kernel/feature.ts';
 import type { PubsubLimits } from '../../../config/config.ts';
@@ -15,6 +16,7 @@ import type { Collection, Node, Relation } from '../../../state/nodes.ts';
 import { usualOptions } from '../../pubsub/options.ts';
 import { answerPubsub } from '../../pubsub/requests.ts';
 import { deliverCopies } from '../../../routing/arrive.ts';
+import { authorOf, gateFor } from '../../../routing/gate.ts';
 import { answerForService } from '../../../routing/service-iq.ts';
 import type { Service } from '../../../kernel/service.ts';
 import { bounceOf, StanzaError } from '../../../stanzas/error.ts';
@@ -45,19 +47,22 @@ export class PubsubService implements Service {
   }
 
   receive(stanza: Element, from: Jid, to: Jid): void {
+    const source = sourceOf(stanza);
     const decision =
       stanza.name === 'message' && stanza.attrs.type !== 'error' && to.local === undefined
         ? decisionIn(stanza)
         : undefined;
     if (decision === undefined)
-      return answerForService(this.#kernel, stanza, from, to, (payload, type) => this.#answer(payload, type, from));
+      return answerForService(this.#kernel, stanza, from, to, (payload, type) =>
+        this.#answer(payload, type, from, source),
+      );
     // A message has no result: its sender hears of errors only.
     const reply = (answer: IqAnswer): void => {
       const bounce = answer instanceof StanzaError ? bounceOf(stanza, answer) : undefined;
       if (bounce !== undefined) deliver(this.#kernel, bounce, from);
     };
     if (decision instanceof Element)
-      this.#kernel.run(this.#answer(decision, 'set', from), reply, () =>
+      this.#kernel.run(this.#answer(decision, 'set', from, source), reply, () =>
         reply(new StanzaError('internal-server-error')),
       );
     else reply(decision);
@@ -101,7 +106,7 @@ export class PubsubService implements Service {
     };
   }
 
-  *#answer(payload: Element, type: 'get' | 'set', from: Jid): Task<IqAnswer> {
+  *#answer(payload: Element, type: 'get' | 'set', from: Jid, source: Source | undefined): Task<IqAnswer> {
     const { xmlns, node } = payload.attrs;
     const isGet = type === 'get';
     if (xmlns === NS.discoInfo && node === undefined && isGet)
@@ -124,6 +129,7 @@ export class PubsubService implements Service {
       relation,
       at: this.#kernel.at,
       payload,
+      gate: gateFor(this.#kernel, authorOf(from, source, payload)),
       tell: this.#tell.bind(this),
       send: (to, content) => this.#send(to, content),
     });

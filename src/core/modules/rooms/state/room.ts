@@ -41,6 +41,8 @@ export interface Sent {
   readonly receipt?: Element;
   /** Who has really said it, where it is a message for everybody. */
   readonly author?: BareJid;
+  /** The stanza that has asked for it, where it is sent in a user's name and so has to pass the gate. */
+  readonly askedBy?: Received;
   /** Its room, where it also goes to subscribers. */
   readonly publisher?: Room;
   /** Why the stanza that the room has received is refused, where this is its error. */

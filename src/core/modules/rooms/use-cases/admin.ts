@@ -120,11 +120,11 @@ function keepsOwner({ affiliations }: Room, changed: ReadonlyMap<BareJid, Affili
   return [...changed.values()].includes('owner');
 }
 
-function apply(room: Room, { from }: Received, change: Change, actor: string | undefined): readonly Sent[] {
+function apply(room: Room, received: Received, change: Change, actor: string | undefined): readonly Sent[] {
   const reason = 'user' in change ? change.to.reason : change.reason;
   const word = { ...(actor === undefined ? {} : { actor }), ...(reason === undefined ? {} : { reason }) };
   if (!('user' in change)) return changeRole(room, change.holder, change.role, word);
-  return affiliate(room, change.user, change.to, from, word);
+  return affiliate(room, change.user, change.to, received, word);
 }
 
 /** A list of those with a role or an affiliation. */

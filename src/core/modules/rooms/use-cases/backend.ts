@@ -85,7 +85,7 @@ function ensure(room: Room, received: Received, payload: Element): readonly Sent
     // A subscriber need not enter, and waiting invitations would leave no place for her events.
     subscribes
       ? changeAffiliation(room, user, { affiliation: 'member' }, {})
-      : affiliate(room, user, { affiliation: 'member' }, received.from),
+      : affiliate(room, user, { affiliation: 'member' }, received),
   );
   reserve(room, nicks);
   const asked: readonly string[] = payload.attrs['nodes']?.split(' ') ?? roomNodes;

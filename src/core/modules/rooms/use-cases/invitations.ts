@@ -42,13 +42,16 @@ export function invite(room: Room, received: Received, x: Element): readonly Sen
     changeAffiliation(room, bare, asGranted(room, bare, { affiliation: 'member', isSelfAppointed }, from.bare), {}));
   if (newcomers.length > 0) noteChange(room);
   const id = stanza.attrs.id ?? messageIdOf(at, room.identified += 1);
-  return [...sent, ...invitees.map(({ invitee, each }) => invitation(room, invitee, from, { each, id }))];
+  return [...sent, ...invitees.map(({ invitee, each }) => invitation(room, invitee, received, { each, id }))];
 }
 
 /** The room invites somebody in an occupant's name.
- *  @param from the inviter; its bare JID is shown, since it is known to whom it invites
+ *  @param askedBy the stanza of the inviter, whose bare JID is shown, since it is known to whom it invites
  *  @param said the `<invite/>` that the inviter has sent, for its reason and what it continues, and the `id` that it came with */
-export function invitation(room: Room, invitee: Jid, from: Jid, said?: { readonly each: Element; readonly id: string }): Sent {
+function invitation(
+  room: Room, invitee: Jid, askedBy: Received, said?: { readonly each: Element; readonly id: string },
+): Sent {
+  const { from } = askedBy;
   const { isPasswordProtected, password } = room.configuration;
   room.invitations.set(`${invitee.bare} ${from.bare}`, from);
   if (said !== undefined) room.underWay.set(returnKey(invitee, said.id), from);
@@ -59,7 +62,7 @@ export function invitation(room: Room, invitee: Jid, from: Jid, said?: { readonl
   if (reason !== undefined) invited.c('reason').t(reason);
   for (const { attrs: { thread } } of said === undefined ? [] : ownChildren(said.each, 'continue')) invited.c('continue', thread === undefined ? {} : { thread }); // §7.9
   if (isPasswordProtected) x.c('password').t(password);
-  return { stanza: message, to: [invitee] };
+  return { stanza: message, to: [invitee], askedBy };
 }
 
 /** By what an error belongs to an invitation: who was invited, and the `id` of it. */
@@ -92,7 +95,7 @@ export function decline(room: Room, received: Received, x: Element): readonly Se
   const said = message.c('x', { xmlns: NS.mucUser }).c('decline', { from: from.bare });
   const reason = textIn(declined, 'reason');
   if (reason !== undefined) said.c('reason').t(reason);
-  return [{ stanza: message, to: [inviter] }];
+  return [{ stanza: message, to: [inviter], askedBy: received }];
 }
 
 /** Whether a user is a member of a members-only room, and has neither left it nor been kicked. */
@@ -108,10 +111,11 @@ export function isInvitation(stanza: Element, name: 'invite' | 'decline'): Eleme
 }
 
 /** Changes an affiliation, and invites an absent user whom that admits to a members-only room (XEP-0045 §9.5).
- *  @param by the admin or owner who has asked for the change */
-export function affiliate(room: Room, user: BareJid, to: Affiliated, by: Jid, word: Word = {}): readonly Sent[] {
+ *  @param by the request of an admin or owner */
+export function affiliate(room: Room, user: BareJid, to: Affiliated, by: Received, word: Word = {}): readonly Sent[] {
   const isAdmitted = !isAbove(affiliationOf(room, user), 'none') && isAbove(to.affiliation, 'none');
-  const sent = changeAffiliation(room, user, asGranted(room, user, { ...to, isSelfAppointed: false }, by.bare), word);
+  const granted = asGranted(room, user, { ...to, isSelfAppointed: false }, by.from.bare);
+  const sent = changeAffiliation(room, user, granted, word);
   const invitee = parseJid(user);
   const isInvited = isAdmitted && room.configuration.isMembersOnly && sessionsOf(room, user).length === 0;
   return isInvited && invitee?.local !== undefined ? [...sent, invitation(room, invitee, by)] : sent;

@@ -68,7 +68,7 @@ function submit(room: Room, received: Received, form: Element): readonly Sent[] 
   const wasLocked = room.isLocked;
   const before = room.configuration;
   room.configuration = configuration;
-  const sent = [...changes].flatMap(([user, to]) => affiliate(room, user, to, received.from));
+  const sent = [...changes].flatMap(([user, to]) => affiliate(room, user, to, received));
   const { isPasswordProtected, password } = configuration;
   const isNewPassword = isPasswordProtected && !(before.isPasswordProtected && before.password === password);
   const ended = reviewSubscribers(room, (user) => !isNewPassword || user === received.from.bare);
