@@ -23,6 +23,7 @@ const without: Readonly<Record<Switch, string>> = {
   storeTimeout: "a call of the store that hangs stops its user's messages",
   storeAttempts: "a message that the store rejects holds up its sender's later ones until a client comes",
   storeConcurrency: "a restart makes all users' calls of the store at once",
+  sharesCommits: 'with stream management, each message takes two commits of SQLite on the event loop',
   roomLogs: "a room's message is stored for each member",
   keepsStored: 'a stored message expires `asideTime` after a client without presence has read it',
   postponesWait: 'the wait for stored messages can end in the middle of a slow login',

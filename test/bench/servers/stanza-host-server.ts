@@ -25,7 +25,6 @@ const database = new DatabaseSync(join(directory, 'messages.sqlite'));
 database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL');
 const host = createStanzaHost({
   edition: NEWEST_EDITION,
-  sharesCommits: true,
   domain: 'localhost',
   store: sqliteAccountsStore(database),
   parse,

@@ -71,7 +71,7 @@ describe('shared commits', () => {
     const [database, reader] = [connect(file), sqliteAccountsStore<string>(connect(file))];
     const store = sqliteAccountsStore<string>(database);
     void store.append('nurse', []);
-    const { accounts } = await startProcess(store, { sharesCommits: true });
+    const { accounts } = await startProcess(store, { edition: '0.10' });
     const exec = vi.spyOn(database, 'exec');
     const seen: unknown[] = [];
     for (const user of ['juliet', 'romeo', 'nurse']) {
@@ -83,6 +83,15 @@ describe('shared commits', () => {
     expect(seen).toMatchObject([[{ message: 'juliet' }], [{ message: 'romeo' }], [{ message: 'nurse' }]]);
     expect(exec.mock.calls.flat()).toEqual(['BEGIN IMMEDIATE', 'COMMIT']);
   });
+
+  test.for([{ edition: undefined }, { edition: '0.9' }, { edition: '0.10', sharesCommits: false }] as const)(
+    'are not for a program with %o, whose message is safe within send',
+    async (options) => {
+      const { write, safe } = await startProcess(sqliteAccountsStore(connect()), options);
+      write('a');
+      expect(safe).toEqual(['a']);
+    },
+  );
 
   test("fail only the change that is at fault, and write the others' once", async () => {
     const database = connect();

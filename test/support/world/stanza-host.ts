@@ -91,12 +91,19 @@ export class StanzaHostWorld implements World, Controls {
     const methods = Object.entries(store).map(([name, method]) => {
       const call = (...args: unknown[]): unknown => {
         const isLate = this.#storeState === 'is late' && name === 'delete' && this.#held.length === 0;
-        if (!isLate && this.#storeState !== 'hangs') return method(...args);
+        if (!isLate && this.#storeState !== 'hangs') return this.#counted(method(...args));
         return new Promise<void>((done) => this.#held.push(done)).then(() => method(...args));
       };
       return [name, call];
     });
     return Object.fromEntries(methods);
+  }
+
+  /** A shared commit ends in a later turn, and may cause the next one. */
+  #counted(answer: unknown): unknown {
+    if (!(answer instanceof Promise)) return answer;
+    this.#open += 1;
+    return answer.finally(() => (this.#open -= 1));
   }
 
   async account(name: string, place: Place = 'here'): Promise<void> {

@@ -50,7 +50,8 @@ export function compile(
       ...Object.values({
         ...imports,
         createStanzaHost: (options: machines.StanzaHostOptions<Element>) =>
-          stanzaHostOn(makeAccounts, { ...options, clock: platform }),
+          // A shared commit would wait for the real event loop. Here `later` makes the store answer late.
+          stanzaHostOn(makeAccounts, { ...options, clock: platform, sharesCommits: false }),
         sqliteAccountsStore: (connection: DatabaseSync, options: machines.SqlAccountsStoreOptions) =>
           machines.sqliteAccountsStore(connection, { ...options, clock: platform }),
         setTimeout: (run: (value: unknown) => void, delayMs: number, value: unknown) =>
