@@ -324,7 +324,7 @@ export class Recorder {
     if (machine === 'login' && event.type === 'resource.bound') return;
     const owner = this.roll.ownerOf(machine, of, this.#entries.at);
     if (owner === undefined) return;
-    if (machine === 'stream' && owner.subject.name === of) this.#nameOf(of);
+    if (machine === 'stream' && owner.subject.name === of) this.#nameOf(owner.subject, of, event.type);
     if (machine === 'peer' && owner.subject.name === of) this.#nameLink(owner.subject, of);
     this.#noteStep(owner, { machine, event, from: statePath(from), to: statePath(to), effects, ignored });
   }
@@ -350,10 +350,12 @@ export class Recorder {
     this.#entries.keepStep(subject, part, step);
   }
 
-  /** A stream that has just bound its resource tells its full JID, and where the machines of the resource begin. */
-  #nameOf(stream: string): void {
+  /** A stream that has just bound or resumed its resource tells its full JID, and where the resource's machines are. */
+  #nameOf(subject: Subject, stream: string, event: string): void {
     const [standing] = this.#inner.standing(stream);
-    if (standing?.jid !== undefined) this.roll.enter(standing, this.#entries.at);
+    if (standing?.jid === undefined) return;
+    if (event === 'resume.succeeded') this.roll.sessionAt(standing.jid)?.handOver(subject);
+    this.roll.enter(standing, this.#entries.at);
   }
 
   #noteStanza(stream: string, way: 'in' | 'out', stanza: unknown): void {

@@ -60,6 +60,8 @@ export class Subject {
   /** Messages that it has sent or got. */
   messages = 0;
   isOver = false;
+  /** Its session has gone on over another stream, which is another subject. */
+  isResumed = false;
   /** Of an actor: the machines that are not at their end, without those that others have begun. */
   readonly #running = new Set<string>();
   #name: string;
@@ -120,6 +122,17 @@ export class Subject {
     else if (machine === 'residence') this.isOver = path === 'absent' || path === 'asking';
     // A session whose stream is lost goes on while its client may come back (XEP-0198 §5).
     else if (machine === 'session') this.isOver = this.states.get('stream') === 'closed' && !isAway(path);
+  }
+
+  /** Gives the machines of its session to the stream that has resumed it. Only that of its own stream stays. */
+  handOver(successor: Subject): void {
+    for (const [slot, path] of this.states) {
+      if (slot === 'stream') continue;
+      successor.states.set(slot, path);
+      this.states.delete(slot);
+    }
+    this.#text = successor.#text = undefined;
+    this.isResumed = true;
   }
 
   /** What a search looks at. */

@@ -10,6 +10,7 @@ type Step = TransitionEntry;
 
 /** So many names are said of a kind. */
 const most = 6;
+const RESUMED = 'The client has resumed the session on another stream.';
 
 /** The answer about one session; nothing while its stream goes on. */
 export function closingOf(subject: Subject): readonly Reason[] {
@@ -22,6 +23,8 @@ export function closingOf(subject: Subject): readonly Reason[] {
   const after = steps.slice(Math.max(0, first));
   const began = cause === undefined ? unknownCause(log.dropped) : reason('cause', causeOf(cause), cause);
   if (cause?.event.type === 'session.taken') return [began];
+  if (subject.isResumed)
+    return [began, { step: 'session', text: RESUMED, spec: 'XEP-0198 §5' }];
   if (isAway(states.get('session'))) return [began, { step: 'session', text: 'The session continues. Its client can resume it and then gets everything that has arrived in the meantime. Other users do not see that the client was disconnected.', spec: 'XEP-0198 §5, DESIGN D6' }];
   return [
     began,
@@ -48,7 +51,7 @@ function causeOf({ event, from }: Step): string {
     case 'stream.ended': return 'The client closed its stream.';
     case 'stream.lost': return 'The connection was lost, without a closing tag.';
     case 'reader.stuck': return 'The client did not read its data. The server closed the connection without an error, and the client can resume its session.';
-    case 'session.taken': return 'The client has resumed the session on another stream.';
+    case 'session.taken': return RESUMED;
     case 'stream.suspended': return 'The server is stopping. It sent no error, so that the client can resume its session.';
     case 'resource.replaced': return 'Conflict: another stream has bound the same full JID, and the newer one wins.';
     case 'stream.failed': return condition === 'system-shutdown' ? 'The server is stopping.' : `The server ended the stream with the error ${condition}${text === undefined ? '' : ` (${text.slice(0, 200)})`}.`;

@@ -84,6 +84,32 @@ describe('why a route was closed', () => {
     expect([...recorder.roll.subjects].flatMap((subject) => closingOf(subject)).map(({ text }) => text)).toContain('The client did not resume the session in time. First, the server delivered the unacknowledged messages elsewhere.');
   });
 
+  test.each([
+    ['after a cut', true, ['The connection was lost, without a closing tag.']],
+    ['over an open stream', false, []],
+  ])('a session that is resumed %s is in one row, and counts once', async (_, isCut, cause) => {
+    const rows = (q: string) => listOf(recorder, queryOf(new URLSearchParams({ kind: 'session', q })));
+    juliet.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/><presence/><presence to="nurse@verona.test"/>');
+    const enabled = await juliet.next();
+    const before = rows('juliet@ route:open').rows;
+    if (isCut) juliet.drop();
+    juliet = await here.logIn('juliet');
+    juliet.send(`<resume xmlns="urn:xmpp:sm:3" h="1" previd="${enabled === 'closed' ? '' : enabled.attrs['id']}"/>`);
+    await net.settle();
+    expect(rows('juliet@ route:').rows.map(({ states }) => states)).toEqual([{ ...before[0]?.states, acknowledged: 'counting' }]);
+    expect(rows('juliet@').facets).not.toContainEqual(expect.objectContaining({ state: 'route:detached' }));
+    expect(rows('juliet@').facets).toContainEqual({ state: 'presence:available', count: 1 });
+    expect(closing().map(({ text }) => text)).toEqual([...cause, 'The client has resumed the session on another stream.']);
+  });
+
+  test('a lost session that a new login replaces is shown as ended', async () => {
+    juliet.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/><presence/>');
+    juliet.drop();
+    juliet = await here.connect('juliet', 'balcony');
+    const { rows } = listOf(recorder, queryOf(new URLSearchParams({ kind: 'session', q: 'juliet@' })));
+    expect(rows.map(({ states }) => states['route']).sort()).toEqual(['closed', 'open']);
+  });
+
   test('while the stream goes on there is nothing to say', async () => {
     juliet.send('<presence/>');
     await net.settle();
