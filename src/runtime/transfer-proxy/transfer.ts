@@ -2,6 +2,7 @@
  *  (proxy.ts). @module */
 import type { Socket } from 'node:net';
 import { Transform } from 'node:stream';
+import { queuedBytes } from './send-queues.ts';
 
 /** Why a transfer has ended. */
 export type Ending = 'complete' | 'too large' | 'idle' | 'broken';
@@ -31,8 +32,19 @@ export function join(
   ended: (ending: Ending, bytes: number) => void,
 ): void {
   const delays = new Set<NodeJS.Timeout>();
-  const idle = setTimeout(() => (delays.size > 0 ? idle.refresh() : end('idle')), timeoutMs);
+  const idle = setTimeout(() => (delays.size > 0 ? idle.refresh() : void endIfIdle()), timeoutMs);
   let [bytes, hasEnded] = [0, false];
+  /** The bytes that were not in the system's buffers when the time last ran out. A reader changes that number. */
+  let taken: number | undefined;
+
+  async function endIfIdle(): Promise<void> {
+    const before = bytes;
+    const queued = await queuedBytes(sockets);
+    if (hasEnded || bytes > before) return;
+    if (queued === 0 || bytes - queued === taken) return end('idle');
+    taken = bytes - queued;
+    idle.refresh();
+  }
 
   function end(ending: Ending): void {
     if (hasEnded) return;
