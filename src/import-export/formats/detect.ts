@@ -29,7 +29,7 @@ const roots = ['server-data', 'host', 'Openfire'];
 const expected =
   "XEP-0227, Openfire's database or own export, Prosody's data directory or a file from `ejabberdctl dump`";
 
-/** Reads a file, a folder of XML files, Openfire's embedded database, or Prosody's data directory.
+/** Reads a file, a folder of XML files or with one dump, Openfire's embedded database, or Prosody's data directory.
  *  @returns the formats that it had
  *  @throws InputError for the first mistake, and Node's error for a file that can't be read */
 export function readExport(collector: Collector, path: string): Format[] {
@@ -58,16 +58,36 @@ function readPath(collector: Collector, path: string): Format[] {
     for (const host of hosts) readProsodyHost(collector, host);
     return ['prosody'];
   }
+  const kinds = files.sort().map((name) => [join(path, name), kindOf(join(path, name))] as const);
+  const [unknown] = kinds.find(([, kind]) => kind !== 'user' && !roots.includes(kind ?? '')) ?? [];
+  // Openfire's `security.xml` belongs beside its dump.
+  const dumps = unknown !== undefined || files.length === 0 ? dumpsIn(path) : [];
+  if (dumps.length === 1 && !kinds.some(([, kind]) => roots.includes(kind ?? '')))
+    return readPath(collector, join(path, dumps.join()));
+  if (dumps.length > 0)
+    throw new InputError(path, undefined, `this folder has several exports; name one, such as ${dumps.join(' or ')}`);
   if (files.length === 0) throw new InputError(path, undefined, `this folder has no XML file; expected is ${expected}`);
   for (const name of readdirSync(path).filter((each) => /\.(txt|dump|sql)$/i.test(each)))
     collector.tally.warn(
       'Of a folder only the XML files are read. If one of these is a dump, import it instead:',
       name,
     );
-  const kinds = files.sort().map((name) => [join(path, name), kindOf(join(path, name))] as const);
-  const [unknown] = kinds.find(([, kind]) => kind !== 'user' && !roots.includes(kind ?? '')) ?? [];
   if (unknown !== undefined) throw new InputError(unknown, 1, "this is not XEP-0227 or Openfire's own export");
   return readXmlFiles(collector, path, kinds);
+}
+
+/** The dumps of Openfire or ejabberd in a folder, also those that must be unpacked first. */
+function dumpsIn(folder: string): string[] {
+  const isDump = (file: string): boolean => {
+    try {
+      return statSync(file).isFile() && (databaseAt(file) !== undefined || kindOf(file) === 'dump');
+    } catch (error) {
+      return error instanceof InputError;
+    }
+  };
+  return readdirSync(folder)
+    .filter((name) => !/^\._|\.xml$/i.test(name) && isDump(join(folder, name)))
+    .sort();
 }
 
 function readXmlFiles(

@@ -1,6 +1,7 @@
 /** What an operator or an exporter gets wrong is put right or named, and the advice is true. @module */
 import { chmodSync, chownSync, mkdirSync, readdirSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { parse } from 'jsonc-parser';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { runImport } from '../../../src/cli/commands/import.ts';
@@ -50,6 +51,29 @@ test("a stranger's request in both of Openfire's formats is no contact", async (
 test('a dump beside XML files is named, since it has more than they do', async () => {
   const { warnings } = await imported({ 'a.xml': serverData(wholeUser), ...dumpOf({}) });
   expect(warnings).toEqual([expect.stringMatching(/only the XML files.* dump.txt$/)]);
+});
+
+describe('the folder of a dump', () => {
+  const dump = `-- PostgreSQL database dump
+CREATE TABLE public.ofuser (username text NOT NULL, plainpassword text);
+COPY public.ofuser (username, plainpassword) FROM stdin;
+juliet\tnightingale
+\\.
+-- PostgreSQL database dump complete
+`;
+  const security = { 'security.xml': '<security/>' };
+
+  test.each<Files>([security, { 'notes.txt': 'from the old server' }])('is imported, also with %o', async (beside) => {
+    expect((await imported({ 'openfire.sql': dump, ...beside })).counts['account']).toBe(1);
+  });
+
+  test.each<[Files, RegExp]>([
+    [{ 'a.sql': dump, 'b.sql': dump }, /name one, such as a\.sql or b\.sql/],
+    [{ 'a.sql': dump, 'b.xml': serverData(wholeUser) }, /name one, such as a\.sql/],
+    [{ 'a.sql.gz': gzipSync(dump) }, /a\.sql\.gz.*gunzip/],
+  ])('is refused with the name of the dump where that is not clear (%#)', async (files, sentence) => {
+    await expect(imported({ ...files, ...security })).rejects.toThrow(sentence);
+  });
 });
 
 describe('a Prosody on SQL', () => {
