@@ -1,12 +1,14 @@
 /** `waystate serve` of the built package, which runs from the few files of `dist/serve/`: what it reads besides is
  *  found where it was. @module */
-import { cpSync, globSync, readFileSync } from 'node:fs';
+import { cpSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { spawnServer, type ServerProcess } from '../../src/cli/server-process.ts';
+import { hasPrivateHome, newHomeFolder } from '../../src/server/processes/home-folder.ts';
 import { Project } from './installed.ts';
 
 let project: Project;
+let home = '';
 let server: ServerProcess;
 let ask: (path: string) => Promise<Response>;
 beforeAll(async () => {
@@ -17,7 +19,8 @@ beforeAll(async () => {
   // The bundle sets up the tables for such a name only when it meets one.
   const config = project.write('waystate.json', JSON.stringify({ rooms: { domain: 'säle.localhost' } }));
   const program = join(installed, 'dist/src/cli/main.js');
-  const env = { TMPDIR: project.folder, NODE_COMPILE_CACHE: '' };
+  if (hasPrivateHome) home = newHomeFolder();
+  const env = { TMPDIR: project.folder, CACHE_DIRECTORY: home, NODE_COMPILE_CACHE: '' };
   server = spawnServer(['--config', config, '--data', join(project.folder, 'data'), ...ports], { program, env });
   await server.addresses;
   // Only the banner has the inspector's address, and it comes through another pipe than the log.
@@ -29,6 +32,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await server.stop();
   project.remove();
+  if (hasPrivateHome) rmSync(home, { recursive: true });
 });
 
 test.runIf(process.platform === 'linux')('the process has begun anew with the bundle', () => {
@@ -54,8 +58,8 @@ test('it loads under 10 KB before it sets the flags of V8, and the server only b
   ]);
 });
 
-test('its compiled code is saved while it runs', async () => {
-  const saved = () => globSync('waystate-code-*/*/*', { cwd: project.folder }).length;
+test.runIf(hasPrivateHome)('its compiled code is saved while it runs', async () => {
+  const saved = () => globSync('waystate-code-*/*/*', { cwd: home }).length;
   await expect.poll(saved, { timeout: 25_000 }).toBeGreaterThan(2);
 });
 
