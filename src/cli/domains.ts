@@ -12,6 +12,7 @@ import { combine, loadConfig, sourcesOf, type Config, type ConfigArguments } fro
 import { parseJid } from '../core/stanzas/jid.ts';
 import { ownerOf } from '../stores/sqlite/owner.ts';
 import { makePrivateFolder } from './backup/transfer.ts';
+import { failed, type Outcome } from './terminal/outcome.ts';
 
 /** The domains of the server that a command names. */
 export interface Domains {
@@ -86,6 +87,19 @@ export function furtherIn(data: string): readonly Config[] {
 export function prepareFolder({ all: [first] }: Domains, config: Config): Config {
   if (process.getuid?.() === 0 && !first.memory && existsSync(first.data)) makePrivateFolder(config.data);
   return config;
+}
+
+/** Runs a command on the store of a domain, unless that store has another's accounts. */
+export async function atOwnStore(domains: Domains, config: Config, run: () => Promise<Outcome>): Promise<Outcome> {
+  const { all, isFirstNamed } = domains;
+  if (config === all[0] && !isFirstNamed) return run();
+  // Loaded only here: `serve` loads this file before it has begun to open its store.
+  const { mismatchOf } = await import('../server/data/ownership.ts');
+  const mismatch = await mismatchOf(
+    config,
+    all.slice(isFirstNamed ? 0 : 1).map(({ domain }) => domain),
+  );
+  return mismatch === undefined ? run() : failed(mismatch);
 }
 
 /** The domain that is chosen, or else all. */

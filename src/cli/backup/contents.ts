@@ -12,7 +12,7 @@ export const otherEntries = ['secret', 'tls', 'unsent'];
 export const uploadsEntry = 'files';
 /** Is in a backup from its first moment until it is verified. */
 export const incompleteEntry = 'INCOMPLETE';
-const checksumsEntry = 'SHA256SUMS';
+export const checksumsEntry = 'SHA256SUMS';
 
 /** The SHA-256 of each file in hexadecimal, by its path in the backup, with `/` between the names. */
 export type Checksums = ReadonlyMap<string, string>;

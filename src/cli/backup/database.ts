@@ -5,6 +5,7 @@ import { statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { DatabaseSync } from 'node:sqlite';
 import { Worker } from 'node:worker_threads';
+import { accountDomainsSql } from '../../stores/sqlite/peek.ts';
 import { applicationId, migrate, migrations } from '../../stores/sqlite/schema.ts';
 import { createPrivately, defaultPatienceMs } from '../../stores/sqlite/sqlite-database.ts';
 import { tablesOf } from '../../stores/sqlite/sqlite-tables.ts';
@@ -27,6 +28,10 @@ async function query<Row>(file: string, sql: string, ...values: readonly string[
   const [rows] = (await once(thread, 'message')) as [readonly Row[]];
   return rows;
 }
+
+/** The domains of which the database of a backup has accounts; none if it is damaged, which its check reports. */
+export const domainsInDatabase = async (file: string): Promise<readonly string[]> =>
+  (await query<{ domain: string }>(file, accountDomainsSql).catch(() => [])).map(({ domain }) => domain);
 
 const sizeOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 

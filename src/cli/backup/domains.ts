@@ -1,10 +1,10 @@
 /** Where the domains of a server are in a backup. As in a data directory, each further domain is in `domains/NAME`, and
- *  that folder is a whole backup too. Not here: what the backup of one domain has (contents.ts). @module */
+ *  that folder is a whole backup too. Not here: what the backup of one domain has (contents.ts), where a
+ *  restore puts it (restore-plan.ts). @module */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Config } from '../../config/config.ts';
 import { chosenOrAll, furtherDataIn, furtherIn, type Domains } from '../domains.ts';
-import { incompleteEntry } from './contents.ts';
 
 /** Names the domain of a backup that a server with several has made, so that no restore gives it to a sibling. */
 const domainEntry = 'DOMAIN';
@@ -17,7 +17,7 @@ export interface BackupPart {
   readonly domain?: string;
 }
 
-interface Plan {
+export interface Plan {
   readonly parts: readonly BackupPart[];
   /** About the domains that are left out. */
   readonly warnings: readonly string[];
@@ -26,9 +26,18 @@ interface Plan {
 export const writeDomain = (folder: string, domain: string): void =>
   writeFileSync(join(folder, domainEntry), `${domain}\n`, { mode: 0o600, flush: true });
 
-function domainIn(folder: string): string | undefined {
+export function domainIn(folder: string): string | undefined {
   const file = join(folder, domainEntry);
   return existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined;
+}
+
+/** A folder that can't be read is not empty: its backup fails, and says why. */
+function isEmpty(folder: string): boolean {
+  try {
+    return readdirSync(folder).length === 0;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT';
+  }
 }
 
 /** What a new backup is made of. */
@@ -36,8 +45,7 @@ export function backupPartsOf(domains: Domains, backup: string): Plan {
   const { all, chosen, isFirstNamed } = domains;
   const [first] = all;
   // A domain that has been added to the file, and was never started, must not cost the others their backup.
-  const unused =
-    chosen === undefined ? all.slice(1).filter(({ data }) => !existsSync(data) || readdirSync(data).length === 0) : [];
+  const unused = chosen === undefined ? all.slice(1).filter(({ data }) => isEmpty(data)) : [];
   const former = chosen === undefined ? furtherIn(first.data).filter((each) => !named(all, each.domain)) : [];
   const parts = chosenOrAll(domains)
     .filter((config) => !unused.includes(config))
@@ -53,37 +61,5 @@ export function backupPartsOf(domains: Domains, backup: string): Plan {
   return { parts, warnings };
 }
 
-/** What a restore replaces, and with what.
- *  @throws Error of one sentence when the backup doesn't fit the domains */
-export function restorePartsOf(domains: Domains, backup: string): Plan {
-  const { all, chosen, isFirstNamed } = domains;
-  const [first] = all;
-  if (existsSync(join(backup, incompleteEntry))) throw new Error(`The backup in ${backup} was never finished.`);
-  const [top, further] = [domainIn(backup), furtherIn(backup)];
-  const has = `The backup has ${[top ?? 'a first domain', ...further.map(({ domain }) => domain)].join(', ')}`;
-  // A server for one of the further domains takes its own part, and so that domain moves out.
-  const one = chosen ?? (all.length === 1 && isFirstNamed && named(further, first.domain) ? first : undefined);
-  if (one !== undefined) {
-    const folder = named(further, one.domain)?.data;
-    const isOwn = top === undefined ? one === first || further.length === 0 : top === one.domain;
-    if (folder === undefined && !isOwn) throw new Error(`${has}, and not ${one.domain}.`);
-    return { parts: [{ config: one, folder: folder ?? backup }], warnings: [] };
-  }
-  const parts = [{ config: named(all, top) ?? first, folder: backup }];
-  if (top !== undefined && isFirstNamed && !named(all, top)) throw new Error(`${has}, and not ${first.domain}.`);
-  for (const { domain, data: folder } of further) {
-    // Without a configuration, the backup says which domains there are.
-    const isFree = !isFirstNamed && first.store.url === undefined;
-    const config =
-      named(all, domain) ?? (isFree ? { ...first, domain, data: furtherDataIn(first.data, domain) } : null);
-    if (config === null)
-      throw new Error(`${has}, but ${domain} is not configured: add it to domains, or choose one with --domain.`);
-    parts.push({ config, folder });
-  }
-  const kept = all.filter((config) => !parts.some((part) => part.config === config));
-  const warnings = kept.map(({ data }) => `Note: the backup has nothing for ${data}, which stays as it is.`);
-  return { parts, warnings };
-}
-
-const named = (configs: readonly Config[], name: string | undefined): Config | undefined =>
+export const named = (configs: readonly Config[], name: string | undefined): Config | undefined =>
   configs.find(({ domain }) => domain === name);

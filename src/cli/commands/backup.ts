@@ -17,7 +17,7 @@ import { transfer, transferChecked } from '../backup/transfer.ts';
 import type { Config } from '../../config/config.ts';
 import { writeLastBackup, type LastBackup } from '../../server/monitoring/last-backup.ts';
 import type { Domains } from '../domains.ts';
-import { done, failed, type Outcome } from '../terminal/outcome.ts';
+import { done, failed, joined, type Outcome } from '../terminal/outcome.ts';
 
 /** Makes a backup of one store.
  *  @param target a directory that is missing or empty
@@ -25,32 +25,54 @@ import { done, failed, type Outcome } from '../terminal/outcome.ts';
 export const backUp = (config: Config, target: string, output?: ProgressOutput): Promise<Outcome> =>
   backUpDomains({ all: [config], chosen: undefined, isFirstNamed: false, areFound: false }, target, output);
 
-/** Makes one backup of the chosen domain, or of all. It is incomplete until the last of them is verified. */
+/** Makes one backup of the chosen domain, or of all. It is incomplete until the last of them is verified. A domain that
+ *  fails is left out, and the command fails when the others are done. */
 export async function backUpDomains(domains: Domains, target: string, output?: ProgressOutput): Promise<Outcome> {
-  let [config] = domains.all;
-  if (config.memory) return inMemory;
+  const [first] = domains.all;
+  if (first.memory) return inMemory;
   const backup = resolve(target);
   let discard = (): void => {};
   try {
     const { parts, warnings: omitted } = backupPartsOf(domains, backup);
-    const obstacle = parts.map((part) => obstacleIn(part.config)).find(Boolean) ?? obstacleAt(backup);
+    const obstacles = parts.map(({ config }) => obstacleIn(config));
+    const obstacle = obstacles.every(Boolean) ? obstacles[0] : obstacleAt(backup);
     if (obstacle !== undefined) return failed(obstacle);
     const time = new Date().toISOString();
     discard = begin(backup);
-    const lines: string[] = [];
-    for (const part of parts) {
-      ({ config } = part);
-      lines.push(await backUpPart(part, new Progress(output)));
+    const [lines, failures] = [new Map<BackupPart, string>(), new Map<BackupPart, string>()];
+    for (const [index, part] of parts.entries()) {
+      try {
+        if (obstacles[index] === undefined) lines.set(part, await backUpPart(part, new Progress(output)));
+        else failures.set(part, obstacles[index]);
+      } catch (error) {
+        failures.set(part, sentenceOf(error, part.config));
+        if (parts.length > 1) removePart(part, backup);
+      }
+    }
+    if (lines.size === 0) {
+      discard();
+      return failed(`${[...failures.values()].join('\n')} No backup was made.`);
     }
     rmSync(join(backup, incompleteEntry));
     for (const folder of [backup, dirname(backup)]) syncDirectory(folder);
-    const notes = parts.map((part) => leaveNote(part.config.data, { time, directory: part.folder }));
+    const notes = [...lines.keys()].map((part) => leaveNote(part.config.data, { time, directory: part.folder }));
     const warnings = [...omitted, exposureOf(backup), ...(await Promise.all(notes))];
-    return done(lines.join('\n'), warnings.filter((warning) => warning !== undefined).join('\n'));
+    return joined([
+      ...[...failures].map(([{ domain = 'The first domain' }, why]) =>
+        failed(`${domain} is not in the backup. ${why}`),
+      ),
+      done([...lines.values()].join('\n'), warnings.filter((warning) => warning !== undefined).join('\n')),
+    ]);
   } catch (error) {
     discard();
-    return failed(`${sentenceOf(error, config)} No backup was made.`);
+    return failed(`${sentenceOf(error, first)} No backup was made.`);
   }
+}
+
+/** The top folder has the first part, so nothing of another is in it yet. */
+function removePart({ folder }: BackupPart, backup: string): void {
+  const names = folder === backup ? readdirSync(backup).filter((name) => name !== incompleteEntry) : [''];
+  for (const name of names) rmSync(join(folder, name), { recursive: true, force: true });
 }
 
 async function backUpPart({ config, folder, domain }: BackupPart, progress: Progress): Promise<string> {

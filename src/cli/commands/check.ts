@@ -27,12 +27,13 @@ export async function check(args: ConfigArguments, resolver?: string): Promise<O
   const configs = domains.areFound ? [domains.chosen ?? domains.all[0]] : chosenOrAll(domains);
   if (domains.areFound)
     warnings.push(warning('The data directory has several domains.', 'Name their file with --config.'));
+  const served = domains.all.map(({ domain }) => domain);
   const sections: SubjectFinding[][] = [];
   // One at a time, because each tries to open the ports.
   for (const config of configs) {
     const own = [ok(`${args.file ?? withoutFile}, for ${config.domain}`), ...warnings.splice(0)];
     const ofFile = own.map((finding) => ({ subject: 'Configuration', ...finding }));
-    sections.push([...ofFile, ...(await checkAll(config, { isRunning, dns }))]);
+    sections.push([...ofFile, ...(await checkAll(config, { isRunning, dns, served }))]);
   }
   const findings = sections.flat();
   const count = (wanted: Finding['level']): number => findings.filter(({ level }) => level === wanted).length;

@@ -23,7 +23,7 @@ import {
 } from '../backup/contents.ts';
 import type { Checksums } from '../backup/contents.ts';
 import { checkDatabase, snapshotSqlite, snapshotTables } from '../backup/database.ts';
-import { restorePartsOf } from '../backup/domains.ts';
+import { restorePartsOf } from '../backup/restore-plan.ts';
 import { inMemory, sentenceOf, summaryOf } from '../backup/messages.ts';
 import { Progress, type ProgressOutput } from '../terminal/progress.ts';
 import { makePrivateFolder, transfer, transferChecked } from '../backup/transfer.ts';
@@ -48,9 +48,9 @@ export async function restoreDomains(
 ): Promise<Outcome> {
   const [first] = domains.all;
   if (first.memory) return inMemory;
-  let plan: ReturnType<typeof restorePartsOf>;
+  let plan: Awaited<ReturnType<typeof restorePartsOf>>;
   try {
-    plan = restorePartsOf(domains, resolve(from));
+    plan = await restorePartsOf(domains, resolve(from));
   } catch (error) {
     return failed(`${sentenceOf(error, first)} Nothing was changed.`);
   }

@@ -20,6 +20,7 @@ export class SiblingFailure extends Error {}
 
 export class Siblings {
   readonly first: string;
+  readonly domains: readonly string[];
   /** Each domain, once it has an engine; undefined without a health port, since counting takes time. */
   readonly monitored: Map<string, Monitored | undefined> | undefined;
   /** The failed logins of all domains, so that an address is counted once. */
@@ -33,7 +34,8 @@ export class Siblings {
 
   /** @param names those that each domain serves, the first domain first */
   constructor(names: ReadonlyMap<string, readonly string[]>, isMonitored = false) {
-    [this.first = ''] = names.keys();
+    this.domains = [...names.keys()];
+    [this.first = ''] = this.domains;
     this.monitored = isMonitored ? new Map([...names.keys()].map((domain) => [domain, undefined])) : undefined;
     this.#owners = new Map([...names].flatMap(([domain, own]) => own.map((name) => [name, domain] as const)));
     this.#barriers = new Barriers(names.size);
@@ -75,7 +77,11 @@ export class Siblings {
     await this.reach('recovered', domain);
     this.checkStart();
     if (domain === this.first) {
-      const sites = { own: site, all: [...this.#sites.values()], of: (name?: string) => this.#siteOf(name) };
+      const sites = {
+        own: site,
+        all: [...new Set([site, ...this.#sites.values()])],
+        of: (name?: string) => this.#siteOf(name),
+      };
       this.#listeners.resolve(await startListeners({ ...config, sites }));
     }
     const ports = await this.#listeners.promise;

@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { RunningServer } from '../../runtime/server.ts';
+import type { Siblings } from '../../runtime/siblings/siblings.ts';
 import type { KeptDomain } from '../../stores/sqlite/domains.ts';
 import { describe, ownerOf } from '../../stores/sqlite/owner.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
@@ -30,6 +31,7 @@ interface ServedParts {
   readonly store: OpenedStore;
   readonly log: Log;
   readonly operated: OperatedServer;
+  readonly siblings?: Siblings | undefined;
 }
 
 /** Starts the services.
@@ -37,7 +39,7 @@ interface ServedParts {
  *  @returns a function that stops them, to be called before the server stops */
 export async function startOperatorServices(
   config: Config,
-  { server, engine, store, log, operated }: ServedParts,
+  { server, engine, store, log, operated, siblings }: ServedParts,
   address: string | undefined,
 ): Promise<() => Promise<void>> {
   const { data, domain, nodes } = config;
@@ -46,7 +48,7 @@ export async function startOperatorServices(
   const domains = await domainsOf(store, data).catch((error: unknown) =>
     nodes === undefined ? Promise.reject(error) : undefined,
   );
-  logOtherDomains(domains ?? [], url === undefined ? 'data directory' : 'database', domain, log);
+  logOtherDomains(domains ?? [], url === undefined ? 'data directory' : 'database', domain, log, siblings);
   if (url !== undefined && domains?.length === 0 && existsSync(databaseFile(data))) {
     log.warn(
       { directory: data },
@@ -109,14 +111,22 @@ export async function startOperatorServices(
 
 /** Logs the accounts of other domains. Accounts of a domain that is not served can't log in, which nobody may have
  *  meant. */
-function logOtherDomains(domains: readonly KeptDomain[], place: string, domain: string, log: Log): void {
+function logOtherDomains(
+  domains: readonly KeptDomain[],
+  place: string,
+  domain: string,
+  log: Log,
+  siblings?: Siblings,
+): void {
   const kept = domains.filter(({ accounts }) => accounts > 0);
   const hasOwn = kept.some((each) => each.domain === domain);
   for (const { domain: other, accounts } of kept) {
     if (other === domain) continue;
-    const sentence =
-      `the ${place} has accounts of ${other}, which can't log in at ${domain}; `
-      + `to move them: waystate account move ${other} ${domain}`;
+    const advice = siblings?.domains.includes(other)
+      ? `to give them to ${other}: waystate store export DIR --domain ${domain}, `
+        + `and waystate import DIR --domain ${other}`
+      : `to move them: waystate account move ${other} ${domain}`;
+    const sentence = `the ${place} has accounts of ${other}, which can't log in at ${domain}; ${advice}`;
     if (hasOwn) log.info({ domain: other, accounts }, sentence);
     else log.warn({ domain: other, accounts }, sentence);
   }

@@ -17,20 +17,22 @@ export interface CheckOptions {
   readonly dns?: PublicDns;
   /** The store of the server in which the checks run. */
   readonly store?: OpenedStore;
+  /** All domains of the server. */
+  readonly served?: readonly string[];
 }
 
 export type SubjectFinding = Finding & { readonly subject: string };
 
 /** Runs the checks side by side, since several may wait for a timeout. */
 export async function checkAll(config: Config, options: CheckOptions): Promise<readonly SubjectFinding[]> {
-  const { isRunning, dns = new PublicDns(undefined), store } = options;
+  const { isRunning, dns = new PublicDns(undefined), store, served } = options;
   const checks = {
     Configuration: checkNamedFiles(config),
     Certificate: checkCertificate(config),
     DNS: checkDns(config, dns),
     // A server that asks has opened its ports.
     ...(store === undefined && { Ports: checkPorts(config, isRunning) }),
-    Store: checkStore(config, store),
+    Store: checkStore(config, store, served),
     LDAP: checkLdap(config),
     JWT: checkJwt(config),
     Proxy: checkProxy(config, dns, isRunning).then((found) => [...found, ...checkHttpProxy(config)]),

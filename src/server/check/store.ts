@@ -12,6 +12,7 @@ import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import type { Config } from '../../config/config.ts';
 import { isExposed } from '../../config/secret.ts';
 import { withStoreDefaults } from '../../config/store-defaults.ts';
+import { mismatchOf } from '../data/ownership.ts';
 import { explainStore } from '../data/server-error.ts';
 import { placeOf, type OpenedStore } from '../data/store.ts';
 import { unknownMembersText } from '../shared-groups/groups.ts';
@@ -21,13 +22,18 @@ import { groupsOf } from './named-files.ts';
 
 const leastFreeMegabytes = 100;
 
-/** @param opened the store of the server in which the check runs */
-export async function checkStore(config: Config, opened?: OpenedStore): Promise<readonly Finding[]> {
+/** @param opened the store of the server in which the check runs
+ *  @param served all domains of the server */
+export async function checkStore(
+  config: Config,
+  opened?: OpenedStore,
+  served: readonly string[] = [],
+): Promise<readonly Finding[]> {
   if (config.memory)
     return [warning('The store is in memory, so a restart loses everything.', 'Remove the key memory to keep data.')];
   const ofDirectory = await checkDirectory(config.data);
   if (ofDirectory.some(({ level }) => level === 'error')) return ofDirectory;
-  const problem = opened && ((await opened.problem?.()) ?? (await outageOf(opened)));
+  const problem = opened ? ((await opened.problem?.()) ?? (await outageOf(opened))) : await mismatchOf(config, served);
   if (problem !== undefined) return [...ofDirectory, error(problem)];
   try {
     const { accounts, total, origin, risks } = await read(config, opened);

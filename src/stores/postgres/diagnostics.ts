@@ -35,12 +35,31 @@ export async function risksOf(options: DatabaseOptions): Promise<readonly string
 /** The accounts and the origin of the store in a database.
  *  @throws (rejects) DatabaseFailure when it can't connect, or a server could not use the database
  *  @internal */
-export async function peekPostgres(options: DatabaseOptions): Promise<StoreSummary> {
-  const connection = await Connection.openPlain(options, 'waystate');
-  try {
-    if ((await connection.withTimeout(versionOf(connection, options.url))) === 0) return noStore;
+export const peekPostgres = (options: DatabaseOptions): Promise<StoreSummary> =>
+  peek(options, noStore, async (connection) => {
     const rows = await connection.withTimeout(connection.rows<{ jid: string }>('SELECT jid FROM waystate.account'));
     return { accounts: rows.map(({ jid }) => jid), origin: await connection.withTimeout(originIn(connection)) };
+  });
+
+/** The domains of which that store has accounts.
+ *  @throws (rejects) as {@link peekPostgres} does
+ *  @internal */
+export const accountDomainsAt = (options: DatabaseOptions): Promise<readonly string[]> =>
+  peek(options, [], async (connection) => {
+    const sql = "SELECT DISTINCT split_part(jid, '@', 2) AS domain FROM waystate.account ORDER BY 1";
+    return (await connection.withTimeout(connection.rows<{ domain: string }>(sql))).map(({ domain }) => domain);
+  });
+
+async function peek<T>(
+  options: DatabaseOptions,
+  ofNoStore: T,
+  read: (connection: Connection) => Promise<T>,
+): Promise<T> {
+  const connection = await Connection.openPlain(options, 'waystate');
+  try {
+    return (await connection.withTimeout(versionOf(connection, options.url))) === 0
+      ? ofNoStore
+      : await read(connection);
   } catch (error) {
     throw failureOf(options.url, error);
   } finally {

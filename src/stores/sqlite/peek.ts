@@ -10,15 +10,32 @@ import { originIn } from './sqlite-origin.ts';
  *  @throws Error when the file is damaged, of a newer schema or of another program
  *  @internal */
 export function peekSqlite(directory: string): StoreSummary {
+  const summaryOf = (database: DatabaseSync): StoreSummary => {
+    const rows = database.prepare('SELECT jid FROM account').all();
+    return { accounts: rows.map(({ jid }) => String(jid)), origin: originIn(database) };
+  };
+  return peek(directory, summaryOf) ?? noStore;
+}
+
+/** The statement that lists the domains of which a store of any schema has accounts.
+ *  @internal */
+export const accountDomainsSql = "SELECT DISTINCT substr(jid, instr(jid, '@') + 1) AS domain FROM account ORDER BY 1";
+
+/** Those domains, of the store in a data directory.
+ *  @throws Error as {@link peekSqlite} does
+ *  @internal */
+export const accountDomainsIn = (directory: string): readonly string[] =>
+  peek(directory, (database) => database.prepare(accountDomainsSql).all())?.map(({ domain }) => String(domain)) ?? [];
+
+/** @returns undefined where there is no store */
+function peek<T>(directory: string, read: (database: DatabaseSync) => T): T | undefined {
   const file = databaseFile(directory);
-  if (!existsSync(file)) return noStore;
+  if (!existsSync(file)) return undefined;
   // A read-only connection would leave the files of the write-ahead log behind.
   const database = new DatabaseSync(file);
   try {
     wait(database, defaultPatienceMs);
-    if (versionOf(database) === 0) return noStore;
-    const rows = database.prepare('SELECT jid FROM account').all();
-    return { accounts: rows.map(({ jid }) => String(jid)), origin: originIn(database) };
+    return versionOf(database) === 0 ? undefined : read(database);
   } finally {
     database.close();
   }
