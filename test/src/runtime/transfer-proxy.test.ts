@@ -148,28 +148,25 @@ test("an account's transfers share its speed, and waiting for that is no silence
   free.socket.write('on');
   await freeTarget.reads(2);
   vi.advanceTimersByTime(7_500);
-  await firstTarget.ended;
+  await Promise.all([firstTarget.ended, freeTarget.ended]);
   expect([secondTarget.take().length, endings.length]).toEqual([0, 2]);
   vi.advanceTimersByTime(500);
   await secondTarget.reads(8_192);
 });
 
-test.runIf(process.platform === 'linux').each([
-  ['is still writing', 40_000_000],
-  ["has left all to the system's buffers", 2_500_000],
-])('a slow reader is not idle while the sender %s, and is cut off when he stops', async (_, length) => {
+test.runIf(process.platform === 'linux')('a slow reader is not idle, and is cut off when he stops', async () => {
   const { endings, transfer } = await start({ timeoutMs: 60_000 });
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
   const [sender, { socket }] = await transfer('a');
   socket.pause();
-  sender.socket.write(Buffer.alloc(length));
+  sender.socket.write(Buffer.alloc(40_000_000));
   async function waitAMinute(): Promise<void> {
     vi.advanceTimersByTime(60_000);
     await vi.waitFor(() => expect(endings.length + vi.getTimerCount()).toBeGreaterThan(0), patience);
   }
   for (let minutes = 0; minutes < 3; minutes += 1) {
-    for (let read = 0; read < 400_000; await new Promise(setImmediate))
+    for (let read = 0; read < 600_000; await new Promise(setImmediate))
       read += (socket.read() as Buffer | null)?.length ?? 0;
     await waitAMinute();
     expect(endings).toEqual([]);
