@@ -23,9 +23,12 @@ export interface FilesOptions extends Pick<FilesConfig, 'maxBytes' | 'accountByt
   readonly secret: string;
   /** Where addresses of files begin; `/files` unless given. */
   readonly path?: string;
-  /** A second path of the same files, so that their addresses outlast a domain's move to a server of its own.
+  /** A second path of the same files, so that their addresses outlast a domain's move from one server to another.
    *  @internal */
   readonly formerPath?: string | undefined;
+  /** The host in their addresses at a proxy. It chooses among domains that have the same path.
+   *  @internal */
+  readonly host?: string | undefined;
 }
 
 /** The dependencies of the handler. */
@@ -44,6 +47,8 @@ const tidyMs = 3_600_000;
  *  const handler = new FileHandler({ storage: memoryFiles(), secret }, { store, log });
  *  createServer((request, response) => handler.answer(request, response) || response.writeHead(404).end()); */
 export class FileHandler {
+  /** @internal */
+  readonly host: string | undefined;
   readonly #storage: FileStorage;
   readonly #allowance: Allowance;
   readonly #paths: readonly string[];
@@ -55,7 +60,8 @@ export class FileHandler {
   readonly #stop = new AbortController();
 
   constructor(options: FilesOptions, dependencies: Dependencies) {
-    const { storage, secret, path = '/files', formerPath, ...limits } = options;
+    const { storage, secret, path = '/files', formerPath, host, ...limits } = options;
+    this.host = host;
     this.#storage = storage;
     this.#allowance = filesOf(limits);
     this.#paths = formerPath === undefined ? [path] : [path, formerPath];

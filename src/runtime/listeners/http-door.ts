@@ -6,6 +6,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
+import { domainToASCII } from 'node:url';
 import { escapeXML } from 'ltx';
 import { WebSocketServer } from 'ws';
 import { STATUS_CODES } from '../../support/node-http.ts';
@@ -83,6 +84,9 @@ export interface HttpDoorOptions extends Content {
 /** The path of the endpoint, unless another is configured. */
 export const defaultPath = '/xmpp-websocket';
 
+/** Names the domain that has answered `OPTIONS`, so that `waystate check` can tell where a proxy leads. */
+export const domainHeader = 'waystate-domain';
+
 /** Takes what is ours, and leaves the rest.
  *  @example
  *  server.on('request', (request, response) => door.answer(request, response) || others(request, response)); */
@@ -108,6 +112,7 @@ export class HttpDoor {
   answer(request: IncomingMessage, response: ServerResponse, proceed?: () => void): boolean {
     const path = pathOf(request) ?? '';
     const { domain, files, pages } = this.#options.contentOf?.(request, path) ?? this.#options;
+    if (request.method === 'OPTIONS' && this.#takes(request)) response.setHeader(domainHeader, domainToASCII(domain));
     if (this.#isServed(request.socket) && files?.answer(request, response, path, proceed) === true) return true;
     if (this.#options.bosh !== undefined && isBoshPath(path)) {
       this.#answerBosh(this.#options.bosh.endpoint, request, response, proceed);

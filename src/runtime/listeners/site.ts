@@ -27,6 +27,7 @@ interface SiteConfig extends ConnectionMeans, Pick<Content, 'pages'> {
 export interface Sites {
   /** That of the domain which opens the ports. */
   readonly own: Site;
+  /** The first domain first. */
   readonly all: readonly Site[];
   /** @param name as a stream header, SNI or `Host` has it */
   of(name: string | undefined): Site | undefined;

@@ -1,12 +1,17 @@
-/** Checks the keys for a reverse proxy and, while the server runs, that its public addresses for WebSocket and files
- *  lead to it. @module */
+/** Checks the keys for a reverse proxy and, while the server runs, that its public addresses for WebSocket, files and
+ *  pages lead to the right domain. @module */
 import { randomBytes } from 'node:crypto';
 import type { OutgoingHttpHeaders } from 'node:http';
+import { domainToASCII } from 'node:url';
+import { landingPath } from '../../core/modules/features/invitations/link.ts';
 import { isLoopback } from '../../runtime/address.ts';
+import { domainHeader } from '../../runtime/listeners/http-door.ts';
 import { readsProxyHeader } from '../../runtime/listeners/proxies.ts';
 import { httpHostOf } from '../../config/addresses.ts';
+import { isFurther, pathNameOf } from '../../config/config-domains.ts';
 import type { Config } from '../../config/config.ts';
 import { hasProxy, httpClientFor } from '../network/http-proxy.ts';
+import { pagesOriginOf } from '../network/pages-origin.ts';
 import { isDnsName, type PublicDns } from './dns.ts';
 import { causeOf, error, ok, orOk, warning, type Finding } from './finding.ts';
 
@@ -20,9 +25,12 @@ export async function checkProxy(config: Config, dns: PublicDns, isRunning: bool
   if (!webSocket.behindProxy && webSocket.url === undefined && filesUrl === undefined) return [];
   const ofKeys = checkKeys(config);
   if (!isRunning) return orOk(ofKeys, 'the keys fit; while the server runs, this check also tries its addresses');
+  // Only a further domain needs more of a proxy for its pages than for the rest.
+  const pages = isFurther(config) && (webSocket.url ?? filesUrl) !== undefined ? pagesOriginOf(config) : undefined;
   const probes = [
     webSocket.url !== undefined && probeWebSocket(webSocket.url, webSocket.origins?.[0], dns),
-    filesUrl !== undefined && probeFiles(filesUrl, files?.maxBytes ?? 0, dns),
+    filesUrl !== undefined && probeFiles(filesUrl, config, dns),
+    pages !== undefined && probePages(pages, config, dns),
   ];
   return [...ofKeys, ...(await Promise.all(probes.filter((probe) => probe !== false)))];
 }
@@ -66,7 +74,7 @@ async function probeWebSocket(url: string, origin: string | undefined, dns: Publ
     ...(origin !== undefined && { Origin: origin }),
   };
   try {
-    const status = await statusOf(url.replace(/^ws/i, 'http'), 'GET', headers, dns);
+    const { status } = await answerOf(url.replace(/^ws/i, 'http'), 'GET', headers, dns);
     if (status === 101) return ok(`${url} opens a WebSocket`);
     const fix = `Forward it to /xmpp-websocket on ports.http, with the headers Upgrade and Connection: ${guide}`;
     return error(`${url} answers ${status}, and opens no WebSocket.`, fix);
@@ -75,13 +83,17 @@ async function probeWebSocket(url: string, origin: string | undefined, dns: Publ
   }
 }
 
-async function probeFiles(url: string, maxBytes: number, dns: PublicDns): Promise<Finding> {
+async function probeFiles(url: string, config: Config, dns: PublicDns): Promise<Finding> {
+  const maxBytes = config.files?.maxBytes ?? 0;
   // The address of a file that doesn't exist. Without the token of an upload slot nothing can be stored there.
   const file = `${url}/${'0'.repeat(36)}/check`;
   try {
-    const status = await statusOf(file, 'OPTIONS', {}, dns);
+    const { status, domain } = await answerOf(file, 'OPTIONS', {}, dns);
     if (status !== 204) return error(`${url} answers ${status}.`, `Forward it to /files/ on ports.http: ${guide}`);
-    if ((await statusOf(file, 'PUT', { 'Content-Length': maxBytes, Expect: '100-continue' }, dns)) !== 413)
+    const own = `end files.url with /domains/${pathNameOf(config.domain)}/files`;
+    const advice = isFurther(config) ? `${passHost}, with a host that no other domain has; or ${own}` : forwardHere;
+    if (!isOwn(domain, config)) return misdirected(url, domain, config, advice);
+    if ((await answerOf(file, 'PUT', { 'Content-Length': maxBytes, Expect: '100-continue' }, dns)).status !== 413)
       return ok(`${url} takes uploads`);
     const fix = "Raise the proxy's limit (nginx: client_max_body_size 0), or lower files.maxBytes.";
     return error(`${url} refuses a file of ${maxBytes} bytes (files.maxBytes).`, fix);
@@ -90,6 +102,33 @@ async function probeFiles(url: string, maxBytes: number, dns: PublicDns): Promis
   }
 }
 
+async function probePages(origin: string, config: Config, dns: PublicDns): Promise<Finding> {
+  const url = origin + landingPath;
+  try {
+    // Any other method would count as a wrong guess of a link.
+    const { status, domain } = await answerOf(`${url}check`, 'OPTIONS', {}, dns);
+    if (isOwn(domain, config)) return ok(`${url} has the pages of ${config.domain}`);
+    if (domain !== undefined) return misdirected(url, domain, config, passHost);
+    const text = `${url} answers ${status}, so links for invitations and new passwords don't open.`;
+    return warning(text, `Forward /invite/ and /password/ to ports.http: ${guide}`);
+  } catch (failure) {
+    return unreachable(url, failure);
+  }
+}
+
+const passHost = 'Have the proxy pass Host on (nginx: proxy_set_header Host $host)';
+const forwardHere = 'Forward it to /files/ on ports.http of this server';
+
+/** A running server of an earlier release names no domain. With it, only the first domain is sure to be reached. */
+const isOwn = (domain: string | undefined, config: Config): boolean =>
+  domain === undefined ? !isFurther(config) : domain === domainToASCII(config.domain);
+
+const misdirected = (url: string, domain: string | undefined, config: Config, fix: string): Finding =>
+  error(
+    `${url} leads to ${domain ?? 'another server, or an earlier release'}, not to ${config.domain}.`,
+    `${fix}: ${guide}`,
+  );
+
 /** No error, because behind a router a machine often can't reach its own public address. */
 const unreachable = (url: string, failure: unknown): Finding =>
   warning(
@@ -97,8 +136,14 @@ const unreachable = (url: string, failure: unknown): Finding =>
     'Check its DNS record, that the proxy runs, and the certificate of the proxy.',
   );
 
-/** The status of the first response to a request whose body is never sent. */
-async function statusOf(text: string, method: string, fields: OutgoingHttpHeaders, dns: PublicDns): Promise<number> {
+interface Answer {
+  readonly status: number;
+  /** The domain that has answered, if it says so. */
+  readonly domain?: string | undefined;
+}
+
+/** The first response to a request whose body is never sent. */
+async function answerOf(text: string, method: string, fields: OutgoingHttpHeaders, dns: PublicDns): Promise<Answer> {
   const url = new URL(text);
   // A forward proxy looks up the name itself, and NO_PROXY is compared with the name.
   const needsAddress = isDnsName(url.hostname) && !hasProxy(url);
@@ -111,12 +156,14 @@ async function statusOf(text: string, method: string, fields: OutgoingHttpHeader
     signal: AbortSignal.timeout(timeoutMs),
     ...(address !== undefined && { hostname: address }),
   });
-  return new Promise<number>((resolve, reject) => {
-    request.on('error', reject).on('continue', () => resolve(100));
-    request.on('response', ({ statusCode = 0 }) => resolve(statusCode));
+  return new Promise<Answer>((resolve, reject) => {
+    request.on('error', reject).on('continue', () => resolve({ status: 100 }));
+    request.on('response', ({ statusCode: status = 0, headers }) =>
+      resolve({ status, domain: headers[domainHeader]?.toString() }),
+    );
     request.on('upgrade', (_response, socket) => {
       socket.destroy();
-      resolve(101);
+      resolve({ status: 101 });
     });
     request.flushHeaders();
   }).finally(() => request.destroy());

@@ -1,7 +1,6 @@
 /** Where browsers reach the server's public pages. @module */
 import { isIPv6 } from 'node:net';
-import { sep } from 'node:path';
-import { pathNameOf } from '../../config/config-domains.ts';
+import { isFurther, pathNameOf } from '../../config/config-domains.ts';
 import { httpHostOf, isLoopbackOnly } from '../../config/addresses.ts';
 import type { Config } from '../../config/config.ts';
 import type { ListenerAddress } from '../../runtime/listeners/listener.ts';
@@ -12,7 +11,7 @@ export function pagesOriginOf(config: Config, listening: readonly ListenerAddres
   const origin = originOf(config, listening);
   const name = pathNameOf(config.domain);
   // `Host` chooses among the domains of a server, and the first gets every name that belongs to no other.
-  if (origin === undefined || !config.data.endsWith(`${sep}domains${sep}${name}`)) return origin;
+  if (origin === undefined || !isFurther(config)) return origin;
   const url = new URL(origin);
   if (!url.hostname.endsWith(`.${name}`)) url.hostname = name;
   return url.origin;

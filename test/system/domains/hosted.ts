@@ -70,7 +70,8 @@ export class Hosted {
   }
 
   async connect(domain: string): Promise<Connection> {
-    const client = await Connection.open(this.addresses['c2s'], 'plain', domain);
+    const { c2s, c2sTls } = this.addresses;
+    const client = await Connection.open(c2s ?? c2sTls, c2s === undefined ? 'tls' : 'plain', domain);
     this.#clients.push(client);
     return client;
   }
