@@ -49,7 +49,11 @@ export const editions = {
   '0.7': edition07,
   '0.8': edition08,
   '0.9': edition08,
-  '0.10': { ...edition08, accounts: { ...edition08.accounts, sharesCommits: true } },
+  '0.10': {
+    ...edition08,
+    accounts: { ...edition08.accounts, sharesCommits: true },
+    core: { ...edition08.core, convertsVcards: true },
+  },
 } as const satisfies Record<Edition, object>;
 
 /** The defaults of an edition; undefined for a program that names none.

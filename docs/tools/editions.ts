@@ -32,6 +32,7 @@ const without: Readonly<Record<Switch, string>> = {
   padsShortCounts: 'a client whose count is short is pinged, and may get its last message again',
   awaitsLogin: 'a client can miss the messages that are written before its login has ended',
   keepsMissed: 'unread counts and standing notifications end with the core',
+  convertsVcards: 'an old vCard and a vCard4 are two profiles that know nothing of each other',
   keepsFollowed: 'the store has no record of the rooms that wake a device',
   storesLastSeen: 'the time at which a user was last seen ends with the core',
   storesRemovals: 'a failure of the store during a removal leaves the account in use, without some of its data',

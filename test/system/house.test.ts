@@ -191,6 +191,12 @@ describe('purity', () => {
     expect(strays).toEqual([]);
   });
 
+  test('an operation that makes stanzas takes the time and ids from its server, so a simulation repeats', () => {
+    const makers = files.filter((file) => isIn(file, 'src/server/operations') && importsOf(file).includes('ltx'));
+    expect(makers).toContain('src/server/operations/erase.ts');
+    expect(makers.filter((file) => /\bDate\.now\b|\brandomUUID\b/.test(sourceOf(file)))).toEqual([]);
+  });
+
   test('the hub has them only through its options, whose defaults are in one file, and in its client', () => {
     const codeOf = (file: string): string => withoutComments(sourceOf(file)).replaceAll('clock.setTimeout', '');
     const users = files.filter((file) => isIn(file, 'src/hub') && impure.test(codeOf(file)));

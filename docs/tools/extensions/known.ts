@@ -64,6 +64,7 @@ export const knownXeps: readonly KnownXep[] = [
   ['0249', 'Direct MUC Invitations', '1.2'],
   ['0280', 'Message Carbons', '1.0.1'],
   ['0288', 'Bidirectional Server-to-Server Connections', '1.0.1'],
+  ['0292', 'vCard4 Over XMPP', '0.12.0'],
   ['0313', 'Message Archive Management', '1.1.3'],
   ['0333', 'Displayed Markers', '1.0.0'],
   ['0334', 'Message Processing Hints', '1.0.0'],

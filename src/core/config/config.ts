@@ -240,6 +240,9 @@ export interface CoreConfig extends AccountLimits {
   /** Whether the store keeps in which rooms each device with push has stayed, and which rooms elsewhere a user has
    *  asked for their messages, which then wake her. False unless given; `createServer` and `waystate serve` set it. */
   readonly keepsFollowed?: boolean;
+  /** Whether old vCards and vCard4 (XEP-0292) are one profile. It needs `pubsub`. False unless given, or set by the
+   *  edition. */
+  readonly convertsVcards?: boolean;
   /** Who administers the server from a client (XEP-0133): bare JIDs of accounts of the domain, prepared and enforced. Nobody unless given. */
   readonly admins?: readonly string[];
   /** Further commands for administrators, which the driver's `performOperation` carries out. */

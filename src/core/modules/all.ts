@@ -15,6 +15,7 @@ import { retrieval } from './features/retrieval/retrieval.ts';
 import { strangersModule } from './features/strangers.ts';
 import { transferProxyService } from './features/transfer-proxy.ts';
 import { uploadService } from './features/upload/upload.ts';
+import { vcardConversion } from './features/vcard4/conversion.ts';
 import { reconcilerModule } from './federation/beliefs/reconciler.ts';
 import { federationModule } from './federation/module.ts';
 import { missedModule, missedOf } from './missed/missed.ts';
@@ -43,6 +44,7 @@ export function modulesOf(kernel: Kernel, given: readonly Feature[]): readonly M
     config.offlineTime !== undefined && offlineExpiryModule(kernel, config.offlineTime),
     config.archive && config.archive.accounts !== false && of(archive),
     config.archive && archiveExpiryModule(kernel),
+    config.pubsub && config.convertsVcards === true && of(vcardConversion),
     config.pubsub && of(pep(config.pubsub)),
     pubsubModule(kernel),
     config.push === true ? pushModule(kernel, missedOf(kernel)) : withoutPush(kernel),

@@ -1,7 +1,8 @@
 /** Stages vCards and private XML. Spec: XEP-0227 §4.6, §4.7, XEP-0292 §5. @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { childElements, ownChildren, ownText } from '../../core/stanzas/stanza.ts';
+import { withProperties } from '../../core/modules/features/vcard4/profile.ts';
+import { childElements, ownChildren } from '../../core/stanzas/stanza.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import type { Collector } from './collector.ts';
@@ -55,51 +56,6 @@ export function addPrivate(
   staging[standing === 'original' ? 'put' : 'putDefault']('private', account, serialize(document), { key });
 }
 
-/** Properties of vCard 4 with one value, and the path to that value in vcard-temp. */
-const simple: Readonly<Record<string, readonly string[]>> = {
-  fn: ['FN'],
-  nickname: ['NICKNAME'],
-  bday: ['BDAY'],
-  title: ['TITLE'],
-  role: ['ROLE'],
-  org: ['ORG', 'ORGNAME'],
-  email: ['EMAIL', 'USERID'],
-  tel: ['TEL', 'NUMBER'],
-  url: ['URL'],
-  note: ['NOTE'],
-};
-
-/** Properties with several components, and the names of these in vcard-temp. */
-const structured: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  n: { surname: 'FAMILY', given: 'GIVEN', additional: 'MIDDLE', prefix: 'PREFIX', suffix: 'SUFFIX' },
-  adr: {
-    pobox: 'POBOX',
-    ext: 'EXTADD',
-    street: 'STREET',
-    locality: 'LOCALITY',
-    region: 'REGION',
-    code: 'PCODE',
-    country: 'CTRY',
-  },
-};
-
 /** Converts vCard 4, which is all that Prosody keeps, for the clients that ask for vcard-temp. The core adds the
  *  picture from the avatar nodes. */
-export function vcardTempOf(vcard4: Element): Element {
-  const vcard = new Element('vCard');
-  for (const [name, path] of Object.entries(simple)) {
-    for (const property of ownChildren(vcard4, name)) {
-      const text = ownText(property, 'text') || ownText(property, 'date') || ownText(property, 'uri');
-      if (text !== '') path.reduce((parent, step) => parent.c(step), vcard).t(text.replace(/^tel:/, ''));
-    }
-  }
-  for (const [name, components] of Object.entries(structured)) {
-    for (const property of ownChildren(vcard4, name)) {
-      const converted = new Element(name.toUpperCase());
-      for (const [component, older] of Object.entries(components))
-        if (ownText(property, component) !== '') converted.c(older).t(ownText(property, component));
-      if (converted.children.length > 0) vcard.cnode(converted);
-    }
-  }
-  return vcard;
-}
+export const vcardTempOf = (vcard4: Element): Element => withProperties(new Element('vCard'), vcard4);

@@ -1,0 +1,56 @@
+/** Joins an old vCard and a vCard4, so that a client of either kind changes only what its format can express. Spec:
+ *  XEP-0292. Not here: single fields (fields.ts), where the two are kept (conversion.ts). @module */
+import { Element } from 'ltx';
+import { childElements } from '../../../stanzas/stanza.ts';
+import { serialize } from '../../../xml/writer.ts';
+import { fieldOf, propertyOf } from './fields.ts';
+
+export const VCARD4 = 'urn:ietf:params:xml:ns:vcard-4.0';
+
+/** A field and a property that say the same have the same key. One that the other format lacks has none. */
+function keyOfProperty(property: Element | undefined): string | undefined {
+  const field = property && fieldOf(property);
+  return field && serialize(field);
+}
+const keyOfField = (field: Element): string | undefined => keyOfProperty(propertyOf(field));
+
+function withChildren({ name, attrs }: Element, children: readonly Element[]): Element {
+  const element = new Element(name, attrs);
+  element.children = [...children];
+  return element;
+}
+
+/** The properties of a vCard4 that the old format can express. */
+const sharedIn = (vcard4: Element | undefined): Element[] =>
+  (vcard4 ? childElements(vcard4) : []).filter((property) => keyOfProperty(property) !== undefined);
+
+/** The vCard4 after an old client has saved a vCard. A property that it has not changed stays with all its details. */
+export function updated(vcard4: Element | undefined, vcard: Element): Element {
+  const before = vcard4 ?? new Element('vcard', { xmlns: VCARD4 });
+  const saved = Map.groupBy(
+    childElements(vcard).flatMap((field) => propertyOf(field) ?? []),
+    keyOfProperty,
+  );
+  const kept = childElements(before).filter((property) => {
+    const key = keyOfProperty(property);
+    return key === undefined || saved.get(key)?.pop() !== undefined;
+  });
+  return withChildren(before, [...kept, ...[...saved.values()].flat()]);
+}
+
+/** An old vCard without the fields that `vcard4` has replaced: those of a kind that it has, unless they say the same as
+ *  a property of `current`. */
+export function withoutReplaced(vcard: Element, vcard4: Element, current: Element | undefined): Element {
+  const names = new Set(sharedIn(vcard4).map(({ name }) => name));
+  const keys = new Set(sharedIn(current).map(keyOfProperty));
+  const stays = (field: Element): boolean => !names.has(propertyOf(field)?.name ?? '') || keys.has(keyOfField(field));
+  return childElements(vcard).every(stays) ? vcard : withChildren(vcard, childElements(vcard).filter(stays));
+}
+
+/** An old vCard with all that it can express of a vCard4. A field that says the same stays as it was saved. */
+export function withProperties(vcard: Element, vcard4: Element): Element {
+  const kept = withoutReplaced(vcard, vcard4, vcard4);
+  const keys = new Set(childElements(kept).map(keyOfField));
+  const added = sharedIn(vcard4).flatMap((each) => (keys.has(keyOfProperty(each)) ? [] : (fieldOf(each) ?? [])));
+  return added.length === 0 ? kept : withChildren(kept, [...childElements(kept), ...added]);
+}
