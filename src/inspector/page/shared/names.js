@@ -52,6 +52,10 @@ export const ruleNames = {
   D25: "a room's event is stored once, and goes to every session",
   D26: 'a hook admits only with its documented result',
   D27: 'each domain is a whole server',
+  D28: "the order of a sender's messages",
+  D29: 'checks draw from the lists of the product',
+  D30: 'only what the receiver can read',
+  D31: 'a centre and modules',
 };
 
 /** The number of the theorem that a statement is a part of: `T3` for `T3 queue`.

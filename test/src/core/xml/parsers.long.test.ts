@@ -98,7 +98,7 @@ function accepted(xml: string): Element[] {
 
 describe.skipIf(isSkipped)('other parsers (needs python3 and libxml2)', () => {
   const batches = Number(process.env['WAYSTATE_XML_BATCHES'] ?? 2);
-  const { seed = 1 } = fc.readConfigureGlobal();
+  const seed = Number(process.env['WAYSTATE_SEED'] ?? 1);
 
   test('read what is written of any accepted stanza, with the same content', { timeout: batches * 30_000 }, () => {
     const seen = { whole: 0, changed: 0, unreadableBefore: 0 };
