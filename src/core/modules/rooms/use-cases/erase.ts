@@ -15,15 +15,20 @@ import { NS } from '../../../xml/namespaces.ts';
 import { attributeXml, serialize } from '../../../xml/writer.ts';
 import { audienceUpdate } from '../account-updates.ts';
 import { isUnarchivedId, stanzaIdElement } from '../state/identifiers.ts';
-import type { Occupant, Room } from '../state/room.ts';
+import { occupantJid, type Occupant, type Room } from '../state/room.ts';
 import { isSubjectChange } from '../state/subject.ts';
 import { fillHistory, numberOf } from './archive.ts';
 import { ownCopiesOf } from './own-copies.ts';
 
 /** An archive has no index of authors, and a nick may change. So many entries before and after a message are searched
- *  for its other versions, a page at a time; beyond them, one page of those with its nick. */
+ *  for its other versions, a page at a time; beyond them, one page of those with its nick. A message
+ *  that its author names by her own id is searched among so many of the latest, and so many more of her nick. */
 const NEIGHBOURS = 5_000;
 const PAGE = 250;
+
+type Range = Omit<ArchiveQuery, 'owner' | 'limit' | 'maxLength'>;
+
+const beyond = (id: number, isLast: boolean) => (isLast ? { before: id } : { after: id });
 
 export interface ErasureRequest {
   /** Names the message. */
@@ -64,6 +69,8 @@ class MessageErasure {
   readonly #room: Room;
   readonly #request: ErasureRequest;
   readonly #search: VersionSearch;
+  /** The author names the message by an id that she has given it, as older clients do. */
+  readonly #isOwnName: boolean;
   /** By stanza id, what has been read from the archive. */
   readonly #archived = new Map<string, Element>();
 
@@ -73,9 +80,9 @@ class MessageErasure {
     this.#request = request;
     const id = this.#issued(request.id);
     const author = request.author && { sender: request.author.user, occupant: request.author.id };
-    const isOwnName = author !== undefined && !isUnarchivedId(id) && room.archiveIds.numberOf(id) === undefined;
+    this.#isOwnName = author !== undefined && !isUnarchivedId(id) && room.archiveIds.numberOf(id) === undefined;
     // A trace shows an attribute, and hides the id within an element.
-    const part = isOwnName ? attributeXml('id', id) : serialize(stanzaIdElement(room.jid.bare, id));
+    const part = this.#isOwnName ? attributeXml('id', id) : serialize(stanzaIdElement(room.jid.bare, id));
     const history = room.history.all.map((said) => versionOf(parse(said.xml), said.id ?? '', said.at));
     this.#search = new VersionSearch({ room: room.jid.bare, id, author, part }, history);
   }
@@ -85,6 +92,8 @@ class MessageErasure {
     const search = this.#search;
     if (yield* this.#searchArchive(search.target?.id ?? search.wanted.id)) return yield* this.#searchWaiting();
     yield* this.#searchWaiting();
+    const named = search.target === undefined ? yield* this.#findByOwnName() : undefined;
+    if (named !== undefined && (yield* this.#searchArchive(named))) return yield* this.#searchWaiting();
     const { target } = search;
     if (target === undefined || !this.#room.state.hasTag('persistent')) return;
     // The archive may have been switched on or off between two versions.
@@ -174,6 +183,20 @@ class MessageErasure {
     return true;
   }
 
+  /** @returns the stanza id of the latest archived message to which the author has given the wanted id */
+  *#findByOwnName(): Task<string | undefined> {
+    const [room, { id, author, part }] = [this.#room, this.#search.wanted];
+    if (!this.#isOwnName || author === undefined || room.surroundings.hasArchive !== true) return undefined;
+    const isNamed = ({ xml, at, sender }: ArchivedMessage): boolean => {
+      const version = xml.includes(part) ? versionOf(parse(xml), '', at, sender) : undefined;
+      return version !== undefined && isSameAuthor(version, author) && version.names.includes(id);
+    };
+    let found: ArchivedMessage | undefined;
+    const nick = occupantJid(room, this.#request.author?.nick ?? '');
+    yield* this.#scan({ isLast: true }, nick, NEIGHBOURS, (page) => (found = page.findLast(isNamed)) !== undefined);
+    return found && room.archiveIds.idOfMessage(found);
+  }
+
   /** @param number that of the message in the archive; without one, its time tells where to begin
    *  @param removals those of its author's name */
   *#searchAround(target: Version, number?: number, removals: RemovalTimes = []): Task {
@@ -183,21 +206,30 @@ class MessageErasure {
         ? sender === target.sender
         : peer === target.from || (target.occupant !== undefined && xml.includes(target.occupant));
     for (const isLast of target.corrects === undefined ? [false] : [true, false]) {
-      const beyond = (id: number) => (isLast ? { before: id } : { after: id });
-      let range = number === undefined ? { [isLast ? 'end' : 'start']: target.at } : beyond(number);
-      for (let count = 0, more = true; more;) {
-        const nick = count >= NEIGHBOURS && { with: target.from ?? '' };
-        const page = yield* this.#read({ ...range, ...nick, isLast });
-        this.#take(page.messages.filter((each) => mayBeHers(each) && isSameAccount(removals, each.at, target.at)));
-        const edge = page.messages.at(isLast ? 0 : -1);
-        more = page.more && !nick && edge !== undefined;
-        count += page.messages.length;
-        if (edge !== undefined) range = beyond(edge.id);
-      }
+      const range = number === undefined ? { [isLast ? 'end' : 'start']: target.at } : beyond(number, isLast);
+      yield* this.#scan({ ...range, isLast }, target.from ?? '', PAGE, (page) => {
+        this.#take(page.filter((each) => mayBeHers(each) && isSameAccount(removals, each.at, target.at)));
+        return false;
+      });
     }
   }
 
-  *#read(query: Omit<ArchiveQuery, 'owner' | 'limit' | 'maxLength'>) {
+  /** Reads the archive in one direction: the neighbours, and then `further` entries of one occupant JID.
+   *  @param isDone is given each page */
+  *#scan(first: Range, nick: string, further: number, isDone: (page: readonly ArchivedMessage[]) => boolean): Task {
+    const { isLast } = first;
+    for (let range = first, pages = 0, count = 0; pages * PAGE < further;) {
+      const isByNick = count >= NEIGHBOURS;
+      const { messages, more } = yield* this.#read({ ...range, ...(isByNick && { with: nick }) });
+      const edge = messages.at(isLast ? 0 : -1);
+      if (isDone(messages) || !more || edge === undefined) return;
+      count += messages.length;
+      pages += Number(isByNick);
+      range = { ...beyond(edge.id, isLast), isLast };
+    }
+  }
+
+  *#read(query: Range) {
     const { jid, surroundings } = this.#room;
     const bounds = { limit: PAGE, maxLength: surroundings.pageLength };
     return (yield* ask({ op: 'archive.read', owner: jid.bare, ...bounds, ...query })) ?? { messages: [], more: false };

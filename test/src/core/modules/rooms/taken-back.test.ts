@@ -38,6 +38,25 @@ test.each([
   expect([archive.includes('secret'), archive.match(/So/g)?.length]).toEqual([false, 50]);
 });
 
+test.each([
+  [60, 'romeo', 'romeo', false],
+  [600, 'romeo', 'cat', false],
+  [5_100, 'romeo', 'romeo', false],
+  [60, 'tybalt', 'tybalt', true],
+])('%i entries later, %s as %s retracts by the id of its author', async (count, user, nick, stays) => {
+  const { venue } = await open();
+  const entry = { owner: room, peer: `${room}/juliet`, at: venue.world.now, xml: '<message id="a"/>' };
+  const entries = Array(count - 50).fill({ ...entry, sender: 'juliet@localhost' });
+  await venue.world.store.perform({ op: 'archive.append', entries } as never);
+  await venue.send('romeo', correction);
+  await venue.send('juliet', ...Array<string>(50).fill(groupchat('<body>So</body>', 'a')));
+  const older = `<apply-to xmlns="${NS.fastening}" id="a"><retract xmlns="${NS.retraction0}"/></apply-to>`;
+  await venue.send(user, user === 'romeo' ? `<presence to="${room}/${nick}"/>` : enter(nick), groupchat(older, 'r'));
+  const all = { op: 'archive.read', owner: room, isLast: false, limit: 9_999, maxLength: 2 ** 30 };
+  const archive = JSON.stringify(await venue.world.store.perform(all as never));
+  expect([archive.includes('secret'), archive.match(/So/g)?.length]).toEqual([stays, 50]);
+});
+
 test('after a restart, an author names her waiting message by its own id, and nobody else can', async () => {
   const { venue } = await open({}, {}, async (opened) => {
     await opened.send('nurse', subscribe('Nurse'));
