@@ -2,7 +2,7 @@
  *  Spec: XEP-0334 §4.1, XEP-0424 §4. Not here: where they wait (places.ts), the archives
  *  (src/server/operations/erase.ts). @module */
 import { Element } from 'ltx';
-import { numberIn } from '../../archive/marked.ts';
+import { idsOf, numberIn } from '../../archive/marked.ts';
 import type { WaitingCall, WaitingVersion } from '../../application/call.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { meaningOf, namesOf, tombstoneOf } from '../../messages/meaning.ts';
@@ -55,7 +55,9 @@ export function* eraseWaiting(kernel: Kernel, call: Extract<WaitingCall, { type:
   const uncount = (): void =>
     positions.forEach((position) => missedOf(kernel).chats.retracted(account, from, position));
   const parts = [numbers.length > 0 ? attributeXml('by', account) : from];
-  yield* clear(kernel, { account, parts, visit, uncount, scope: { account } });
+  const archived = numbers.map((each) => ({ by: account, id: idsOf(kernel, account).idOf(each) }));
+  const names = [...ids.map((id) => ({ to: account, from, id })), ...archived];
+  yield* clear(kernel, { account, parts, visit, names, uncount, scope: { account } });
   return null;
 }
 

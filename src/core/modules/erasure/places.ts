@@ -5,6 +5,8 @@
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { OfflineScope } from '../../store/offline-operations.ts';
 import type { Task } from '../../store/task.ts';
+import { notifierOf } from '../features/push/module.ts';
+import type { MessageName } from '../features/push/taken-back.ts';
 import { visitInInboxes, visitInQueues, visitInStore, type Search } from './waiting.ts';
 
 /** What a room keeps of a message itself (../rooms/use-cases/own-copies.ts). */
@@ -17,6 +19,8 @@ export interface OwnCopies {
 /** What is taken back, as one home sees it. Its search makes a tombstone of each stanza with the text. A place that
  *  needs a missing member has nothing of it. */
 export interface Erasure extends Search {
+  /** By which notifications know its versions. */
+  readonly names?: readonly MessageName[];
   /** Takes the message out of what its recipients have missed. */
   readonly uncount?: () => void;
   /** Has the other homes go through this list. */
@@ -34,6 +38,7 @@ type Place = (kernel: Kernel, erasure: Erasure) => Task | undefined | void;
 const places: Readonly<Record<string, Place>> = {
   inboxes: visitInInboxes,
   queuesOfSessions: visitInQueues,
+  notifications: (kernel, { names = [] }) => notifierOf(kernel)?.takeBack(names),
   unreadCounts: (_, { uncount }) => uncount?.(),
   otherHomes: (_, { tellHomes }) => tellHomes?.(),
   storedMessages: (kernel, { scope, ...search }) => scope && visitInStore(kernel, scope, search),

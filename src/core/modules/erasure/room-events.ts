@@ -8,18 +8,20 @@ import { tombstoneOf } from '../../messages/meaning.ts';
 import { childIn } from '../../stanzas/stanza.ts';
 import { REDACTED } from '../../watching/sealed.ts';
 import { NS } from '../../xml/namespaces.ts';
-import { stampsOf, type Search, type Visitor } from './waiting.ts';
+import type { Erasure } from './places.ts';
+import { stampsOf, type Visitor } from './waiting.ts';
 
 /** Finds the stanzas with these versions, and makes them tombstones. Another message may quote a stanza id, so it must
  *  be the message's own. */
-export function eraserOf({ room, stanzaIds, marks }: Omit<RoomErasure, 'unread'>): Search {
+export function eraserOf({ room, stanzaIds, marks }: Omit<RoomErasure, 'unread'>): Erasure {
+  const names = stanzaIds.map((stanzaId) => ({ by: room, id: parse(stanzaId).attrs.id ?? '' }));
   // A trace has no stanza ids, so its replay follows the store's search.
-  const ids = new Set([REDACTED, ...stanzaIds.map((stanzaId) => parse(stanzaId).attrs.id)]);
+  const ids = new Set<string | undefined>([REDACTED, ...names.map(({ id }) => id)]);
   const visit: Visitor = (stanza) => {
     const said = saidIn(room, stanza);
     return said !== undefined && ids.has(said.own.attrs.id) ? eraseIn(stanza, said, marks) : undefined;
   };
-  return { parts: stanzaIds, visit };
+  return { parts: stanzaIds, visit, names };
 }
 
 /** A room's message, and the `<stanza-id/>` that the room has given it. */

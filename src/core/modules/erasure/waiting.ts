@@ -60,7 +60,6 @@ export function visitInInboxes(kernel: Kernel, search: Search): void {
       entry.pending &&= { message: entry.pending.message };
       delete entry.event?.sharedText;
       delete entry.event?.occupants;
-      if (entry.notice !== undefined) entry.notice.text = undefined;
     }
 }
 

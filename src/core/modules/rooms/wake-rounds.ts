@@ -15,6 +15,7 @@ import { missedOf } from '../missed/missed.ts';
 import { shardOf } from '../../store/shards.ts';
 import { unlessFailed } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
+import { NS } from '../../xml/namespaces.ts';
 import { pack } from '../../xml/packed.ts';
 import type { Archiving } from './archiving.ts';
 import { isGroup, localMemberOf } from './state/absence.ts';
@@ -254,6 +255,9 @@ function excerptOf({ jid, configuration }: Room, message: Element, hasText: bool
   const { from = jid.bare, id } = message.attrs;
   const excerpt = new Element('message', { from, type: 'groupchat', ...(id !== undefined && { id }) });
   const text = hasText ? shownTextOf(message) : undefined;
-  if (text !== undefined) excerpt.c('body').t(text);
+  if (text === undefined) return excerpt;
+  excerpt.c('body').t(text);
+  // The text may be taken back before its notification goes out.
+  excerpt.children.push(...message.getChildren('stanza-id', NS.stanzaIds));
   return excerpt;
 }

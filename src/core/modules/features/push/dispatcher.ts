@@ -7,6 +7,7 @@ import { Recent } from '../../../support/recent.ts';
 import type { Notice } from '../../../state/parcel.ts';
 import type { PushHost, PushPorts } from './host.ts';
 import type { Publisher } from './publisher.ts';
+import type { TakenBack } from './taken-back.ts';
 
 /** A device gets so many notifications at once, and from then on one in so many milliseconds. Calls don't count. */
 export const BURST = 5;
@@ -52,15 +53,23 @@ export class Dispatcher {
   readonly #ports: PushPorts;
   readonly #publisher: Publisher;
   readonly #withServices: WithServices;
+  readonly #takenBack: TakenBack;
   readonly #owed = new Map<string, Owed>();
   /** By device, when it has its whole burst again, in milliseconds since the epoch. */
   readonly #paidUntil = new Recent<number>(MOST_DEVICES);
 
-  constructor(kernel: PushHost, ports: PushPorts, publisher: Publisher, withServices: WithServices) {
+  constructor(
+    kernel: PushHost,
+    ports: PushPorts,
+    publisher: Publisher,
+    withServices: WithServices,
+    takenBack: TakenBack,
+  ) {
     this.#kernel = kernel;
     this.#ports = ports;
     this.#publisher = publisher;
     this.#withServices = withServices;
+    this.#takenBack = takenBack;
   }
 
   /** Sends one notification for these notices, as soon as the device's rate allows.
@@ -87,6 +96,11 @@ export class Dispatcher {
   notifyDurably(device: Device, notices: readonly Notice[]): void {
     this.#note(this.#owedTo(device), notices);
     this.notify(device, notices);
+  }
+
+  /** Clears the texts that have been taken back from the notices that wait, perhaps for hours. */
+  reviewWaiting(): void {
+    for (const { waiting } of this.#owed.values()) for (const notice of waiting) this.#takenBack.clear(notice);
   }
 
   /** Drops what a device is owed, since it has come by itself; its next notification begins a new burst. */
@@ -152,6 +166,7 @@ export class Dispatcher {
     const notices = shownOf(untold);
     const shown = notices.at(-1);
     if (shown === undefined) return;
+    this.#takenBack.clear(shown);
     for (const notice of untold) owed.told.set(notice, (owed.told.get(notice) ?? new Set<string>()).add(name));
     owed.open += 1;
     this.#publisher.publish(owed.account, service, notices, count, (isToRetry) => {

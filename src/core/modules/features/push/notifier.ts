@@ -27,6 +27,7 @@ import { PushServices, withoutDevice } from '../../../accounts/push-services.ts'
 import type { Change, Enabled } from '../../../accounts/push-services.ts';
 import type { Notice, Parcel } from '../../../state/parcel.ts';
 import { deviceOf, PushSession } from './push-session.ts';
+import { retractedBy, TakenBack, type MessageName } from './taken-back.ts';
 import { isWorthwhile, noticeOf, plainNotice } from './push-summary.ts';
 import { isRoomEvent, publishedIn } from '../../../stanzas/room-event.ts';
 
@@ -43,6 +44,7 @@ export class Notifier {
   readonly #ports: PushPorts;
   readonly #publisher: Publisher;
   readonly #dispatcher: Dispatcher;
+  readonly #takenBack = new TakenBack();
   #recovered = 0;
   /** What is to be done for accounts whose registrations are being read. */
   readonly #waiting = new Map<BareJid, Use[]>();
@@ -57,8 +59,12 @@ export class Notifier {
     this.#kernel = kernel;
     this.#ports = ports;
     this.#publisher = new Publisher(kernel, ports, (account, change) => this.change(account, change));
-    this.#dispatcher = new Dispatcher(kernel, ports, this.#publisher, (account, use) =>
-      this.#withServices(account, use),
+    this.#dispatcher = new Dispatcher(
+      kernel,
+      ports,
+      this.#publisher,
+      (account, use) => this.#withServices(account, use),
+      this.#takenBack,
     );
   }
 
@@ -74,8 +80,15 @@ export class Notifier {
 
   /** Wakes devices for a group that they are not in; a crash doesn't lose that. */
   wake(account: BareJid, devices: readonly string[], message: Element): void {
-    const notice = noticeOf(message, account, this.#kernel.config.pushText?.includes(account) === true);
+    const notice = this.#newNotice(account, message);
     for (const client of devices) this.#dispatcher.notifyDurably({ account, client }, [notice]);
+  }
+
+  /** These messages have been taken back, so no notification may show their texts any more. */
+  takeBack(names: readonly MessageName[]): void {
+    if (names.length === 0 || (this.#kernel.config.pushText?.length ?? 0) === 0) return;
+    this.#takenBack.add(names);
+    this.#dispatcher.reviewWaiting();
   }
 
   /** Changes an account's registrations, and with them which of its sessions have push. */
@@ -230,10 +243,17 @@ export class Notifier {
     this.#publisher.hear(account, message);
     const { config, modules } = this.#kernel;
     const published = publishedIn(config, message);
+    if (config.pushText?.includes(account) === true)
+      this.takeBack(retractedBy(published ?? message, account, config.rooms?.domain));
     if (!isWorthwhile(published ?? message) || !this.#isFromOther(account, message, routes)) return undefined;
     if (published !== undefined && modules.authorOf?.(message) === account) return undefined;
-    const notice = noticeOf(published ?? message, account, config.pushText?.includes(account) === true);
+    const notice = this.#newNotice(account, published ?? message);
     return Object.assign(notice, { unread: this.#ports.missed.unreadOf(message, account) });
+  }
+
+  #newNotice(account: BareJid, message: Element): Notice {
+    const isOpen = this.#kernel.config.pushText?.includes(account) === true;
+    return this.#takenBack.watch(noticeOf(message, account, isOpen), message, account);
   }
 
   /** The user's own messages wake nobody, also as an occupant of a room; nor does a room that the user is not in, or

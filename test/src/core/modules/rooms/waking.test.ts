@@ -237,3 +237,26 @@ test('nobody reads the mark of a leave', async () => {
   expect(heard).toContain('unavailable');
   expect(heard).not.toContain('explicit');
 });
+
+describe('a notification that waits for the rate of its device', () => {
+  const chat = (content: string) => `<message to="romeo@localhost" type="chat" id="m">${content}</message>`;
+  const inChat = (id: string) => chat(`<retract xmlns="${NS.retraction}" id="${id}"/><body>Retracted</body>`);
+
+  test.each([
+    ['in a group, retracted', groupchat, to.retract, 'New message'],
+    ['in a group, moderated', groupchat, to.moderate, 'New message'],
+    ['in a group, not retracted', groupchat, () => to.retract('another'), 'Dinner'],
+    ['in a chat, retracted', chat, () => inChat('m'), 'New message'],
+    ['in a chat, not retracted', chat, () => inChat('another'), 'Dinner'],
+  ])('of a text %s', async (_, write, takeBack, shown) => {
+    const { venue, published } = await open({ pushText: ['romeo@localhost'] });
+    await venue.logOut(PHONE);
+    for (const sender of ['a', 'b', 'c', 'd', 'e']) await venue.send(sender, chat('<body>Supper</body>'));
+    published.length = 0;
+    await venue.send('juliet', takeBack(to.stanzaIdIn(await venue.send('juliet', write(TEXT)))));
+    expect(published).toEqual([]);
+    venue.world.fire('push romeo@localhost phone');
+    await venue.world.settle();
+    expect(published.join('').match(/Dinner|New message/g)).toEqual([shown]);
+  });
+});
