@@ -46,7 +46,7 @@ export function checkLandingPage({ invitations }: Beside, sources: readonly Conf
 
 /** What a server adds to its configuration once it has the authenticator of a plugin or a program.
  *  @internal */
-export type WithOwnLogins = Pick<ChangeHost['policy'], 'ownLogins'>;
+export type WithOwnLogins = Pick<ChangeHost['policy'], 'ownLogins' | 'tryPassword'>;
 
 /** What the keys `ldap` and `jwt`, and such an authenticator, mean for the passwords in the store.
  *  @internal */
@@ -54,8 +54,10 @@ export const passwordPolicyOf = ({
   ldap,
   jwt,
   ownLogins,
+  tryPassword,
 }: { ldap?: object; jwt?: object } & WithOwnLogins): ChangeHost['policy'] => ({
   ...(ownLogins && { ownLogins }),
+  ...(tryPassword && { tryPassword }),
   ...(ldap && { hasExternalPasswords: true }),
   ...(jwt && { hasJwtLogins: true }),
 });

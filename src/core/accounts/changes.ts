@@ -15,7 +15,7 @@ import { revokeStored } from './push-services.ts';
 import { beingRemoved } from './removal-fence.ts';
 import { readRemoval } from './stored-removal.ts';
 
-export type PasswordPolicy = Pick<CoreConfig, 'hasExternalPasswords' | 'hasJwtLogins' | 'ownLogins'>;
+export type PasswordPolicy = Pick<CoreConfig, 'hasExternalPasswords' | 'hasJwtLogins' | 'ownLogins' | 'tryPassword'>;
 
 /** Who makes a change, and how it reaches the running server. */
 export interface ChangeHost {
@@ -28,6 +28,8 @@ export interface ChangeHost {
   spellingOf?(account: BareJid): string;
   /** Whether the directory has an enabled entry for an account; undefined if it doesn't say. A core can't ask. */
   hasEntry?(account: BareJid): Task<boolean | undefined>;
+  /** Waits for the `tryPassword` of the policy. */
+  awaitTrial?(trial: Promise<StanzaError | null>): Task<StanzaError | null>;
   /** Puts a new account into its shared groups. */
   regroup(added: BareJid): Task | undefined;
   /** Ends the sessions and push notifications of an account, but those of the session that asks. */
@@ -63,10 +65,12 @@ const mayReturnByJwt =
 export const noSuchAccount = (account: string): StanzaError =>
   new StanzaError('item-not-found', `There is no account ${account}.`);
 
+export const ignoredPassword = externalPasswords(authenticator);
+
 /** Why {@link setPassword} refuses every password. An interface asks this before it has somebody type one. */
 export function passwordRefusal({ hasExternalPasswords, ownLogins }: PasswordPolicy): StanzaError | undefined {
   if (hasExternalPasswords === true) return externalPasswords(directory);
-  return ownLogins === 'external' ? externalPasswords(authenticator) : undefined;
+  return ownLogins === 'external' ? ignoredPassword : undefined;
 }
 
 /** What goes with a password that is stored, although logins may ignore it. */
@@ -77,6 +81,18 @@ export function passwordWarning({ ownLogins }: PasswordPolicy): Changed {
       `Logins are checked by ${authenticator}. If that has passwords of its own, this one has no effect, `
       + 'and the password has to be set there.',
   };
+}
+
+/** Why a password that a user has chosen, and that is stored by now, must be taken back. Nobody could warn her: her
+ *  client saves a password that is confirmed. */
+function* trialRefusal(host: ChangeHost, account: BareJid, chosen: string | undefined): Task<StanzaError | undefined> {
+  const trial = chosen === undefined ? undefined : host.policy.tryPassword?.(account, chosen);
+  return (trial && (yield* host.awaitTrial?.(trial) ?? [])) ?? undefined;
+}
+
+interface ChosenPassword {
+  /** The password of the credentials, where its own user has chosen it. */
+  readonly chosen?: string;
 }
 
 /** Why no new account can have this address. */
@@ -93,12 +109,18 @@ export function* addAccount(
   host: ChangeHost,
   account: BareJid,
   credentials: Credentials,
-  { hasPassword = true } = {},
+  { hasPassword = true, chosen }: { readonly hasPassword?: boolean } & ChosenPassword = {},
 ): Change {
   const misspelt = spellingRefusal(host, account);
   if (misspelt !== undefined && !(yield* ask({ op: 'account.read', account })).exists) return misspelt;
   if (!(yield* ask({ op: 'account.create', account, credentials })))
     return new StanzaError('conflict', `The account ${account} already exists.`);
+  const refusal = yield* trialRefusal(host, account, chosen);
+  if (refusal !== undefined) {
+    // Nobody has been told of the account, and a whole removal would end what owners have granted to its name.
+    yield* ask({ op: 'account.remove', account });
+    return refusal;
+  }
   host.audit({ action: 'add-user', targets: [account] });
   host.reportCreation(account);
   yield* host.regroup(account) ?? [];
@@ -118,7 +140,7 @@ function entryWarning(account: BareJid, hasEntry: boolean | undefined): string |
     : `${account} can't log in unless the directory of the key ldap has an enabled entry for it.`;
 }
 
-interface PasswordOptions {
+interface PasswordOptions extends ChosenPassword {
   readonly keepsSessions?: boolean;
   /** The credentials to replace. If the account has others by now, it counts as missing. */
   readonly previous?: Credentials;
@@ -128,12 +150,19 @@ export function* setPassword(
   host: ChangeHost,
   account: BareJid,
   credentials: Credentials,
-  { keepsSessions = false, previous }: PasswordOptions = {},
+  { keepsSessions = false, previous, chosen }: PasswordOptions = {},
 ): Change {
   const refusal = passwordRefusal(host.policy);
   if (refusal !== undefined) return refusal;
+  const isTried = chosen !== undefined && host.policy.tryPassword !== undefined;
+  const before = isTried ? yield* ask({ op: 'credentials.read', account }) : null;
   if (!(yield* ask({ op: 'credentials.write', account, credentials, ...(previous && { previous }) })))
     return noSuchAccount(account);
+  const failure = yield* trialRefusal(host, account, chosen);
+  if (failure !== undefined) {
+    if (before !== null) yield* ask({ op: 'credentials.write', account, credentials: before, previous: credentials });
+    return failure;
+  }
   host.audit({
     action: 'change-user-password',
     targets: [account],

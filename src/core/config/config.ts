@@ -1,5 +1,6 @@
 /** What the core is told about itself. Not here: what it offers beside chat (config-services.ts), addresses, certificates, limits of the sockets
  *  (runtime), the configuration file (cli). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { machineDelays } from '../../../machines/server/delays.ts';
 import { defaultQueueLimits } from '../../../machines/resource/counts.ts';
 import type { Edition } from '../../../machines/editions.ts';
@@ -9,6 +10,7 @@ import type {
 import type { OfferedOperation } from '../application/operation.ts';
 import type { ChatEventType } from '../application/chat-event.ts';
 import { defaultSizes, type Sizes } from './sizes.ts';
+import type { StanzaError } from '../stanzas/error.ts';
 
 export * from './services.ts';
 
@@ -286,6 +288,10 @@ export interface CoreConfig extends AccountLimits {
   /** Set where an authenticator of a plugin or a program ignores stored passwords (`external`), or may (`unknown`).
    *  @internal */
   readonly ownLogins?: 'external' | 'unknown';
+  /** Set where users may choose passwords that such an authenticator may ignore. It tries one that has been stored,
+   *  and gives null if that logs its user in.
+   *  @internal */
+  readonly tryPassword?: (account: BareJid, password: string) => Promise<StanzaError | null>;
   /** Whether a login with a JWT creates its account. Then whoever removes an account is warned that it can return. */
   readonly hasJwtLogins?: boolean;
   /** How many messages an account takes from strangers in an hour; any number unless given. */

@@ -50,6 +50,7 @@ export function changeHostOf(server: ChangedServer, caller: Caller | undefined):
     spellingOf: (account) => storedSpellingOf(server.config(), account),
     // What the server adds by itself, the directory has just let in.
     ...(ldap && caller && { hasEntry: (account: BareJid) => awaiting(ldap.hasEntry(account)) }),
+    awaitTrial: awaiting,
     *regroup(added) {
       if (homes !== undefined) yield* awaiting(homes.regroup(added));
       else if (feed !== undefined) feed({ type: 'groups.changed', edit: { added } });

@@ -14,7 +14,7 @@ import { coreConfigWith } from '../engine/start-core.ts';
 import { storedSpellingOf } from '../engine/start-nodeprep.ts';
 import { createdView, invalidView, landingView, type InvitationLink } from './invitation-views.ts';
 import type { LinkPage, Visit } from './link-page.ts';
-import { passwordIn, unusablePassword, type FormErrors } from './password-fields.ts';
+import { passwordIn, unconfirmedPassword, unusablePassword, type FormErrors } from './password-fields.ts';
 
 /** How long the invitee waits for the inviter's node, which may be down. */
 const introductionMs = 5_000;
@@ -25,6 +25,7 @@ const errorsByRefusal: Readonly<Record<Exclude<SignUpRefusal, 'spent'>, FormErro
   reserved: taken,
   'other-name': { username: 'The invitation is only for this address.' },
   'unusable-password': { password: unusablePassword },
+  'unconfirmed-password': { password: unconfirmedPassword },
   'in-use': { username: 'The invitation has just been tried with another name. Please try again in a minute.' },
 };
 

@@ -9,6 +9,8 @@ export type FormErrors = Partial<Record<'username' | 'password', string>>;
 const shortestPassword = 8;
 
 export const unusablePassword = "This password has a character that can't be used. Please choose another one.";
+export const unconfirmedPassword =
+  "The service that checks logins doesn't accept this password. Please ask the person who sent you the link.";
 
 /** A password is never sent back to the browser, so the fields are always empty. */
 export function passwordFields(label: string, errors: FormErrors): Html {

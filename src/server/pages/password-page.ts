@@ -1,5 +1,6 @@
 /** The page on which a user sets a new password. Not here: the link in the store (password-links.ts). @module */
-import { passwordRefusal, setPassword, type ChangeHost } from '../../core/accounts/changes.ts';
+import { ignoredPassword, passwordRefusal, setPassword, type ChangeHost } from '../../core/accounts/changes.ts';
+import { unanswered } from '../../core/kernel/hooks.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Credentials } from '../../core/store/store.ts';
 import { passwordPolicyOf } from '../../config/config-logins.ts';
@@ -7,7 +8,7 @@ import { changeHostOf } from '../changes/change-host.ts';
 import { loginDetails } from './apps.ts';
 import { field, html, type Page } from './html.ts';
 import type { LinkPage, Visit } from './link-page.ts';
-import { passwordFields, passwordIn, type FormErrors } from './password-fields.ts';
+import { passwordFields, passwordIn, unconfirmedPassword, type FormErrors } from './password-fields.ts';
 import { findPasswordLink, type PasswordLink } from '../changes/password-links.ts';
 
 export const passwordPage: LinkPage<PasswordLink> = {
@@ -27,7 +28,9 @@ export const passwordPage: LinkPage<PasswordLink> = {
     const credentials = await visit.server.deriveCredentials(password);
     // The link may have ended while the keys were derived.
     if ((await this.find(visit)) === undefined) return this.invalid(visit, form);
-    if (!(await redeem(visit, link, credentials))) return this.invalid(visit, form);
+    const outcome = await redeem(visit, link, credentials, password);
+    if (outcome === 'unusable') return formPage(account, { password: unconfirmedPassword });
+    if (outcome === 'used') return this.invalid(visit, form);
     return {
       status: 200,
       title: 'Your new password is set',
@@ -45,8 +48,13 @@ ${form !== undefined && html`<p>If you pressed the button twice, your password i
   }),
 };
 
-/** @returns false if the link has been used meanwhile */
-async function redeem({ server, client }: Visit, { account, previous }: PasswordLink, credentials: Credentials) {
+/** @returns `used` if the link has been used meanwhile; `unusable` if the password would not log her in */
+async function redeem(
+  { server, client }: Visit,
+  { account, previous }: PasswordLink,
+  credentials: Credentials,
+  chosen: string,
+): Promise<'set' | 'used' | 'unusable'> {
   let isSet = false;
   const audit: ChangeHost['audit'] = (change) => {
     isSet = true;
@@ -54,16 +62,17 @@ async function redeem({ server, client }: Visit, { account, previous }: Password
     server.audit.record({ by: 'password link', address: client }, change);
   };
   try {
-    await runTask(
+    const outcome = await runTask(
       server.store,
-      setPassword({ ...changeHostOf(server, undefined), audit }, account, credentials, { previous }),
+      setPassword({ ...changeHostOf(server, undefined), audit }, account, credentials, { previous, chosen }),
     );
+    if (outcome === ignoredPassword || outcome === unanswered) return 'unusable';
   } catch (error) {
     // Once the password is set, the user must be told so.
     if (!isSet) throw error;
     server.log.error({ err: error, account }, 'the push notifications of an account could not be ended');
   }
-  return isSet;
+  return isSet ? 'set' : 'used';
 }
 
 function formPage(account: string, errors?: FormErrors): Page {

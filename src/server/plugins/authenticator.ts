@@ -1,12 +1,16 @@
 /** The authenticator of a plugin or a program, under the rule for hooks: only a documented result admits, and there is
  *  a time limit. Not here: what it means for changes of passwords (src/core/accounts/changes.ts), and for health
  *  (../logins/login-problem.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { WithOwnLogins } from '../../config/config-logins.ts';
 import type { Config } from '../../config/config.ts';
-import { isPromise, wrongResult } from '../../core/kernel/hooks.ts';
+import { ignoredPassword } from '../../core/accounts/changes.ts';
+import { isPromise, unanswered, wrongResult } from '../../core/kernel/hooks.ts';
 import { PluginFailure } from '../../core/kernel/plugin-failure.ts';
+import type { StanzaError } from '../../core/stanzas/error.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { Store } from '../../core/store/store.ts';
+import { HourlyQuota } from '../../core/support/quota.ts';
 import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from '../../runtime/authenticator.ts';
 import { defaultLimits, longLoginLimits } from '../../runtime/limits.ts';
 import type { Log } from '../../runtime/log.ts';
@@ -17,6 +21,9 @@ import { withMethods, type Method } from './members.ts';
 
 /** A program's check has as long as the client has to log in, since it may wait for a second factor. */
 const pluginCheckMs = 10_000;
+
+/** For each account. A trial tells whether the backend has that password, and must be slower than a login. */
+const trialsPerHour = 60;
 
 /** The methods that give names for the stream's features. One that fails offers nothing. */
 const offers = new Set(['mechanisms', 'tokenMechanisms', 'upgrades']);
@@ -55,6 +62,7 @@ export class OwnLogins {
   readonly #made: Authenticator;
   readonly #blame: Blame;
   readonly #loginMs: number;
+  readonly #trials = new HourlyQuota(trialsPerHour);
 
   /** @param plugin the name of its file; undefined for a program
    *  @throws PluginFailure */
@@ -81,10 +89,29 @@ export class OwnLogins {
     const config = this.#plugin === undefined ? given : withPluginLogins(given);
     const { usesStoredPasswords } = this.#made;
     if (usesStoredPasswords === true) return config;
-    // An operator who lets users choose passwords here says that something reads them.
+    if (usesStoredPasswords !== false) return { ...config, ownLogins: 'unknown' };
+    // Where users choose passwords here, the check may read them from the store. Only a trial tells.
     const isChosenHere = config.registration || config.invitations?.enabled === true;
-    return { ...config, ownLogins: usesStoredPasswords === false && !isChosenHere ? 'external' : 'unknown' };
+    return isChosenHere
+      ? { ...config, ownLogins: 'unknown', tryPassword: this.#tryPassword }
+      : { ...config, ownLogins: 'external' };
   }
+
+  /** Logs in with a password, as a client would. */
+  readonly #tryPassword = async (account: BareJid, password: string): Promise<StanzaError | null> => {
+    if (!this.#trials.take(account, Date.now())) return unanswered;
+    const at = account.lastIndexOf('@');
+    const channel = { secure: true, insecurePlain: false, domain: account.slice(at + 1), bindings: new Map() };
+    const message = Buffer.from(`\0${account.slice(0, at)}\0${password}`).toString('base64');
+    try {
+      const outcome = await this.authenticator.begin(channel, 'PLAIN')?.respond(message);
+      if (outcome?.type === 'failure' && outcome.condition === 'temporary-auth-failure') return unanswered;
+      return outcome?.type === 'success' && outcome.account === account ? null : ignoredPassword;
+    } catch (error) {
+      this.#blame.report('authenticator', error);
+      return unanswered;
+    }
+  };
 
   #guard(name: string, method: Method): Method {
     if (name === 'begin') return (...args) => this.#begin(...(args as Parameters<Authenticator['begin']>));

@@ -2,7 +2,7 @@
  *  account, after it. Off unless it is among the features. Spec: XEP-0077. @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { addAccount, deleteAccount, setPassword, type Changed } from '../../accounts/changes.ts';
+import { addAccount, deleteAccount, ignoredPassword, setPassword, type Changed } from '../../accounts/changes.ts';
 import { credentialsOf } from '../../accounts/passwords.ts';
 import { Kernel } from '../../kernel/kernel.ts';
 import { CoreChangeHost } from '../../sessions/change-host.ts';
@@ -106,8 +106,10 @@ function* answerStranger(host: Host, type: string | undefined, query: Element, m
   if (!(yield* mayRegister())) return new StanzaError('resource-constraint'); // XEP-0077 §3.1.2: one can ask too often
   const credentials = yield* credentialsOf(wanted.password);
   if (credentials instanceof StanzaError) return credentials;
-  const outcome = yield* addAccount(new CoreChangeHost(kernelOf(host)), account, credentials);
-  return outcome instanceof StanzaError ? new StanzaError(outcome.condition) : null; // XEP-0077 §3.1.1
+  const changes = new CoreChangeHost(kernelOf(host));
+  const outcome = yield* addAccount(changes, account, credentials, { chosen: wanted.password });
+  if (!(outcome instanceof StanzaError)) return null;
+  return outcome === ignoredPassword ? outcome : new StanzaError(outcome.condition); // XEP-0077 §3.1.1
 }
 
 /** The answer to a registration of a reserved name. */
@@ -142,7 +144,7 @@ function* answerMember(host: Host, { type, payload, resource }: IqRequest): Task
   if (wanted.username !== local) return new StanzaError('bad-request');
   const credentials = yield* credentialsOf(wanted.password);
   if (credentials instanceof StanzaError) return credentials;
-  return answerOf(yield* setPassword(changeHost, account, credentials));
+  return answerOf(yield* setPassword(changeHost, account, credentials, { chosen: wanted.password }));
 }
 
 function answerOf(outcome: Changed | StanzaError): IqAnswer {

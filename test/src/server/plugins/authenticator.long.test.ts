@@ -1,5 +1,6 @@
 /** The authenticator of a plugin or a program: its wrong results, the password that it gets, and what administrators
  *  learn of it. Not here: a directory (../logins/ldap.long.test.ts). @module */
+import type { Element } from 'ltx';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { memoryStore, parseConfig, passwordAuthenticator, saslAuthenticator } from '../../../../src/index.ts';
 import type { EmbeddedServerOptions, PasswordCheck, Store } from '../../../../src/index.ts';
@@ -47,7 +48,7 @@ describe.each(['plugin', 'program'] as const)('of a %s', (owner) => {
     }
     const blamed = () =>
       log.lines.splice(0).flatMap(({ level, facts }) => (level === 'error' ? [[facts['plugin'], facts['hook']]] : []));
-    return { server, logIn, blamed };
+    return { server, connect, logIn, blamed };
   }
   const blame = [owner === 'plugin' ? 'own.mjs' : undefined, 'authenticator'];
 
@@ -128,6 +129,54 @@ describe.each(['plugin', 'program'] as const)('of a %s', (owner) => {
     expect((await server.admin.accounts.setPassword({ account, password })).warning).toContain('has no effect');
     expect((await server.admin.accounts.remove({ account })).warning).toContain('can log in again');
     expect(await server.admin.accounts.add({ account })).toEqual({ account: 'romeo@localhost' });
+  });
+
+  describe.each(['memory', 'SQLite'])('with registration, in %s', (kind) => {
+    const NEW = 'a better password';
+    const options = () => ({ registration: true, ...(kind === 'SQLite' && { data: temporaryFolder() }) });
+    const outcomeOf = (answer: Element) => answer.getChild('error')?.getChildElements()[0]?.name ?? 'result';
+    const change =
+      `<iq id="c" type="set"><query xmlns="jabber:iq:register"><username>juliet</username>`
+      + `<password>${NEW}</password></query></iq>`;
+    /** A check that takes `secret`, and the stored password if it is told so. */
+    const reading = (mode: () => 'stored' | 'own' | 'down') => (store: Store) =>
+      passwordAuthenticator(
+        async (name, password) => {
+          if (password === 'secret' || mode() === 'own') return password === 'secret';
+          if (mode() === 'down') fail();
+          const outcome = await saslAuthenticator({ store }).begin(channel, 'PLAIN')!.respond(plain(name, password));
+          return outcome.type === 'success';
+        },
+        { store },
+      );
+
+    test.each([
+      ['own', 'not-allowed'],
+      ['down', 'internal-server-error'],
+      ['stored', 'result'],
+    ] as const)('a chosen password is confirmed only if it works: the check is %s', async (first, outcome) => {
+      let mode: typeof first = first;
+      const { server, connect, logIn } = await served(
+        reading(() => mode),
+        options(),
+      );
+      const created: string[] = [];
+      await server.accounts.create('juliet', 'the former password');
+      server.on('accountCreated', (account) => void created.push(account));
+      const juliet = await connect();
+      await juliet.logIn('juliet', 'secret');
+      expect(outcomeOf(await juliet.ask(change))).toBe(outcome);
+      expect(outcomeOf(await (await connect()).register('romeo', NEW))).toBe(outcome);
+      mode = 'stored';
+      const isDone = outcome === 'result';
+      const logins = [
+        await logIn('juliet', NEW),
+        await logIn('romeo', NEW),
+        await logIn('juliet', 'the former password'),
+      ];
+      expect(logins.map((each) => each === 'success')).toEqual([isDone, isDone, !isDone]);
+      expect(created.includes('romeo@localhost')).toBe(isDone);
+    });
   });
 
   test('where stored passwords may count, one is set with a warning; where they do, without', async () => {

@@ -81,6 +81,8 @@ function errorOf(refusal: SignUpRefusal, { name }: Invitation): StanzaError {
       return new StanzaError('conflict');
     case 'unusable-password':
       return new StanzaError('not-acceptable', "The password can't be used.");
+    case 'unconfirmed-password':
+      return new StanzaError('not-allowed', "The service that checks logins doesn't accept the password.");
     case 'in-use':
       return new StanzaError('item-not-found', 'The invitation is being used for another name. Try again in a minute.');
     case 'spent':

@@ -2,10 +2,11 @@
  *  invitation creates one account, however many processes try at once, and wherever one of them stops. Spec: XEP-0445
  *  §4, §5. @module */
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import { addAccount, type ChangeHost } from '../../../accounts/changes.ts';
+import { addAccount, ignoredPassword, type ChangeHost } from '../../../accounts/changes.ts';
 import { credentialsOf } from '../../../accounts/passwords.ts';
 import type { AuditedChange } from '../../../kernel/audit.ts';
 import type { Host } from '../../../kernel/feature.ts';
+import { unanswered } from '../../../kernel/hooks.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
 import type { Credentials } from '../../../store/store.ts';
 import { ask, unlessFailed } from '../../../store/task.ts';
@@ -17,8 +18,10 @@ import { joinGroup } from './group.ts';
 import { accountAt, isAuthorized, isStored, shortIdOf, spend } from './records.ts';
 import type { Invitation } from './records.ts';
 
-/** Why no account was created. `in-use`: a registration of another name is under way, or has just failed. */
-export type SignUpRefusal = 'other-name' | 'reserved' | 'taken' | 'unusable-password' | 'in-use' | 'spent';
+/** Why no account was created. `in-use`: a registration of another name is under way, or has just failed.
+ *  `unconfirmed-password`: the authenticator of a plugin or a program has not accepted it. */
+export type SignUpRefusal =
+  'other-name' | 'reserved' | 'taken' | 'unusable-password' | 'unconfirmed-password' | 'in-use' | 'spent';
 
 /** After this time a claim without an account is taken for abandoned. */
 const claimMs = 60_000;
@@ -60,7 +63,7 @@ export function* signUp(
   yield* writeClaim(domain, claim);
   // If the store fails from here on, the claim stays: the account may have been created all the same.
   const refusal =
-    (yield* awaitTurn(domain, invitation, claim)) ?? (yield* create(host, invitation, account, credentials));
+    (yield* awaitTurn(domain, invitation, claim)) ?? (yield* create(host, invitation, account, credentials, password));
   yield* unlessFailed(refusal === undefined ? finish(domain, invitation) : withdraw(domain, [claim]));
   return refusal ?? 'created';
 }
@@ -70,8 +73,11 @@ function* create(
   invitation: Invitation,
   account: BareJid,
   credentials: Credentials,
-): Task<'taken' | undefined> {
-  if ((yield* addAccount(host.changes, account, credentials)) instanceof StanzaError) return 'taken';
+  chosen: string,
+): Task<SignUpRefusal | undefined> {
+  const outcome = yield* addAccount(host.changes, account, credentials, { chosen });
+  if (outcome instanceof StanzaError)
+    return outcome === ignoredPassword || outcome === unanswered ? 'unconfirmed-password' : 'taken';
   const { group, issuer } = invitation;
   const [id, invitedBy] = [shortIdOf(invitation.id), issuer?.grant?.account];
   // The account exists by now, so the registration succeeds even without the group.
