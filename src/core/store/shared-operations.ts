@@ -29,6 +29,8 @@ export interface SharedOperations {
       readonly limit: number;
       readonly screened?: boolean;
       readonly aside?: Aside;
+      /** The room of the event has gone, though another may have its address by now. It never comes with `aside`. */
+      readonly hasEnded?: true;
     };
     reply: readonly StoreReply<'offline.append'>[];
   };

@@ -50,7 +50,7 @@ export function offlineOperations(memory: Queues): OperationsOf<'offline'> {
       const { accounts, room, at, limit, screened = false, aside } = request;
       const terms = aside === undefined ? ({ isExempt: true, countsExempt: true } as const) : { aside };
       const message = { at, xml: '', room, limit, screened, ...terms };
-      const hasEnded = !memory.rooms.isOpen(room);
+      const hasEnded = request.hasEnded === true || !memory.rooms.isOpen(room);
       return accounts.map((account) =>
         append(memory.accounts.get(account), message, undefined, () => memory.texts.hold(account, request, hasEnded)),
       );

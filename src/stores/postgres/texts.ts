@@ -33,7 +33,8 @@ export const textFunctions: readonly string[] = [
       LIMIT 1 FOR KEY SHARE SKIP LOCKED;
       IF FOUND THEN RETURN _id; END IF;
       -- Or the removal of the room could pass this text by.
-      PERFORM FROM room WHERE jid = r->>'room' AND NOT room_json(listing) ? 'destroyed' FOR KEY SHARE;
+      PERFORM FROM room WHERE jid = r->>'room' AND NOT room_json(listing) ? 'destroyed' AND NOT r ? 'hasEnded'
+      FOR KEY SHARE;
       INSERT INTO offline_text (room, name, at, expiry_at, xml)
       VALUES (r->>'room', r->>'name', (r->'at')::bigint, CASE WHEN FOUND THEN (r->'at')::bigint END, r->>'xml')
       RETURNING id INTO _id;

@@ -2,7 +2,7 @@
  *  table (schema-offline.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { SharedText } from '../../core/store/shared-operations.ts';
+import type { SharedOperations, SharedText } from '../../core/store/shared-operations.ts';
 import type { OperationsOf, Reply } from '../operations.ts';
 
 /** @internal */
@@ -17,13 +17,16 @@ export function textOperations(database: DatabaseSync): OperationsOf<'text'> {
 
 /** Finds the number of a text, and writes the text if the store lacks it. The caller must give it a message.
  *  @internal */
-export function textWriter(database: DatabaseSync): (text: SharedText & { readonly at: number }) => number {
+export function textWriter(database: DatabaseSync): (text: SharedOperations['offline.share']['request']) => number {
   const find = database.prepare('SELECT id FROM offline_text WHERE room = ? AND name = ?');
   const insert = database.prepare(`
     INSERT INTO offline_text (room, name, at, expiry_at, xml)
-    VALUES (:room, :name, :at, (SELECT :at FROM room WHERE jid = :room AND listing -> 'destroyed' IS NULL), :xml)`);
-  return ({ room, name, at, xml }) =>
-    Number(find.get(room, name)?.['id'] ?? insert.run({ room, name, at, xml }).lastInsertRowid);
+    VALUES (:room, :name, :at,
+      (SELECT :at FROM room WHERE jid = :room AND listing -> 'destroyed' IS NULL AND NOT :ended), :xml)`);
+  return ({ room, name, at, xml, hasEnded = false }) =>
+    Number(
+      find.get(room, name)?.['id'] ?? insert.run({ room, name, at, xml, ended: Number(hasEnded) }).lastInsertRowid,
+    );
 }
 
 /** The same for a message that is set aside. Undefined if the text has ended, so that it can have no such message.

@@ -121,6 +121,14 @@ export function sharedContract(perform: NodeStore['perform']): void {
     expect([await stored(), await texts()]).toEqual([['late'], ['late']]);
   });
 
+  test('shared: an event of a former room of that address waits, and is not set aside', async () => {
+    await open();
+    await Promise.all([share('former', { hasEnded: true }), share('present')]);
+    expect(await stored()).toEqual(['former', 'present']);
+    for (const account of [juliet, romeo]) await remove(account, { aside });
+    expect([await stored(), await texts()]).toEqual([['present'], ['present']]);
+  });
+
   test('shared: one request writes what many accounts have missed', async () => {
     await open();
     const writes = [juliet, jid('nobody@capulet.example'), romeo].map((account) => ({

@@ -100,3 +100,21 @@ test('an event that no client has read outlasts its room beside a phone too', as
   const read = [...(await venue.heard('nurse/laptop')), ...(await venue.send('nurse/laptop', '<presence/>'))];
   expect(String(read)).toContain('secret');
 });
+
+test.each([true, false])('an event that a phone gives back is set aside only for its own room: %s', async (isSame) => {
+  const { venue } = await open({}, {}, (opened) =>
+    subscribeBesideAPhone(opened).then(() => opened.logOut('nurse/page')),
+  );
+  if (!isSame)
+    await venue.send('juliet', owner('set', '<destroy/>'), enter('juliet'), configure({ persistentroom: 1 }));
+  for (const timer of [...venue.world.timers.keys()].filter((name) => name.includes('session')))
+    venue.world.fire(timer);
+  await venue.world.settle();
+  expect(await stored(venue)).toContain('secret');
+  // A message ends the wait of a client without presence.
+  await venue.client('nurse/page');
+  await venue.send('juliet', '<message to="nurse@localhost" type="chat"><body>So</body></message>');
+  expect(String(await venue.heard('nurse/page'))).toContain('secret');
+  await venue.logOut('nurse/page');
+  expect((await stored(venue)).includes('secret')).toBe(isSame);
+});
