@@ -140,7 +140,11 @@ WebSocket, with Jetty 12.1 and an older libidn. Today's command has more stateme
 | Prosody 13.0.1 | 0.6.0 | it loses a headline to the sender's own bare JID, as 0.12.3 does | 5 of 16 |
 
 Openfire 5.1.1 [still has both faults of the article in part](../explanation/the-bug.md#the-bug-in-other-servers). It
-also loses directed presence to a connected full JID, which the table doesn't count.`;
+also loses directed presence to a connected full JID, against RFC 6121 §8.5.3.1, which the table doesn't count.
+
+The cause of the lost presence is in \`PresenceRouter.handle\`. It takes its recipients from \`getRoutes\`, which leaves out
+an unavailable resource unless that has directed presence with the sender. With one changed line, which accepts any
+connected full JID, all 16 statements of \`rfc6121\` hold. Openfire's own tests were not run on that change.`;
 
 function pageOf(servers: readonly Checked[]): string {
   return [
