@@ -189,6 +189,8 @@ export class ComponentStream implements PeerStream {
   }
 
   #receive(element: Element): void {
+    // Gateways build stanzas with the libraries of clients and servers. A stream error would lose what follows.
+    if (element.attrs.xmlns === NS.client || element.attrs.xmlns === NS.server) delete element.attrs.xmlns;
     this.#inbox.take({
       stanza: this.#state.hasTag('established') ? element : undefined,
       isForStore: () => !this.#asksForPrivilege(element) && keepsItsOrder(this.#kernel, element),

@@ -30,6 +30,14 @@ describe('a component (XEP-0114 §3)', () => {
     expect(String(await juliet.next())).toContain(`from="anybody@${domain}/at-all"`);
   });
 
+  test.each(['jabber:client', 'jabber:server'])('may write a stanza in %s, and stays connected', async (xmlns) => {
+    const gate = new Component(world, domain, secret);
+    const line = message(`porter@${domain}`, 'juliet@verona.test/balcony');
+    gate.say(line.replace('<message', `<message xmlns="${xmlns}"`) + line);
+    expect([String(await juliet.next()), String(await juliet.next())]).toEqual([line, line]);
+    expect(faultOf(gate)).toBeUndefined();
+  });
+
   test.each([
     { what: 'another secret', connect: () => new Component(world, domain, 'guessed'), fault: 'not-authorized' },
     { what: 'a domain that nobody has been promised', connect: () => new Component(world, 'other.verona.test', secret), fault: 'host-unknown' },
