@@ -97,6 +97,7 @@ export const knownXeps: readonly KnownXep[] = [
   ],
   ['0445', 'Pre-Authenticated In-Band Registration', '0.2.0'],
   ['0474', 'SASL SCRAM Downgrade Protection', '0.5.0'],
+  ['0478', 'Stream Limits Advertisement', '0.2.0', 'partial', 'Everything but the idle time.'],
   ['0480', 'SASL Upgrade Tasks', '0.2.0'],
   ['0484', 'Fast Authentication Streamlining Tokens', '0.2.0', 'partial', 'Everything but TLS 0-RTT.'],
   ['0486', 'MUC Avatars', '0.1.0'],

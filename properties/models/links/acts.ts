@@ -142,7 +142,10 @@ export async function answersPings(scene: Scene, random: Random): Promise<void> 
     scene.say(`<iq type="${type}" id="${wire.ping}" from="${THEIRS}" to="${OURS}">${content}</iq>`);
     wire.ping = undefined;
   }
-  link.outbox.acknowledge(Infinity);
+  do {
+    link.outbox.acknowledge(Infinity);
+    link.drain();
+  } while (link.outbox.unacknowledged.length > 0);
   if (link.hasStopped) link.close();
 }
 

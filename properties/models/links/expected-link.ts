@@ -64,7 +64,8 @@ export class ExpectedLink {
       if (this.stream?.counts === undefined) this.close();
       else this.abort('resource-constraint');
     }
-    if (this.state === 'up') return this.#write(stanza);
+    if (this.state === 'up' && this.outbox.waiting.length === 0 && !this.outbox.holdsBack(stanza))
+      return this.#write(stanza);
     this.outbox.add(stanza);
     if (this.state === 'idle') this.#enter('opening.connecting');
   }
@@ -85,13 +86,21 @@ export class ExpectedLink {
   acknowledge(counts: Counts, count: number): void {
     counts.acknowledged += count;
     this.outbox.acknowledge(count);
+    this.drain();
+  }
+
+  /** What waits goes out, as far as it needs no acknowledgement first. */
+  drain(): void {
+    const { waiting } = this.outbox;
+    while (this.state === 'up' && waiting[0] !== undefined && !this.outbox.holdsBack(waiting[0]))
+      this.#write(waiting.shift() as Stanza);
   }
 
   /** The lost stream goes on: what has not arrived is sent again, and that is no repetition. */
   resume(stream: LinkedStream, lost: Counts, count: number): void {
     this.acknowledge(lost, count);
     stream.counts = lost;
-    stream.wire.due.push(...this.outbox.unacknowledged.map(wordsOf));
+    stream.wire.due.push(...this.outbox.resend().map(wordsOf));
     this.comeUp(stream, true);
   }
 
@@ -103,7 +112,8 @@ export class ExpectedLink {
     this.usedAt = this.clock.now;
     this.askAboutKeys();
     if (!isResumed) this.outbox.lose();
-    for (const stanza of this.outbox.flush()) this.#write(stanza);
+    this.outbox.merge();
+    this.drain();
     if (this.hasStopped) this.finish();
   }
 

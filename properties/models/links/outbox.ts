@@ -38,6 +38,7 @@ export interface Stanza {
 
 const nameOf = ({ kind }: Stanza): string => kinds[kind][0];
 const typeOf = ({ kind }: Stanza): string | undefined => kinds[kind][1];
+const isLarge = ({ kind }: Stanza): boolean => kind === 'large message';
 const isAvailability = (stanza: Stanza): boolean => nameOf(stanza) === 'presence' && typeOf(stanza) !== 'error';
 
 export const isMessage = (stanza: Stanza): boolean => nameOf(stanza) === 'message';
@@ -74,13 +75,15 @@ export class Outbox {
   readonly #withdrawn = new Set<string>();
   readonly #limit: number;
   #submitted = 0;
+  /** How often the oldest unacknowledged stanza has been sent again over a resumed stream. */
+  #resends = 0;
 
   constructor(limit: number) {
     this.#limit = limit;
   }
 
   get isOverLimit(): boolean {
-    return this.unacknowledged.filter(({ kind }) => kind === 'large message').length > 1;
+    return this.unacknowledged.filter(isLarge).length > 1;
   }
 
   /** Notes a new stanza, and gives it its number. */
@@ -100,12 +103,30 @@ export class Outbox {
     else this.#bounce(stanza, 'resource-constraint', { code: 'link-queue-full', limit: this.#limit });
   }
 
-  /** Takes all that is to be sent now that the link is up: the kept goodbyes are in their former places. */
-  flush(): Stanza[] {
-    const all = [...this.kept.values(), ...this.waiting.splice(0)];
-    if (this.kept.size > 0) all.sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
+  /** The link is up, so the kept goodbyes wait in their former places. */
+  merge(): void {
+    this.waiting.unshift(...this.kept.values());
+    if (this.kept.size > 0) this.waiting.sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
     this.kept.clear();
-    return all;
+  }
+
+  /** Whether a stanza waits for an acknowledgement: a large repetition travels alone, and nothing large follows a
+   *  repetition. */
+  holdsBack(next: Stanza): boolean {
+    const [oldest] = this.unacknowledged;
+    if (oldest === undefined) return false;
+    if (oldest.losses !== undefined) return isLarge(oldest) || isLarge(next);
+    return next.losses !== undefined && isLarge(next);
+  }
+
+  /** What a resumed stream carries again. An empty answer replaces what five such streams have not got through. */
+  resend(): readonly Stanza[] {
+    const [oldest] = this.unacknowledged;
+    if (oldest !== undefined && (this.#resends += 1) === 6) {
+      this.unacknowledged[0] = { kind: 'answer', id: 'skipped', from: '', to: THEIRS };
+      this.#giveUp({ ...oldest, losses: 6 });
+    }
+    return this.unacknowledged;
   }
 
   write(stanza: Stanza): void {
@@ -116,6 +137,7 @@ export class Outbox {
   }
 
   acknowledge(count: number): void {
+    if (count > 0) this.#resends = 0;
     const reason = { code: 'to-server', domain: THEIRS, isAcknowledged: true };
     for (const { id } of this.unacknowledged.splice(0, count).filter(isMessage))
       this.dueFates.push({ id, fate: 'routed', condition: undefined, reason });
@@ -133,11 +155,11 @@ export class Outbox {
    *  bounce. The rest is sent again before all else, but for available presence that later presence replaces. */
   lose(): void {
     const again: Stanza[] = [];
+    this.#resends = 0;
     for (const lost of this.unacknowledged.splice(0)) {
       const stanza = { ...lost, losses: (lost.losses ?? 0) + 1 };
       if (stanza.kind !== 'request' && stanza.losses === 1) again.push(stanza);
-      else if (stanza.kind !== 'request' || this.answer(stanza))
-        this.#bounce(stanza, 'remote-server-timeout', { code: 'link-lost' });
+      else this.#giveUp(stanza);
     }
     const isReplaced = ({ kind, from, to }: Stanza, index: number): boolean =>
       kind === 'presence'
@@ -149,9 +171,14 @@ export class Outbox {
     for (const stanza of this.waiting.splice(0)) this.#bounce(stanza, condition, reason);
   }
 
+  #giveUp(stanza: Stanza): void {
+    if (stanza.kind !== 'request' || this.answer(stanza))
+      this.#bounce(stanza, 'remote-server-timeout', { code: 'link-lost' });
+  }
+
   #bounce(stanza: Stanza, condition: string, reason: object): void {
     const { id, from } = stanza;
-    if (stanza.losses === 3) this.hasDeferred = true;
+    if ((stanza.losses ?? 0) >= 3 && stanza.kind === 'unavailable presence') this.hasDeferred = true;
     else if (stanza.kind === 'unavailable presence') this.kept.set(`${from} ${stanza.to}`, { ...stanza, isKept: true });
     if (stanza.isKept || typeOf(stanza) === 'error' || typeOf(stanza) === 'result') return;
     if (isAvailability(stanza) && !this.#refusePresence(stanza, condition)) return;

@@ -208,6 +208,15 @@ export interface CoreConfig extends AccountLimits {
   /** Characters of one page of stored or archived messages: what a client that reads slowly must be able to leave unread; 262,144 unless given, and
    *  never more than `resumption.queue`. A message that is longer is a page of its own. */
   readonly pageLength?: number;
+  /** The limits with which the core's caller reads streams, as in `Limits`. The core only announces them (XEP-0478);
+   *  without them it announces none. */
+  readonly streamLimits?: {
+    readonly maxStanzaBytes: number;
+    readonly maxStanzaBytesUnauthenticated: number;
+    readonly maxStanzaBytesOfServers: number;
+    readonly maxDepth: number;
+    readonly maxAttributes: number;
+  };
   /** Other sizes of batches and pages, for the simulation.
    *  @internal */
   readonly sizes?: Partial<Sizes>;

@@ -149,6 +149,8 @@ export interface InfoForm {
 export interface Discovery extends Pick<IqRequest, 'from' | 'resource' | 'source' | 'account'> {
   readonly about: 'info' | 'items';
   readonly node: string | undefined;
+  /** The request's `<query/>`, which may ask for a page (XEP-0059). */
+  readonly query?: Element;
 }
 
 /** A client reads or writes a document of private storage (XEP-0049). */

@@ -46,3 +46,9 @@ export function linkFailureText(domain: string, { code, condition }: LinkCause):
   const sentence = (code === 'dialback-failed' ? dialbackErrors.get(condition) : undefined) ?? sentences[code];
   return `No link to ${domain}: ${sentence}${condition === undefined ? '' : ` (${condition})`}.`;
 }
+
+/** Why a stanza is kept from a server that can't read it, in words for its sender. */
+export const unreadableText = (domain: string, why: { bytes: number; depth: number } | 'refused'): string =>
+  why === 'refused'
+    ? `${domain} ends its streams at this stanza.`
+    : `The stanza is too large or too complex for ${domain}, which reads ${why.bytes} bytes and ${why.depth} levels.`;

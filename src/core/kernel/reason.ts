@@ -70,8 +70,14 @@ export type FateReason =
   /** This server doesn't federate at all. */
   | { readonly code: 'federation-off'; readonly domain: string }
   /** The domain is on the list of denied servers, or missing from the list of allowed ones. With `isAnonymous`,
-   *  it is denied only to the sender, an anonymous user. */
-  | { readonly code: 'server-denied'; readonly domain: string; readonly isAnonymous?: true }
+   *  it is denied only to the sender, an anonymous user. With `unreadable`, only this stanza is kept from that server:
+   *  it is beyond these limits, or has too many elements or attributes; or the server has ended its streams at it. */
+  | {
+      readonly code: 'server-denied';
+      readonly domain: string;
+      readonly isAnonymous?: true;
+      readonly unreadable?: { readonly bytes: number; readonly depth: number } | 'refused';
+    }
   | { readonly code: 'too-many-links'; readonly domain: string; readonly limit: number }
   | { readonly code: 'link-queue-full'; readonly domain: string; readonly limit: number }
   /** The link could not be brought up: its machine got `event` in `state`. Traces of 0.3.0 have no `cause`. */

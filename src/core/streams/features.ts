@@ -3,6 +3,7 @@
 import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Stream } from '../state/resources.ts';
+import { limitsXml } from './limits.ts';
 import { mechanismsXml, sasl2Feature } from './sasl2.ts';
 
 /** What is offered in the state that the stream has just entered (RFC 6120 §4.3.2). */
@@ -16,7 +17,7 @@ export function featuresXml(kernel: Kernel, stream: Stream): string {
     if (stream.resource?.outbox === undefined && kernel.config.streamManagement !== false) offers += `<sm xmlns="${NS.streamManagement}"/>`;
     offers += `<csi xmlns="${NS.clientState}"/>`;
     for (const feature of kernel.features) offers += (feature.streamFeatures?.authenticated ?? '') + (feature.offer?.(kernel) ?? '');
-    return `<stream:features>${offers}</stream:features>`;
+    return `<stream:features>${offers}${limitsXml(kernel.config, 'client')}</stream:features>`;
   }
   if (!channel.secure && channel.startTls) offers += `<starttls xmlns="${NS.tls}">${channel.tlsRequired ? '<required/>' : ''}</starttls>`;
   if (channel.secure || !channel.tlsRequired) {
@@ -26,5 +27,5 @@ export function featuresXml(kernel: Kernel, stream: Stream): string {
     }
     for (const feature of kernel.features) offers += feature.streamFeatures?.unauthenticated ?? '';
   }
-  return `<stream:features>${offers}</stream:features>`;
+  return `<stream:features>${offers}${limitsXml(kernel.config, 'stranger')}</stream:features>`;
 }

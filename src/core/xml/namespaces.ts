@@ -109,6 +109,7 @@ export const NS = {
   reactions: 'urn:xmpp:reactions:0', // XEP-0444
   invitedRegistration: 'urn:xmpp:ibr-token:0', // XEP-0445
   streamLimits: 'urn:xmpp:stream-limits:0', // XEP-0478
+  shapeLimits: 'urn:waystate:limits:0',
   saslUpgrade: 'urn:xmpp:sasl:upgrade:0', // XEP-0480
   scramUpgrade: 'urn:xmpp:scram-upgrade:0',
   fast: 'urn:xmpp:fast:0', // XEP-0484

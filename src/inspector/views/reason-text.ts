@@ -1,7 +1,7 @@
 /** The reasons that the core reports, in words: one entry for each code, so that a new code doesn't compile without
  *  its sentence. Not here: the order of the steps (why.ts). @module */
 import type { FollowUpEvent } from '../../core/kernel/observer.ts';
-import { linkFailureText } from '../../core/kernel/link-cause.ts';
+import { linkFailureText, unreadableText } from '../../core/kernel/link-cause.ts';
 import type { LinkCause } from '../../core/kernel/link-cause.ts';
 import type { DenyingItem, FateReason } from '../../core/kernel/reason.ts';
 import type { Wait } from '../../core/kernel/wait.ts';
@@ -140,13 +140,17 @@ const reasons: Table<FateReason, string> = {
     `${domain} is not a domain of this server, and federation is off (the key s2s.enabled).`,
     'RFC 6120 §10.4.3',
   ],
-  'server-denied': ({ domain, isAnonymous }) => [
-    'server is not allowed',
-    isAnonymous === true
-      ? `An anonymous user may not write to ${domain} without the key s2s.allowAnonymous.`
-      : `The key s2s.allow or s2s.deny excludes ${domain}.`,
-    isAnonymous === true ? 'XEP-0175 §3' : 'RFC 6120 §10.4.3',
-  ],
+  'server-denied': ({ domain, isAnonymous, unreadable }) => {
+    if (unreadable !== undefined)
+      return ["other server can't read it", unreadableText(domain, unreadable), 'XEP-0478 §4'];
+    return [
+      'server is not allowed',
+      isAnonymous === true
+        ? `An anonymous user may not write to ${domain} without the key s2s.allowAnonymous.`
+        : `The key s2s.allow or s2s.deny excludes ${domain}.`,
+      isAnonymous === true ? 'XEP-0175 §3' : 'RFC 6120 §10.4.3',
+    ];
+  },
   'too-many-links': ({ domain, limit }) => [
     'too many links',
     `It needs a new link to ${domain}, and there are as many as the key s2s.linkLimit allows: ${limit}.`,

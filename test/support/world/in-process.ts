@@ -61,6 +61,8 @@ export class InProcess implements World {
   readonly effects: Effect[] = [];
   readonly timers = new Map<string, number>();
   now = Date.UTC(2026, 10, 23);
+  /** What it reads of other servers and components. */
+  serverLimits = limits;
   /** Broken invariants are what the test is about. */
   tolerant = false;
   readonly domain: string;
@@ -118,7 +120,7 @@ export class InProcess implements World {
   join(other: OtherEnd, over: Channel, peer: PeerKind, named?: StreamId): StreamId {
     this.#last += 1;
     const stream = named ?? `${peer}-${this.#last}`;
-    this.#peers.set(stream, { other, reader: new StreamReader(limits), received: [], isOver: false });
+    this.#peers.set(stream, { other, reader: new StreamReader(this.serverLimits), received: [], isOver: false });
     this.feed({ type: 'stream.opened', stream, channel: over, ...(named === undefined && { peer }) });
     return stream;
   }
@@ -138,7 +140,7 @@ export class InProcess implements World {
 
   /** TLS is there. */
   secure(stream: StreamId, over: Channel): void {
-    this.#peer(stream).reader = new StreamReader(limits);
+    this.#renewReader(stream);
     this.feed({ type: 'tls.established', stream, channel: over });
   }
 
@@ -227,6 +229,11 @@ export class InProcess implements World {
     return peer;
   }
 
+  #renewReader(stream: StreamId): void {
+    const peer = this.#peer(stream);
+    peer.reader = new StreamReader(peer.other === undefined ? limits : this.serverLimits);
+  }
+
   #read(stream: StreamId, xml: string): void {
     const peer = this.#peer(stream);
     for (const event of peer.reader.push(new TextEncoder().encode(xml))) {
@@ -278,7 +285,7 @@ export class InProcess implements World {
         break;
       }
       case 'restart':
-        this.#peer(effect.stream).reader = new StreamReader(limits);
+        this.#renewReader(effect.stream);
         break;
       case 'authenticate':
         this.#hash(() => {

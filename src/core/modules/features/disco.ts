@@ -71,7 +71,7 @@ function discovered(
 ): IqAnswer | Task<IqAnswer> | undefined {
   const { payload: { attrs: { node } }, account, from, resource, source } = request;
   for (const [index, feature] of features.entries()) {
-    const answer = feature.discover?.(host, { about, node, account, from, resource, source });
+    const answer = feature.discover?.(host, { about, node, account, from, resource, source, query: request.payload });
     if (answer === undefined) continue;
     if (!isTask(answer)) return answer;
     return (function* (): Task<IqAnswer> {

@@ -2,13 +2,14 @@
  *  acknowledged once handled. The state outlives a stream that may be resumed. Spec: XEP-0198 §4, §5. Not here: the
  *  rules of counting (machines/resource/acknowledged.ts), who may resume a stream (link.ts, resumptions.ts), what
  *  becomes of stanzas that nobody has acknowledged (link-queue.ts). @module */
-import type { Element } from 'ltx';
+import { Element } from 'ltx';
 import { isWithin, stepAcknowledged } from '../../../../machines/resource/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../../machines/resource/acknowledged.ts';
 import type { TimerEvent } from '../../../../machines/engine/step.ts';
 import type { StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { MODULUS, ackXml, countIn, requestXml, tooHighXml } from '../../stanzas/acknowledgements.ts';
+import { domainOf } from '../../stanzas/jid.ts';
 import { streamErrorXml } from '../../streams/error.ts';
 import { serialize } from '../../xml/writer.ts';
 import { Arrivals } from './arrivals.ts';
@@ -22,6 +23,8 @@ const askAfterMs = 100;
 const answerTimeoutMs = 5_000;
 /** The default limit of unacknowledged characters. */
 const mostUnacknowledged = 16_777_216;
+/** A stanza that so many resumed streams in a row have not got through is taken for what breaks them. */
+const MOST_RESENDS = 5;
 
 /** The stream whose stanzas are counted. */
 export interface CountedStream {
@@ -47,6 +50,8 @@ export class Acknowledgements {
   /** The unacknowledged stanzas in their order, and their total length. */
   #unacknowledged: UnacknowledgedStanza[] = [];
   #length = 0;
+  /** How often the oldest of them has been sent again. */
+  #resends = 0;
   readonly #arrivals = new Arrivals(() => this.#advance({ type: 'stanza.handled' }));
   /** The peer has sent `<r/>`, and the answer waits for the store. */
   #isAsked = false;
@@ -76,6 +81,11 @@ export class Acknowledgements {
   /** The unacknowledged stanzas of one sender, in their order. */
   *sentBy(sender: Sender): Generator<OutboundStanza> {
     for (const each of this.#unacknowledged) if (each.sender === sender) yield each.outbound;
+  }
+
+  /** The first of these. */
+  oldestOf(sender: Sender): OutboundStanza | undefined {
+    return this.#unacknowledged.find((each) => each.sender === sender)?.outbound;
   }
 
   /** How many stanzas of the other server were handled. */
@@ -141,7 +151,10 @@ export class Acknowledgements {
     const h = countIn(element);
     if (h === undefined)
       return this.#stream.fail(streamErrorXml('undefined-condition', 'An acknowledgement has a count'));
+    const count = (h - this.#state.context.acked + MODULUS) % MODULUS;
+    const senders = new Set(this.#unacknowledged.slice(0, count).map(({ sender }) => sender));
     this.#advance({ type: 'ack.received', h });
+    for (const sender of senders) sender.proceed();
   }
 
   /** The answer waits for what came before, but not for ever: a count that is low does less harm than none
@@ -230,7 +243,7 @@ export class Acknowledgements {
           );
           break;
         case 'resend':
-          for (const { outbound } of this.#unacknowledged) this.#say(serialize(outbound.stanza));
+          this.#resend();
           break;
         case 'dealOut':
           this.#returnToSenders();
@@ -247,6 +260,16 @@ export class Acknowledgements {
     }
   }
 
+  /** Both ends have counted a stanza that is given up here, so an answer that nobody awaits takes its number. */
+  #resend(): void {
+    const [oldest] = this.#unacknowledged;
+    if (oldest === undefined) return;
+    const isGivenUp = (this.#resends += 1) === MOST_RESENDS + 1;
+    if (isGivenUp) this.#unacknowledged[0] = { ...oldest, outbound: fillerFor(oldest.outbound) };
+    for (const { outbound } of this.#unacknowledged) this.#say(serialize(outbound.substitute ?? outbound.stanza));
+    if (isGivenUp) oldest.sender.giveUp({ ...oldest.outbound, losses: this.#resends });
+  }
+
   #timer(what: 'ask' | 'answer'): string {
     return `acknowledged ${this.#name} ${what}`;
   }
@@ -258,6 +281,7 @@ export class Acknowledgements {
 
   /** Drops the oldest stanzas, which the peer has acknowledged. */
   #forget(count: number): void {
+    if (count > 0) this.#resends = 0;
     for (const { outbound, length } of this.#unacknowledged.splice(0, count)) {
       this.#length -= length;
       handedOver(this.#kernel, outbound);
@@ -271,4 +295,9 @@ export class Acknowledgements {
     for (const sender of new Set(left.map((each) => each.sender)))
       sender.takeBack(left.filter((each) => each.sender === sender).map(({ outbound }) => outbound));
   }
+}
+
+function fillerFor({ stanza, to, number }: OutboundStanza): OutboundStanza {
+  const from = domainOf(stanza.attrs.from ?? '')?.domain;
+  return { stanza: new Element('iq', { type: 'result', from, to: to.domain, id: 'skipped' }), to, number };
 }

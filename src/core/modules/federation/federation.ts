@@ -186,6 +186,10 @@ export class Federation {
       goodbyes: this.#goodbyes,
       failures: this.#failures,
       nextStream: () => this.#nextStream(),
+      limitsOf: (id) => {
+        const stream = this.#streams.get(id);
+        return stream instanceof Inbound ? stream.limits : undefined;
+      },
       isHosted: (domain) => isServed(this.#kernel, domain),
       rested: (rested) => void this.#links.delete(rested.name),
       stopped: (stopped) => void (this.#awaitingPing.delete(stopped) && this.#stopStreams()),
@@ -229,6 +233,7 @@ export class Federation {
       adopt: (pair, stream, counts) => linkOf(pair)?.adopt(stream, counts),
       count: (stream, counts) => this.#tellAdopters(stream, (link) => link.count(counts)),
       tell: (stream, fate) => this.#tellAdopters(stream, (link) => link.noteFate(fate)),
+      noteError: (stream, error) => this.#tellAdopters(stream, (link) => link.noteError(error)),
       release: (stream) => this.#tellAdopters(stream, (link) => link.inherit(stream)),
       ended: (stream) => void this.#streams.delete(stream),
     };

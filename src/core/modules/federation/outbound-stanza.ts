@@ -25,6 +25,14 @@ export interface OutboundStanza {
   readonly at?: number;
   /** How many streams have carried it, and ended without its acknowledgement. It may have arrived each time. */
   readonly losses?: number;
+  /** How many of these the other server has ended because of something that it has read. */
+  readonly refusals?: number;
+  /** The other server has refused this very stanza, so only a smaller substitute may go out. */
+  readonly isRefused?: boolean;
+  /** What its last stream has carried in its place (link/substitute.ts). */
+  readonly substitute?: Element | undefined;
+  /** As it was last written, it is longer than every server must read. */
+  readonly isLarge?: boolean;
   /** Its place among all stanzas for other servers. */
   readonly number: number;
   /** For a goodbye: keeps it when it can't be sent (beliefs/goodbyes.ts). */
@@ -36,6 +44,10 @@ export interface OutboundStanza {
 /** The queue that takes unacknowledged stanzas back. */
 export interface Sender {
   takeBack(stanzas: readonly OutboundStanza[]): void;
+  /** Ends a stanza that is not sent again. */
+  giveUp(outbound: OutboundStanza): void;
+  /** Some of its stanzas are acknowledged, so those that wait for that may go. */
+  proceed(): void;
 }
 
 /** Whether a stanza has a note until the other server has it (THEOREMS T15). What a room says to all its occupants
@@ -104,7 +116,7 @@ export function refuse(
   else keep(outbound);
   if (stanza.name !== 'message') {
     if (!isOwnProbe(stanza) && waitedMs === undefined) reject(kernel, stanza, condition, reason);
-  } else if (losses > 0 && isOfService(kernel, stanza)) {
+  } else if (losses > 0 && condition !== 'policy-violation' && isOfService(kernel, stanza)) {
     settle(kernel, stanza, to, {
       fate: 'dropped',
       rule: 'XEP-0045 §18.1.2: an error tells a room that its occupant is gone, who may have had this',

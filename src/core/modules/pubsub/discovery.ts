@@ -6,6 +6,7 @@ import { StanzaError } from '../../stanzas/error.ts';
 import { formElement } from '../../stanzas/forms.ts';
 import { infoElement } from '../../stanzas/info.ts';
 import type { Jid } from '../../stanzas/jid.ts';
+import { pageAskedIn, paged, payloadOf, withEntries } from '../../stanzas/pages.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
@@ -13,9 +14,15 @@ import { readingRefusal } from './access.ts';
 import { isExpired } from './expiry.ts';
 import type { Collection, Relation } from '../../state/nodes.ts';
 import { optionOf } from './options.ts';
+import { MOST_LENGTH } from './read.ts';
 
 /** The nodes that a reader may read (§5.2); an empty list where the owner doesn't exist. */
-export function listNodes(collection: Collection | undefined, relation: Relation, reader: Jid): Element {
+export function listNodes(
+  collection: Collection | undefined,
+  relation: Relation,
+  reader: Jid,
+  request: Element,
+): IqAnswer {
   const query = new Element('query', { xmlns: NS.discoItems });
   // Open nodes are readable by anybody who knows their names, but listed only to presence subscribers, or strangers
   // would learn that the account exists.
@@ -24,7 +31,7 @@ export function listNodes(collection: Collection | undefined, relation: Relation
     if (readingRefusal(node, relation, reader) === undefined)
       query.c('item', { jid: collection?.owner, node: node.name, ...(title !== '' && { name: title }) });
   }
-  return query;
+  return paged(request, query, 'node');
 }
 
 /** The disco#info of a node (§5.3, §5.4). A stranger who may not read the node gets the same error as for any account
@@ -51,24 +58,32 @@ export function* itemsOfNode(
   relation: Relation,
   reader: Jid,
   now: number,
+  request: Element,
 ): Task<IqAnswer> {
   const query = new Element('query', { xmlns: NS.discoItems, node: name });
   const refusal = readingRefusal(collection?.nodes.get(name), relation, reader);
   if (refusal !== undefined && !relation.isSubscriber) return query;
   if (refusal !== undefined || collection === undefined) return refusal ?? new StanzaError('item-not-found');
+  const wanted = pageAskedIn(request);
+  if (wanted instanceof StanzaError) return wanted;
   const page = yield* ask({
     op: 'item.read',
     owner: collection.owner,
     node: name,
-    isLast: false,
-    limit: collection.limits.items,
-    maxLength: 262_144,
+    isLast: wanted.isLast,
+    limit: Math.min(collection.limits.items, wanted.max ?? Infinity),
+    maxLength: MOST_LENGTH,
+    ...wanted.bounds,
   });
   // The reader may have lost access while the store was read.
   const since = readingRefusal(collection.nodes.get(name), collection.relationOf(reader), reader);
   if (since !== undefined) return collection.relationOf(reader).isSubscriber ? since : query;
   const options = collection.nodes.get(name)?.options ?? {};
-  for (const item of page?.items ?? [])
-    if (!isExpired(options, item, now)) query.c('item', { jid: collection.owner, name: item.id });
-  return query;
+  if (page === null) return wanted.isPaged ? new StanzaError('item-not-found') : query;
+  const entries = page.items.map((item) => ({
+    id: item.id,
+    element: isExpired(options, item, now) ? undefined : new Element('item', { jid: collection.owner, name: item.id }),
+  }));
+  const isPaged = wanted.isPaged || page.more;
+  return payloadOf({ ...page, entries, isLast: wanted.isLast, isPaged }, (items) => withEntries(query, items));
 }

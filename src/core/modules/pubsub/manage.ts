@@ -5,6 +5,7 @@ import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { IqAnswer } from '../../kernel/feature.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { formIn } from '../../stanzas/forms.ts';
+import { paged } from '../../stanzas/pages.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';
@@ -110,7 +111,7 @@ export function listAffiliations(asked: Asked): IqAnswer {
   const list = answer.c('affiliations', { node: node.name });
   const ownerOfAll = asked.relation.isOwner ? [[asked.collection.owner, 'owner'] as const] : [];
   for (const [jid, affiliation] of [...ownerOfAll, ...node.affiliations]) list.c('affiliation', { jid, affiliation });
-  return answer;
+  return paged(asked.payload, list, 'jid');
 }
 
 /** §8.9.2. */
@@ -163,7 +164,7 @@ export function listSubscriptions(asked: Asked): IqAnswer {
   const answer = new Element('pubsub', { xmlns: NS.pubsubOwner });
   const list = answer.c('subscriptions', { node: node.name });
   for (const jid of node.subscriptions) list.c('subscription', { jid, subscription: subscriptionOf(node, jid) });
-  return answer;
+  return paged(asked.payload, list, 'jid');
 }
 
 /** An owner ends subscriptions or approves pending ones (§8.8.2), but can't subscribe anybody. */

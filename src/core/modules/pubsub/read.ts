@@ -4,7 +4,8 @@ import { Element, parse } from 'ltx';
 import type { IqAnswer } from '../../kernel/feature.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { parseJid } from '../../stanzas/jid.ts';
-import { childIn, ownChildren, ownText } from '../../stanzas/stanza.ts';
+import { pageAskedIn, paged, payloadOf, withEntries } from '../../stanzas/pages.ts';
+import { ownChildren } from '../../stanzas/stanza.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
@@ -15,11 +16,11 @@ import { itemElement, itemsEvent } from './events.ts';
 import { isExpired } from './expiry.ts';
 import { keep } from './nodes.ts';
 import type { Node } from '../../state/nodes.ts';
-import type { ItemPage } from '../../store/node-operations.ts';
+import type { ItemRecord } from '../../store/node-operations.ts';
 import { isOn, optionOf } from './options.ts';
 
 /** Characters of one answer: whoever has more asks for the next page (§6.5.4). */
-const MOST_LENGTH = 1_048_576;
+export const MOST_LENGTH = 1_048_576;
 
 /** A node that somebody may read, or why not. */
 function readable({ collection, element, relation, from }: Asked): Node | StanzaError {
@@ -39,52 +40,38 @@ export function* items(asked: Asked): Task<IqAnswer> {
   const node = readable(asked);
   if (node instanceof StanzaError) return node;
   const ids = ownChildren(element, 'item').flatMap(({ attrs: { id } }) => id ?? []);
-  const set = childIn(payload, 'set', NS.resultSets);
-  const [most, max] = [element.attrs.max_items, set === undefined ? '' : ownText(set, 'max').trim()];
-  if ([most, max].some((text) => text !== undefined && text !== '' && !/^\d+$/.test(text)))
-    return new StanzaError('bad-request', 'How many items are wanted is a number.');
-  const [after, before] = ['after', 'before'].map((name) =>
-    set === undefined ? undefined : ownChildren(set, name)[0]?.getText(),
-  );
-  const limit = Math.min(
-    ...[most, max].map((text) => (text === undefined || text === '' ? limits.items : Number(text))),
-  );
+  const most = element.attrs.max_items;
+  const wanted = pageAskedIn(payload);
+  if (wanted instanceof StanzaError) return wanted;
+  if (!/^\d*$/.test(most ?? '')) return new StanzaError('bad-request', 'How many items are wanted is a number.');
+  const isLast = wanted.isLast || (most !== undefined && !wanted.hasAfter);
   const page = yield* ask({
     op: 'item.read',
     owner,
     node: node.name,
-    limit,
+    limit: Math.min(most ? Number(most) : limits.items, wanted.max ?? limits.items),
     maxLength: MOST_LENGTH,
-    isLast: before !== undefined || (most !== undefined && after === undefined),
+    isLast,
     ...(ids.length > 0 && { ids }),
-    ...(after !== undefined && after !== '' && { after }),
-    ...(before !== undefined && before !== '' && { before }),
+    ...wanted.bounds,
   });
   // The reader may have lost access while the store was read.
   const refusal = readable({ ...asked, relation: asked.collection.relationOf(asked.from) });
   if (page === null || refusal instanceof StanzaError)
     return refusal instanceof StanzaError ? refusal : new StanzaError('item-not-found');
-  return answerOf(node, page, set !== undefined || page.more, asked.at);
+  const entries = page.items.map((item) => ({ id: item.id, element: entryOf(node, item, asked.at) }));
+  return payloadOf({ ...page, entries, isLast, isPaged: wanted.isPaged || page.more }, (elements) => {
+    const answer = new Element('pubsub', { xmlns: NS.pubsub });
+    answer.cnode(withEntries(new Element('items', { node: node.name }), elements));
+    return answer;
+  });
 }
 
-function answerOf({ name, options }: Node, page: ItemPage, isPaged: boolean, now: number): Element {
-  const answer = new Element('pubsub', { xmlns: NS.pubsub });
-  const list = answer.c('items', { node: name });
-  for (const item of page.items) {
-    if (isExpired(options, item, now)) continue;
-    const element = list.cnode(itemElement(options, item));
-    if (item.xml !== '') element.cnode(parse(item.xml));
-  }
-  if (isPaged) {
-    const set = answer.c('set', { xmlns: NS.resultSets });
-    const [first, last] = [page.items[0], page.items.at(-1)];
-    if (first !== undefined && last !== undefined) {
-      set.c('first', { index: String(page.index) }).t(first.id);
-      set.c('last').t(last.id);
-    }
-    set.c('count').t(String(page.count));
-  }
-  return answer;
+function entryOf({ options }: Node, item: ItemRecord, now: number): Element | undefined {
+  if (isExpired(options, item, now)) return undefined;
+  const element = itemElement(options, item);
+  if (item.xml !== '') element.cnode(parse(item.xml));
+  return element;
 }
 
 /** §6.1. A subscription is needed only by who doesn't ask for events by its capabilities. */
@@ -163,7 +150,7 @@ function subscriberIn({ element, from }: Asked): string | StanzaError {
 }
 
 /** §5.6. */
-export function ownSubscriptions({ collection: { nodes }, element, from }: Asked): IqAnswer {
+export function ownSubscriptions({ collection: { nodes }, element, payload, from }: Asked): IqAnswer {
   const answer = new Element('pubsub', { xmlns: NS.pubsub });
   const list = answer.c('subscriptions', element.attrs);
   for (const node of nodes.values()) {
@@ -172,11 +159,11 @@ export function ownSubscriptions({ collection: { nodes }, element, from }: Asked
       if (jid === from.bare || jid.startsWith(`${from.bare}/`))
         list.c('subscription', { node: node.name, jid, subscription: subscriptionOf(node, jid) });
   }
-  return answer;
+  return paged(payload, list, 'jid', 'node');
 }
 
 /** §5.7. */
-export function ownAffiliations({ collection: { nodes }, element, from, relation }: Asked): IqAnswer {
+export function ownAffiliations({ collection: { nodes }, element, payload, from, relation }: Asked): IqAnswer {
   const answer = new Element('pubsub', { xmlns: NS.pubsub });
   const list = answer.c('affiliations', element.attrs);
   for (const node of nodes.values()) {
@@ -184,5 +171,5 @@ export function ownAffiliations({ collection: { nodes }, element, from, relation
     if (affiliation !== 'none' && (element.attrs.node === undefined || element.attrs.node === node.name))
       list.c('affiliation', { node: node.name, affiliation });
   }
-  return answer;
+  return paged(payload, list, 'node');
 }

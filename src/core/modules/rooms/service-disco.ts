@@ -4,6 +4,7 @@ import { Element } from 'ltx';
 import { NS } from '../../xml/namespaces.ts';
 import { readableNameOf } from '../../stanzas/escape.ts';
 import { infoElement } from '../../stanzas/info.ts';
+import { payloadOf, withEntries } from '../../stanzas/pages.ts';
 import { childElements, childIn, ownText } from '../../stanzas/stanza.ts';
 import { answer, refuse } from './state/answer.ts';
 import { features, reservedNickNode } from './use-cases/disco.ts';
@@ -51,17 +52,11 @@ export function rangeIn(payload: Element, most: number): { after: string; limit:
 
 /** A page far down the list has no index, which would take long to count (XEP-0059 §2.2, §2.6). */
 function items(payload: Element, { listings: page, total, before }: RoomPage): Element {
-  const set = childIn(payload, 'set', NS.resultSets);
-  const query = new Element('query', { xmlns: NS.discoItems });
-  for (const { room, name } of page) query.c('item', { jid: room, name: name === '' ? readableNameOf(room) : name });
-  if (set === undefined && page.length === total) return query;
-  const result = query.c('set', { xmlns: NS.resultSets });
-  const [first] = page;
-  const last = page.at(-1);
-  if (first !== undefined && last !== undefined) {
-    result.c('first', before === null ? {} : { index: String(before) }).t(first.room);
-    result.c('last').t(last.room);
-  }
-  result.c('count').t(String(total));
-  return query;
+  const isPaged = childIn(payload, 'set', NS.resultSets) !== undefined || page.length !== total;
+  const entries = page.map(({ room, name }) => ({
+    id: room,
+    element: new Element('item', { jid: room, name: name === '' ? readableNameOf(room) : name }),
+  }));
+  return payloadOf({ entries, isPaged, isLast: false, index: before ?? undefined, count: total }, (rooms) =>
+    withEntries(new Element('query', { xmlns: NS.discoItems }), rooms));
 }

@@ -187,7 +187,8 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
     });
   }
 
-  function discover(host: Host, { account: owner, node, about, from }: Discovery): Task<IqAnswer> | undefined {
+  function discover(host: Host, discovery: Discovery): Task<IqAnswer> | undefined {
+    const { account: owner, node, about, from, query = new Element('query') } = discovery;
     if (owner === undefined || (node === undefined && about === 'info')) return undefined;
     return nodesOf(host).with<IqAnswer>(owner, function* (owned) {
       const relation = owned?.collection.relationOf(from) ?? nobody;
@@ -195,14 +196,14 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
         const answered =
           about === 'info'
             ? aboutNode(owned?.collection, node, relation, from)
-            : yield* itemsOfNode(owned?.collection, node, relation, from, host.at);
+            : yield* itemsOfNode(owned?.collection, node, relation, from, host.at, query);
         // To a stranger, a node that it may not read looks like one that doesn't exist (XEP-0030 §8).
         if (relation.isSubscriber || !(answered instanceof StanzaError)) return answered;
         return about === 'info'
           ? new StanzaError('service-unavailable')
           : new Element('query', { xmlns: NS.discoItems, node });
       }
-      return listNodes(owned?.collection, relation, from);
+      return listNodes(owned?.collection, relation, from, query);
     });
   }
 

@@ -119,8 +119,8 @@ export class PubsubService implements Service {
     if (xmlns === NS.discoInfo && node !== undefined && isGet) return aboutNode(collection, node, relation, from);
     if (xmlns === NS.discoItems && isGet)
       return node === undefined
-        ? listNodes(collection, relation, from)
-        : yield* itemsOfNode(collection, node, relation, from, this.#kernel.at);
+        ? listNodes(collection, relation, from, payload)
+        : yield* itemsOfNode(collection, node, relation, from, this.#kernel.at, payload);
     if (payload.name !== 'pubsub' || (xmlns !== NS.pubsub && xmlns !== NS.pubsubOwner))
       return new StanzaError('service-unavailable');
     const answer = answerPubsub(this.#kernel, type, {

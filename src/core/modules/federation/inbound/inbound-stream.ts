@@ -99,7 +99,7 @@ export class InboundStream {
       case 'openStream':
         return this.#open();
       case 'offerFeatures':
-        return this.say(featuresXml(this.#channel, this.#host.federation, { isProved: this.proofs.certified !== undefined, mayShow: this.proofs.mayShow(this.header.peer, this.#channel), isCounted: this.#kernel.config.streamManagement !== false }));
+        return this.say(featuresXml(this.#kernel.config, this.#channel, this.#host.federation, { isProved: this.proofs.certified !== undefined, mayShow: this.proofs.mayShow(this.header.peer, this.#channel), isCounted: this.#kernel.config.streamManagement !== false }));
       case 'proceedTls':
         this.proofs.forget();
         this.say(`<proceed xmlns="${NS.tls}"/>`);

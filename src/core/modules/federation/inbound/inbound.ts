@@ -32,6 +32,8 @@ import { InboundStream } from './inbound-stream.ts';
 import type { InboundStreamHost, Opening } from './inbound-stream.ts';
 import { Inbox, keepsItsOrder } from '../inbox.ts';
 import type { Lanes } from '../lanes.ts';
+import { peerLimitsIn } from '../link/peer-limits.ts';
+import type { PeerLimits } from '../link/peer-limits.ts';
 import type { LinkStatus } from '../link-status.ts';
 import type { PeerIdentity, Resumable } from '../resumptions.ts';
 import type { Verification } from '../verifications.ts';
@@ -45,6 +47,8 @@ export interface InboundHost extends InboundStreamHost, Senders {
   verify(verification: Verification): void;
   /** The other server's word on a key, over a stream that it has opened itself. */
   receiveVerdict(pair: Pair, verdict: Element): void;
+  /** The other server ends the stream with this error. */
+  noteError(stream: StreamId, error: Element): void;
   /** The stream is over, and once its connection is gone, everything has been read. */
   release(stream: StreamId): void;
   /** The stream is no more. */
@@ -61,6 +65,8 @@ export class Inbound implements PeerStream, Resumable {
   #state = stepPeer.initial;
   /** This server has said goodbye, and takes the stanzas that were on their way (RFC 6120 §4.4). */
   #isParting = false;
+  /** What the peer reads over this stream, if it has asked for both directions (XEP-0478 §3). */
+  limits: PeerLimits | undefined;
 
   constructor(kernel: Kernel, host: InboundHost, opening: Opening) {
     const { stream } = opening;
@@ -206,6 +212,7 @@ export class Inbound implements PeerStream, Resumable {
   }
 
   #receive(element: Element): void {
+    if (isStreamError(element)) this.#host.noteError(this.id, element);
     if (element.attrs.xmlns === NS.streamManagement) return this.#manage(element);
     if (element.attrs.xmlns !== undefined) return this.#later(() => this.#negotiate(element));
     const from = domainOf(element.attrs.from ?? '')?.domain ?? '';
@@ -238,6 +245,7 @@ export class Inbound implements PeerStream, Resumable {
     }
     if (xmlns === NS.bidi && name === 'bidi') {
       this.#management.isBidirectional = true;
+      this.limits = peerLimitsIn(element, this.#kernel.config);
       return;
     }
     const event = this.#stream.read(element);

@@ -17,11 +17,13 @@ export class LinkQueue implements Sender {
   readonly #kernel: Kernel;
   readonly #limit: number;
   readonly #answers: Answers;
+  readonly proceed: () => void;
   #waiting: OutboundStanza[] = [];
   /** What was on its way over a stream that is gone. */
   #returned: OutboundStanza[] = [];
 
-  constructor(kernel: Kernel, limit: number, answers: Answers) {
+  constructor(kernel: Kernel, limit: number, answers: Answers, proceed: () => void) {
+    this.proceed = proceed;
     this.#kernel = kernel;
     this.#answers = answers;
     this.#limit = limit;
@@ -53,15 +55,18 @@ export class LinkQueue implements Sender {
     this.#returned = [...this.#returned, ...stanzas];
   }
 
-  /** Puts what was taken back in front of what waits; what does not go out once more goes back to who has sent it. */
-  restore(): void {
-    const { again, failed } = sortLost(this.#returned.sort(byNumber));
+  /** Puts what was taken back in front of what waits; what does not go out once more goes back to who has sent it.
+   *  @param isRefused the other server has ended the stream because of something that it has read */
+  restore(isRefused = false): void {
+    const { again, failed } = sortLost(this.#returned.sort(byNumber), isRefused);
     this.#returned = [];
     this.#waiting = [...again, ...this.#waiting];
-    for (const outbound of failed) {
-      if (isRequest(outbound.stanza) && !this.#answers.giveUp(outbound.stanza)) continue;
-      refuse(this.#kernel, outbound, 'remote-server-timeout', { code: 'link-lost', domain: outbound.to.domain });
-    }
+    for (const outbound of failed) this.giveUp(outbound);
+  }
+
+  giveUp(outbound: OutboundStanza): void {
+    if (isRequest(outbound.stanza) && !this.#answers.giveUp(outbound.stanza)) return;
+    refuse(this.#kernel, outbound, 'remote-server-timeout', { code: 'link-lost', domain: outbound.to.domain });
   }
 
   /** Puts goodbyes that were kept among what waits, each in its former place. They don't count against the limit. */
@@ -69,15 +74,17 @@ export class LinkQueue implements Sender {
     if (goodbyes.length > 0) this.#waiting = [...goodbyes, ...this.#waiting].sort(byNumber);
   }
 
-  /** Hands over all that waits. What is added meanwhile waits for the next time. */
-  empty(take: (outbound: OutboundStanza) => void): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const outbound of waiting) take(outbound);
+  /** Hands over what waits, also what is added meanwhile, up to the first stanza that is not taken. */
+  drain(take: (outbound: OutboundStanza) => boolean): void {
+    while (this.#waiting.length > 0) {
+      const waiting = this.#waiting.splice(0);
+      const left = waiting.findIndex((outbound) => !take(outbound));
+      if (left >= 0) return void (this.#waiting = [...waiting.slice(left), ...this.#waiting]);
+    }
   }
 
-  /** Sends back all that waits. */
+  /** Sends back all that waits. What is added meanwhile waits for the next time. */
   refuse(condition: StanzaErrorCondition, reason: FateReason): void {
-    this.empty((outbound) => refuse(this.#kernel, outbound, condition, reason));
+    for (const outbound of this.#waiting.splice(0)) refuse(this.#kernel, outbound, condition, reason);
   }
 }

@@ -10,6 +10,7 @@ import type { Kernel } from '../../../kernel/kernel.ts';
 import { parseJid } from '../../../stanzas/jid.ts';
 import { languageOf } from '../../../stanzas/language.ts';
 import { isStreamError, streamErrorXml } from '../../../streams/error.ts';
+import { limitsXml } from '../../../streams/limits.ts';
 import { pingXml, signOfLifeFor } from '../../../stanzas/ping.ts';
 import { NS } from '../../../xml/namespaces.ts';
 import type { Acknowledgements, CountedStream } from '../acknowledgements.ts';
@@ -21,6 +22,8 @@ import { LinkInbox } from './link-inbox.ts';
 import type { LinkInboxHost } from './link-inbox.ts';
 import { LinkManagement } from './link-management.ts';
 import { offerOf, offerWithoutSasl } from './offer.ts';
+import { peerLimitsIn } from './peer-limits.ts';
+import type { PeerLimits } from './peer-limits.ts';
 
 /** What the stream of a link needs of the rest. */
 export interface LinkStreamHost extends LinkInboxHost {
@@ -63,6 +66,10 @@ export class LinkStream implements CountedStream {
   #isBidirectional = false;
   /** The closing tag is sent, after which the kernel sends nothing (RFC 6120 §4.4). */
   isEnded = false;
+  /** What the other server reads, by its latest features (XEP-0478 §4). */
+  limits: PeerLimits;
+  /** The other server has ended the stream because of something that it has read. */
+  isRefused = false;
 
   /** @param lost what is acknowledged of the stream before, if that may be resumed */
   constructor(kernel: Kernel, host: LinkStreamHost, owner: LinkStreamOwner, id: StreamId, lost?: Acknowledgements) {
@@ -71,6 +78,7 @@ export class LinkStream implements CountedStream {
     this.#owner = owner;
     this.#pair = { from: owner.from, to: owner.to };
     this.id = id;
+    this.limits = peerLimitsIn(undefined, kernel.config);
     this.management = new LinkManagement(kernel, this, lost);
     this.diagnosis = new Diagnosis(host.federation, owner.to);
     this.inbox = new LinkInbox(kernel, host, owner.to, id);
@@ -175,7 +183,8 @@ export class LinkStream implements CountedStream {
   #requestBidi(): void {
     if (this.#isBidirectional || this.#features?.getChild('bidi', NS.bidiFeature) === undefined) return;
     this.#isBidirectional = true;
-    this.say(`<bidi xmlns="${NS.bidi}"/>`);
+    const limits = limitsXml(this.#kernel.config, 'server');
+    this.say(`<bidi xmlns="${NS.bidi}"${limits === '' ? '/>' : `>${limits}</bidi>`}`);
   }
 
   /** Takes what comes of the connection.
@@ -253,6 +262,7 @@ export class LinkStream implements CountedStream {
     const next = offerOf(features, this.#channel, this.#host.federation, this.#pair.to);
     this.#features = next === 'tls' ? undefined : features;
     this.management.readFeatures(features);
+    this.limits = peerLimitsIn(features, this.#kernel.config);
     return { type: 'features.received', next };
   }
 

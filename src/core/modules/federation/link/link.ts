@@ -12,13 +12,11 @@ import { defaultDelays } from '../../../config/config.ts';
 import type { Input, StreamId } from '../../../input.ts';
 import { invariant } from '../../../support/invariant.ts';
 import { isBlocked, isSibling } from '../../../kernel/destination.ts';
-import { withDoubt } from '../../../kernel/doubt.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import type { PeerStream } from '../../../kernel/wiring.ts';
 import type { Place } from '../../../kernel/observer.ts';
 import type { WaitingMessage } from '../../../kernel/wait.ts';
-import { streamErrorXml } from '../../../streams/error.ts';
-import { serialize } from '../../../xml/writer.ts';
+import { isStreamError, streamErrorXml } from '../../../streams/error.ts';
 import type { Acknowledgements } from '../acknowledgements.ts';
 import type { Goodbyes } from '../beliefs/goodbyes.ts';
 import type { Outages } from '../beliefs/outages.ts';
@@ -29,7 +27,10 @@ import { LinkPings } from './link-pings.ts';
 import { LinkQueue } from './link-queue.ts';
 import { LinkStream } from './link-stream.ts';
 import type { LinkStreamHost, LinkStreamOwner } from './link-stream.ts';
+import type { PeerLimits } from './peer-limits.ts';
+import { isRefusal, mayFollow } from './repetition.ts';
 import { RETRY_MS, triesAgain } from './sibling-attempts.ts';
+import { refuseUnreadable, writtenFor } from './written.ts';
 import { waitingAmong } from '../outbound-stanza.ts';
 import type { OutboundStanza } from '../outbound-stanza.ts';
 import type { SendingLink } from '../resumptions.ts';
@@ -43,6 +44,8 @@ export interface LinkHost extends LinkStreamHost {
   readonly failures: LinkFailures;
   /** A name for a new stream. */
   nextStream(): StreamId;
+  /** What the other server reads over a stream that it has opened. */
+  limitsOf(stream: StreamId): PeerLimits | undefined;
   /** The link has nothing to do and nothing to wait for any more. */
   rested(link: Link): void;
   /** The server stops, and the link is no longer up. */
@@ -97,7 +100,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.from = from;
     this.to = to;
     this.#isToSibling = isSibling(host.federation, to);
-    this.#queue = new LinkQueue(kernel, this.#isToSibling ? Infinity : host.federation.queueLimit, host.answers);
+    const limit = this.#isToSibling ? Infinity : host.federation.queueLimit;
+    this.#queue = new LinkQueue(kernel, limit, host.answers, () => this.#drain());
   }
 
   get name(): string {
@@ -137,8 +141,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   carry(outbound: OutboundStanza): void {
     const counts = this.#stream?.management.counts ?? this.#pings?.counts;
     if (this.isUp && !this.#isAdvancing && counts?.isFull === true) counts.giveUp();
-    if (this.isUp && !this.#isAdvancing) return this.#send(outbound);
-    if (this.#queue.add(outbound) && !this.#isAdvancing) this.#advance({ type: 'stanza.queued' });
+    if (this.isUp && !this.#isAdvancing && this.#queue.length === 0 && this.#send(outbound)) return;
+    if (this.#queue.add(outbound) && !this.#isAdvancing && !this.isUp) this.#advance({ type: 'stanza.queued' });
   }
 
   /** Connects, for the goodbyes that are kept. */
@@ -185,6 +189,11 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.#advance({ type: fate });
   }
 
+  /** Learns the error with which the other server ends the stream. */
+  noteError(error: Element): void {
+    if (this.#stream !== undefined) this.#stream.isRefused = isRefusal(error);
+  }
+
   /** Whether the link waits for the other server to come back to a stream. */
   isWaitingFor(counts: Acknowledgements): boolean {
     return this.#state.hasTag('suspended') && this.#stream?.management.counts === counts;
@@ -199,6 +208,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.#releasePings();
     this.#stream = new LinkStream(this.#kernel, this.#host, this, stream);
     this.#stream.management.counts = counts;
+    this.#stream.limits = this.#host.limitsOf(stream) ?? this.#stream.limits;
     this.#isAdopted = true;
     this.#verifications.repeat(); // They are no stanzas, so a resumption does not send them again.
     this.#advance({ type: 'stream.adopted' });
@@ -247,6 +257,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     // A message or presence that crosses the closing tag comes twice, so a stream that brings them is not idle.
     const name = input.type === 'stream.element' ? input.element.name : undefined;
     this.#isUsed ||= name === 'message' || name === 'presence';
+    if (input.type === 'stream.element' && isStreamError(input.element)) this.noteError(input.element);
     if (input.type === 'stream.element' && isVerdict(input.element)) this.receiveVerdict(input.element);
     else this.#follow(this.#stream?.take(input));
   }
@@ -361,24 +372,47 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   #flush(): void {
     this.#queue.merge(this.#host.goodbyes.take(this.name));
-    this.#queue.empty((outbound) => this.#send(outbound));
+    this.#drain();
     this.#host.failures.noteUp(this);
     this.#failures = 0;
     this.#host.outages.noteConnected(this.to, 'link');
   }
 
-  #send(outbound: OutboundStanza): void {
+  #drain(): void {
+    if (!this.isUp || this.#isAdvancing) return;
+    this.#isAdvancing = true;
+    try {
+      this.#queue.drain((outbound) => this.#send(outbound));
+    } finally {
+      this.#isAdvancing = false;
+    }
+  }
+
+  /** Sends a stanza, or returns one that the other server can't read.
+   *  @returns false if it has to wait for an acknowledgement */
+  #send(given: OutboundStanza): boolean {
     const stream = this.#stream;
     invariant(stream !== undefined, 'a link that is up has a stream');
-    const lostAt = outbound.losses === undefined ? undefined : outbound.at;
-    const xml = serialize(this.#isToSibling ? withDoubt(outbound.stanza, lostAt) : outbound.stanza);
-    const counts =
-      stream.management.counts ?? (this.#pings ??= new LinkPings(this.#kernel, this.#host.answers, this, stream));
+    const written = writtenFor(given, stream.limits, this.#isToSibling);
+    if (written === undefined) {
+      refuseUnreadable(this.#kernel, given, stream.limits);
+      return true;
+    }
+    const { outbound, xml } = written;
+    const counts = stream.management.counts ?? this.#pings?.counts;
+    const oldest = counts?.oldestOf(this.#queue);
+    const mayGo = mayFollow(oldest, outbound);
+    // What is acknowledged before a large stanza doesn't come twice if that ends the stream.
+    if (oldest !== undefined && (!mayGo || outbound.isLarge === true)) counts?.ask();
+    if (!mayGo) return false;
     this.#isUsed = true;
     this.#host.answers.ask(outbound.stanza);
     this.#host.goodbyes.supersede(this.name, outbound.stanza);
+    const tracker =
+      stream.management.counts ?? (this.#pings ??= new LinkPings(this.#kernel, this.#host.answers, this, stream));
     stream.say(xml);
-    counts.track(outbound, this.#queue, xml.length);
+    tracker.track(outbound, this.#queue, xml.length);
+    return true;
   }
 
   #releasePings(): void {
@@ -407,7 +441,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.#stream = undefined;
     this.#isAdopted = false;
     this.#verifications.repeat();
-    this.#queue.restore();
+    this.#queue.restore(stream?.isRefused);
     if (isBlocked(this.#kernel, this.to)) {
       this.#lost?.release();
       this.#lost = undefined;

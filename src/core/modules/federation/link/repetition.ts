@@ -1,5 +1,5 @@
 /** The unacknowledged stanzas of a lost stream, which may have arrived: most are sent again, with the same `id`. Spec:
- *  XEP-0198 §4, RFC 6120 §8.3.3.17. Not here: streams that are resumed, where it is known what has arrived
+ *  XEP-0198 §4, RFC 6120 §4.9.3, §8.3.3.17. Not here: streams that are resumed, where it is known what has arrived
  *  (acknowledgements.ts).
  *  @module */
 import type { Element } from 'ltx';
@@ -8,16 +8,58 @@ import { childElements } from '../../../stanzas/stanza.ts';
 import { isRequest } from '../answers.ts';
 import type { OutboundStanza } from '../outbound-stanza.ts';
 
+/** The stream errors that one stanza can cause (RFC 6120 §4.9.3). */
+const refusals: ReadonlySet<string> = new Set([
+  'bad-format',
+  'bad-namespace-prefix',
+  'improper-addressing',
+  'invalid-namespace',
+  'invalid-xml',
+  'not-well-formed',
+  'policy-violation',
+  'restricted-xml',
+  'unsupported-encoding',
+  'unsupported-stanza-type',
+]);
+
+/** Two among others, one alone, and then its substitute's is one too many. */
+const MOST_REFUSALS = 3;
+
+/** Whether a stream error blames something that its sender has read. It doesn't say what. */
+export const isRefusal = (error: Element): boolean => childElements(error).some(({ name }) => refusals.has(name));
+
+/** A stanza that may have ended a stream travels alone, so that the next end names it and takes no other along. A large
+ *  one is suspected without a stream error too, since a reset of the connection often overtakes that. */
+const travelsAlone = ({ losses = 0, refusals = 0, isLarge }: OutboundStanza): boolean =>
+  refusals > 1 || (losses > 0 && isLarge === true);
+
+/** Whether a stanza may go out now, or waits for an acknowledgement. A large one doesn't follow repetitions either,
+ *  which a further loss would return.
+ *  @param oldest the first stanza of its link that is on its way */
+export const mayFollow = (oldest: OutboundStanza | undefined, next: OutboundStanza): boolean =>
+  oldest === undefined
+  || !(travelsAlone(oldest) || travelsAlone(next) || (oldest.losses !== undefined && next.isLarge === true));
+
 /** Divides the unacknowledged stanzas of a lost stream.
+ *  @param isRefused the stream has ended with a refusal. That counts only against a repetition that was alone on it.
  *  @returns `again`: to be sent once more; `failed`: what goes back to its sender, because it is lost for the second
  *  time or asks for an answer that nobody can say whether it will come. Presence that newer presence makes void is in
  *  neither; a goodbye is never void, since the newer presence may fail. */
-export function sortLost(unacknowledged: readonly OutboundStanza[]): {
+export function sortLost(
+  unacknowledged: readonly OutboundStanza[],
+  isRefused: boolean,
+): {
   readonly again: readonly OutboundStanza[];
   readonly failed: readonly OutboundStanza[];
 } {
-  const lost = unacknowledged.map((outbound) => ({ ...outbound, losses: (outbound.losses ?? 0) + 1 }));
-  const isFailed = ({ stanza, losses = 0 }: OutboundStanza): boolean => losses > 1 || isRequest(stanza);
+  const lost = unacknowledged.map((outbound): OutboundStanza => {
+    const { losses = 0, refusals = 0 } = outbound;
+    if (!isRefused) return { ...outbound, losses: losses + 1 };
+    const isBlamed = losses > 0 && unacknowledged.length === 1;
+    return { ...outbound, losses: losses + 1, refusals: refusals + 1, ...(isBlamed && { isRefused }) };
+  });
+  const isFailed = ({ stanza, losses = 0, refusals = 0 }: OutboundStanza): boolean =>
+    losses - refusals > 1 || refusals > MOST_REFUSALS || isRequest(stanza);
   const newer = new Set<string>();
   const again = lost
     .filter((outbound) => !isFailed(outbound))

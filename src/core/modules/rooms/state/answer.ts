@@ -3,6 +3,7 @@ import type { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../../../machines/vocabulary.ts';
 import type { FateReason } from '../../../kernel/reason.ts';
 import { StanzaError, bounceOf } from '../../../stanzas/error.ts';
+import { paged } from '../../../stanzas/pages.ts';
 import { resultOf } from '../../../stanzas/stanza.ts';
 import type { Received, Sent } from './room.ts';
 
@@ -36,6 +37,13 @@ export function refuse(
 /** Answers a request that asks for something. */
 export function answer({ stanza, from }: Received, payload: Element | null): readonly Sent[] {
   return [{ stanza: resultOf(stanza, payload), to: [from] }];
+}
+
+/** Answers a request for a list with the page that it asks for (XEP-0059).
+ *  @param keys the attributes that tell the entries apart */
+export function answerList(received: Received, request: Element, list: Element, ...keys: string[]): readonly Sent[] {
+  const page = paged(request, list, ...keys);
+  return page instanceof StanzaError ? refuse(received, page) : answer(received, page);
 }
 
 /** Says that a request was carried out, once that is durable. */

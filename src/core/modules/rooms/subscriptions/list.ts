@@ -3,6 +3,7 @@
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
+import { pageable, withEntries } from '../../../stanzas/pages.ts';
 import { childIn } from '../../../stanzas/stanza.ts';
 import { askRoomStore, compareAddresses } from '../../../store/room-operations.ts';
 import type { RoomRecord } from '../../../store/store.ts';
@@ -39,9 +40,14 @@ function* list(kernel: Kernel, received: Received, range: Range): Task<readonly 
     all: (tasks) => kernel.all(tasks),
   };
   const { items, next } = yield* subscriptionsOf(reader, from.bare, range);
-  for (const each of items) result.cnode(withNodes('subscription', { jid: each.room }, each));
-  if (next !== undefined) result.c('set', { xmlns: NS.resultSets }).c('last').t(next);
-  return answer(received, result);
+  const entries = items.map((each) => withNodes('subscription', { jid: each.room }, each));
+  const pageOf = (length: number): Element => {
+    const page = withEntries(result, entries.slice(0, length));
+    const last = length === items.length ? next : items[length - 1]?.room;
+    if (last !== undefined) page.c('set', { xmlns: NS.resultSets }).c('last').t(last);
+    return page;
+  };
+  return answer(received, pageable({ length: items.length, pageOf }));
 }
 
 /** How the stored rooms of a service are read, inside a core or outside. */

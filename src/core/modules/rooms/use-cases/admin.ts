@@ -9,7 +9,7 @@ import { beyond, StanzaError } from '../../../stanzas/error.ts';
 import { ownChildren } from '../../../stanzas/stanza.ts';
 import { auditOverride, authorityOf, may, standingOf } from '../state/access.ts';
 import { isAdministrator, mayChangeAffiliation, mayChangeRole } from '../state/affiliations.ts';
-import { answer, confirm, refuse } from '../state/answer.ts';
+import { answerList, confirm, refuse } from '../state/answer.ts';
 import { textIn } from '../../../stanzas/forms.ts';
 import { affiliate } from './invitations.ts';
 import { noteChange } from '../state/lifecycle.ts';
@@ -32,7 +32,7 @@ export function receiveAdmin(room: Room, received: Received, query: Element): re
   const items = ownChildren(query, 'item');
   if (items.length === 0) return refuse(received, 'bad-request');
   if (items.length > room.surroundings.limits.items) return refuse(received, beyond(room.surroundings.limits.items, 'items of one request'));
-  if (received.stanza.attrs.type === 'get') return list(room, received, items);
+  if (received.stanza.attrs.type === 'get') return list(room, received, query, items);
   const changes: Change[] = [];
   for (const item of items) {
     const change = changeOf(room, received, item);
@@ -128,7 +128,7 @@ function apply(room: Room, received: Received, change: Change, actor: string | u
 }
 
 /** A list of those with a role or an affiliation. */
-function list(room: Room, received: Received, items: readonly Element[]): readonly Sent[] {
+function list(room: Room, received: Received, request: Element, items: readonly Element[]): readonly Sent[] {
   const [item] = items;
   const { affiliation, role } = item?.attrs ?? {};
   if (items.length > 1 || (affiliation === undefined) === (role === undefined)) return refuse(received, 'bad-request');
@@ -136,7 +136,7 @@ function list(room: Room, received: Received, items: readonly Element[]): readon
   if (isAffiliation(affiliation) && affiliation !== 'none') {
     if (!may(room, received.from.bare, affiliation)) return refuse(received, 'forbidden');
     for (const [user, each] of withAffiliation(room, affiliation)) listUser(query, user, each);
-    return answer(received, query);
+    return answerList(received, request, query, 'jid');
   }
   if (!isRole(role) || role === 'none') return refuse(received, 'bad-request');
   const { role: own, affiliation: ownAffiliation } = standingOf(room, received.from.bare);
@@ -146,7 +146,7 @@ function list(room: Room, received: Received, items: readonly Element[]): readon
     if (!room.occupants.has(key) && subscriberRoleOf(room, jid) === role)
       query.c('item', { affiliation: affiliationOf(room, jid), role, nick, jid });
   }
-  return answer(received, query);
+  return answerList(received, request, query, 'nick');
 }
 
 function listUser(query: Element, user: BareJid, { affiliation, nick, reason }: Affiliated): void {

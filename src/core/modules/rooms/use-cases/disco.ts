@@ -4,7 +4,7 @@ import { Element } from 'ltx';
 import { NS } from '../../../xml/namespaces.ts';
 import { offersOffline } from '../state/absence.ts';
 import { maySee } from '../state/filtered.ts';
-import { answer, refuse } from '../state/answer.ts';
+import { answer, answerList, refuse } from '../state/answer.ts';
 import { sizesOf } from '../state/configuration.ts';
 import { isArchiving } from './archive.ts';
 import { hashIn } from './card.ts';
@@ -80,13 +80,13 @@ function roomInfo(room: Room, received: Received): readonly FormField[] {
 }
 
 /** Who is in a room is for those to know who are in it (XEP-0045 §6.5). */
-export function receiveItems(room: Room, received: Received, { attrs: { node } }: Element): readonly Sent[] {
-  if (node !== undefined) return refuse(received, 'item-not-found');
+export function receiveItems(room: Room, received: Received, request: Element): readonly Sent[] {
+  if (request.attrs.node !== undefined) return refuse(received, 'item-not-found');
   const query = new Element('query', { xmlns: NS.discoItems });
   if (occupantAt(room, received.from) !== undefined) {
     for (const { nick, isShown } of room.occupants.values()) if (isShown) query.c('item', { jid: occupantJid(room, nick) });
   }
-  return answer(received, query);
+  return answerList(received, request, query, 'jid');
 }
 
 /** XEP-0045 §7.12. */
