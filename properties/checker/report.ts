@@ -2,9 +2,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
-import { accountChecks } from './account/check.ts';
 import type { Check } from './check.ts';
 import type { System } from './explore.ts';
+import { runText, withStory } from './story/story.ts';
 import { dueIn, traceOf } from './trace.ts';
 
 export const dialogue = (way: readonly string[]): string =>
@@ -20,17 +20,13 @@ export function reportOf(
   traces: string,
   system: System,
 ): string {
-  const trace = traceOf(check, scope, way, { broken });
+  const trace = withStory(traceOf(check, scope, way, { broken }));
   const file = join(traces, `${check.name} ${broken}.jsonl`.replaceAll(' ', '-'));
   mkdirSync(traces, { recursive: true });
   writeFileSync(file, encodeTrace(trace));
-  // The moves of an account say little without their effects.
-  const story = accountChecks.includes(check)
-    ? trace.steps.map(({ label, shown }) => [label, ...shown.map(({ what }) => what)].join('\n          → '))
-    : way;
   return [
     `${broken}: ${check.statements[broken]}${dueIn(system, way, broken)}`,
-    dialogue(story),
+    runText(trace),
     `  see it: npm run waystate -- inspect ${file}`,
     `  again: npm run waystate -- replay ${file}`,
   ].join('\n');

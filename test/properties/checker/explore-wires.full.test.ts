@@ -38,6 +38,6 @@ test('a wire from unavailable presence to the route fails T2.a', { timeout: 120_
     lines.push(line);
   }
   expect(lines.join('\n')).toMatch(
-    /FAILED {2}T2\.a: Presence never closes a route\.\n.*a1 connects\n.*a1: available\n.*a1: unavailable\n/,
+    /FAILED {2}T2\.a: Presence never closes a route\.\n[^]*1 +Juliet logs in\n[^]*2 +Juliet becomes available\n[^]*3 +Juliet becomes unavailable\n/,
   );
 });

@@ -37,7 +37,9 @@ test("the command fails for the article's bug in decide.ts, and tells the story"
     encoding: 'utf8',
   });
   expect(status).toBe(1);
-  expect(stdout).toMatch(/FAILED {2}T1\.a reach: [^]*bot logs in.*\n.*m2 comes.*\n +→ the store is asked to keep m2\n/);
+  expect(stdout).toMatch(
+    /FAILED {2}T1\.a reach: [^]*Juliet logs in[^]* writes m2 .*\n +✗ +The store is asked to keep m2\. But/,
+  );
 });
 
 /** Some of the same faults, for the scopes without end. */

@@ -1,0 +1,97 @@
+/** The words for a run of an account, which is Juliet's. Its labels name her sessions, such as `phone` and `phone#2`.
+ *  @module */
+import type { AccountSession } from '../../../machines/index.ts';
+import { addressOf, userOf } from '../../../src/core/traces/stanza-words.ts';
+import type { TraceStep } from '../../../src/core/traces/trace.ts';
+import type { AccountSystem } from '../account/system.ts';
+import { movesOf } from '../explore.ts';
+import { TIMER, list, reworded, wordsOfTimer } from './telling.ts';
+import type { Cast, Told, Wording } from './telling.ts';
+
+const MACHINES = ['session', 'presence', 'route'] as const;
+
+/** Later logins of a resource are the same client. */
+const clientOf = (session: string): string => `juliet@localhost/${session.replace(/#.*/, '')}`;
+
+/** Behind a client's name. */
+const acts: readonly Wording[] = [
+  [/^is ((un)?available)$/, 'becomes $1'],
+  [/^opts out$/, 'becomes available, with a negative priority'],
+  [/^enables acks$/, 'enables acknowledgements'],
+  [/\bits\b/, 'the'],
+];
+
+/** `$1` is a client. */
+const timers: readonly Wording[] = [
+  [/^offlineWait (.*)/, 'the server has waited long enough for the presence of $1'],
+  [/^(?:loginWait|loginTimeout) (.*)/, 'the server has waited long enough for the login of $1'],
+  [/^resumptionTimeout (.*)/, 'the time in which $1 could resume is over'],
+  [/^(?:drainTimeout|formerTimeout) (.*)/, 'the server has waited long enough for the rooms of $1'],
+  [/^/, 'the server has waited long enough: '],
+];
+
+const readings: readonly Wording[] = [
+  [/^its own goodbye$/, 'You are unavailable'],
+  [/^a goodbye in the room's name$/, 'You have left the room'],
+  [/^the room's answer$/, "The room's answer"],
+];
+
+/** Gives each step the moves of her sessions' machines, which the trace lacks. A step that breaks a statement has none,
+ *  since the system keeps no state behind it. */
+export function withMachines(system: AccountSystem, steps: readonly TraceStep[]): TraceStep[] {
+  let state = system.initial;
+  return steps.map((step) => {
+    const before = system.decode(state)[1].sessions;
+    state = movesOf(system, state).find(({ label }) => label === step.label)?.state ?? system.over;
+    const machines = system.decode(state)[1].sessions.flatMap((after: AccountSession) =>
+      MACHINES.map((machine) => {
+        const from = before.find(({ session }) => session === after.session)?.state[machine].value;
+        return { machine, of: after.resource, from, to: after.state[machine].value };
+      }),
+    );
+    const begun = machines.flatMap(({ machine, of, from, to }) => (from ? [] : { machine, of, state: to }));
+    const moved = machines.filter(({ from, to }) => from && JSON.stringify(from) !== JSON.stringify(to));
+    const transitions = moved.map((each) => ({ ...each, event: { type: step.label }, effects: [], ignored: false }));
+    return { ...step, begun, transitions };
+  });
+}
+
+export function castOfAccount(steps: readonly TraceStep[]): Cast {
+  const logins = steps.flatMap(({ label }) => [...label.matchAll(/(\w+)(?:#\d+)? logs in/g)]);
+  const resources = [...new Set(logins.map(([, resource = '']) => resource))];
+  const nameOf = (session: string): string => (resources.length === 1 ? userOf : addressOf)(clientOf(session));
+  const named = (text: string): string =>
+    text.replace(/\b([a-z]\w*)(#\d+)?/g, (word, resource: string) =>
+      resources.includes(resource) ? nameOf(word) : word,
+    );
+
+  function partOf(label: string): Pick<Told, 'does' | 'by'> {
+    const [, id, kind, to = '', from = 'romeo'] = /^(m\d+) comes: (.*) to (.*?)(?: from (\w+))?$/.exec(label) ?? [];
+    const address = /^\w+$/.test(to) ? addressOf(clientOf(to)) : 'Juliet';
+    if (id !== undefined) return { does: `${userOf(`${from}@`)} writes ${id} (${kind}) to ${address}` };
+    const [, timer] = /^the timer "(.*)" expires$/.exec(label) ?? [];
+    const [delay] = TIMER.exec(label) ?? [];
+    if (delay !== undefined) return { does: `for ${nameOf(timer?.split(' ')[1] ?? '')}, ${wordsOfTimer(delay)}` };
+    if (timer !== undefined) return { does: named(reworded(timer, timers)) };
+    const [, session = '', rest = ''] = /^(\S+) (.*)/.exec(label) ?? [];
+    if (!resources.includes(session.replace(/#.*/, ''))) return { does: named(label) };
+    return { by: clientOf(session), does: list.format(rest.split(' and ').map((act) => reworded(act, acts))) };
+  }
+
+  function tell({ label, shown }: TraceStep): Told {
+    const parts = label.split('; ').map(partOf);
+    const sentences = parts.map(({ by, does }) =>
+      by === undefined ? does : `${nameOf(by.split('/')[1] ?? '')} ${does}`,
+    );
+    const outputs = shown.flatMap(({ what }) => what.split(/, (?!since)/));
+    const sent = outputs.map((what) => /^(\S+) is sent (.*)/.exec(what));
+    return {
+      ...(parts.length === 1 ? (parts[0] as Pick<Told, 'does'>) : { does: sentences.join('; ') }),
+      read: sent.flatMap((match) =>
+        match ? [[clientOf(match[1] ?? ''), reworded(match[2] ?? '', readings)] as const] : [],
+      ),
+      unseen: outputs.filter((_, index) => sent[index] === null).map(named),
+    };
+  }
+  return { clients: new Map(resources.map((resource) => [clientOf(resource), [resource]])), tell };
+}
