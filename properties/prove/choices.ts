@@ -19,6 +19,8 @@ export interface Taken {
   /** The next state; undefined when it stays. */
   readonly to: string | undefined;
   readonly isIgnored: boolean;
+  /** A guard or an update has asked what no formula tells, so the machine may be unable to go this way. */
+  readonly isGuessed: boolean;
 }
 
 /** Who answers, and remembers. */

@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
+import { runText } from '../checker/story/story.ts';
 import { editedMachine } from '../commands/edited.ts';
 import { readCommandLine, refuse } from '../support/command-line.ts';
 import { contradictionOf, holdsForLists } from './deliveries.ts';
@@ -11,7 +12,7 @@ import { ADVICE, explanationOf, machinesOf, partWords } from './explanation.ts';
 import type { Explanation } from './explanation.ts';
 import { failingTrace } from './failing-trace.ts';
 import { prove } from './induction.ts';
-import type { Failing } from './induction.ts';
+import type { Failing, Proof } from './induction.ts';
 import { MOST_ROOMS, dependenceOfRooms } from './rooms.ts';
 import { runTo } from './runs.ts';
 import { remembering, startSolver } from './solver.ts';
@@ -19,6 +20,7 @@ import type { Solver } from './solver.ts';
 import { readable } from './terms.ts';
 import { assumptionsOf, provedTheorems } from './theorems.ts';
 import type { ProvedTheorem } from './theorems.ts';
+import { trialTrace } from './trial-trace.ts';
 import { wrongServer } from './wrong.ts';
 import type { WrongServer } from './wrong.ts';
 
@@ -70,10 +72,10 @@ async function tryToProve(ask: Solver, theorem: ProvedTheorem, wrong: WrongServe
   console.log(`\n${name}: ${statement}\n  Invariant:`);
   for (const { words, formula } of invariants) console.log(`    ${words}\n      ${readable(formula)}`);
   const taken = clock();
-  const { failing, ways } = await prove(ask, theorem, wrong, (part) =>
+  const { failing, ways, tryValues } = await prove(ask, theorem, wrong, (part) =>
     console.log(`  holds   ${partWords[part]}   (${taken()})`),
   );
-  let told = failing && tell(theorem, failing, wrong);
+  let told = failing && tell(theorem, failing, wrong, tryValues);
   for (const lemma of lemmas) {
     const contradiction = contradictionOf(lemma);
     const holds = contradiction === undefined && (await holdsForLists(ask, lemma));
@@ -91,6 +93,7 @@ function tell(
   theorem: ProvedTheorem,
   failing: Failing,
   wrong: WrongServer | undefined,
+  tryValues: Proof['tryValues'],
 ): Omit<Outcome, 'name' | 'ways' | 'proved'> {
   const { part, label, transitions = [] } = failing;
   const trace = failingTrace(theorem, failing, wrong?.about);
@@ -99,14 +102,13 @@ function tell(
   if (transitions.length > 0) console.log(`  The transitions of that step:\n    ${transitions.join('\n    ')}`);
   const explanation = explanationOf(failing, wrong === undefined ? editedMachine()?.name : undefined);
   if (explanation.machine !== undefined) console.log(`  Of these machines, ${explanation.machine} was saved last.`);
-  const run = wrong === undefined ? runTo(theorem.name, machinesOf(failing)) : wrong.runTo(theorem.name);
+  // The explorer's run is preferred, since it can be replayed.
+  const explored = wrong === undefined ? runTo(theorem.name, machinesOf(failing)) : wrong.runTo(theorem.name);
+  const trial = explored === undefined ? tryValues?.() : undefined;
+  const run = explored ?? (trial && trialTrace(theorem, trial, wrong?.about));
   if (run === undefined)
-    console.log(`  The explorer knows no run that leads there: not proved, and not refuted.\n  ${ADVICE}`);
-  else
-    console.log(
-      `  A run from the start breaks ${run.header.theorem?.name}:\n`
-        + `${run.steps.map(({ step, label: what }) => `    ${String(step).padStart(2)}  ${what}`).join('\n')}`,
-    );
+    console.log(`  The explorer knows no run, and these values give none: not proved, and not refuted.\n  ${ADVICE}`);
+  else console.log(`  A run from the start breaks ${run.header.theorem?.name}:\n${runText(run)}`);
   const file = save(run ?? trace, theorem.name);
   console.log(`  trace: ${file}\n  open it: npm run waystate -- inspect ${file}`);
   return { ...explanation, refuted: run !== undefined, ...(run === undefined && { advice: ADVICE }), trace: file };
@@ -153,7 +155,11 @@ export async function run(): Promise<boolean> {
   const wrong = values.wrong === undefined ? undefined : wrongOf(values.wrong);
   if (wrong !== undefined) console.log(`${wrong.name}: ${wrong.about}`);
   const ask = remembering(await startSolver());
-  for (const theorem of chosen) await tryToProve(ask, theorem, wrong);
+  for (const [done, theorem] of chosen.entries()) {
+    // The inspector, which has forked this process, shows that.
+    process.send?.({ done, all: chosen.length });
+    await tryToProve(ask, theorem, wrong);
+  }
   // A proof for one room says nothing about a composition that treats rooms differently.
   const isComposed = ({ isAboutMessage, isAboutVisit }: ProvedTheorem): boolean => !isAboutMessage && !isAboutVisit;
   const dependence = chosen.some(isComposed) ? compareRooms() : undefined;

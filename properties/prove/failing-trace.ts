@@ -1,8 +1,9 @@
 /** The step at which a proof fails, as a trace that the inspector opens and nobody can replay. It begins in a state
  *  that the invariant allows, to which no run need lead, so it marks no theorem as broken. Not here: a run from the
- *  start (runs.ts), what a trace is (src/core/traces/trace.ts). @module */
+ *  start (runs.ts, trial-trace.ts), what a trace is (src/core/traces/trace.ts). @module */
 import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
+import type { Constants } from './evaluate.ts';
 import { machinesOf, valueText } from './explanation.ts';
 import type { Failing, Proof, Values } from './induction.ts';
 
@@ -57,19 +58,18 @@ export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?
   };
 }
 
-const isMachine = ([name, value]: readonly [string, string]): boolean => value.startsWith(`${name}.`);
+/** A state such as `visit.outside.left`, as XState has it. */
+export const stateValueOf = (state: string): unknown =>
+  state
+    .split('.')
+    .slice(1)
+    .reduceRight<unknown>((inner, name) => (inner === undefined ? name : { [name]: inner }), undefined);
 
-/** The states of the machines, as XState has them. */
-function machinesIn(values: Values): readonly (readonly [string, unknown])[] {
-  return Object.entries(values)
-    .filter(isMachine)
-    .map(([name, value]) => [
-      name,
-      value
-        .split('.')
-        .slice(1)
-        .reduceRight<unknown>((inner, state) => (inner === undefined ? state : { [state]: inner }), undefined),
-    ]);
+/** The machines among some variables, each with its state. */
+export function machinesIn(values: Constants): readonly (readonly [string, unknown])[] {
+  return Object.entries(values).flatMap(([name, value]) =>
+    String(value).startsWith(`${name}.`) ? [[name, stateValueOf(String(value))] as const] : [],
+  );
 }
 
 /** Everything that is known. */

@@ -113,7 +113,11 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     const place = this.#place(number);
     this.#narrowed(number, [...Map.groupBy(place.possible, (state) => this.#behaviourOf(state, event.type)).values()]);
     const [state = ''] = place.possible;
-    const { decide, taken } = this.#choices;
+    let isGuessed = false;
+    const decide: Given['decide'] = (condition) => {
+      isGuessed ||= condition === undefined;
+      return this.#choices.decide(condition);
+    };
     const stateOf = (): string => (this.state(number) as { readonly value: string }).value;
     let given: Given = { event: event as AnyEvent, context: place.context, state: stateOf, decide };
     const guards: string[] = [];
@@ -124,12 +128,13 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
       return holds;
     });
     const to = branch?.next === state ? undefined : branch?.next;
-    taken.push({ machine: this.name, from: place, event: event.type, guards, to, isIgnored: branch === undefined });
     const effects: object[] = [];
     for (const deed of branch?.do ?? []) {
       if ('effect' in deed) effects.push(effectOf(deed));
       else given = { ...given, context: this.#updated(deed.update, given) };
     }
+    const isIgnored = branch === undefined;
+    this.#choices.taken.push({ machine: this.name, from: place, event: event.type, guards, to, isIgnored, isGuessed });
     const { context } = given;
     const isSame = to === undefined && context === place.context;
     return {

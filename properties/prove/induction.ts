@@ -11,6 +11,8 @@ import type { Room, Way } from './resource.ts';
 import type { Solver } from './solver.ts';
 import { conjunctsOf, termOf, textOfTerm } from './terms.ts';
 import type { ProvedTheorem } from './theorems.ts';
+import { tryValues } from './trial.ts';
+import type { Trial } from './trial.ts';
 import { AnyVisit } from './visit.ts';
 
 /** The parts of a proof, in their order. */
@@ -39,6 +41,8 @@ export interface Proof {
   readonly ways: number;
   /** Absent when the theorem is proved. */
   readonly failing?: Failing;
+  /** Looks for a run that breaks the theorem, with the values of `failing`. It may take some seconds. */
+  readonly tryValues?: () => Trial | undefined;
 }
 
 /** A server, as a proof has it. */
@@ -72,12 +76,13 @@ export async function prove(
   done?: (part: Part) => void,
 ): Promise<Proof> {
   const basis = theorem.restsOn && (await prove(ask, theorem.restsOn, server));
-  if (basis?.failing !== undefined) return { ...basis, theorem };
+  if (basis?.failing !== undefined) return { theorem, ways: basis.ways, failing: basis.failing };
   const inductions = systemsOf(theorem, server).map((each) => new Induction(ask, theorem, each, server.variant ?? {}));
   for (const induction of inductions) {
     for (const part of ['initially', 'preserved', 'implied'] as const) {
       const failing = await induction[part]();
-      if (failing !== undefined) return { theorem, ways: waysOf(inductions), failing };
+      if (failing !== undefined)
+        return { theorem, ways: waysOf(inductions), failing, tryValues: () => induction.tryValues() };
       if (induction === inductions.at(-1)) done?.(part);
     }
   }
@@ -114,6 +119,8 @@ class Induction {
   /** The ways that have been worked out, and the rest. A proof that fails needs only those up to its failure. */
   readonly #ways: Way[] = [];
   readonly #further: Iterator<Way> = this.#distinctWays();
+  /** All that the solver has said of the failing step. */
+  #solved: Values = {};
 
   constructor(ask: Solver, theorem: ProvedTheorem, system: System, { eligible }: Variant) {
     this.#theorem = theorem;
@@ -177,6 +184,12 @@ class Induction {
     return step === undefined ? undefined : this.#steps('implied', (way) => withValues(this.#stepOf(way), step));
   }
 
+  tryValues(): Trial | undefined {
+    const { always, step } = this.#theorem;
+    const claim = { invariant: this.#invariant, always: always?.(this.#eligible), step, relevant: this.#relevant };
+    return tryValues(this.#system, claim, this.#solved);
+  }
+
   /** Happenings no way of which is possible. */
   async impossible(): Promise<readonly string[]> {
     const never: string[] = [];
@@ -199,6 +212,7 @@ class Induction {
       if (values === undefined) continue;
       const way = some[Number(values['way'])];
       if (way === undefined) throw new Error('the solver has found a failing step, and does not say which');
+      this.#solved = values;
       const before = this.#relevantOf(values);
       return {
         part,

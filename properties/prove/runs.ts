@@ -7,6 +7,7 @@ import { explore } from '../checker/explore.ts';
 import type { Exploration } from '../checker/explore.ts';
 import { aloneChecks } from '../checker/machines/checks.ts';
 import { composedCheck } from '../checker/scopes.ts';
+import { withStory } from '../checker/story/story.ts';
 import { systemOf, traceOf } from '../checker/trace.ts';
 import type { Walked } from '../checker/trace.ts';
 import type { NegativeControl } from '../checker/variants.ts';
@@ -36,7 +37,7 @@ function firstRun(
   for (const check of checks)
     for (const { name } of check.scopes.filter(({ run }) => run === 'test'))
       for (const [broken, way] of brokenIn({ check: check.name, scope: name, ...wrong }))
-        if (isWanted(broken)) return traceOf(check, name, way, { broken, ...wrong });
+        if (isWanted(broken)) return withStory(traceOf(check, name, way, { broken, ...wrong }));
   return undefined;
 }
 
@@ -57,5 +58,9 @@ export function runTo(theorem: string, machines: readonly string[], mutant?: str
 /** A run of a negative control that breaks a theorem, or else the statement that the control is for. */
 export function runOfControl(theorem: string, { name, refutes }: NegativeControl): Trace | undefined {
   const walked = { check: composedCheck.name, control: name };
-  return findCounterexample(walked, [...brokenIn(walked).keys()].find((each) => isPartOf(theorem, each)) ?? refutes);
+  const run = findCounterexample(
+    walked,
+    [...brokenIn(walked).keys()].find((each) => isPartOf(theorem, each)) ?? refutes,
+  );
+  return run && withStory(run);
 }

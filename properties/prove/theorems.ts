@@ -60,6 +60,7 @@ const not = (part: string): string => `(not ${part})`;
 const hasEnded = isIn('session', ['ended']);
 const willHaveEnded = isIn('session', ['ended'], 'next.session');
 const hasOptedOut = isWhere('presence', isNegative);
+const saysNegative = both(isWhere('presence', isAvailable), '(< priority 0)');
 const isDraining = both('routed', isIn('route', ['draining']));
 const closes = both('routed', not('next.routed'));
 
@@ -98,7 +99,7 @@ const timers: Invariant = {
 const priorities: Invariant = {
   words: 'A client has opted out of messages exactly while it is available, and its last priority is negative.',
   formula: both(
-    `(= ${hasOptedOut} ${both(isWhere('presence', isAvailable), '(< priority 0)')})`,
+    `(= ${hasOptedOut} ${saysNegative})`,
     implies(isWhere('presence', isAvailable), '(= presence.priority priority)'),
   ),
 };
@@ -197,13 +198,13 @@ function isReached(type: MessageType, to: 'bare' | 'full', eligible: Variant['el
 }
 
 /** T1.a: until its session ends, a resource is chosen for messages to its full JID, and for those to the bare JID
- *  unless its priority is negative. The right-hand sides don't ask the view, so that they can't share a fault
- *  with it. */
+ *  unless its priority is negative. The right-hand sides ask neither the view nor the tag `optedOut`, so that they
+ *  can't share a fault with them. */
 function reachability(eligible?: Variant['eligible']): string {
   return both(
     ...deliveredTypes.flatMap((type) => [
       `(= ${isReached(type, 'full', eligible)} ${not(hasEnded)})`,
-      `(= ${isReached(type, 'bare', eligible)} ${both(not(hasEnded), not(hasOptedOut))})`,
+      `(= ${isReached(type, 'bare', eligible)} ${both(not(hasEnded), not(saysNegative))})`,
     ]),
   );
 }

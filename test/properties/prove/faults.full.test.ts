@@ -81,10 +81,24 @@ test('a delay that ends presence silently fails with its transition, and with a 
   const { code, said } = await copy.run('node properties/commands/prove.ts --theorem T2.b --json proofs.json');
   const transition = 'presence: available on xstate.after.3000.presence.available → connected';
   expect([code, said]).toEqual([1, expect.stringContaining(transition)]);
-  expect(said).toMatch(/A run from the start breaks T2\.b:\n.*connects\n.*presence\.available.*\n.*3000.* goes off/);
+  expect(said).toMatch(/A run from the start breaks T2\.b:\n[^]*logs in[^]*becomes available[^]*3 seconds pass/);
   expect(JSON.parse(copy.read('proofs.json'))).toMatchObject([
     { proved: false, refuted: true, failure: expect.stringContaining(transition), trace: 'traces/proof-T2.b.jsonl' },
   ]);
+});
+
+test("a guard that opts out above the explorer's priorities is refuted with the values of its proof", async () => {
+  using copy = new EditedCheckout();
+  copy.save('machines/presence.ts', [
+    '(event.priority ?? 0) < 0,',
+    '((event.priority ?? 0) < 0 || (event.priority ?? 0) > 50),',
+  ]);
+  const { code, said } = await copy.run('node properties/commands/prove.ts --theorem T1.a --json proofs.json');
+  expect([code, said]).toEqual([
+    1,
+    expect.stringMatching(/breaks T1\.a:[^]*2 +Juliet sends available presence with priority (5[1-9]|[6-9]\d)/),
+  ]);
+  expect(JSON.parse(copy.read('proofs.json'))).toMatchObject([{ refuted: true }]);
 });
 
 test('a failed proof does not give the run of another fault', async () => {

@@ -1,0 +1,91 @@
+/** The run that a failed proof's values have given (trial.ts), as a trace. @module */
+import type { Transition } from '../../src/core/kernel/observer.ts';
+import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
+import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
+import { TIMER, storyWith, wordsOfTimer } from '../checker/story/telling.ts';
+import type { Cast } from '../checker/story/telling.ts';
+import { evaluate } from './evaluate.ts';
+import { machinesIn, stateValueOf } from './failing-trace.ts';
+import type { ProvedTheorem } from './theorems.ts';
+import type { Trial, TrialStep } from './trial.ts';
+
+const [CLIENT, JULIET] = ['juliet', 'juliet@localhost/phone'];
+
+/** What she reads, by the way's word for it. */
+const readings: Readonly<Record<string, string>> = {
+  welcome: 'You have joined the room',
+  goodbye: 'You have left the room',
+  refusal: 'The room refuses you',
+  available: 'You are available',
+  unavailable: 'You are unavailable',
+  close: 'The stream is closed',
+};
+
+const cast: Cast = {
+  clients: new Map([[JULIET, [CLIENT]]]),
+  tell({ label, shown }) {
+    const read = shown.flatMap(({ what }) => (what in readings ? [[JULIET, readings[what] as string] as const] : []));
+    const [, act] = /^the client (.*)/.exec(label) ?? [];
+    return { ...(act === undefined ? { does: label } : { by: JULIET, does: act }), read, unseen: [] };
+  },
+};
+
+/** The label of a way, with the fields of its event that have mattered. */
+function labelOf({ way, before }: TrialStep): string {
+  const names = new Set([...way.conditions, ...Object.values(way.next)].join(' ').match(/\bevent\.\w+/g));
+  const fields = [...names].flatMap((name) => {
+    const [field, value] = [name.replace('event.', ''), before[name]];
+    return value === false ? [] : value === true ? field : `${field} ${value}`;
+  });
+  const [timer] = TIMER.exec(way.label) ?? [];
+  const label = timer === undefined ? way.label.replace(' with any priority', '') : wordsOfTimer(timer);
+  return fields.length === 0 ? label : `${label} with ${fields.join(' and ')}`;
+}
+
+function transitionsOf({ way, before }: TrialStep, of: string): Transition[] {
+  const states = { ...before };
+  return way.taken.flatMap(({ machine, event, to, isIgnored }) => {
+    const from = states[machine];
+    // Without a room that is looked at, the visit has no state.
+    if (isIgnored || from === undefined) return [];
+    if (to !== undefined) states[machine] = `${machine}.${to}`;
+    const move = { from: stateValueOf(String(from)), to: stateValueOf(String(states[machine])) };
+    return { machine, of, event: { type: event }, ...move, effects: [], ignored: false };
+  });
+}
+
+/** @param fault what is wrong with the server, if that is known */
+export function trialTrace(theorem: ProvedTheorem, { first, steps }: Trial, fault?: string): Trace {
+  const { name, statement, invariants, isAboutMessage, isAboutVisit } = theorem;
+  const [of, label] = isAboutMessage
+    ? ['the message', 'the message is accepted']
+    : isAboutVisit
+      ? ['the visit', 'no visit has begun']
+      : [CLIENT, 'the client logs in'];
+  const begun = machinesIn(first).map(([machine, state]) => ({ machine, of, state }));
+  const later = steps.map((step, index): TraceStep => {
+    const lost = invariants.filter(({ formula }) => evaluate(formula, step.before) && !evaluate(formula, step.after));
+    return {
+      step: index + 2,
+      label: labelOf(step),
+      transitions: transitionsOf(step, of),
+      shown: step.way.said.filter((what) => what !== 'processed').map((what) => ({ to: of, what })),
+      ...(lost.length > 0 && { note: `No longer so: ${lost.map(({ words }) => words).join(' ')}` }),
+      ...(index === steps.length - 1 && { broken: [name] }),
+    };
+  });
+  const all = [{ step: 1, label, transitions: [], shown: [], begun }, ...later];
+  return {
+    header: {
+      waystate: 'trace',
+      version: TRACE_VERSION,
+      kind: 'watched',
+      title: `A run that breaks ${name}, with the values at which its proof fails`,
+      theorem: { name, statement },
+      ...(fault !== undefined && { fault }),
+      ...(of === CLIENT && { story: storyWith(cast, all, name) }),
+      replay: {},
+    },
+    steps: all,
+  };
+}
