@@ -1,5 +1,6 @@
 /** A reporter of vitest that sends the result of each test to the process that has started it (tests.ts).
  *  @module */
+import type { Progress } from '../../inspector/data/checkout.ts';
 
 /** The result of a test, or why the file of the tests has failed as a whole. */
 export type Reported =
@@ -12,11 +13,14 @@ interface TestCase {
   result(): { readonly state: string; readonly errors?: Errors };
 }
 
-const send = (reported: Reported): Promise<unknown> => new Promise((sent) => process.send?.(reported, sent));
+const send = (reported: Reported | Progress): Promise<unknown> => new Promise((sent) => process.send?.(reported, sent));
 
 export default class CheckReporter {
+  #done = 0;
+
   onTestCaseResult(test: TestCase): Promise<unknown> {
     const { state, errors } = test.result();
+    void send({ done: (this.#done += 1) });
     return send({ statement: test.name, isHolding: state === 'passed', message: errors?.[0]?.message ?? '' });
   }
 

@@ -24,7 +24,11 @@ export function explorationText({ scopes, verdicts: [refuted], hints, fault }: E
   if (fault !== undefined) return `The exploration could not end: ${fault}`;
   if (refuted === undefined)
     return [`Nothing is refuted in ${scopes} explored scopes.`, ...hints.map((hint) => `Hint: ${hint}`)].join('\n');
-  return `Refuted: ${refuted.statement}. ${refuted.reason ?? ''}\nTo repeat it: npm run explore`;
+  return [
+    `Refuted: ${refuted.statement}. ${refuted.reason ?? ''}`,
+    refuted.steps,
+    'To repeat it: npm run explore',
+  ].join('\n');
 }
 
 /** Empty if there is no error. */

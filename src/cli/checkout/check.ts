@@ -4,7 +4,13 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeTrace } from '../../core/traces/trace.ts';
-import type { CheckoutStatus, ExplorationStatus, Unchecked, Verdict } from '../../inspector/data/checkout.ts';
+import type {
+  CheckoutStatus,
+  ExplorationStatus,
+  ProofStatus,
+  Unchecked,
+  Verdict,
+} from '../../inspector/data/checkout.ts';
 import type { Reported } from './check-reporter.ts';
 import { checkText, explorationText, proofsText, testsText, typesText } from './check-text.ts';
 import type { Explored } from './exploration.ts';
@@ -27,6 +33,7 @@ export class Check {
   readonly #print: (text: string) => void;
   readonly #machinesAlone: Promise<void>;
   readonly #edited: CheckoutStatus['edited'];
+  #progress: NonNullable<CheckoutStatus['progress']> = {};
   #exploration: ExplorationStatus = { isRunning: true, scopes: 0, verdicts: [], hints: [] };
   #results: Pick<CheckoutStatus, 'types' | 'tests' | 'proofs'> = {};
   #fault: string | undefined;
@@ -55,10 +62,13 @@ export class Check {
     const running = this.#checkTypes()
       .then(() => this.#runTests())
       .then(() => this.#checkGuarantees());
-    await Promise.race([running, this.#exploreSystems()]);
-    const proofs = await this.#inJob((job) => checkProofs(job, this.traces));
-    this.#results = { ...this.#results, proofs };
-    this.#print(proofsText(proofs));
+    const exploring = this.#exploreSystems();
+    await Promise.race([running, exploring]);
+    const proofs = await this.#inJob((job) => checkProofs(job, this.traces), 'proofs');
+    // Until the exploration has ended, nobody knows whether a run breaks a theorem that is not proved.
+    if ('verdicts' in proofs && proofs.verdicts.some(isOpen)) await exploring;
+    this.#results = { ...this.#results, proofs: 'fault' in proofs ? proofs : withRuns(proofs, this.#exploration) };
+    this.#print(proofsText(this.#results.proofs ?? proofs));
   }
 
   get status() {
@@ -70,12 +80,20 @@ export class Check {
       ...(this.#fault !== undefined && { fault: this.#fault }),
     };
     const edited = this.#edited && { edited: this.#edited };
-    return { ...edited, exploration: this.#exploration, check, ...this.#results, omitted: Object.values(omitted) };
+    const rest = { ...this.#results, progress: this.#progress, omitted: Object.values(omitted) };
+    return { ...edited, exploration: this.#exploration, check, ...rest };
   }
 
-  async #inJob<T>(work: (job: Job) => Promise<T>): Promise<T | Unchecked> {
+  /** @param name under which the page shows its progress */
+  async #inJob<T>(
+    work: (job: Job) => Promise<T>,
+    name?: keyof NonNullable<CheckoutStatus['progress']>,
+  ): Promise<T | Unchecked> {
     try {
-      const job = new Job(this.#signal);
+      const job = new Job(
+        this.#signal,
+        (progress) => name && (this.#progress = { ...this.#progress, [name]: progress }),
+      );
       return await work(job).finally(() => job.stop());
     } catch (error) {
       return { fault: (error as Error).message };
@@ -83,7 +101,7 @@ export class Check {
   }
 
   async #exploreSystems(): Promise<void> {
-    if (this.#exploration.isRunning) this.#noteExplored(await this.#inJob(exploreSystems), true);
+    if (this.#exploration.isRunning) this.#noteExplored(await this.#inJob(exploreSystems, 'exploration'), true);
   }
 
   #noteExplored(result: Explored | Unchecked, isLast: boolean): void {
@@ -108,7 +126,7 @@ export class Check {
   }
 
   async #runTests(): Promise<void> {
-    const tests = await this.#inJob(runEarlyTests);
+    const tests = await this.#inJob(runEarlyTests, 'scenarios');
     this.#results = { ...this.#results, tests };
     this.#print(testsText(tests, this.#edited));
   }
@@ -118,7 +136,7 @@ export class Check {
       const env = { WAYSTATE_SEED, WAYSTATE_RUNS, WAYSTATE_TRACES: job.folder, WAYSTATE_OPENFIRE: '' };
       const code = await runVitest(job, 'guarantees', (reported) => this.#take(reported, job.folder), env);
       return { fault: `vitest has ended with code ${code}. Try npm run guarantees.` };
-    });
+    }, 'guarantees');
     if (this.#verdicts.length < GUARANTEES) this.#fault ??= fault;
     this.#isRunning = false;
     this.#print(checkText(this.status.check));
@@ -146,6 +164,15 @@ export class Check {
     }
     return {};
   }
+}
+
+const isOpen = ({ isHolding, trace }: Verdict): boolean => !isHolding && trace === undefined;
+
+/** A theorem that is not proved is refuted if the explorer has broken a part of it, as `T1.a reach` is of `T1.a`. */
+export function withRuns({ verdicts }: ProofStatus, { verdicts: [refuted] }: ExplorationStatus): ProofStatus {
+  const { statement = '', trace } = refuted ?? {};
+  const isRefuted = (proof: Verdict): boolean => isOpen(proof) && statement.startsWith(`${proof.statement} `);
+  return { verdicts: verdicts.map((each) => (trace !== undefined && isRefuted(each) ? { ...each, trace } : each)) };
 }
 
 /** Undefined for the trace that the next guarantee is still writing. */

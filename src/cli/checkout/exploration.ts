@@ -3,9 +3,11 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Check, CheckScope } from '../../../properties/checker/check.ts';
 import { explore } from '../../../properties/checker/explore.ts';
+import { runText, withStory } from '../../../properties/checker/story/story.ts';
 import { dueIn, traceOf } from '../../../properties/checker/trace.ts';
 import { checks } from '../../../properties/checker/checks.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
+import type { Progress } from '../../inspector/data/checkout.ts';
 
 export type Stage = 'machines' | 'systems';
 
@@ -13,8 +15,8 @@ export interface Explored {
   /** How many have been explored to their end. */
   readonly scopes: number;
   readonly hints: readonly string[];
-  /** `trace` is the text of the shortest run. */
-  readonly refutation?: { readonly statement: string; readonly reason: string; readonly trace: string };
+  /** Of the shortest run, `trace` is the file's text, and `steps` what a terminal shows. */
+  readonly refutation?: Readonly<Record<'statement' | 'reason' | 'steps' | 'trace', string>>;
 }
 
 /** An edit can make a scope endless. */
@@ -30,17 +32,25 @@ export function scopesOf(stage: Stage, edited = ''): { readonly check: Check; re
     .sort((a, b) => rankOf(a.check) - rankOf(b.check) || costOf(a.scope) - costOf(b.scope));
 }
 
-/** @throws (rejects) Error if a machine throws, or a scope has no end */
-export async function exploreStage(stage: Stage, edited?: string): Promise<Explored> {
+/** @param onProgress told before each scope, with the scopes of both stages
+ *  @throws (rejects) Error if a machine throws, or a scope has no end */
+export async function exploreStage(
+  stage: Stage,
+  edited?: string,
+  onProgress?: (progress: Progress) => unknown,
+): Promise<Explored> {
+  const [alone, joined] = [scopesOf('machines').length, scopesOf('systems').length];
   let scopes = 0;
   const hints: string[] = [];
   for (const { check, scope } of scopesOf(stage, edited)) {
+    await onProgress?.({ done: (stage === 'systems' ? alone : 0) + scopes, all: alone + joined });
     const system = scope.system();
     const { broken, isComplete, states } = explore(system, { until: 'anything', limit: limitOf(scope) });
     for (const [name, way] of broken) {
-      const trace = encodeTrace(traceOf(check, scope.name, way, { broken: name }));
-      const reason = `${check.statements[name] ?? name}${dueIn(system, way, name)}`;
-      return { scopes, hints, refutation: { statement: `${name} (${check.name})`, reason, trace } };
+      const run = withStory(traceOf(check, scope.name, way, { broken: name }));
+      const reason = run.header.story?.ending ?? `${check.statements[name] ?? name}${dueIn(system, way, name)}`;
+      const refutation = { statement: `${name} (${check.name})`, reason, steps: runText(run), trace: encodeTrace(run) };
+      return { scopes, hints, refutation };
     }
     if (!isComplete) throw new Error(`"${check.name}" has no end after ${states} states. Try npm run explore.`);
     scopes += 1;

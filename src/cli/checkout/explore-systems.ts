@@ -1,5 +1,8 @@
-/** The process that explores the joined machines and the account, and sends the result to check.ts. @module */
+/** The process that explores the joined machines and the account, and sends its progress and the result to check.ts.
+ *  @module */
 import { exploreStage } from './exploration.ts';
 
-const result = await exploreStage('systems').catch(({ message }: Error) => ({ fault: message }));
-process.send?.(result, () => process.exit());
+const send = (message: unknown): Promise<unknown> => new Promise((sent) => process.send?.(message, sent));
+
+await send(await exploreStage('systems', undefined, send).catch(({ message }: Error) => ({ fault: message })));
+process.exit();

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Progress } from '../../inspector/data/checkout.ts';
 import { root } from '../../server/processes/built.ts';
 
 /** Ends a run in which a machine loops. */
@@ -28,12 +29,15 @@ export class Job {
   /** For the script's files; it is removed with the job. */
   readonly folder: string;
   readonly #signal: AbortSignal;
+  readonly #onProgress: (progress: Progress) => void;
   #pid: number | undefined;
 
   /** @param signal ends the job at once
+   *  @param onProgress takes the script's messages that have `done`
    *  @throws the signal's reason if that is aborted already */
-  constructor(signal: AbortSignal) {
+  constructor(signal: AbortSignal, onProgress: (progress: Progress) => void) {
     signal.throwIfAborted();
+    this.#onProgress = onProgress;
     this.folder = mkdtempSync(join(tmpdir(), 'waystate-check-'));
     this.#signal = signal;
     signal.addEventListener('abort', () => this.stop());
@@ -56,7 +60,11 @@ export class Job {
         ?.setEncoding('utf8')
         .on('data', (text) => (output[name] = (output[name] + text).slice(0, MOST_OUTPUT)));
     }
-    child.on('message', (message) => this.#pid !== undefined && onMessage?.(message));
+    child.on('message', (message: object) => {
+      if (this.#pid === undefined) return;
+      if ('done' in message) this.#onProgress(message as Progress);
+      else onMessage?.(message);
+    });
     const late = AbortSignal.timeout(LONGEST_MS);
     const [code] = await once(child, 'close', { signal: AbortSignal.any([this.#signal, late]) }).catch((error) => {
       throw late.aborted ? new Error(`It takes more than ${LONGEST_MS / 60_000} minutes.`) : error;

@@ -16,6 +16,8 @@ export interface Verdict {
   readonly reason?: string;
   /** The id of the counterexample's trace, which is a run from the start. */
   readonly trace?: string;
+  /** That run for a terminal. */
+  readonly steps?: string;
 }
 
 /** The result of one proof, whose statement is the name of its theorem. Only a trace refutes it. */
@@ -75,6 +77,13 @@ export interface Unchecked {
   readonly fault: string;
 }
 
+/** How far a check has come: in scopes, tests, theorems or histories. */
+export interface Progress {
+  readonly done: number;
+  /** Absent while that is not known. */
+  readonly all?: number;
+}
+
 /** The answer at `/checkout.json`. */
 export interface CheckoutStatus {
   /** Counts the versions of the sources that have loaded. The page shows the last. */
@@ -85,6 +94,8 @@ export interface CheckoutStatus {
   readonly edited?: { readonly name: string; readonly file: string };
   readonly exploration?: ExplorationStatus;
   readonly check?: CheckStatus;
+  /** Of the checks that have begun. */
+  readonly progress?: Readonly<Partial<Record<'exploration' | 'scenarios' | 'proofs' | 'guarantees', Progress>>>;
   /** The commands of the checks that a save doesn't start. */
   readonly omitted?: readonly string[];
   /** Each is absent until its check has ended. */

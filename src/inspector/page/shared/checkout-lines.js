@@ -1,6 +1,7 @@
 /** The lines of a checkout's bar: each failure as soon as it is known, and green only when all checks have passed.
  *  Red needs an error in the sources or a run from the start; a check that has come to no result is amber. @module */
-import { h } from './dom.js';
+import { h, setText } from './dom.js';
+import { refutationsIn } from './failing-run.js';
 import { refutationAddress } from './refutations.js';
 import { traceAddress } from './proofs.js';
 import { addressOf } from './sheets.js';
@@ -35,14 +36,16 @@ export function linesOf(status, run) {
     ...explorationLines(exploration),
     ...testLines(tests),
     ...checkLines(check),
-    ...proofLines(proofs, run !== undefined),
+    ...proofLines(proofs, refutationsIn(status).length > 0),
     ...typeLines(types),
   ];
   if (run !== undefined) failures.push(runLine(run));
   if (failures.length > 0 && edited !== undefined && edited.name !== run?.machine) failures.push(editedLine(edited));
   const hints = (exploration?.hints ?? []).map((hint) => line('paused', 'Hint:', hint));
-  const pending = pendingIn(status);
-  if (pending.length > 0) return [...failures, ...hints, line('', 'Checking:', `${pending.join(', ')}…`)];
+  const pending = pendingIn(status).map((name) =>
+    h('span', {}, name, h('span', { 'data-progress': name, 'aria-hidden': 'true' })),
+  );
+  if (pending.length > 0) return [...failures, ...hints, line('', 'Checking:', ...listed(pending), '…')];
   if (failures.length > 0) return [...failures, ...hints];
   const commands = omitted.map((command) => h('code', {}, command));
   const title = 'Passed: exploration, types, scenarios, proofs, guarantees.';
@@ -57,7 +60,17 @@ const pendingIn = ({ exploration, types, tests, proofs, check }) =>
     tests === undefined && 'scenarios',
     proofs === undefined && 'proofs',
     check?.isRunning !== false && 'guarantees',
-  ].filter(Boolean);
+  ].flatMap((name) => name || []);
+
+/** Says how far each check has come. It changes often, so it replaces no link, and a screen reader doesn't announce it.
+ *  @param {HTMLElement} lines
+ *  @param {CheckoutStatus['progress']} progress */
+export function showProgress(lines, progress = {}) {
+  for (const [name, { done, all }] of Object.entries(progress)) {
+    const place = lines.querySelector(`[data-progress="${name}"]`);
+    if (place instanceof HTMLElement) setText(place, all === undefined ? ` (${done} so far)` : ` (${done} of ${all})`);
+  }
+}
 
 /** A run of several machines doesn't tell which is at fault, so only the edited one is named then.
  *  @param {FailingRun} run */

@@ -2,7 +2,7 @@
  *  it gives the verdict of the checks (checkout-lines.js).
  *  Not here: the watching (src/cli/checkout). @module */
 import { ask } from './answers.js';
-import { linesOf } from './checkout-lines.js';
+import { linesOf, showProgress } from './checkout-lines.js';
 import { h } from './dom.js';
 import { setFailingRun } from './failing-marks.js';
 import { failingRunOf, refutationsIn } from './failing-run.js';
@@ -16,6 +16,8 @@ const { dataset } = document.documentElement;
 const lines = h('div', { role: 'status' });
 const recorded = 'The counts below are recorded. After an edit, npm run counts renews them.';
 let shown = '';
+/** @type {CheckoutStatus['progress']} */
+let progress;
 
 /** Starts to follow.
  *  @returns {Promise<void>} resolves when the page knows which revision it shows */
@@ -33,15 +35,22 @@ async function poll() {
     .catch(() => undefined);
   // A hidden tab gets no frames, and so asks nothing.
   setTimeout(() => requestAnimationFrame(() => void poll()), status ? times.everyMs : times.afterFailureMs);
-  const text = JSON.stringify(status ?? null);
-  if (text === shown) return;
+  const text = JSON.stringify(status ? { ...status, progress: undefined } : null);
+  progress = status?.progress;
+  if (text === shown) return showProgress(lines, progress);
   shown = text;
-  lines.replaceChildren(...linesOf(status));
+  show(linesOf(status));
   if (status !== undefined) follow(status);
   const run = status && (await failingRunOf(status));
   if (text !== shown) return;
   setFailingRun(run);
-  if (run !== undefined) lines.replaceChildren(...linesOf(status, run));
+  if (run !== undefined) show(linesOf(status, run));
+}
+
+/** @param {readonly HTMLElement[]} all */
+function show(all) {
+  lines.replaceChildren(...all);
+  showProgress(lines, progress);
 }
 
 /** @param {CheckoutStatus} status */

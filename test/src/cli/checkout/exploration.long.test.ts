@@ -6,7 +6,7 @@ import generated from '../../../../docs/reference/reports/generated-mutants.json
 import report from '../../../../docs/reference/reports/mutants.json' with { type: 'json' };
 import manifest from '../../../../package.json' with { type: 'json' };
 import { accountChecks } from '../../../../properties/checker/account/check.ts';
-import { omitted } from '../../../../src/cli/checkout/check.ts';
+import { omitted, withRuns } from '../../../../src/cli/checkout/check.ts';
 import { scopesOf } from '../../../../src/cli/checkout/exploration.ts';
 import list from '../../../../docs/reference/reports/mutant-list.json' with { type: 'json' };
 
@@ -31,4 +31,11 @@ test('the edited machine goes first, and otherwise the cheapest scope', () => {
   expect(scopesOf('machines', 'stream')[0]?.check.machines).toEqual(['stream']);
   const costs = scopesOf('systems').flatMap(({ scope }) => scope.pinned?.[1] ?? []);
   expect(costs).toEqual(costs.toSorted((a, b) => a - b));
+});
+
+test("the explorer's run refutes the theorem of which it breaks a part, and no other that is not proved", () => {
+  const open = ['T1.a', 'T1', 'T2.a'].map((statement) => ({ statement, isHolding: false }));
+  const verdicts = [{ statement: 'T1.a reach (account)', isHolding: false, trace: 'guarantee:explored' }];
+  const proofs = withRuns({ verdicts: open }, { isRunning: false, scopes: 1, hints: [], verdicts });
+  expect(proofs.verdicts.map(({ trace }) => trace)).toEqual(['guarantee:explored', undefined, undefined]);
 });

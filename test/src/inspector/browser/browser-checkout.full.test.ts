@@ -70,7 +70,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
       await statusOf(page).getByText('The failing run is red in the diagrams. See route').waitFor();
       await check(page, 'exercise');
       await statusOf(page).getByRole('link', { name: 'T2.a' }).click();
-      await page.locator('.story-claim', { hasText: 'Refuted' }).waitFor();
+      await page.locator('.story-ending', { hasText: 'The route closes although its session goes on.' }).waitFor();
       await page.getByRole('img', { name: 'presence: connected' }).waitFor();
       await check(page, 'exercise-run');
       const proof = await statusOf(page).getByRole('link', { name: /^T\d/ }).first().getAttribute('href');
@@ -149,18 +149,39 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
 
   test('a proof that fails without a run is amber, with the edited machine, values and advice', slowly, async () => {
     const page = await open(`${copy.address}#/guarantees`);
-    // The explorer's routes are owed three goodbyes at most.
-    copy.save(ROUTE, ['context.owed + 1', 'Math.min(3, context.owed + 1)']);
+    // No run that is tried has so many rooms.
+    copy.save(ROUTE, ['context.owed + 1', 'Math.min(300, context.owed + 1)']);
     onTestFinished(() => copy.save(ROUTE));
     const verdict = statusOf(page).locator('[data-tone="open"]');
     await verdict.waitFor(slowly);
-    expect(await verdict.innerText()).toMatch(/^Not proved: T2\.c, in route\.[^]*route\.owed = 3[^]*What to do: /);
+    expect(await verdict.innerText()).toMatch(/^Not proved: T2\.c, in route\.[^]*route\.owed = 300[^]*What to do: /);
     expect(await page.locator('[data-tone="bad"], [data-tone="good"], .is-failing').count()).toBe(0);
     await check(page, 'not-proved');
     await verdict.getByRole('link', { name: 'T2.c' }).click();
     await page.getByRole('heading', { name: 'no run from the start' }).waitFor();
     expect(await page.locator('.failure, .breach, .is-broken').count()).toBe(0);
   });
+
+  test(
+    'a delay that opts out is a story, is refuted without a doubt, and the checks say how far they are',
+    slowly,
+    async () => {
+      const page = await open(`${copy.address}#/guarantees`);
+      const delay = "after: { 1800000: { target: 'availableNegative', meta: { spec: 'RFC 6121 §4.4.2' } } },";
+      copy.save(PRESENCE, ['    available: {\n', `    available: { ${delay}\n`]);
+      onTestFinished(() => copy.save(PRESENCE));
+      await statusOf(page)
+        .getByText(/^proofs \(\d+ of \d+\)$/)
+        .waitFor(slowly);
+      await statusOf(page).getByRole('link', { name: 'T1.a', exact: true }).waitFor(slowly);
+      expect(await statusOf(page).innerText()).not.toMatch(/Not proved|No run/);
+      await statusOf(page).getByRole('link', { name: 'See the run' }).click();
+      await page.locator('.guarantees-steps', { hasText: 'For Juliet, 30 minutes pass' }).waitFor();
+      await page.getByRole('img', { name: 'presence: availableNegative' }).waitFor();
+      await check(page, 'explorer-story');
+      expect(complaints).toEqual([]);
+    },
+  );
 
   test('a dropped tag is refuted with its state, and fails a scenario', slowly, async () => {
     const page = await open(`${copy.address}#/machines/route`, { viewport: { width: 1440, height: 900 } });

@@ -18,6 +18,7 @@ import { readingCard, readingHeader } from './reading.js';
 const MOST_INTERNAL = 200;
 /** The row of steps may cut off a label of more characters. */
 const LONGEST_LABEL = 70;
+const OUTSIDE = 'This server was checked from outside. Its session, presence and route are not known.';
 
 /** @param {Story} story
  *  @param {Timeline} timeline its trace
@@ -35,6 +36,8 @@ export function storyView(story, timeline, { id, sheets, signal, moved }) {
   );
   const diagrams = resourceDiagrams(sheets);
   const { xml, header } = readingHeader(show);
+  // The explorer's clients read no XML.
+  if (story.steps.every(({ read }) => read.every((item) => item.xml === ''))) xml.parentElement?.remove();
   const cards = story.clients.map(({ name, jid, traits }) => ({
     name,
     ...readingCard(name, [jid, ...traits].join(', ')),
@@ -45,7 +48,7 @@ export function storyView(story, timeline, { id, sheets, signal, moved }) {
   const left =
     owners.length > 0
       ? h('section', { 'aria-label': 'Machines' }, h('header', {}, tabs.element), diagrams.element)
-      : h('p.hint', {}, 'This server was checked from outside. Its session, presence and route are not known.');
+      : h('p.hint', {}, timeline.header?.kind === 'explorer' ? 'No session has begun.' : OUTSIDE);
   const users = h('div.guarantees-users', {}, header, ...cards.map(({ element }) => element));
   const stage = h(owners.length > 0 ? 'div.guarantees-stage' : 'div.guarantees-stage.is-outside', {}, left, users);
   const { name = '', statement = '', spec } = timeline.header?.theorem ?? {};

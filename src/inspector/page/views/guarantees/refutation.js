@@ -1,5 +1,5 @@
-/** Plays on the first screen a run with which a check of the checkout has failed. A run of the two guarantees is a
- *  story (failure.js). One of the explorer has only machines, and no users or servers. @module */
+/** Plays on the first screen a run with which a check of the checkout has failed. A run with users is a story
+ *  (failure.js). One of a machine alone has only that machine. @module */
 import { resourceMachines } from '../../resource/diagrams.js';
 import { lifecycleFigure } from '../../resource/lifecycle.js';
 import { h } from '../../shared/dom.js';
