@@ -40,6 +40,23 @@ export class SharedProcess implements Siblings {
     return barriers.reach('drained', domain);
   }
 
+  /** A call ends without an answer when its server stops or dies. */
+  readonly ask: Siblings['ask'] = async (call) => {
+    // Recovery may ask while the world is still being made.
+    await Promise.resolve();
+    const world = this.worldOf();
+    const server = world.siteOf(call.address)?.server;
+    const isRunning = (): boolean => server?.state === 'running';
+    if (server === undefined || !isRunning()) throw new Error(`${call.address} is not running.`);
+    let isAnswered = false;
+    const answer = server.operated.calls.make(call).finally(() => (isAnswered = true));
+    const watch = async (): Promise<never> => {
+      while (isRunning() && !isAnswered) await new Promise<void>((resolve) => world.loop.io(POLL_MS, resolve, true));
+      throw new Error(`${call.address} has stopped.`);
+    };
+    return Promise.race([answer, watch()]);
+  };
+
   async connect(near: Server, ...[request, signal]: Parameters<Connect>): ReturnType<Connect> {
     // Recovery may ask for a link while the world is still being made.
     await Promise.resolve();

@@ -1,7 +1,7 @@
 /** Which domains a command is about: the one that `--domain` or an address names, or all. Not here: the configuration
  *  of each (src/config/config-domains.ts). @module */
 import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { domainToUnicode } from 'node:url';
 import { domainsOf, pathNameOf, servedNamesOf } from '../config/config-domains.ts';
 import { ConfigError } from '../config/config-error.ts';
@@ -10,7 +10,9 @@ import type { ConfigSource } from '../config/config-source.ts';
 import type { Warn } from '../config/config-typed.ts';
 import { combine, loadConfig, sourcesOf, type Config, type ConfigArguments } from '../config/config.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
+import type { StoppedSiblings } from '../server/control/offline-removal.ts';
 import { ownerOf } from '../stores/sqlite/owner.ts';
+import { databaseFile } from '../stores/sqlite/sqlite-database.ts';
 import { makePrivateFolder } from './backup/transfer.ts';
 import { failed, type Outcome } from './terminal/outcome.ts';
 
@@ -100,6 +102,18 @@ export async function atOwnStore(domains: Domains, config: Config, run: () => Pr
     all.slice(isFirstNamed ? 0 : 1).map(({ domain }) => domain),
   );
   return mismatch === undefined ? run() : failed(mismatch);
+}
+
+/** The other domains of a domain's server. Without a file, `--data` may also name the folder of a further domain. */
+export function siblingsOf({ all, areFound }: Domains, config: Config, hasFile: boolean): StoppedSiblings {
+  const top = dirname(dirname(config.data));
+  const hasServed = (data: string): boolean => existsSync(join(data, 'secret'));
+  const isInside = !hasFile && all.length === 1 && basename(dirname(config.data)) === 'domains' && hasServed(top);
+  const known = isInside ? [loadConfig({ options: { data: top } }), ...furtherIn(top)] : all;
+  const others = known.filter(({ data }) => data !== config.data);
+  const isInDatabase = ({ data }: Config): boolean =>
+    config.store.url !== undefined || (hasServed(data) && !existsSync(databaseFile(data)));
+  return (isInside || areFound) && others.some(isInDatabase) ? 'unknown' : others;
 }
 
 /** The domain that is chosen, or else all. */

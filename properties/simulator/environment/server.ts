@@ -101,6 +101,7 @@ export interface Siblings {
   readonly connect: (near: Server, ...request: Parameters<Connect>) => ReturnType<Connect>;
   /** Called at a stop when the clients of a domain have left. It settles when those of all have. */
   readonly drained: (domain: string) => Promise<void>;
+  readonly ask: NonNullable<Parameters<typeof createDriver>[0]['askSibling']>;
 }
 
 export interface ServerParts {
@@ -194,7 +195,7 @@ export class Server {
     const running = this.#whileRunning(this.core, parts);
     const throttle = loginThrottle(throttleOptionsOf(config), () => loop.now);
     const guard = parts.guardsLogins && { loginProtection: { ...throttleOptionsOf(config), secret, count: throttle } };
-    const together = siblings && { awaitSiblings: () => siblings.drained(config.domain) };
+    const together = siblings && { awaitSiblings: () => siblings.drained(config.domain), askSibling: siblings.ask };
     this.driver = createDriver(
       { ...options, ...guard, ...together, savesSessions, ...editions[NEWEST_EDITION].driver, core: running },
       this.#clock,

@@ -15,6 +15,7 @@ import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { choosePassword, type PasswordOptions, type PasswordSources } from '../terminal/password.ts';
 import { ask } from '../terminal/prompt.ts';
 import { withAccounts } from '../../server/control/account-access.ts';
+import type { StoppedSiblings } from '../../server/control/offline-removal.ts';
 import { explainStore } from '../../server/data/server-error.ts';
 import { placeOf } from '../../server/data/store.ts';
 
@@ -24,6 +25,7 @@ export interface AccountContext {
   readonly sources: PasswordSources;
   /** The command line does not say which data directory is meant, and it is `data` in this folder. */
   readonly isByDefault?: boolean;
+  readonly siblings?: StoppedSiblings;
 }
 
 /** The options of the account commands; each takes those that it knows. */
@@ -79,7 +81,7 @@ export const removeAccount = (context: AccountContext, text: string, options: Ac
       if (removed === false) return unknown(context.config, account);
       const warning = removed === true ? undefined : removed.warning;
       return done(`Removed the account ${account}.`, warning);
-    });
+    }, context.siblings);
   });
 
 /** `account disable` and `account enable`. */
@@ -145,10 +147,12 @@ const outOfReach =
 const silent: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
 /** Works on the accounts, and makes an outcome of a failure. */
-export async function within(config: Config, work: (accounts: Accounts) => Promise<Outcome>): Promise<Outcome> {
+export async function within(
+  config: Config, work: (accounts: Accounts) => Promise<Outcome>, siblings?: StoppedSiblings,
+): Promise<Outcome> {
   if (config.memory) return misused(outOfReach);
   try {
-    return await withAccounts(config, silent, work);
+    return await withAccounts(config, silent, work, undefined, siblings);
   } catch (error) {
     const isNodeDown = config.nodes !== undefined && error instanceof DatabaseFailure && error.matter === 'owner';
     if (isNodeDown) return failed(`${error.message} This node is not running: start it, or run the command on a node that is.`);

@@ -9,6 +9,7 @@ import type { CoreConfig } from '../config/config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { removalNode, unbounded } from '../store/server-list.ts';
 import { ask, type Task } from '../store/task.ts';
+import { isOfSibling } from './sibling-requests.ts';
 
 /** When the accounts of one name were removed, in milliseconds since the epoch. */
 export type RemovalTimes = readonly number[];
@@ -28,9 +29,10 @@ export function* readRemovals(account: BareJid): Task<RemovalTimes> {
   return item === undefined ? [] : (parse(item.xml).attrs['at'] ?? '').split(' ').map(Number);
 }
 
-/** The same for a core, which may record none. */
-export function* removalsOf({ recordsRemovals, domain }: CoreConfig, user: BareJid): Task<RemovalTimes> {
-  return recordsRemovals === true && user.endsWith(`@${domain}`) ? yield* readRemovals(user) : [];
+/** The same for a core, which may record none. It also records those of its siblings' accounts. */
+export function* removalsOf(config: CoreConfig, user: BareJid): Task<RemovalTimes> {
+  const isKnown = user.endsWith(`@${config.domain}`) || isOfSibling(config, user);
+  return config.recordsRemovals === true && isKnown ? yield* readRemovals(user) : [];
 }
 
 /** Has the home of the domain store a removal. A repetition changes nothing.

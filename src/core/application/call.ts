@@ -2,6 +2,7 @@
  *  since a cluster carries a call to the home of its address. Not here: how a call is carried out (backend/), the
  *  promises around it (src/embedded). @module */
 import type { BareJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
+import type { SiblingCall } from './sibling-call.ts';
 
 /** A request of backend code. `createServer` offers each as a method. */
 export type Call =
@@ -113,7 +114,7 @@ export interface WaitingVersion {
   readonly stanzaId?: string;
 }
 
-export type AnyCall = Call | Submission | ReadPosition | RoomsCall | WaitingCall;
+export type AnyCall = Call | Submission | ReadPosition | RoomsCall | WaitingCall | SiblingCall;
 
 /** What has come of a {@link Call}: its value, or why it was refused. */
 export type CallResult =

@@ -38,8 +38,7 @@ export function* noteRemoval(account: BareJid): Task {
     const notes = yield* askNode({ op: 'note.list', shard });
     const write = (key: string, content: RecoveryNote): Task<null> =>
       askNode({ op: 'note.write', shard, owner: account, key, text: JSON.stringify(content) });
-    if (notes.some(({ key }) => key === HANDOFF_KEY))
-      yield* askNode({ op: 'note.write', shard, ...removalNoteOf(account) });
+    yield* amendHandoff(shard, notes, account);
     for (const { key, text } of notes.filter(({ owner }) => owner === account)) {
       const content = key === HANDOFF_KEY ? undefined : (JSON.parse(text) as RecoveryNote);
       if (content?.type === 'shown') {
@@ -51,6 +50,18 @@ export function* noteRemoval(account: BareJid): Task {
         yield* askNode({ op: 'note.remove', shard, owner: account, key });
     }
   }
+}
+
+/** The same in the store of a sibling, which has none of the account's sessions.
+ *  @throws StoreFailure */
+export function* noteSiblingRemoval(account: BareJid): Task {
+  for (const shard of yield* askNode({ op: 'note.shards' }))
+    yield* amendHandoff(shard, yield* askNode({ op: 'note.list', shard }), account);
+}
+
+function* amendHandoff(shard: number, notes: readonly Note[], account: BareJid): Task {
+  if (notes.some(({ key }) => key === HANDOFF_KEY))
+    yield* askNode({ op: 'note.write', shard, ...removalNoteOf(account) });
 }
 
 /** The subscribers who have seen a session with this active privacy list. */

@@ -81,9 +81,9 @@ export class TaskRunner {
     const answered = (): void => void ((open -= 1) === 0 && done());
     for (let number = this.#lastBeforeStep + 1; number <= this.#lastRequest; number += 1) {
       const pending = this.#pending.get(number);
-      // A socket may never drain, and another home may be waiting for this one.
-      if (pending === undefined || pending.after !== undefined || String(pending.operation?.op) === 'home.ask')
-        continue;
+      // A socket may never drain, and another home or a sibling may be waiting for this one.
+      const op = String(pending?.operation?.op);
+      if (pending === undefined || pending.after !== undefined || op === 'home.ask' || op === 'sibling.ask') continue;
       if (pending.operation !== undefined && mayLag(pending.operation)) continue;
       open += 1;
       (pending.waiters ??= []).push(answered);

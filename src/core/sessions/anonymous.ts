@@ -4,6 +4,7 @@
 import type { Element } from 'ltx';
 import { STORE_RETRY_MS } from '../../../machines/resource/clock.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { leaveSiblingServices, noteSiblingService } from '../accounts/sibling-requests.ts';
 import { isOfDomain, isRemote, isSibling, isSiblingService, mayFederate } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';
@@ -52,7 +53,7 @@ export function withRestriction(kernel: Kernel, stanza: Element, to: Jid | undef
 
 /** To be called before a stanza of an anonymous user is routed. */
 export function noteAddressed(kernel: Kernel, account: Account, to: Jid): void {
-  if (isOfDomain(kernel, to) || isRemote(kernel, to)) return;
+  if (!noteSiblingService(kernel, account, to) && (isOfDomain(kernel, to) || isRemote(kernel, to))) return;
   knownToServices.add(account);
   kernel.notes?.owe(account, account.jid, '', { type: 'anonymous' });
 }
@@ -64,7 +65,7 @@ export function endAnonymous(kernel: Kernel, account: Account): void {
   if (knownToServices.delete(account)) kernel.steps.defer(() => forgetAnonymous(kernel, account.jid, account));
 }
 
-/** Removes an anonymous user from the rooms and services of all homes, and tries again until that succeeds. */
+/** Removes an anonymous user from the rooms and services of all homes and siblings, and tries until that succeeds. */
 export function forgetAnonymous(kernel: Kernel, account: BareJid, debtor: object = {}): void {
   const { home, notes } = kernel;
   notes?.owe(debtor, account, '', { type: 'anonymous' });
@@ -74,5 +75,6 @@ export function forgetAnonymous(kernel: Kernel, account: BareJid, debtor: object
     if (!kernel.shutdown.hasTag('serving')) return;
     kernel.startTimer(`forget ${account}`, '', () => forgetAnonymous(kernel, account, debtor), STORE_RETRY_MS);
   };
-  kernel.run(kernel.all([forgetNeighbour(kernel, account, request), ...others]), () => notes?.release(debtor), retry);
+  const tasks = [forgetNeighbour(kernel, account, request), ...others, leaveSiblingServices(kernel, account, debtor)];
+  kernel.run(kernel.all<unknown>(tasks), () => notes?.release(debtor), retry);
 }

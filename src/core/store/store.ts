@@ -179,7 +179,16 @@ export interface StoreOperations {
   /** Creates an account; answers false when there is one already. */
   'account.create': { request: { readonly account: BareJid; readonly credentials: Credentials }; reply: boolean };
   /** Removes an account and everything that is kept for it; answers false when there was none. */
-  'account.remove': { request: { readonly account: BareJid }; reply: boolean };
+  'account.remove': {
+    request: {
+      readonly account: BareJid;
+      /** It is an account of a sibling: only the nodes of others forget it, and the answer is false. Siblings have the
+       *  package's own stores.
+       *  @internal */
+      readonly onlyFromNodes?: true;
+    };
+    reply: boolean;
+  };
   /** Whether the account exists, how many messages wait for it, how many are set aside, and whether it is guarded by privacy lists. A store that doesn't
    *  say how many are set aside is never given `aside` or `after`: what a resource without presence has had is forgotten there. */
   'account.read': {

@@ -2,6 +2,7 @@
  *  read. No address, and nothing that a peer has chosen, is in it: labels come from short lists. Not here: who asks for it. @module */
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
 import { isOperationRequest } from '../../core/application/operation.ts';
+import { isSiblingRequest } from '../../core/application/sibling-call.ts';
 import type { Effect } from '../../core/effect.ts';
 import type { AnyOrder, Input } from '../../core/input.ts';
 import type { Core } from '../../core/server.ts';
@@ -155,7 +156,8 @@ export class Metrics {
 
   #ordered(effect: Effect): void {
     if (effect.type === 'send') this.#add('waystate_elements_sent_total', kindOf(/^<([^\s/>]*)/.exec(effect.xml)?.[1] ?? ''));
-    else if (effect.type === 'store' && !isVerdictRequest(effect.operation) && !isOperationRequest(effect.operation))
+    else if (effect.type === 'store' && !isVerdictRequest(effect.operation) && !isOperationRequest(effect.operation)
+      && !isSiblingRequest(effect.operation))
       this.#add('waystate_store_requests_total', '');
     else if (effect.type === 'report') this.#add('waystate_invariants_broken_total', '');
   }

@@ -8,6 +8,8 @@ import { PluginFailure } from '../../core/kernel/plugin-failure.ts';
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
 import type { VerdictReply, VerdictRequest } from '../../core/kernel/promised.ts';
 import { isOperationRequest } from '../../core/application/operation.ts';
+import { isSiblingRequest } from '../../core/application/sibling-call.ts';
+import type { SiblingCall, SiblingReply, SiblingRequest } from '../../core/application/sibling-call.ts';
 import type { OperationReply, OperationRequest } from '../../core/application/operation.ts';
 import type { Credentials, Store, StoreReply, StoreRequest } from '../../core/store/store.ts';
 import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from '../authenticator.ts';
@@ -34,6 +36,7 @@ export interface PerformerOptions {
   readonly authenticator: Authenticator;
   readonly deriveCredentials: (password: string) => Promise<Credentials>;
   readonly performOperation?: (request: OperationRequest) => Promise<OperationReply>;
+  readonly askSibling?: (call: SiblingCall) => Promise<unknown>;
   readonly log: Log;
   readonly connect?: Connect;
   readonly logins?: LoginGuard;
@@ -308,6 +311,7 @@ export class Performer {
     this.#asked += 1;
     if (isVerdictRequest(operation)) return this.#awaitVerdict(request, operation, cause);
     if (isOperationRequest(operation)) return this.#performOperation(request, operation, cause);
+    if (isSiblingRequest(operation)) return this.#askSibling(request, operation, cause);
     if (after === undefined) return this.#askStore(request, operation, cause);
     this.#sent(after).then(
       (isSent) => (isSent ? this.#askStore(request, operation, cause) : this.#answer({ type: 'store.failed', request }, cause)),
@@ -319,6 +323,14 @@ export class Performer {
     attempt(() => this.#options.store.perform(operation)).then(
       (reply) => this.#answer({ type: 'store.replied', request, reply }, cause),
       (error: unknown) => this.#fail(request, operation.op, cause, error));
+  }
+
+  /** A sibling that starts or stops is no failure of this domain's store: the core asks again. */
+  #askSibling(request: number, { call }: SiblingRequest, cause: StreamId | undefined): void {
+    const { askSibling = () => Promise.reject(new Error('the driver has no askSibling')) } = this.#options;
+    const answer = (reply: SiblingReply): void =>
+      this.#answer({ type: 'store.replied', request, reply: reply as unknown as StoreReply }, cause);
+    attempt(() => askSibling(call)).then((value) => answer({ value }), () => answer(null));
   }
 
   #performOperation(request: number, operation: OperationRequest, cause: StreamId | undefined): void {

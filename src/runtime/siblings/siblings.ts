@@ -9,7 +9,9 @@ import { startListeners, type ListenerConfig, type Listeners } from '../listener
 import { Site } from '../listeners/site.ts';
 import type { FailureTables } from '../logins/throttle.ts';
 import { Barriers } from './barriers.ts';
+import { SiblingCalls } from './calls.ts';
 import type { Monitored } from './monitored.ts';
+import { ServedNames } from './names.ts';
 import { openPipe } from './pipe.ts';
 
 /** The points that all domains pass together, in their order. Further ones are numbered. */
@@ -25,8 +27,8 @@ export class Siblings {
   readonly monitored: Map<string, Monitored | undefined> | undefined;
   /** The failed logins of all domains, so that an address is counted once. */
   readonly failures: FailureTables = new Set();
-  /** The domain that serves each name. */
-  readonly #owners: ReadonlyMap<string, string>;
+  readonly calls = new SiblingCalls();
+  readonly #names: ServedNames;
   readonly #sites = new Map<string, Site>();
   readonly #barriers: Barriers;
   readonly #listeners = Promise.withResolvers<Listeners | undefined>();
@@ -37,17 +39,22 @@ export class Siblings {
     this.domains = [...names.keys()];
     [this.first = ''] = this.domains;
     this.monitored = isMonitored ? new Map([...names.keys()].map((domain) => [domain, undefined])) : undefined;
-    this.#owners = new Map([...names].flatMap(([domain, own]) => own.map((name) => [name, domain] as const)));
+    this.#names = new ServedNames(names);
     this.#barriers = new Barriers(names.size);
   }
 
-  /** The names that the others serve, each with its domain. */
+  /** The names that the others serve, each with its domain. It is complete when all domains are `prepared`. */
   namesBeside(domain: string): Readonly<Record<string, string>> {
-    return Object.fromEntries([...this.#owners].filter(([, owner]) => owner !== domain));
+    return this.#names.beside(domain);
+  }
+
+  /** Notes all names that the core of a domain serves, since those of plugins are in no configuration. */
+  claim(domain: string, names: Iterable<string>): void {
+    this.#names.claim(domain, names);
   }
 
   serves(name: string): boolean {
-    return this.#owners.has(name);
+    return this.#names.ownerOf(name) !== undefined;
   }
 
   /** Settles when every domain has reached a step, or the start of one has failed. */
@@ -98,6 +105,7 @@ export class Siblings {
 
   /** Makes a link's connection to a sibling, once every domain takes streams. */
   async connect(
+    domain: string,
     request: Extract<Effect, { type: 'connect' }>,
     signal: AbortSignal,
   ): Promise<ConnectFailure | undefined> {
@@ -105,18 +113,18 @@ export class Siblings {
     // A failure would return what recovery has queued. The stop ends the attempt, and leaves that to the next start.
     if (this.#hasFailed && !signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
     if (signal.aborted) return undefined;
-    const [near, far] = [request.from, request.domain].map((name) => this.#sites.get(this.#owners.get(name) ?? ''));
-    if (near === undefined || far === undefined) return 'remote-server-not-found';
+    const [near, far] = [request.from, request.domain].map((name) => this.#sites.get(this.#names.ownerOf(name) ?? ''));
+    // Of two plugins that serve one name, only one speaks in it to the other domains.
+    if (near === undefined || far === undefined || near !== this.#sites.get(domain)) return 'remote-server-not-found';
     openPipe(request, near, far);
     return undefined;
   }
 
-  /** The domain that a peer asks for, or the nearest above that name: a host such as `xmpp.club.example`, and the
-   *  service of a plugin, belong to it.
+  /** The domain that a peer asks for, or the nearest above that name: a host such as `xmpp.club.example` belongs to it.
    *  @param name as a stream header, SNI or `Host` has it */
   #siteOf(name = ''): Site | undefined {
     const labels = parseJid(domainToUnicode(name) || name)?.domain.split('.') ?? [];
-    const served = labels.map((_, index) => labels.slice(index).join('.')).find((each) => this.#owners.has(each));
-    return this.#sites.get(this.#owners.get(served ?? '') ?? '');
+    const served = labels.map((_, index) => labels.slice(index).join('.')).find((each) => this.serves(each));
+    return this.#sites.get(this.#names.ownerOf(served ?? '') ?? '');
   }
 }

@@ -10,6 +10,7 @@ import type { Config } from '../../config/config.ts';
 import { AuditTrail } from '../changes/audit.ts';
 import type { ChangedServer } from '../changes/change-host.ts';
 import { accountsAt } from './control.ts';
+import type { StoppedSiblings } from './offline-removal.ts';
 import { openStore } from '../data/store.ts';
 import { ldapNoteWarning, withNotedLogins } from '../logins/ldap-note.ts';
 
@@ -18,18 +19,20 @@ const stepMs = 200;
 
 /** Runs some work on the accounts of a data directory.
  *  @param patienceMs how long a server that is just starting or stopping is waited for
+ *  @param siblings the domains that a removal concerns too
  *  @throws (rejects) with one sentence when the accounts can't be reached */
 export async function withAccounts<T>(
   config: Config,
   log: Log,
   work: (accounts: Accounts) => Promise<T>,
   patienceMs = defaultPatienceMs,
+  siblings: StoppedSiblings = [],
 ): Promise<T> {
   for (let waitedMs = 0; ; waitedMs += stepMs) {
     const store = await openAlone(config, log);
     if (!(store instanceof Error)) {
       try {
-        return await work(alone(store, config, log));
+        return await work(alone(store, config, log, siblings));
       } finally {
         await store.close();
       }
@@ -61,13 +64,13 @@ async function openAlone(config: Config, log: Log): Promise<Store | Error> {
   }
 }
 
-function alone(store: Store, config: Config, log: Log): Accounts {
+function alone(store: Store, config: Config, log: Log, siblings: StoppedSiblings): Accounts {
   const runtime: ChangedServer['runtime'] = {
     endSessions: () => {},
     setGroups: () => {},
     // Loaded only here: a removal needs a whole core.
     removeAccount: async (account) =>
-      (await import('./offline-removal.ts')).removeOffline(account, store, config.data, log),
+      (await import('./offline-removal.ts')).removeOffline(account, store, config.data, log, siblings),
   };
   const record: AuditTrail['record'] = (caller, change) => {
     // A command with only --data knows the server's domain from nothing but the account.

@@ -3,42 +3,48 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { writeDisabled } from '../../core/accounts/disabled.ts';
 import { ensureRemoval, newRemoval, removingNoteOf } from '../../core/accounts/stored-removal.ts';
 import { defaultConfig } from '../../core/config/config.ts';
-import { noteRemoval } from '../../core/homes/removed-while-stopped.ts';
+import { noteRemoval, noteSiblingRemoval } from '../../core/homes/removed-while-stopped.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
 import { Kernel } from '../../core/kernel/kernel.ts';
 import { roomsService } from '../../core/modules/rooms/service.ts';
-import { createCore } from '../../core/server.ts';
+import { createCore, type Core } from '../../core/server.ts';
 import type { Service } from '../../core/kernel/service.ts';
 import { FIRST_SHARD, keepsNotes } from '../../core/store/shards.ts';
 import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
-import { createDriver } from '../../runtime/driver/driver.ts';
+import { createDriver, type Driver } from '../../runtime/driver/driver.ts';
 import type { Log } from '../../runtime/log.ts';
 import { Removals } from '../../runtime/driver/removals.ts';
 import { deriveCredentials } from '../../runtime/sasl/credentials.ts';
 import { makeSecret } from '../../config/secret.ts';
+import { Calls } from '../calls/calls.ts';
 
 const graceMs = 5_000;
 
 const domainOf = (jid: BareJid): string => jid.slice(jid.indexOf('@') + 1);
 
-interface StoreRemoval {
+interface CoreMeans {
   /** The domains of which the store has rooms. */
   readonly rooms: readonly string[];
   readonly log: Log;
-  /** Takes a stanza for another server. */
-  readonly keep: (xml: string) => void;
   /** Milliseconds since the epoch; `Date.now` unless given. */
   readonly clock?: () => number;
+}
+
+interface StoreRemoval extends CoreMeans {
+  /** Takes a stanza for another server. */
+  readonly keep: (xml: string) => void;
+  /** Has the siblings forget the account. If it fails, the removal stays stored, and the next server finishes it. */
+  readonly leaveSiblings?: (() => Promise<void>) | undefined;
 }
 
 /** @returns false when there is no such account */
 export async function removeFromStore(
   account: BareJid,
   store: Store,
-  { rooms, log, keep, clock = Date.now }: StoreRemoval,
+  { rooms, log, keep, leaveSiblings, clock = Date.now }: StoreRemoval,
 ): Promise<boolean> {
   const domain = domainOf(account);
   if (!(await store.perform({ op: 'account.read', account })).exists) return false;
@@ -48,33 +54,15 @@ export async function removeFromStore(
   await runTask(store, ensureRemoval(account, newRemoval(clock())));
   await store.perform(writeDisabled(account, true));
   if (keepsNotes(store)) await runTask(store, noteRemoval(account));
+  await leaveSiblings?.();
   const { records } = await store.perform({ op: 'roster.read', account });
   const elsewhere = new Set(
     records.map(({ jid }) => domainOf(jid)).filter((other) => other !== domain && !rooms.includes(other)),
   );
-  const config = {
-    domain,
-    ...defaultConfig,
-    secret: makeSecret(),
-    edition: NEWEST_EDITION,
-    // The removal is stored above, and a failure of the store is to end the command.
-    storesRemovals: false,
-    // No client gets messages here, so no store is refused.
-    offlineRanges: false,
-  };
-  const services = [
-    ...rooms.map((of) => answering((host) => roomsService(host, { domain: of }))),
-    ...[...elsewhere].map((of) => answering(() => ({ domain: of, receive: (stanza) => keep(serialize(stanza)) }))),
-  ];
-  const core = createCore(config, services, store);
-  const driver = createDriver({
-    core,
-    store,
-    log,
-    clock,
-    deriveCredentials,
-    authenticator: { mechanisms: () => [], begin: () => undefined },
-  });
+  const others = [...elsewhere].map((of) =>
+    answering(() => ({ domain: of, receive: (stanza) => keep(serialize(stanza)) })),
+  );
+  const { core, driver } = startPortless(domain, store, { rooms, log, clock }, others);
   try {
     const isRemoved = await new Removals(core, driver).remove(account);
     if (keepsNotes(store)) await store.perform({ op: 'note.remove', shard: note.shard, owner: account, key: note.key });
@@ -82,6 +70,42 @@ export async function removeFromStore(
   } finally {
     await driver.stop(graceMs);
   }
+}
+
+/** Has the store of a sibling forget an account, as its server would.
+ *  @param domain the sibling's */
+export async function forgetInStore(account: BareJid, domain: string, store: Store, means: CoreMeans): Promise<void> {
+  const { clock = Date.now } = means;
+  if (keepsNotes(store)) await runTask(store, noteSiblingRemoval(account));
+  const { core, driver } = startPortless(domain, store, means);
+  const calls = new Calls({ engine: { driven: { core } }, feed: (input) => driver.feed(input) });
+  try {
+    await calls.make({ type: 'account.ending', address: domain, account, step: 'forget', removedAt: clock() });
+  } finally {
+    await driver.stop(graceMs);
+  }
+}
+
+function startPortless(
+  domain: string,
+  store: Store,
+  { rooms, log, clock = Date.now }: CoreMeans,
+  others: readonly Feature[] = [],
+): { readonly core: Core; readonly driver: Driver } {
+  const config = {
+    domain,
+    ...defaultConfig,
+    secret: makeSecret(),
+    edition: NEWEST_EDITION,
+    // The removal is stored beforehand, and a failure of the store is to end the command.
+    storesRemovals: false,
+    // No client gets messages here, so no store is refused.
+    offlineRanges: false,
+  };
+  const services = rooms.map((of) => answering((host) => roomsService(host, { domain: of })));
+  const core = createCore(config, [...services, ...others], store);
+  const authenticator = { mechanisms: () => [], begin: () => undefined };
+  return { core, driver: createDriver({ core, store, log, clock, deriveCredentials, authenticator }) };
 }
 
 /** An extension that is nothing but a service. */

@@ -2,7 +2,7 @@
  *  process of several (start-member.ts). @module */
 import { hostname } from 'node:os';
 import { removalsPart, type NodeState, type Status } from '../../cluster/node/status.ts';
-import { createCore } from '../../core/server.ts';
+import { createCore, kernelIn } from '../../core/server.ts';
 import type { Core } from '../../core/server.ts';
 import { recorded } from '../../core/traces/recording.ts';
 import { sessionHeader } from '../../core/traces/session-trace.ts';
@@ -23,6 +23,7 @@ export async function startAlone(config: Config, parts: EngineParts): Promise<En
   const record = openRecordOf(config, parts);
   atStop(() => record?.close());
   const inner = createCore(coreConfig, features);
+  parts.siblings?.claim(config.domain, kernelIn(inner)?.services.keys() ?? []);
   const watched = record === undefined ? inner : recorded(inner, record.write, { keepBodies: config.record.bodies });
   const monitors = isMonitored(config) ? await monitored(watched, log) : undefined;
   const recorder = await recorderOf(config, monitors?.core ?? watched, parts);

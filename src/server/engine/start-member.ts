@@ -4,7 +4,7 @@ import type { Cluster } from '../../cluster/node/cluster.ts';
 import { nodeOf } from '../../cluster/node/admin-queries.ts';
 import { RunningMember } from '../../cluster/node/member.ts';
 import type { NodeState } from '../../cluster/node/status.ts';
-import { createCore, type Core } from '../../core/server.ts';
+import { createCore, kernelIn, type Core } from '../../core/server.ts';
 import { FIRST_SHARD, PRE_AUTH, shardOf, type HomeConfig } from '../../core/store/shards.ts';
 import { clusterFinderOf } from '../../inspector/cluster/find.ts';
 import { HomeInspector } from '../../inspector/cluster/home-inspector.ts';
@@ -32,6 +32,9 @@ export async function startMember(config: Config, cluster: Cluster, parts: Engin
         log.error({ theorem, steps, shard }, `a theorem is broken: ${sentence}`),
       )
     : undefined;
+  // The siblings must know the services of plugins before any home recovers, so a core is made only to learn them.
+  if (config.plugins?.length)
+    parts.siblings?.claim(config.domain, kernelIn(createCore(coreConfig, features))?.services.keys() ?? []);
   const inspectors = new WeakMap<Core, HomeInspector>();
   const coreOf = (home: HomeConfig): Core => {
     const core = createCore({ ...coreConfig, home }, features);

@@ -33,8 +33,13 @@ export class Nodes {
 
   removeAll(owner: BareJid): void {
     this.#byOwner.delete(owner);
+    this.forget(owner);
+  }
+
+  /** Takes somebody out of the nodes of others. */
+  forget(person: BareJid): void {
     for (const nodes of this.#byOwner.values())
-      for (const node of nodes.values()) node.record = withoutPerson(node.record, owner);
+      for (const node of nodes.values()) node.record = withoutPerson(node.record, person);
   }
 
   /** @throws Error when there is no such node */

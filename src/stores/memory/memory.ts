@@ -124,9 +124,10 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
       });
       return true;
     },
-    'account.remove': ({ account }) => {
+    'account.remove': ({ account, onlyFromNodes = false }) => {
       const removed = accounts.get(account);
-      if (removed === undefined) return false;
+      if (onlyFromNodes) memory.nodes.forget(account);
+      if (onlyFromNodes || removed === undefined) return false;
       // An empty roster is another than the last one of the same name.
       memory.retiredVersion = Math.max(memory.retiredVersion, removed.rosterVersion + 1);
       memory.retiredSequence = Math.max(memory.retiredSequence, removed.offlineSequence);

@@ -98,6 +98,7 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
     sql: `
       DECLARE _gone account; _texts bigint[] := ARRAY(SELECT shared FROM offline WHERE account = ${accountId});
       BEGIN
+        IF r->>'onlyFromNodes' = 'true' THEN PERFORM leave_others_nodes(r->>'account'); RETURN 'false'; END IF;
         DELETE FROM account WHERE jid = r->>'account' RETURNING * INTO _gone;
         IF NOT FOUND THEN RETURN 'false'; END IF;
         -- An empty roster is another than the last one of the same name.

@@ -56,13 +56,20 @@ export const nodeFunctions = [
         ELSE part.value END) FROM json_each(_record) AS part)::text;
     END`,
   ),
+  define(
+    'leave_others_nodes(_jid text) RETURNS void',
+    `
+    BEGIN
+      UPDATE node SET record = without_person(record::json, _jid)
+      WHERE id = ANY (ARRAY(SELECT node FROM node_person WHERE jid = _jid));
+    END`,
+  ),
   // Takes the nodes from an address that has lost its account, and what nodes of others say of it.
   define(
     'leave_nodes(_jid text) RETURNS void',
     `
     BEGIN
-      UPDATE node SET record = without_person(record::json, _jid)
-      WHERE id = ANY (ARRAY(SELECT node FROM node_person WHERE jid = _jid));
+      PERFORM leave_others_nodes(_jid);
       UPDATE node SET owner = '', name = id WHERE owner = _jid;
       IF FOUND THEN PERFORM clear_nodes(${removalBatchSize}); END IF;
     END`,

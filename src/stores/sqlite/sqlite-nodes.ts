@@ -84,12 +84,21 @@ function trimming(database: DatabaseSync): (node: number, most: number) => void 
 export function nodeRemoval(database: DatabaseSync, batchSize: number): (owner: BareJid) => void {
   const leave = database.prepare("UPDATE node SET owner = '', name = id WHERE owner = ?");
   const clear = nodeClearing(database);
+  const forget = personRemoval(database);
+  return (owner) => {
+    forget(owner);
+    if (leave.run(owner).changes > 0) clear(batchSize);
+  };
+}
+
+/** Takes somebody out of the nodes of others.
+ *  @internal */
+export function personRemoval(database: DatabaseSync): (person: BareJid) => void {
   const listKnown = database.prepare('SELECT id, record FROM node_person JOIN node ON id = node WHERE jid = ?');
   const write = database.prepare('UPDATE node SET record = ? WHERE id = ?');
-  return (owner) => {
-    for (const { id, record } of listKnown.all(owner))
-      write.run(JSON.stringify(withoutPerson(JSON.parse(record as string) as NodeRecord, owner)), id ?? null);
-    if (leave.run(owner).changes > 0) clear(batchSize);
+  return (person) => {
+    for (const { id, record } of listKnown.all(person))
+      write.run(JSON.stringify(withoutPerson(JSON.parse(record as string) as NodeRecord, person)), id ?? null);
   };
 }
 

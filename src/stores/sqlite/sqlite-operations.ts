@@ -16,7 +16,7 @@ import { idempotencyOperations } from './sqlite-backend.ts';
 import { conversationOperations, missedOperations } from './sqlite-conversations.ts';
 import { sqliteOutbox } from './sqlite-events.ts';
 import { IdCache } from './sqlite-known.ts';
-import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
+import { nodeOperations, nodeRemoval, personRemoval } from './sqlite-nodes.ts';
 import { noteOperations } from './sqlite-notes.ts';
 import { offlineOperations, offlineQueue, type OfflineQueue } from './sqlite-offline.ts';
 import { originIn } from './sqlite-origin.ts';
@@ -95,6 +95,7 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
     FROM account WHERE account.jid = ?`);
   const remove = database.prepare('DELETE FROM account WHERE jid = ?');
   const removeNodes = nodeRemoval(database, removalBatchSize);
+  const removePerson = personRemoval(database);
   const read = database.prepare(`
     SELECT offline_waiting AS waiting, (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded,
       offline_shared + ${exemptSql('account.id')} AS exempt
@@ -119,7 +120,11 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
       addCredentials.run(created.id, JSON.stringify(credentials));
       return true;
     },
-    'account.remove': ({ account }) => {
+    'account.remove': ({ account, onlyFromNodes }) => {
+      if (onlyFromNodes) {
+        removePerson(account);
+        return false;
+      }
       retire.run(account);
       const isRemoved = remove.run(account).changes === 1;
       if (isRemoved) removeArchive(account);

@@ -19,6 +19,7 @@ import { sendSubscription } from '../../presence/subscriptions.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { noRooms } from '../rooms/survey.ts';
 import { revokeDevice } from '../../sessions/devices.ts';
+import { answerSibling } from '../../sessions/sibling-accounts.ts';
 import { FIRST_SHARD, PRE_AUTH } from '../../store/shards.ts';
 import { StanzaError, beyond } from '../../stanzas/error.ts';
 import { parseJid } from '../../stanzas/jid.ts';
@@ -102,6 +103,8 @@ function valueOf(kernel: Kernel, call: AnyCall): Task<unknown> {
     case 'rooms.page':
     case 'rooms.count':
       return askRooms(kernel, call);
+    case 'account.ending':
+      return answerSibling(kernel, call);
     case 'accounts.online':
       return online(kernel);
   }

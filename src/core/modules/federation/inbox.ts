@@ -11,13 +11,14 @@ import { OrderedQueue, hasRoomForWrite } from '../../support/ordered-queue.ts';
 import type { QueueState } from '../../support/ordered-queue.ts';
 import type { WaitingMessage } from '../../kernel/wait.ts';
 import { messageNameOf } from '../../messages/report.ts';
+import { siblingJoining } from '../../routing/sibling-joins.ts';
 import { domainOf, parseJid } from '../../stanzas/jid.ts';
 import type { Task } from '../../store/task.ts';
 import type { Lanes } from './lanes.ts';
 
 /** Whether a stanza goes straight to the store, a room or another home: all keep its order. */
 export function keepsItsOrder(kernel: Kernel, stanza: Element): boolean {
-  if (needsArchive(kernel, stanza)) return false;
+  if (needsArchive(kernel, stanza) || siblingJoining(kernel, stanza) !== undefined) return false;
   const to = kernel.notes && kernel.interceptors.length === 0 ? parseJid(stanza.attrs.to ?? '') : undefined;
   return (to !== undefined && keepsOrderFor(kernel, to)) || isForStore(kernel, stanza);
 }
