@@ -70,6 +70,29 @@ describe.for([1, 2])('a stop, with workers: %i', { timeout: 120_000 }, (workers)
       expect([code, server.complaints]).toEqual([0, []]);
     },
   );
+
+  it.for(isWhole ? [false, true] : [false])(
+    "lets the lines on their way to a sibling's room arrive; sessions saved: %s",
+    async (acrossRestarts) => {
+      const settings = { workers, resumption: { acrossRestarts } };
+      const server = await hosted(settings);
+      const [writer, reader, room] = [await server.logIn(juliet), await server.logIn(ann), roomAt(club)];
+      await enter(reader, `${room}/ann`);
+      await enter(writer, `${room}/juliet`);
+      await writer.ask('<enable xmlns="urn:xmpp:sm:3"/>');
+      const lines = Array.from({ length: 800 }, (_, number) =>
+        chat(room, `m${number}`).replace('"chat"', '"groupchat"'),
+      );
+      writer.send(`${lines.slice(0, 100).join('')}<r xmlns="urn:xmpp:sm:3"/>`);
+      writer.send(lines.slice(100).join(''));
+      await next(writer, '<a ');
+      const [returned, read] = await Promise.all([rest(writer), rest(reader), server.process.stop()]);
+      expect(returned.filter((each) => each.attrs['type'] === 'error')).toHaveLength(0);
+      // A worker's clients leave at once, while the lines may still be at another.
+      if (workers === 1) expect(read.filter(({ name }) => name === 'message').length).toBeGreaterThanOrEqual(100);
+      expect(server.complaints).toEqual([]);
+    },
+  );
 });
 
 describe.for(hosts)('with workers: %i', { timeout: 120_000 }, (workers) => {

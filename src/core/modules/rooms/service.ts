@@ -45,6 +45,7 @@ import { Surveys, type RoomPage } from './survey.ts';
 import type { WakeNote } from '../../kernel/notes.ts';
 import { WakeRounds } from './wake-rounds.ts';
 import { grantRefusal } from '../../accounts/removal-fence.ts';
+import { isOfSibling } from '../../accounts/sibling-requests.ts';
 import { removalsOf } from '../../accounts/predecessors.ts';
 import { EventDelivery } from './subscriptions/delivery.ts';
 import { listAskedBy } from './subscriptions/list.ts';
@@ -282,10 +283,13 @@ class Rooms implements Service {
     this.#directory.save(room);
   }
 
-  /** Everybody is told that the service stops (XEP-0045 §11.2). */
+  /** Everybody is told that the service stops (XEP-0045 §11.2). The users of siblings leave by themselves, behind the
+   *  lines that are still on their way. */
   stop(): void {
+    const { config, areSiblingsDrained } = this.#kernel;
     for (const room of [...this.#directory.loaded.values()]) {
-      const sent = [...room.occupants.values()].flatMap((occupant) => advanceOccupant(room, occupant, { type: 'service.stopped' }, {}));
+      const told = [...room.occupants.values()].filter(({ user }) => areSiblingsDrained || !isOfSibling(config, user));
+      const sent = told.flatMap((occupant) => advanceOccupant(room, occupant, { type: 'service.stopped' }, {}));
       this.#afterRemoval(room, sent);
     }
   }
