@@ -5,6 +5,7 @@ import { tokensEnd } from './authority/logins.ts';
 import { privilegesAsGranted } from './authority/privileges.ts';
 import { nothingInherited } from './authority/removal.ts';
 import { rightsOfHolders } from './authority/rights.ts';
+import { siblingsForget } from './authority/siblings.ts';
 import { nobodyLeftBelieving } from './beliefs/told.ts';
 import { boshRequests } from './bosh/requests.ts';
 import { decisions } from './decisions/all.ts';
@@ -103,6 +104,7 @@ export const models: readonly Model[] = [
   // Authority
   rightsOfHolders,
   nothingInherited,
+  siblingsForget,
   guestsLeaveNothing,
   tokensEnd,
   privilegesAsGranted,

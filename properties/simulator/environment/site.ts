@@ -6,7 +6,7 @@ import type { Config } from '../../../src/config/config.ts';
 import { withStoreDefaults } from '../../../src/config/store-defaults.ts';
 import { newOrigin } from '../../../src/core/store/origin.ts';
 import type { Credentials } from '../../../src/core/store/store.ts';
-import { removeFromStore } from '../../../src/server/control/store-removal.ts';
+import { forgetInStore, removeFromStore } from '../../../src/server/control/store-removal.ts';
 import type { Disk } from './disk.ts';
 import type { EventLoop } from './event-loop.ts';
 import { EPOCH, Server, logTo } from './server.ts';
@@ -107,12 +107,16 @@ export class Site {
   }
 
   /** What `waystate account remove` does while the server is down. */
-  removeOffline(account: string): Promise<boolean> {
+  removeOffline(account: string, siblings: readonly Site[] = []): Promise<boolean> {
     const [rooms, keep] = [[`rooms.${this.domain}`], (xml: string): number => this.#unsent.push(xml)];
     const log = logTo(this.#parts.onError, this.disk);
     this.disk.removed.add(account);
     const clock = (): number => EPOCH + Math.floor(this.#parts.loop.now) + this.clockSkewMs;
-    return removeFromStore(account as BareJid, this.disk.direct, { rooms, keep, log, clock });
+    const leaveSiblings = async (): Promise<void> => {
+      for (const { domain, disk } of siblings)
+        await forgetInStore(account as BareJid, domain, disk.direct, { rooms: [`rooms.${domain}`], log, clock });
+    };
+    return removeFromStore(account as BareJid, this.disk.direct, { rooms, keep, leaveSiblings, log, clock });
   }
 
   /** Whether a signal finds a process to end. */

@@ -161,7 +161,8 @@ export const byOperator: Performers<OfOperator> = {
       const site = homeOf(world, device);
       return restart(world, site, 'SIGTERM', async () => {
         note(world, 'removal', account);
-        if (await site.removeOffline(account)) world.recorder.record({ type: 'removed', account });
+        const siblings = world.sites.filter((each) => world.settings.areSiblings === true && each !== site);
+        if (await site.removeOffline(account, siblings)) world.recorder.record({ type: 'removed', account });
         await site.addAccount(account);
       });
     }
