@@ -75,7 +75,7 @@ install_services() {
 }
 
 install_clients() {
-  debian python3-slixmpp python3-aiohttp profanity tmux go-sendxmpp sendxmpp
+  debian python3-slixmpp python3-aiohttp libxml2 profanity tmux go-sendxmpp sendxmpp
   debian libgloox-dev libqxmpp-dev g++ pkg-config
   python_packages WAYSTATE_PYTHON_PACKAGES xmpppy==0.7.4
   # Debian's slixmpp loses what it had sent when it resumes a session.
