@@ -1,7 +1,8 @@
 /** What ten times the messages or rooms cost a program that embeds an account: `npm run bench -- --only embedding`.
- *  Each figure is the least processor time of five turns. `--before DIR` adds the `stepAccount` of another checkout.
- *  @module */
+ *  Each figure is the least processor time of five turns. `--before DIR` adds the `stepAccount` and the stores of
+ *  another checkout. @module */
 import { resolve } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import * as machines from '../../machines/index.ts';
@@ -13,7 +14,8 @@ const sizes = values.sizes.split(',').map(Number);
 
 type Tell = (type: string, more?: object) => void;
 const eventOf = (type: string, more = {}) => ({ type, session: 's', resource: 'phone', ...more }) as never;
-const settings = { edition: '0.10', queueLimit: 1_000_000, window: 100 } as const;
+// An older checkout must know the edition too.
+const settings = { edition: '0.8', queueLimit: 1_000_000, window: 100 } as const;
 
 const stepped =
   ({ initialAccount, stepAccount }: typeof machines) =>
@@ -64,27 +66,57 @@ const cases: Record<string, (tell: Tell, count: number) => void> = {
 
 /** In milliseconds. Each size does the same work in all. */
 function costOf(start: () => Tell, play: (typeof cases)[string], count: number): number {
-  const [times, before] = [Math.max(...sizes) / count, process.threadCpuUsage()];
+  const [times, began] = [Math.max(...sizes) / count, process.threadCpuUsage()];
   for (let turn = 0; turn < times; turn += 1) {
     const tell = start();
     for (const type of ['resource.bound', 'resumption.enabled', 'presence.available']) tell(type);
     play(tell, count);
   }
-  const { user, system } = process.threadCpuUsage(before);
+  const { user, system } = process.threadCpuUsage(began);
   return (user + system) / 1_000 / times;
 }
 
 const hosts: Record<string, () => Tell> = { stepAccount: stepped(machines), createAccounts: hosted };
-if (values.before)
-  hosts['before'] = stepped(await import(pathToFileURL(resolve(values.before, 'machines/index.ts')).href));
+const before: typeof machines | undefined = values.before
+  ? await import(pathToFileURL(resolve(values.before, 'machines/index.ts')).href)
+  : undefined;
+if (before) hosts['before'] = stepped(before);
+
+const message = 'x'.repeat(200);
+
+/** Milliseconds for 1,000 appends to a user with `count` messages that wait, and as many that are set aside. Each call
+ *  has one to set aside, and one for which it has no room, so both numbers stay. */
+function appendCostOf(open: (options: object) => machines.AccountsStore<string>, count: number): number {
+  const store = open({ limit: count, asideLimit: count });
+  const both = [{ message }, { message, had: ['bot'] }];
+  for (const each of both) void store.append('juliet', Array(count).fill(each));
+  const began = process.threadCpuUsage();
+  const elapsedMs = (): number =>
+    Object.values(process.threadCpuUsage(began)).reduce((sum, part) => sum + part) / 1_000;
+  let calls = 0;
+  // The clock is too coarse for less.
+  for (; elapsedMs() < 200; calls += 100) for (let call = 0; call < 100; call += 1) void store.append('juliet', both);
+  return (1_000 * elapsedMs()) / calls;
+}
+
+function print(name: string, host: string, measure: (count: number) => number): void {
+  const turns = Array.from({ length: 5 }, () => sizes.map(measure));
+  const costs = sizes.map((_, index) => Math.min(...turns.map((turn) => turn[index]!)));
+  const cells = costs.map(
+    (cost, index) => `${cost.toFixed(1)}${index ? ` (${(cost / costs[index - 1]!).toFixed(1)})` : ''}`,
+  );
+  console.log(`${name.padEnd(40)}${host.padEnd(16)}${cells.join('  ')}`);
+}
 
 console.log(`Milliseconds for ${sizes.join(', ')}, and the ratio to the size before`);
 for (const [name, play] of Object.entries(cases))
-  for (const [host, start] of Object.entries(hosts)) {
-    const turns = Array.from({ length: 5 }, () => sizes.map((count) => costOf(start, play, count)));
-    const costs = sizes.map((_, index) => Math.min(...turns.map((turn) => turn[index]!)));
-    const cells = costs.map(
-      (cost, index) => `${cost.toFixed(1)}${index ? ` (${(cost / costs[index - 1]!).toFixed(1)})` : ''}`,
-    );
-    console.log(`${name.padEnd(40)}${host.padEnd(16)}${cells.join('  ')}`);
-  }
+  for (const [host, start] of Object.entries(hosts)) print(name, host, (count) => costOf(start, play, count));
+for (const [word, release] of [
+  ['', machines],
+  [', before', before],
+] as const) {
+  if (release === undefined) continue;
+  const sqlite = (options: object) => release.sqliteAccountsStore<string>(new DatabaseSync(':memory:'), options);
+  for (const [store, open] of Object.entries({ memory: release.memoryAccountsStore<string>, SQLite: sqlite }))
+    print('1,000 appends beside so many messages', store + word, (count) => appendCostOf(open, count));
+}

@@ -36,7 +36,10 @@ export function memoryAccountsStore<Message>(options: AccountsStoreOptions = {})
   }
 
   function keep(user: string, rows: Rows): void {
-    rows.aside.splice(0, rows.aside.length - asideLimit);
+    const excess = rows.aside.length - asideLimit;
+    // Unlike `splice`, `shift` doesn't move the other rows.
+    if (excess === 1) rows.aside.shift();
+    else rows.aside.splice(0, excess);
     if (rows.waiting.length + rows.aside.length > 0) stored.set(user, rows);
     else stored.delete(user);
   }
