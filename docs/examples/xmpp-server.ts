@@ -42,6 +42,12 @@ function start(store: AccountsStore<StoredStanza>, inspect?: Inspect): Promise<v
 
 // Sockets and logins (RFC 6120).
 
+/** ltx loses the text behind a CDATA section, so it gets each as escaped text. */
+const withoutCdata = (xml: string): string =>
+  xml.replace(/<!\[CDATA\[(.*?)(\]\]>|$)/gs, (_, text: string) =>
+    text.replaceAll('&', '&amp;').replaceAll('<', '&lt;'),
+  );
+
 function accept(socket: WebSocket): void {
   let user: string | undefined;
   let client: StanzaClient<Element> | undefined;
@@ -67,7 +73,7 @@ function accept(socket: WebSocket): void {
   };
   socket.on('message', (data) => {
     try {
-      const element = parse(String(data));
+      const element = parse(withoutCdata(String(data)));
       if (client === undefined) logIn(element);
       else if (element.is('close')) client.end();
       else client.receive(element);

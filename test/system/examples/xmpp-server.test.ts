@@ -147,6 +147,13 @@ test('an invisible client that has probed hears that another has gone', () => {
   expect(desk.heard.join()).not.toContain('/phone');
 });
 
+test('text in and behind CDATA arrives whole', () => {
+  const { juliet, write } = start();
+  const phone = juliet('phone', '<presence/>');
+  write('a<![CDATA[<&amp;]]>b');
+  expect(phone.bodies()).toBe('a<&amp;b');
+});
+
 test('a message that finds the store full is returned', () => {
   const { romeo, write } = start();
   write(...Array.from({ length: 1_001 }, (_, index) => index));
