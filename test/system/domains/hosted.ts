@@ -22,7 +22,13 @@ export class Hosted {
   readonly folder = mkdtempSync(join(tmpdir(), 'waystate-'));
   readonly #clients: Connection[] = [];
   #process: ServerProcess | undefined;
+  readonly #program: string | undefined;
   addresses: Facts = {};
+
+  /** @param program the command line of another checkout */
+  constructor(program?: string) {
+    this.#program = program;
+  }
 
   get process(): ServerProcess {
     if (this.#process === undefined) throw new Error('the server has not been started');
@@ -33,8 +39,8 @@ export class Hosted {
     return this.process.log.filter(({ level }) => level === 'error' || level === 'fatal');
   }
 
-  /** Starts the server, or starts it again on the same data. */
-  async start({ domains = {}, ...top }: Settings = {}): Promise<this> {
+  /** Writes the configuration file. */
+  configure({ domains = {}, ...top }: Settings = {}): void {
     const config = {
       ...own,
       domain: main,
@@ -53,7 +59,13 @@ export class Hosted {
       },
     };
     this.write('waystate.json', JSON.stringify(config));
-    const options = { cwd: this.folder, detached: true, env: { TMPDIR: this.folder } };
+  }
+
+  /** Starts the server, or starts it again on the same data. */
+  async start(settings?: Settings): Promise<this> {
+    this.configure(settings);
+    const program = this.#program === undefined ? {} : { program: this.#program };
+    const options = { ...program, cwd: this.folder, detached: true, env: { TMPDIR: this.folder } };
     this.#process = spawnServer(['--config', 'waystate.json'], options);
     this.addresses = await this.#process.addresses;
     return this;
