@@ -5,7 +5,7 @@ import { checkModel } from '../../../properties/models/check.ts';
 import { wrongStore } from '../simulator/wrong-servers.ts';
 
 test.each([
-  { wrong: wrongStore('item.read', () => null), fault: /occupant id/ },
+  { wrong: wrongStore('item.write', () => null), fault: /occupant id/ },
   { wrong: wrongStore('account.list', () => []), fault: /he is approved: true/ },
   { wrong: wrongStore('note.shards', () => []), fault: /his affiliation|occupant id/ },
 ])('it refutes a server with $fault', async ({ wrong, fault }) => {

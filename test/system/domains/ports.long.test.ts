@@ -35,13 +35,15 @@ describe.for([1, 2])('three domains, with workers: %i', { timeout: 60_000 }, (wo
       };
     };
     const components = [{ domain: `bot.${club}`, secret: 'what the bot of the club knows' }];
+    const service = `{ name: 'agent', service: () => ({ domain: 'agent.${club}', receive() {} }) }`;
+    const plugins = [`./${server.write('agent.mjs', `export const extensions = [${service}];`)}`];
     const forGuests = { s2s: { enabled: false }, siblingServices: [`rooms.${main}`] };
     await server.start({
       ...(await keysOf(main, authorities[0])),
       workers,
       ports: { c2s: 0, c2sTls: 0, http: 0, https: 0, s2s: 0, s2sTls: 0, component: 0 },
       bosh: { enabled: true },
-      domains: { [club]: { ...(await keysOf(club, authorities[1])), components }, [guests]: forGuests },
+      domains: { [club]: { ...(await keysOf(club, authorities[1])), components, plugins }, [guests]: forGuests },
     });
     await server.register(juliet, ann);
   }, 90_000);
@@ -197,12 +199,15 @@ describe.for([1, 2])('three domains, with workers: %i', { timeout: 60_000 }, (wo
       return client.send(headerOf('jabber:server', `${from && `from="${from}"`} to="${to}" version="1.0"`));
     }
 
-    it.for([club, `rooms.${club}`, `bot.${club}`, guests])("can't be %s, even with its certificate", async (name) => {
-      await (await peer([name], name, main)).hears('invalid-from');
-      const nameless = await peer([name], '', main);
-      await nameless.hears('</stream:features>');
-      await nameless.send(`<db:result from="${name}" to="${main}">key</db:result>`).hears('not-allowed');
-    });
+    it.for([club, `rooms.${club}`, `bot.${club}`, `agent.${club}`, guests])(
+      "can't be %s, even with its certificate",
+      async (name) => {
+        await (await peer([name], name, main)).hears('invalid-from');
+        const nameless = await peer([name], '', main);
+        await nameless.hears('</stream:features>');
+        await nameless.send(`<db:result from="${name}" to="${main}">key</db:result>`).hears('not-allowed');
+      },
+    );
 
     it("can't write in a sibling's name once it has proved its own", async () => {
       const [reader, client] = [await server.logIn(juliet), await peer(['mantua.test', club], 'mantua.test', main)];
