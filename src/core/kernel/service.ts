@@ -29,7 +29,8 @@ export interface Service {
   /** The messages that it has received and not yet processed.
    *  @internal */
   waitingMessages?(): Iterable<WaitingMessage>;
-  /** An account of this server is being removed: whoever takes its name is a stranger. Its sessions have ended. */
+  /** An account of this server, or of another of its `domains`, is being removed: whoever takes its name is a stranger.
+   *  Its sessions have ended. */
   forget?(account: BareJid): Task;
   /** The same for one batch of rooms, which the store has when the task ends.
    *  @param after where the batch begins; empty for the first
