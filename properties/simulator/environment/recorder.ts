@@ -99,7 +99,7 @@ export class Recorder {
       // Carbons are switched outside the steps of an account.
       for (const account of kernelIn(inner)?.accounts.keys() ?? []) note(account);
       for (const event of events.splice(0)) this.record(event);
-      if (process.requests.size === 0) this.record({ type: 'idle', site });
+      if (process.requests.size === 0 && !isRemovingSender(inner)) this.record({ type: 'idle', site });
       return effects;
     };
     return { ...core, step, order: step };
@@ -280,3 +280,7 @@ export class Recorder {
     }
   }
 }
+
+/** A stream waits for the removal of its account, which may wait for a link to a sibling and not for the store. */
+const isRemovingSender = (core: Core): boolean =>
+  [...(kernelIn(core)?.accounts.values() ?? [])].some(({ removal }) => removal?.requester !== undefined);
