@@ -43,6 +43,10 @@ export const bounds = {
     value: 5_000,
     about: 'After a burst, a device’s notification may wait so long, and then stands for all messages since the last.',
   },
+  pushDelayMs: {
+    value: 15_000,
+    about: 'A device whose connection seems to work has so long to acknowledge a message, before it is woken.',
+  },
   pushReminderMs: {
     value: 3_600_000,
     about: 'After so long, a group may again wake a device that has not entered it since its last notification.',

@@ -71,6 +71,8 @@ export class Conditions {
   /** The users whom its owner has silenced, until they or he may have undone that. */
   readonly marketSilenced = new Map<string, { readonly isMuted: boolean; readonly doneAt: number }>();
   readonly marketPosts = new Map<string, { readonly from: string; readonly sentAt: number }>();
+  /** The rooms that a store has given up during the removal of an account, each with the earliest such removal. */
+  readonly roomEnds: { readonly room: string; readonly at: number; readonly removal: Incident }[] = [];
   /** The read markers that were sent to the group, each with the message that it names. */
   readonly groupMarkers: { readonly marker: Message; readonly read: Message }[] = [];
   readonly groupBookmarks: BookmarkChange[] = [];
@@ -128,6 +130,12 @@ export class Conditions {
     cause: Pick<Incident, 'isByOperator' | 'isPending'> = { isByOperator: false, isPending: () => false },
   ): void {
     this.incidents.push({ kind, account, at: this.#loop.now, until: Infinity, ...cause });
+  }
+
+  /** A room has left its store. Only the removal of an owner explains that, so any other end excuses nothing. */
+  noteRoomEnd(room: string): void {
+    const removal = this.incidents.find(({ kind, until }) => kind === 'removal' && until === Infinity);
+    if (removal !== undefined) this.roomEnds.push({ room, at: this.#loop.now, removal });
   }
 
   /** A session of the account has a route, or may have, and its client does not read; for so long from now. */

@@ -169,6 +169,7 @@ export class World implements DeviceHost {
       disk.onCommit = (request, reply) => {
         holdings.committed(domain, request, reply);
         if (/^(event|archive)\.append/.test(request.op)) this.applications.get(domain)?.wake();
+        if (request.op === 'room.remove') this.conditions.noteRoomEnd(request.room);
         if (request.op === 'account.remove' && reply === true)
           this.recorder.record({ type: 'removed', account: request.account });
       };

@@ -15,7 +15,7 @@ import type { AskedOperation, Incident } from '../conditions.ts';
 import type { Site } from '../environment/site.ts';
 import { RESTARTS } from '../failures.ts';
 import type { ActOf } from '../generator/acts.ts';
-import { adminOf, type World } from '../world.ts';
+import { adminOf, MARKET, type World } from '../world.ts';
 import { deviceOf, homeOf, otherOf, roomOf, serverOf } from './cast.ts';
 import type { Performers } from './cast.ts';
 import { restart } from './injected.ts';
@@ -163,6 +163,10 @@ export const byOperator: Performers<OfOperator> = {
         note(world, 'removal', account);
         const siblings = world.sites.filter((each) => world.settings.areSiblings === true && each !== site);
         if (await site.removeOffline(account, siblings)) world.recorder.record({ type: 'removed', account });
+        // That removal goes past the simulated disk, which tells of a room's end otherwise.
+        const market = { op: 'room.read', room: MARKET as BareJid } as const;
+        if (site === world.siteOf(MARKET) && (await site.disk.direct.perform(market)) === null)
+          world.conditions.noteRoomEnd(MARKET);
         await site.addAccount(account);
       });
     }

@@ -79,6 +79,19 @@ function fullSocketBeside({ sessions, failures }: World, device: Device, { sentA
   return isThere ? failures.during(['connection'], [device.account], sentAt) : undefined;
 }
 
+/** The longest that a notification waits where nothing fails. */
+const WAIT_MS = bounds.pushDelayMs.value + bounds.pushSpacingMs.value + 2 * bounds.timerSlackMs.value;
+
+/** Whether the removal of its account has begun while a notification could still wait, and has taken the registration.
+ *  A service that has been away gets it late. */
+function isRemovedMeanwhile(world: World, { device: { account }, message }: Due): boolean {
+  const { sentAt, acceptedAt = sentAt } = message;
+  const removal = world.conditions.happened(['removal'], account, sentAt);
+  const isReady = (world.pushServiceOf(account)?.readySince ?? Infinity) <= sentAt;
+  const arrivedAt = world.failures.rests.find((at) => at > acceptedAt) ?? Infinity;
+  return removal !== undefined && (!isReady || removal.at <= arrivedAt + WAIT_MS);
+}
+
 export const woken: Theorem = {
   number: 'T16',
   name: 'a device is woken for what it has not acknowledged',
@@ -122,8 +135,7 @@ export const woken: Theorem = {
         race:
           registration.changedAt >= sentAt
           || loginsOf(world, device).some(({ begunAt }) => begunAt >= sentAt && begunAt <= until),
-        // A removal takes the account's registrations, also while a notification waits.
-        removal: notification === undefined && world.conditions.happened(['removal'], account, sentAt) !== undefined,
+        removal: notification === undefined && isRemovedMeanwhile(world, due),
       };
       if (ledger.skipIf(reasons)) return;
       ledger.check(!notification && `${registration.node} is not woken for ${describe(message)}`, () => {

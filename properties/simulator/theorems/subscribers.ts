@@ -20,13 +20,15 @@ function silentLossOf({ failures, logins, sessions }: World, user: string, sentA
     .find((failure) => failure !== undefined);
 }
 
-function excuseOf(world: World, user: string, sentAt: number): Excuse | undefined {
+/** @param hasEnded the room has ended since, and its archive with it */
+function excuseOf(world: World, user: string, sentAt: number, hasEnded: boolean): Excuse | undefined {
   const { failures, config } = world;
   const isRemote = siteOf(user) !== siteOf(MARKET);
   const restart = failures.find(RESTARTS, [user], sentAt);
   // The next server finds a message only if the store has taken it, and its note.
   const refusal = failures.during(['store'], [user, MARKET], sentAt);
-  const loss = isRemote ? failures.find(LOSSY, [user, MARKET], sentAt) : config.archive?.rooms ? undefined : restart;
+  const unarchived = config.archive?.rooms && !hasEnded ? undefined : restart;
+  const loss = isRemote ? failures.find(LOSSY, [user, MARKET], sentAt) : unarchived;
   const dead = silentLossOf(world, user, sentAt);
   return (
     lostIn(refusal ?? loss) ?? citing('dead-socket', dead) ?? citing('expired', failures.find(['clock'], [user], 0))
@@ -41,7 +43,8 @@ export const subscribers: Theorem = {
     + 'crash. No session reads it twice, and no event reaches a user whose subscription had ended. Nobody reads a '
     + 'subscriber who was muted or kicked.',
   unless:
-    'the subscription ends before anybody has read the message; an account is removed; limits are lowered or flooded',
+    'the subscription or the room ends before anybody has read the message; her account is removed; limits are '
+    + 'lowered or flooded',
   excuses: [...LOSSES, 'dead-socket', 'expired', 'repeated'],
   spec: ['XEP-0045 §7.4', 'XEP-0160 §2'],
   judge: (world, ledger) => {
@@ -57,16 +60,20 @@ export const subscribers: Theorem = {
       if (subscription === undefined) return;
       if (changesOf(user).some(({ is, doneAt }) => !is && doneAt <= sentAt)) return;
       if (readers.get(id)?.some(({ account }) => account === user) === true) return ledger.check(false);
+      const end = conditions.roomEnds.find(({ room, at }) => room === MARKET && at >= subscription.sentAt);
       const isSkipped = ledger.skipIf({
         race: changesOf(user).some((change) => !change.is && change.sentAt <= (firstReadAt.get(id) ?? Infinity)),
-        // The room ends with its only owner, and so does each subscription.
+        // Her subscription and her events end with her account. Those of others end with the room, but an event that
+        // it has sent before still waits (DESIGN D25).
         removal:
-          conditions.happened(['removal'], user, 0)
-          ?? conditions.happened(['removal'], world.marketOwner, subscription.sentAt),
+          conditions.happened(['removal'], user, subscription.sentAt)
+          ?? (end !== undefined && end.removal.at <= (firstReadAt.get(id) ?? Infinity)),
         limit: conditions.mayReachLimit('anything', user),
       });
       if (!isSkipped)
-        ledger.check(`${user} is subscribed, and does not read ${id}`, () => excuseOf(world, user, sentAt));
+        ledger.check(`${user} is subscribed, and does not read ${id}`, () =>
+          excuseOf(world, user, sentAt, end !== undefined),
+        );
     };
 
     return {

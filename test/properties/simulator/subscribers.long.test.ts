@@ -1,5 +1,5 @@
 /** A room's subscribers in the simulation, with a failure at each step of a message. Spec: THEOREMS T1, T15. @module */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Act } from '../../../properties/simulator/generator/acts.ts';
 import { SERVER_HISTORIES } from '../../../properties/commands/campaign/plan.ts';
 import { check } from '../../../properties/simulator/check.ts';
@@ -10,7 +10,7 @@ import { subscribers } from '../../../properties/simulator/theorems/subscribers.
 import { replayers } from '../../../properties/commands/replay.ts';
 import { traceOf } from '../../../properties/simulator/trace.ts';
 import { decodeTrace, encodeTrace } from '../../../src/core/traces/trace.ts';
-import { faultOf, JULIET, ROMEO } from './written-history.ts';
+import { faultOf, JULIET, NURSE, ROMEO } from './written-history.ts';
 import { without, wrongStore } from './wrong-servers.ts';
 
 const post: Act = { do: 'post', by: ROMEO, then: 'rest' };
@@ -68,6 +68,40 @@ test.for([
 test('a server that keeps its events from one subscriber is refuted', async () => {
   const wrong = { ...without(/^<message to="juliet.*mucsub/), only: [subscribers] };
   expect(await faultOf(settings, {}, [...subscribed, post], wrong)).toMatch(/juliet.* does not read post/);
+});
+
+describe('the removal of an account', () => {
+  const remove = (by: number, isStopped = false): Act => ({
+    do: 'remove',
+    by,
+    who: 'operator',
+    isStopped,
+    then: 'rest',
+  });
+  const leave: Act = { do: 'close', by: JULIET, how: 'tag', then: 'rest' };
+  const member: Act = { do: 'follow', by: JULIET, how: 'be a member', then: 'rest' };
+  const ofNurse: Act[] = [
+    { do: 'follow', by: NURSE, how: 'enter', then: 'rest' },
+    { ...post, by: NURSE },
+  ];
+  const wrong = { ...without(/^<message to="juliet.*mucsub/), only: [subscribers] };
+
+  test.for<[string, Act[]]>([
+    ['was sent before the owner’s removal ended the room', [leave, post, remove(ROMEO)]],
+    ['is sent in a room that has passed to a member', [member, remove(ROMEO), ...ofNurse]],
+    ['is for a later account of her name', [remove(JULIET), subscribed[0]!, post]],
+  ])('excuses no event that %s', async ([, acts]) => {
+    const once = { ...settings, servers: 1 } as const;
+    expect(await faultOf(once, resuming, [...subscribed, ...acts])).toBeUndefined();
+    expect(await faultOf(once, resuming, [...subscribed, ...acts], wrong)).toMatch(/juliet.* does not read post/);
+  });
+
+  test.for([false, true])(
+    'ends the subscriptions with the room, while the server is stopped: %s',
+    async (isStopped) => {
+      expect(await faultOf(settings, resuming, [...subscribed, remove(ROMEO, isStopped), ...ofNurse])).toBeUndefined();
+    },
+  );
 });
 
 test.for(['be muted', 'be kicked'] as const)('a server on which a subscriber can’t %s is refuted', async (how) => {

@@ -1,6 +1,9 @@
 /** Reduced histories about sessions, presence and rooms, in which a theorem was once broken. @module */
 import { expect, test } from 'vitest';
+import type { Act } from '../../../../properties/simulator/generator/acts.ts';
+import { woken } from '../../../../properties/simulator/theorems/push.ts';
 import { faultOf, JULIET, JULIET_DESK, NURSE, NURSE_DESK, ROMEO, ROMEO_DESK } from '../written-history.ts';
+import { without } from '../wrong-servers.ts';
 
 test('a client whose line dies behind a backlog that filled its socket is given up (RFC 6120 §4.6.1)', async () => {
   const fault = await faultOf({ seed: 644427958 }, { [JULIET]: { presence: 0 } }, [
@@ -601,6 +604,18 @@ test('a notification that waits ends with the removal of its account', async () 
     ],
   );
   expect(fault).toBeUndefined();
+});
+
+test('a removal excuses no notification that was due long before', async () => {
+  const acts: Act[] = [
+    { do: 'doze', by: JULIET_DESK, room: 0, how: 'silence', then: 'rest' },
+    { do: 'visit', by: ROMEO, room: 0, then: 'rest' },
+    { do: 'login', by: NURSE, then: 30 },
+    { do: 'remove', by: JULIET, who: 'operator', then: 'rest' },
+  ];
+  const history = [{ seed: 144664161 }, { [JULIET_DESK]: { management: 'resumption' } }, acts] as const;
+  expect(await faultOf(...history)).toBeUndefined();
+  expect(await faultOf(...history, { ...without(/last-message-body/), only: [woken] })).toMatch(/is not woken/);
 });
 
 test('observers learn the decision about a message that waits while its account is removed', async () => {
