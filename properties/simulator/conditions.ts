@@ -69,7 +69,10 @@ export class Conditions {
     readonly doneAt: number;
   }[] = [];
   /** The users whom its owner has silenced, until they or he may have undone that. */
-  readonly marketSilenced = new Map<string, { readonly isMuted: boolean; readonly doneAt: number }>();
+  readonly marketSilenced = new Map<
+    string,
+    { readonly isMuted: boolean; readonly sentAt: number; readonly doneAt: number }
+  >();
   readonly marketPosts = new Map<string, { readonly from: string; readonly sentAt: number }>();
   /** The rooms that a store has given up during the removal of an account, each with the earliest such removal. */
   readonly roomEnds: { readonly room: string; readonly at: number; readonly removal: Incident }[] = [];

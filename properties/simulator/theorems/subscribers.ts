@@ -35,6 +35,13 @@ function excuseOf(world: World, user: string, sentAt: number, hasEnded: boolean)
   );
 }
 
+/** Whether the owner has silenced a user before a time. That ends with her account, and with the room. */
+function isSilenced({ conditions }: World, user: string, at: number): boolean {
+  const { sentAt = Infinity, doneAt = Infinity } = conditions.marketSilenced.get(user) ?? {};
+  const hasEnded = conditions.roomEnds.some((end) => end.room === MARKET && end.at >= sentAt);
+  return doneAt <= at && !hasEnded && conditions.happened(['removal'], user, sentAt) === undefined;
+}
+
 export const subscribers: Theorem = {
   number: 'T1',
   name: 'a subscriber gets what is said in a room',
@@ -93,8 +100,7 @@ export const subscribers: Theorem = {
         const last = changesOf(account).at(-1);
         const hasEnded = last === undefined || (!last.is && last.doneAt <= post.sentAt);
         ledger.check(published !== undefined && hasEnded && `${name} reads ${id} without a subscription`);
-        const { doneAt: silencedAt = Infinity } = conditions.marketSilenced.get(post.from) ?? {};
-        ledger.check(silencedAt <= post.sentAt && `${name} reads ${id}, whose author was silenced`);
+        ledger.check(isSilenced(world, post.from, post.sentAt) && `${name} reads ${id}, whose author was silenced`);
         // What is written before a client asks for a session is written again (DESIGN D22).
         if (early.delete(`${name} ${id}`)) return ledger.allow('requeued');
         if (session.isEstablishing) early.add(`${name} ${id}`);

@@ -610,7 +610,7 @@ test('a removal excuses no notification that was due long before', async () => {
   const acts: Act[] = [
     { do: 'doze', by: JULIET_DESK, room: 0, how: 'silence', then: 'rest' },
     { do: 'visit', by: ROMEO, room: 0, then: 'rest' },
-    { do: 'login', by: NURSE, then: 30 },
+    { do: 'login', by: NURSE, then: 130 },
     { do: 'remove', by: JULIET, who: 'operator', then: 'rest' },
   ];
   const history = [{ seed: 144664161 }, { [JULIET_DESK]: { management: 'resumption' } }, acts] as const;
