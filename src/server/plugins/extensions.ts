@@ -23,6 +23,9 @@ export interface Message {
   readonly body: string | undefined;
   /** The whole stanza, with the full addresses. */
   readonly stanza: Element;
+  /** Set for a filter, where `from` has not sent the message herself: it has words that a room, a node or the server
+   *  sends in her name, such as an invitation or the reason of a kick. */
+  readonly isIndirect?: true;
 }
 
 /** Decides about a message before anybody gets it. It returns nothing to pass the message (with any changes to its
@@ -82,11 +85,13 @@ export function viewOf({ stanza, from, to }: EnteringMessage): Message {
 
 /** The extension that asks a filter about each message. */
 function filterExtension(name: string, filter: MessageFilter, timeoutMs: number | undefined): AsyncExtension {
-  const ask = async (message: EnteringMessage): Promise<StanzaVerdict | void> => filter(viewOf(message));
+  const ask = async (message: Message): Promise<StanzaVerdict | void> => filter(message);
   return {
     name,
     ...(timeoutMs !== undefined && { stanzaTimeoutMs: timeoutMs }),
-    stanza: (_host, { stanza, from, to }) =>
-      stanza.name === 'message' && to !== undefined ? ask({ stanza, from, to }) : undefined,
+    stanza: (_host, { stanza, from, to, isIndirect }) =>
+      stanza.name === 'message' && to !== undefined
+        ? ask({ ...viewOf({ stanza, from, to }), ...(isIndirect && { isIndirect }) })
+        : undefined,
   };
 }

@@ -194,6 +194,22 @@ describe('the filter', () => {
     expect(await fate).toMatchObject({ id: 'last', fate: 'stored' });
   });
 
+  test('is told which message a room sends in a user’s name, and the invitation waits for it', async () => {
+    const [seen, verdict] = [Promise.withResolvers<Message>(), Promise.withResolvers<undefined>()];
+    const filter = (message: Message) => (message.isIndirect ? (seen.resolve(message), verdict.promise) : undefined);
+    const { online } = await embedded({ filter });
+    const [romeo, juliet] = [await online('romeo'), await online('juliet')];
+    const muc = 'http://jabber.org/protocol/muc';
+    romeo.send(`<presence to="hall@rooms.localhost/romeo"><x xmlns="${muc}"/></presence>`);
+    romeo.send(
+      `<message to="hall@rooms.localhost"><x xmlns="${muc}#user"><invite to="juliet@localhost"/></x></message>`,
+    );
+    expect(await seen.promise).toMatchObject({ from: 'romeo@localhost', to: 'juliet@localhost' });
+    expect(await drain(juliet)).not.toContain('<invite');
+    verdict.resolve(undefined);
+    expect((await until(juliet, '<invite')).attrs['from']).toBe('hall@rooms.localhost');
+  });
+
   test('an async stanza() of an extension works, and may not send after its first await', async () => {
     const extension: AsyncFeature = {
       name: 'slow',
