@@ -9,6 +9,46 @@ import { NS } from '../xml/namespaces.ts';
 import { maySpeakFor, withSource } from '../kernel/authority.ts';
 import { deliver, isLocal } from '../kernel/destination.ts';
 import { pack } from '../xml/packed.ts';
+import { perCore } from '../kernel/per-core.ts';
+import { isForArchive } from '../messages/reach.ts';
+import { OrderedQueue } from '../support/ordered-queue.ts';
+import type { QueueState } from '../support/ordered-queue.ts';
+import type { Jid } from '../stanzas/jid.ts';
+
+/** A message in a user's name for another server or home. */
+interface Outgoing {
+  readonly message: Element;
+  readonly from: Jid;
+  readonly to: Jid;
+}
+
+/** By sender and recipient, the messages that her archive is taking, and those that wait behind them. */
+const conversationsOf = perCore(() => new Map<string, QueueState<Outgoing>>());
+const keyOf = ({ from, to }: Outgoing): string => `${from.bare} ${to.bare}`;
+
+/** A message that is not archived would overtake one that is: no inbox here keeps their order (RFC 6120 §10.1). */
+const outgoing = new OrderedQueue<Kernel, QueueState<Outgoing>, Outgoing>({
+  mayBegin: (kernel, { tasks }, { message }) => tasks === 0 || isForArchive(kernel, message),
+  begin(kernel, state, item) {
+    const isArchived = isForArchive(kernel, item.message);
+    const task = accept(kernel, item.message, item.to, { account: item.from.bare });
+    if (task === undefined) return;
+    if (!isArchived) return kernel.run(task);
+    const conversations = conversationsOf(kernel).set(keyOf(item), state);
+    const done = (): void => {
+      state.tasks -= 1;
+      outgoing.drain(kernel, state);
+      if (state.tasks === 0) conversations.delete(keyOf(item));
+    };
+    state.tasks += 1;
+    kernel.run(task, done, done);
+  },
+});
+
+function sendInOrder(kernel: Kernel, item: Outgoing): void {
+  const state = conversationsOf(kernel).get(keyOf(item));
+  outgoing.add(kernel, state ?? { queue: [], tasks: 0, isStoring: false, isProceeding: false, isPaused: false }, item);
+}
 
 /** Sends one on its way, as if somebody at `from` had.
  *  @param stanza with `to`; `from` is the domain unless given
@@ -30,6 +70,8 @@ export function submit(kernel: Kernel, stanza: Element): void {
   if (name !== 'message' || (isLocal(kernel, to) && to.local === undefined)) return deliver(kernel, stanza, to);
   // What is said in a user's name concerns his clients, and his archive.
   if (kernel.home?.isNeighbour(from) === true) return kernel.home.send(kernel.home.shardOf(from), { type: 'stanza.submit', stanza: pack(stanza) });
-  const task = accept(kernel, stanza, to, isLocal(kernel, from) && from.local !== undefined ? { account: from.bare } : undefined);
+  const isOfUser = isLocal(kernel, from) && from.local !== undefined;
+  if (isOfUser && !isLocal(kernel, to)) return sendInOrder(kernel, { message: stanza, from, to });
+  const task = accept(kernel, stanza, to, isOfUser ? { account: from.bare } : undefined);
   if (task !== undefined) kernel.run(task);
 }
