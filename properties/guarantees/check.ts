@@ -2,21 +2,17 @@
  *  @module */
 import fc from 'fast-check';
 import { bareOf } from '../../src/judges/presence.ts';
-import { listAllowances } from '../support/allowances.ts';
-import type { Allowance } from '../support/allowances.ts';
 import type { Ending } from '../random/story/narrator.ts';
 import type { Guarantee, GuaranteeOptions } from './api.ts';
 import { describe, describePremises } from './history.ts';
 import type { History } from './history.ts';
-import { matchersOf } from './matchers.ts';
-import type { Matchers } from './matchers.ts';
-import { endingOf, nameOf } from './owed.ts';
-import type { Kind, Owed, Subject } from './owed.ts';
+import type { Obligations } from './judges/obligations.ts';
+import type { Kind } from './judges/owed.ts';
 import { pathFault } from './path.ts';
 import { startServers } from './servers.ts';
 import type { ServersOptions } from './servers.ts';
 import { followPath, shrinkHistory } from './shrinking.ts';
-import { endingOfAssertion, tell, titleOf } from './story.ts';
+import { tell, titleOf } from './story.ts';
 
 /** So many histories have obligations of every kind. Fewer need only have some. */
 const HISTORIES_FOR_ALL_KINDS = 30;
@@ -26,67 +22,16 @@ const PLAINER_HISTORIES = 30;
 
 export type Property = fc.IAsyncPropertyWithHooks<[History, fc.Scheduler]>;
 
-/** The obligations of one property, counted by kind. One that is judged at several rests counts once. */
-export class Obligations<Counted extends Kind> {
-  readonly counts: Map<Counted, number>;
-  readonly allowances = new Map<Allowance, number>();
-  readonly #allowed = new Set<string>();
-  readonly #judged = new Set<string>();
-  #how = '';
-  #last: Owed | undefined;
+/** A property has failed for a history. */
+export class Refutation extends Error {
+  /** The path of that history. */
+  readonly path: string;
 
-  constructor(...kinds: Counted[]) {
-    this.counts = new Map(kinds.map((kind) => [kind, 0]));
-  }
-
-  /** Counts one obligation, and gives the assertions for it. */
-  expect(kind: Counted, subject: Subject, actual: unknown): Matchers {
-    const name = nameOf(kind, subject);
-    if (!this.#judged.has(name)) this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
-    this.#judged.add(name);
-    return this.#assertion(kind, subject, actual);
-  }
-
-  /** Counts a case in which the judge demands nothing, or less than usual.
-   *  @param about the ids and nicks that tell it from the others of its play */
-  allow(allowance: Allowance, ...about: string[]): void {
-    const name = [allowance, ...about].join(' ');
-    if (!this.#allowed.has(name)) this.allowances.set(allowance, (this.allowances.get(allowance) ?? 0) + 1);
-    this.#allowed.add(name);
-  }
-
-  /** Asserts that a list of faults is empty. That doesn't count, since a server that does nothing has none. */
-  expectNone(kind: Kind, subject: Subject, actual: readonly string[]): void {
-    this.#assertion(kind, subject, actual).toEqual([]);
-  }
-
-  /** The ending of a play that has thrown. An assertion throws at once, so it is that of the last obligation. */
-  endingOf(error: unknown): Ending {
-    const isAssertion = error instanceof Error && error.name === 'AssertionError';
-    return isAssertion && this.#last !== undefined ? endingOf(this.#last) : endingOfAssertion(error);
-  }
-
-  #assertion(kind: Kind, subject: Subject, actual: unknown): Matchers {
-    this.#last = { kind, subject, actual };
-    return matchersOf(actual, `${nameOf(kind, subject)} ${this.#how}`.trim());
-  }
-
-  /** Whether the present play has had any. */
-  get hasAny(): boolean {
-    return this.#judged.size > 0;
-  }
-
-  /** Forgets the last play, in which subjects had other meanings.
-   *  @param how ends the message of each failure from now on */
-  beginPlay(how = ''): void {
-    this.#how = how;
-    this.#last = undefined;
-    this.#judged.clear();
-    this.#allowed.clear();
+  constructor(message: string, path: string) {
+    super(message);
+    this.path = path;
   }
 }
-
-const printProgress = (text: string): void => void (process.env['WAYSTATE_PROGRESS'] && process.stdout.write(text));
 
 /** A client that neither acts nor is written to only logs in and out, and is left out of the story. */
 function hasPart({ rounds }: History, client: string, { about }: Ending): boolean {
@@ -141,11 +86,9 @@ async function search(whole: Property, plainer: Property | undefined, runs: numb
   const options = { seed, unbiased: true, endOnFailure: true };
   const found = await fc.check(whole, { ...options, numRuns: runs });
   if (!found.failed) return undefined;
-  if (found.counterexamplePath === null)
-    throw new Error(`Most histories owe nothing: ${fc.defaultReportMessage(found)}`);
   // The histories before the failing one have passed the whole.
   const numRuns = Math.min(PLAINER_HISTORIES, runs - found.numRuns + 1);
-  const plain = plainer && (await fc.check(plainer, { ...options, path: found.counterexamplePath, numRuns }));
+  const plain = plainer && (await fc.check(plainer, { ...options, path: found.counterexamplePath ?? '', numRuns }));
   const [property, details] = plainer && plain?.counterexample ? [plainer, plain] : [whole, found];
   const place = Number(details.counterexamplePath);
   const { history, path } = await shrinkHistory(caseAt(whole, seed, place)[0], async (smaller) => {
@@ -172,7 +115,7 @@ interface CheckOptions {
   readonly path?: string | undefined;
   /** Says how to play a failure again. */
   readonly again?: ((seed: number, path: string) => string) | undefined;
-  /** Takes a dot for each history, and the counts. */
+  /** Takes a dot for each history. */
   readonly print?: ((text: string) => void) | undefined;
 }
 
@@ -185,7 +128,7 @@ export async function check(
   obligations: Obligations<Kind>,
   plainer?: Property,
   runs = HISTORIES_FOR_ALL_KINDS,
-  { name = 'a property', seed = 1, path, again = asOptions, print = printProgress }: CheckOptions = {},
+  { name = 'a property', seed = 1, path, again = asOptions, print = () => {} }: CheckOptions = {},
 ): Promise<void> {
   const { counts, allowances } = obligations;
   allowances.clear();
@@ -193,7 +136,7 @@ export async function check(
   print(`${name}\n  `);
   for (const each of [whole, plainer]) each?.beforeEach(() => obligations.beginPlay()).afterEach(() => print('.'));
   const failure = await (path === undefined ? search(whole, plainer, runs, seed) : replay(whole, plainer, path, seed));
-  print(failure ? '\n  FAILS\n\n' : '\n');
+  print(failure ? '\n  FAILS\n\n' : '\n\n');
   if (failure !== undefined) {
     const { property, history, title, path: way } = failure;
     const values = (): Case => [history, caseAt(whole, seed, way[0])[1]];
@@ -205,23 +148,14 @@ export async function check(
       return [...describe(history), fault].map((line) => `  ${line}`).join('\n');
     };
     const story = (await tellHistory(property, obligations, values(), name, file)) ?? (await untold());
-    throw new Error(`${title}\n${story}\n  again: ${again(seed, way.join(':'))}`);
+    throw new Refutation(`${title}\n${story}\n  again: ${again(seed, way.join(':'))}`, way.join(':'));
   }
-  print(`  obligations judged: ${[...counts].map(([kind, count]) => `${count} ${kind}`).join(', ')}\n`);
-  print(`  allowances (properties/support/allowances.ts): ${listAllowances(allowances)}\n\n`);
   const unjudged = path === undefined ? [...counts.keys()].filter((kind) => counts.get(kind) === 0) : [];
   if (unjudged.length === counts.size || (unjudged.length > 0 && runs >= HISTORIES_FOR_ALL_KINDS))
     throw new Error(`No obligation was judged of: ${unjudged.join(', ')}`);
 }
 
 const asOptions = (seed: number, path: string): string => `{ seed: ${seed}, path: '${path}' }`;
-
-interface Definition {
-  readonly property: (parts: ServersOptions) => Property;
-  readonly obligations: Obligations<Kind>;
-  /** As for {@link check}. */
-  readonly plainer?: (parts: ServersOptions) => Property;
-}
 
 const OPTIONS: readonly string[] = [
   'extensions',
@@ -233,15 +167,20 @@ const OPTIONS: readonly string[] = [
 ] satisfies (keyof GuaranteeOptions)[];
 
 /** What the commands and tests of the package can choose besides. */
-type Setup = Pick<ServersOptions, 'deployments' | 'config' | 'postgres' | 'plugins'>
+export type Setup = Pick<ServersOptions, 'deployments' | 'config' | 'postgres' | 'plugins'>
   & Pick<CheckOptions, 'again' | 'print'>;
 
 export interface OwnGuarantee extends Guarantee {
   readonly checkWith: (setup: Setup, options?: GuaranteeOptions) => ReturnType<Guarantee['check']>;
 }
 
-/** Makes a guarantee of a property. Its checks run one after the other, because they share the obligations. */
-export function guarantee(statement: string, { property, obligations, plainer }: Definition): OwnGuarantee {
+/** Makes a guarantee of a property. Its checks run one after the other, because they share the obligations.
+ *  @param property takes what else to judge at each rest. Without that it is the plainer part for {@link check} */
+export function guarantee(
+  statement: string,
+  property: (parts: ServersOptions, alsoJudge?: () => void) => Property,
+  obligations: Obligations<Kind>,
+): OwnGuarantee {
   const run = async ({ again, print, ...setup }: Setup, options: GuaranteeOptions = {}) => {
     const { seed = 1, runs = HISTORIES_FOR_ALL_KINDS, path, ...own } = options;
     // With a misspelt option the check would pass, on servers without the program's parts.
@@ -255,7 +194,13 @@ export function guarantee(statement: string, { property, obligations, plainer }:
     // A server that can't start is no counterexample.
     if (parts.store ?? parts.extensions ?? parts.config) await (await startServers([], parts))[Symbol.asyncDispose]();
     const chosen = { name: statement, seed, path, again, print };
-    await check(property(parts), obligations, plainer?.(parts), runs, chosen);
+    await check(
+      property(parts),
+      obligations,
+      property(parts, () => {}),
+      runs,
+      chosen,
+    );
     return Object.fromEntries(obligations.counts);
   };
   let last: ReturnType<typeof run> | undefined;

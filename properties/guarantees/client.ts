@@ -8,6 +8,7 @@ import type { Session } from '../simulator/client/session.ts';
 import { ping } from '../simulator/client/stanzas.ts';
 import type { Iq } from '../simulator/client/stanzas.ts';
 import type { Heard } from '../simulator/client/stream.ts';
+import type { ActOf } from '../simulator/generator/acts.ts';
 import { plainProfile } from '../simulator/generator/settings.ts';
 import type { Profile } from '../simulator/generator/settings.ts';
 import { close, speeds } from '../simulator/perform/clients.ts';
@@ -16,6 +17,7 @@ import type { World } from '../simulator/world.ts';
 import type { Narrator } from '../random/story/narrator.ts';
 import { isStanza } from '../random/world/acknowledging.ts';
 import type { ClientTrait } from './api.ts';
+import { restoreIds } from './contents.ts';
 import { JWT_SECONDS } from './deployments/parts.ts';
 
 /** The acts of a slow client come while its socket is full, and before and after the server's timeouts. */
@@ -28,17 +30,35 @@ const profiles = {
   halfCloses: {},
   carbons: { carbons: true },
   sasl2: { login: 'sasl2' },
+  scram: { login: 'scram' },
+  token: { login: 'token' },
   unnamed: { isUnnamed: true },
   deaf: { asksForSession: true, bindPauseMs: SLOW_ACT_MS },
+  pauses: { bindPauseMs: SLOW_ACT_MS },
+  starttls: { transport: 'starttls' },
   websocket: { transport: 'websocket' },
-  bosh: { transport: 'bosh', bosh: { usesAcks: true, mishaps: 0, retryMs: 1 } },
+  bosh: { transport: 'bosh' },
+  withoutAck: {},
+  flaky: {},
   miscounts: { uncounted: 'answers' },
   withholds: { uncounted: 'all' },
   push: { push: true },
-} satisfies Record<Trait, Partial<Profile>>;
+  roster: { roster: true },
+} satisfies Record<ClientTrait, Partial<Profile>> & Record<string, Partial<Profile>>;
 
-/** The last four are not for programs: they need what only the guarantees' own histories provide. */
-export type Trait = ClientTrait | 'bosh' | 'miscounts' | 'withholds' | 'push';
+/** Programs get only `ClientTrait`. A BOSH client may be `withoutAck` (XEP-0124 §9.2), and the requests of a `flaky`
+ *  one are late, lost or doubled. */
+export type Trait = keyof typeof profiles;
+
+/** The simulation's profile of a client with some traits. */
+export function profileOf(traits: readonly Trait[]): Profile {
+  const bosh = { usesAcks: !traits.includes('withoutAck'), mishaps: traits.includes('flaky') ? 0.2 : 0, retryMs: 1 };
+  const profile = traits.reduce<Profile>((sum, trait) => ({ ...sum, ...profiles[trait] }), plainProfile);
+  return profile.transport === 'bosh' ? { ...profile, bosh } : profile;
+}
+
+/** The simulation's other ways to close are a step or a trait here, or cut the connection as a reset does. */
+type SimulatedEnding = Exclude<ActOf<'close'>['how'], 'tag' | 'half-close' | 'unavailable first' | 'bad frame'>;
 
 /** How a stream ends other than by the closing tag alone, and what a story calls that. */
 const endings = {
@@ -51,7 +71,7 @@ const endings = {
   'unknown namespace': 'sends an element of an unknown namespace',
   'server fault': 'sends a stanza at which the core throws',
   operator: 'is logged out by the operator',
-};
+} satisfies Record<SimulatedEnding, string> & Record<string, string>;
 
 /** The id of a stanza at which a simulated core throws, as it would at a bug. */
 export const FAULT_ID = 'server-fault';
@@ -108,13 +128,12 @@ export class Client {
 
   constructor(world: World, jid: string, traits: readonly Trait[] = [], narrator?: Narrator) {
     const [account = '', resourcepart = ''] = jid.split('/');
-    const profile = traits.reduce<Profile>((sum, trait) => ({ ...sum, ...profiles[trait] }), plainProfile);
     this.jid = jid;
     this.#world = world;
     this.traits = traits;
     this.#narrator = narrator;
     const logins = world.settings.hasJwt === true && { jwtSeconds: JWT_SECONDS };
-    this.#device = new Device(world, account, resourcepart, { ...profile, ...logins });
+    this.#device = new Device(world, account, resourcepart, { ...profileOf(traits), ...logins });
     world.judges = [
       ...world.judges,
       {
@@ -266,10 +285,12 @@ export class Client {
   #hear(session: Session, heard: Heard): void {
     const stream = this.#streams.get(session);
     if (stream === undefined) return;
+    const xml = this.#narrator && String(heard);
+    if (typeof heard !== 'string') restoreIds(heard);
     if (session.isEstablishing && typeof heard !== 'string')
       return void (heard.name === 'message' && (stream.unheard ??= []).push(heard.attrs.id));
     if (heard !== 'disconnected' && !stream.hasEnded)
-      this.#narrator?.read(this.jid, heard === 'closing tag' ? CLOSING_TAG : heard.toString());
+      this.#narrator?.read(this.jid, heard === 'closing tag' ? CLOSING_TAG : (xml as string));
     if (heard === 'closing tag') stream.hasClosingTag = stream.hasEnded = true;
     else if (heard === 'disconnected') stream.hasEnded ||= !session.stream.wasDeaf;
     else if (heard.name === 'enabled') stream.beforeEnabled = stream.read.length;

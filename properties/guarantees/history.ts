@@ -1,15 +1,17 @@
 /** The histories of the two guarantees that any server can play: what four clients are like, and what they do.
- *  Not here: what Waystate's own servers play besides (deployments/histories.ts). @module */
+ *  Not here: what Waystate's own servers play besides (generator/deployed.ts). @module */
 import fc from 'fast-check';
 import { addressOf } from '../../src/core/traces/stanza-words.ts';
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Ending, Trait } from './client.ts';
-import { contents } from './contents.ts';
-import type { Content } from './contents.ts';
+import { PRIORITIES, contents, presenceContents } from './contents.ts';
+import type { Content, PresenceContent } from './contents.ts';
 import type { ContactAct } from './deployments/contacts.ts';
 import type { Incident } from './deployments/incidents.ts';
 import { describeDeployment } from './deployments/parts.ts';
 import type { Deployment } from './deployments/parts.ts';
+import { describeRooms } from './deployments/room-options.ts';
+import type { RoomSetup } from './deployments/room-options.ts';
 import { SILENT_ROOM } from './silent-room.ts';
 
 export const PHONE = 'juliet@verona.test/phone';
@@ -17,6 +19,8 @@ export const CLIENTS = [PHONE, 'romeo@verona.test/phone', 'juliet@verona.test/de
 export const USERS = ['romeo@verona.test', 'juliet@verona.test', 'nurse@mantua.test'];
 export const GARDEN = 'garden@rooms.verona.test';
 export const ROOMS = ['hall@rooms.mantua.test', GARDEN, SILENT_ROOM];
+/** A room that doesn't exist until somebody joins it. */
+export const CELL = 'cell@rooms.verona.test';
 /** By room, the users who have subscribed to it. They get its messages, and may speak, without joining. */
 export const SUBSCRIBERS: Readonly<Record<string, readonly string[]>> = {
   [GARDEN]: ['romeo@verona.test', 'juliet@verona.test'],
@@ -40,26 +44,49 @@ export const message = fc.record({
   type: fc.constantFrom('chat', 'chat', 'chat', 'chat', 'normal', 'none', 'headline', 'groupchat', 'error'),
   content: fc.oneof(
     { withCrossShrink: true },
-    fc.constantFrom<Content>('text', 'text', 'text', 'no-store', 'no-store', 'typing', 'burst'),
+    fc.constantFrom<Content>('text', 'text', 'text', 'no-store', 'no-store', 'typing', 'burst', 'twice'),
     fc.constantFrom(...(Object.keys(contents) as Content[])),
   ),
 });
-const show = fc.constantFrom<{ show?: string }>({}, ...['away', 'xa', 'dnd', 'chat'].map((each) => ({ show: each })));
-const available = fc.record({ by, does: fc.constant('available'), priority: fc.constantFrom(0, 1, -1) });
+/** Any priority, and more often those that clients use, the bounds, and ties. */
+export const priority = fc.oneof(
+  { weight: 2, arbitrary: fc.constantFrom(0, 0, 1, -1) },
+  fc.constantFrom(5, 10, 50, 100, Math.max(...PRIORITIES), Math.min(...PRIORITIES)),
+  { weight: 2, arbitrary: fc.constantFrom(...PRIORITIES.filter((each) => each >= 0)) },
+  fc.constantFrom(...PRIORITIES.filter((each) => each < 0)),
+);
+
+const presenceContent = fc.constantFrom<{ shows?: PresenceContent }>(
+  {},
+  {},
+  ...(Object.keys(presenceContents) as PresenceContent[]).map((shows) => ({ shows })),
+);
+
+/** `fc.record` for a step that sends presence, perhaps with a status or other children. */
+export const withContent = <Value extends object>(fields: { [Name in keyof Value]: fc.Arbitrary<Value[Name]> }) =>
+  fc.tuple(fc.record(fields) as fc.Arbitrary<Value>, presenceContent).map(([own, more]) => ({ ...own, ...more }));
+
 export const presence = fc.oneof(
-  fc.tuple(available, show).map(([step, more]) => ({ ...step, ...more })),
+  { weight: 3, arbitrary: withContent({ by, does: fc.constant('available'), priority }) },
+  withContent({ by, does: fc.constant('unavailable') }),
   // `invisible` is the article's way: unavailable presence, a privacy list, and presence that nobody is shown.
   // `hide` and `reveal` are the commands of XEP-0186.
-  fc.record({ by, does: fc.constantFrom('unavailable', 'unavailable', 'invisible', 'hide', 'hide', 'reveal') }),
+  { weight: 2, arbitrary: fc.record({ by, does: fc.constantFrom('invisible', 'hide', 'hide', 'reveal') }) },
 );
-const visit = fc.record({ by, does: fc.constantFrom('join', 'join', 'leave'), room: fc.constantFrom(...ROOMS) });
+const visit = withContent({ by, does: fc.constantFrom('join', 'join', 'leave'), room: fc.constantFrom(...ROOMS) });
 /** Without `content` it is text. */
 export const speech = fc.record(
   {
     by,
     does: fc.constant('speak'),
     room: fc.constantFrom(...ROOMS.filter((room) => room !== SILENT_ROOM)),
-    content: fc.constantFrom('reaction', 'encrypted', 'marker'),
+    content: fc.constantFrom(
+      'reaction without a body',
+      'encrypted without a body',
+      'marker',
+      'equal text',
+      'origin-id',
+    ),
   },
   { requiredKeys: ['by', 'does', 'room'] },
 );
@@ -72,12 +99,12 @@ const connection = fc.record({
 const stop = fc.record({ by: fc.constant('verona.test'), does: fc.constant('stop') });
 
 type ValueOf<Arbitrary> = Arbitrary extends fc.Arbitrary<infer Value> ? Value : never;
-/** A backend's message is `by` a domain. */
+/** A backend's message is `by` one of the senders of deployments/backends.ts. */
 export type MessageStep = ValueOf<typeof message>;
 export type Step =
   | MessageStep
   | ValueOf<typeof presence | typeof visit>
-  | (Omit<ValueOf<typeof speech>, 'content'> & { readonly content?: Content | 'subject' })
+  | (Omit<ValueOf<typeof speech>, 'content'> & { readonly content?: Content })
   /** A private message to the nick of a client. */
   | { readonly by: string; readonly does: 'whisper'; readonly room: string; readonly to: string }
   | { readonly by: string; readonly does: 'contact'; readonly what: ContactAct; readonly to: string }
@@ -90,6 +117,8 @@ export type Mostly = 'messages' | 'visits';
 export interface History {
   /** The simplest one unless given. */
   readonly deployment?: Deployment;
+  /** The stored rooms have their defaults unless given. */
+  readonly rooms?: RoomSetup;
   /** By full JID. */
   readonly traits: Readonly<Record<string, readonly Trait[]>>;
   /** Each first user has a subscription to the presence of the second from the start. */
@@ -203,9 +232,14 @@ export function histories(mostly: Mostly): fc.Arbitrary<History> {
     }));
 }
 
-/** What is so from the start: the deployment, and each contact. */
-export const describePremises = ({ contacts = [], deployment }: Omit<History, 'traits' | 'rounds'>): string[] => [
+/** What is so from the start: the deployment, the rooms, and each contact. */
+export const describePremises = ({
+  contacts = [],
+  deployment,
+  rooms,
+}: Omit<History, 'traits' | 'rounds'>): string[] => [
   ...describeDeployment(deployment),
+  ...describeRooms(rooms),
   ...contacts.map(([subscriber, user]) => `${addressOf(subscriber)} may see the presence of ${addressOf(user)}`),
 ];
 

@@ -2,11 +2,14 @@
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Client, Stream, Trait } from './client.ts';
 import { isIncident } from './deployments/incidents.ts';
+import { lowestLimitsOf } from './deployments/limits.ts';
 import type { Deployment } from './deployments/parts.ts';
-import { CLIENTS, SUBSCRIBERS, domainOf, possibleFor } from './history.ts';
+import { takesSubscribers } from './deployments/room-options.ts';
+import { CELL, CLIENTS, SUBSCRIBERS, domainOf, possibleFor } from './history.ts';
 import type { History, MessageStep, Step } from './history.ts';
 import { startServers } from './servers.ts';
 import type { ServersOptions } from './servers.ts';
+import { onStanzaHosts } from './stanza-host/hosts.ts';
 import { AT_LOGIN, ends, outcomesOf, stateAfter, statusOf, stepsBySession } from './status.ts';
 import type { Outcome, State, Status } from './status.ts';
 import { perform, send } from './steps.ts';
@@ -34,7 +37,7 @@ export interface Session extends Stream, Status {
 /** A message that a client has sent. */
 export interface Message extends MessageStep, Sent {
   readonly user: string;
-  /** The nick of the session that has sent it, or the domain of a backend. */
+  /** The nick of the session that has sent it, or the address of a backend. */
   readonly sender: string;
   /** The user's clients that had one session throughout the message's round, and those of them without an opt-out. */
   readonly steady: readonly string[];
@@ -83,8 +86,10 @@ type Ends = Readonly<Record<'cutShort' | 'crowded', Set<string>>>;
 
 function sessionsOf(client: Client, done: readonly Step[], { cutShort, crowded }: Ends): Session[] {
   return stepsBySession(done, client.jid).map((steps, number) => {
+    const stream = client.streams[number];
+    if (stream === undefined) throw new Error(`${client.jid} still has a session that should have ended`);
     return {
-      ...(client.streams[number] as Stream),
+      ...stream,
       client: client.jid,
       traits: client.traits,
       user: bareOf(client.jid),
@@ -174,15 +179,31 @@ export interface PlayOptions extends ServersOptions {
   readonly atRest: (rest: Rest) => void;
 }
 
+/** After this last step each client can take messages, and after the other none has a session. */
+export const comeBack: PlayOptions['lastStep'] = ({ hasOptedOut }) => (hasOptedOut ? 'replace' : 'logIn');
+export const logOut: PlayOptions['lastStep'] = (session) => (isOver(session) ? undefined : 'close');
+
+/** What a history needs of its servers. */
+function setupOf(history: History, options: ServersOptions) {
+  const { traits, contacts = [], deployment = [], rooms: roomSetup } = history;
+  const steps = history.rounds.flat();
+  const start = options.start ?? (deployment.includes('stanzaHost') ? onStanzaHosts() : startServers);
+  const rooms = [...new Set(steps.flatMap((step) => ('room' in step && step.room !== CELL ? step.room : [])))];
+  const backends = [
+    ...new Set(steps.flatMap(({ by, does }) => (does === 'message' && !CLIENTS.includes(by) ? by : []))),
+  ];
+  // Another server need not have subscriptions.
+  const subscribers = start === startServers && takesSubscribers(roomSetup) ? SUBSCRIBERS : {};
+  const config = { ...(deployment.includes('lowest') && lowestLimitsOf(history)), ...options.config };
+  return { ...options, start, traits, contacts, deployment, rooms, roomSetup, backends, subscribers, config };
+}
+
 /** @returns the last rest
  *  @throws (rejects) what `atRest` or `Servers.settle` throws */
 export async function play(history: History, { lastStep, atRest, ...options }: PlayOptions): Promise<Rest> {
-  const { traits, contacts = [], deployment = [], rounds } = history;
-  const rooms = [...new Set(rounds.flat().flatMap((step) => ('room' in step ? step.room : [])))];
-  // Another server need not have subscriptions.
-  const subscribers = options.start === undefined ? SUBSCRIBERS : {};
-  const start = options.start ?? startServers;
-  await using servers = await start(CLIENTS, { ...options, traits, contacts, rooms, subscribers, deployment });
+  const setup = setupOf(history, options);
+  const [{ rounds }, { traits, deployment, subscribers }] = [history, setup];
+  await using servers = await setup.start(CLIENTS, setup);
   const done: Step[] = [];
   let messages: Message[] = [];
   const speeches: Speech[] = [];

@@ -1,13 +1,11 @@
 /** The simulated world, as a plain property needs it: two real servers in some deployment, and clients that send
  *  and read stanzas. No server, store or link fails, and nothing is judged here. @module */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { parse } from 'ltx';
 import { openfireWires } from '../../machines/openfire-wires.ts';
-import type { BareJid } from '../../machines/vocabulary.ts';
 import { rewire } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
-import { roomNodes } from '../../src/core/stanzas/room-event.ts';
 import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
+import { bareOf } from '../../src/judges/presence.ts';
 import type { Plugin } from '../../src/server/plugins/load.ts';
 import { bounds } from '../simulator/bounds.ts';
 import type { CoreWrapper } from '../simulator/environment/server.ts';
@@ -17,14 +15,17 @@ import { startRecording } from '../simulator/recording.ts';
 import type { Recording } from '../simulator/recording.ts';
 import { DOMAINS, World } from '../simulator/world.ts';
 import type { Narrator } from '../random/story/narrator.ts';
-import { writeContact, writeRoom } from '../random/world/contents.ts';
+import { writeContact } from '../random/world/contents.ts';
 import type { SimulatedServers, SimulatedServersOptions } from './api.ts';
 import { Client, FAULT_ID } from './client.ts';
 import type { Trait } from './client.ts';
+import { Backends, senders } from './deployments/backends.ts';
 import { cause, wordsOf } from './deployments/incidents.ts';
 import type { Incident } from './deployments/incidents.ts';
 import { settingsOf } from './deployments/parts.ts';
 import type { Deployment, Deployments } from './deployments/parts.ts';
+import { roomRequest } from './deployments/room-options.ts';
+import type { RoomSetup } from './deployments/room-options.ts';
 import { SimulatedSiblings } from './deployments/siblings.ts';
 import { WorldWithWorkers } from './deployments/workers.ts';
 import type { Contact } from './history.ts';
@@ -41,7 +42,11 @@ export interface ServersOptions extends Omit<SimulatedServersOptions, 'traits'> 
   readonly deployments?: Deployments;
   /** Keys of the configuration, by their dotted names. */
   readonly config?: Settings['config'];
-  readonly plugins?: readonly Plugin[];
+  /** Loads the plugins for one pair of servers. */
+  readonly plugins?: () => Promise<readonly Plugin[]>;
+  readonly roomSetup?: RoomSetup | undefined;
+  /** The senders of backends that will write. */
+  readonly backends?: readonly string[];
   /** Opens the stores of a deployment with the part `postgres`. */
   readonly postgres?: SimulatedServersOptions['store'];
   /** By room, the bare JIDs of the users who are subscribed to its messages from the start. */
@@ -60,14 +65,15 @@ export interface Servers extends SimulatedServers {
   /** The same for any incident. It comes behind what the backend has yet to send.
    *  @param id the text of an announcement */
   readonly cause?: (incident: Incident, id: string) => void;
-  /** Sends in the name of the first domain, as an embedding program does. */
-  readonly backend?: Pick<Client, 'send'>;
+  /** Sends a message of one of the `backends`. */
+  readonly submit?: Backends['send'];
 }
 
-/** With the errors that the servers have logged, such as those that an extension throws. */
-type Recorded = Recording & { readonly logged: readonly string[] };
+/** With the errors that the servers have logged, such as those that an extension throws. Only a core has a trace. */
+type Recorded = Pick<Recording, 'narrator'> & Partial<Recording> & { readonly logged: readonly string[] };
 
-const recordings = new AsyncLocalStorage<Recorded[]>();
+/** The recordings that somebody wants of the present play. */
+export const recordings = new AsyncLocalStorage<Recorded[]>();
 
 /** Runs a play, and gives the recording of the last servers that it has started. */
 export async function recordLast<Result>(play: () => Promise<Result>) {
@@ -117,36 +123,7 @@ async function writeContacts(world: World, contacts: readonly Contact[]): Promis
   }
 }
 
-/** The request that stores a room. With the part `subjects`, its subscribers may change the subject, and hear of it. */
-function roomRequest(room: string, subscribers: readonly string[] | undefined, deployment: Deployment) {
-  const request = writeRoom(room, 'prince@verona.test' as BareJid, undefined, subscribers);
-  if (request.op !== 'room.write' || !deployment.includes('subjects')) return request;
-  const { record } = request;
-  const affiliations = record.affiliations.map(({ subscription, ...rest }) => {
-    return { ...rest, ...(subscription && { subscription: { ...subscription, nodes: roomNodes } }) };
-  });
-  const options = { ...record.options, 'muc#roomconfig_changesubject': ['1'] };
-  return { ...request, record: { ...record, affiliations, options } };
-}
-
 const passingFilter: AsyncFeature = { name: 'filter', stanza: async () => undefined };
-
-/** A backend's messages and the incidents keep their order, and race with the acts of clients. */
-function backendOf(world: World, narrator: Narrator | undefined) {
-  const queue: (() => void)[] = [];
-  const enqueue = (task: () => void): void => world.loop.io(1, (queue.push(task), () => queue.shift()?.()));
-  const submit = (xml: string, does = ''): void => {
-    if (does !== '') narrator?.begin(`A backend ${does}`);
-    const element = parse(xml);
-    element.attrs.from = DOMAINS[0];
-    world.siteOf(DOMAINS[0])?.server.driver.feed({ type: 'stanza.submitted', element });
-  };
-  return {
-    send: (xml: string, does?: string): void => enqueue(() => submit(xml, does)),
-    enqueue,
-    isIdle: (): boolean => queue.length === 0,
-  };
-}
 
 /** `startServers` of index.ts, with all that the clients and servers can do. */
 export async function startServers(
@@ -161,7 +138,9 @@ export async function startServers(
     deployment = [],
     config,
     extensions,
-    plugins = [],
+    plugins,
+    roomSetup,
+    backends = [],
     postgres,
     store = deployment.includes('postgres') ? postgres : undefined,
   }: ServersOptions = {},
@@ -173,6 +152,7 @@ export async function startServers(
   const drawn = settingsOf(deployment);
   // Only what clients read is judged, so the monitors would watch in vain.
   const keys = { monitors: false, 'bosh.enabled': true, ...drawn.config, ...config };
+  const loaded = (await plugins?.()) ?? [];
   const settings = { ...plain, ...drawn, config: keys };
   const filter = deployment.includes('filter') ? [passingFilter] : [];
   const recording = recordings.getStore() && startRecording(settings.servers);
@@ -181,22 +161,28 @@ export async function startServers(
     ...wrappersOf(tamper, deployment.includes('workers'), recording?.wrapCore),
     ...(store && { stores: await openStores(store) }),
     siblings,
+    privileges: backends.includes(senders.privilege) ? { message: 'outgoing' } : undefined,
     extensions: () => [
-      ...pluginsOf(plugins, () => world),
+      ...pluginsOf(loaded, () => world),
       ...[extensions, filter].flatMap((each) => extensionsOf(each, () => world.loop)),
     ],
   });
   if (recording) recordings.getStore()?.push({ ...recording, logged: world.errors.log });
   world.hasDefaultRooms = true;
-  for (const jid of jids) await world.siteOf(jid)?.addAccount(jid.replace(/\/.*/, ''));
+  const users = [...new Set(jids.map(bareOf))];
+  for (const user of users) await world.siteOf(user)?.addAccount(user);
   await writeContacts(world, contacts);
-  for (const room of rooms.filter((each) => each !== SILENT_ROOM))
-    await world.siteOf(room)?.disk.direct.perform(roomRequest(room, subscribers[room], deployment));
+  for (const room of rooms.filter((each) => each !== SILENT_ROOM)) {
+    const request = roomRequest(room, users, subscribers[room], roomSetup, deployment.includes('subjects'));
+    await world.siteOf(room)?.disk.direct.perform(request);
+  }
   await world.loop.rest(bounds.restMs.value);
   if (rooms.includes(SILENT_ROOM)) connectSilentRoom(world);
   if (Object.values(traits).flat().includes('push')) world.connectPushServices();
   const options = { traits, ...(scheduler && { scheduler }) };
   const narrator = recording?.narrator;
+  const backend = new Backends(world, narrator);
+  await backend.prepare(backends);
   const longestWaitMs = Math.max(world.config.drainTimeoutMs, Number(world.config.offline.waitMs ?? 0));
   const servers = await logInClients(world, jids, options, longestWaitMs, narrator).catch(async (error: unknown) => {
     await world.end();
@@ -210,11 +196,10 @@ export async function startServers(
     else if (world instanceof WorldWithWorkers && domain === DOMAINS[0]) world.restart();
     else site.restart('SIGTERM', () => {});
   };
-  const backend = backendOf(world, narrator);
   return {
     ...servers,
     stop,
-    backend,
+    submit: (...message) => backend.send(...message),
     cause(incident, id) {
       const begin = (): void => {
         if (incident.does === 'stop') return stop(incident.by);
@@ -223,7 +208,7 @@ export async function startServers(
       };
       // Requests need some turns to reach the server before the next incident.
       if (incident.does === 'load') for (const task of [begin, () => {}, () => {}]) backend.enqueue(task);
-      else if (backend.isIdle()) begin();
+      else if (backend.isIdle) begin();
       else backend.enqueue(begin);
     },
   };

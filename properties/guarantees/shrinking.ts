@@ -5,7 +5,7 @@ import { bareOf } from '../../src/judges/presence.ts';
 import { shrink, shrinkAsync } from '../support/shrink.ts';
 import type { Shape } from '../support/shrink.ts';
 import { isIncident } from './deployments/incidents.ts';
-import { possibleIn } from './deployments/possible.ts';
+import { possibleIn } from './generator/possible.ts';
 import { CLIENTS, PHONE, ROOMS, USERS } from './history.ts';
 import type { History, Step } from './history.ts';
 
@@ -29,11 +29,12 @@ function plainerThan(step: Step): Step[] {
   const plain: Record<string, unknown> = { type: 'chat', priority: 0, room: ROOMS[0], to: USERS[0] };
   return Object.entries(step).flatMap(([name, value]): object[] => {
     const without = Object.fromEntries(Object.entries(step).filter(([key]) => key !== name));
-    if (name === 'show' || name === 'how' || (name === 'content' && step.does === 'speak')) return [without];
+    if (name === 'shows' || name === 'how' || (name === 'content' && step.does === 'speak')) return [without];
     if (name === 'does' && value === 'replace') return [{ ...step, does: 'close' }];
     if (name === 'does' && value === 'invisible') return [{ by: step.by, does: 'available', priority: 0 }];
     const simplest = name === 'content' ? 'text' : name === 'by' && step.does === 'message' ? PHONE : plain[name];
-    const values = new Set([simplest ?? value, name === 'to' ? bareOf(String(value)) : value]);
+    const nearer = name === 'to' ? bareOf(String(value)) : name === 'priority' ? Math.sign(Number(value)) : value;
+    const values = new Set([simplest ?? value, nearer]);
     return [...values].filter((each) => each !== value).map((each) => ({ ...step, [name]: each }));
   }) as Step[];
 }
@@ -65,12 +66,17 @@ const shorter = <Item>(items: readonly Item[] = []): Item[][] => [
   ...items.map((_, index) => items.toSpliced(index, 1)),
 ];
 
+const sparser = <Value>(record: Readonly<Record<string, Value>> = {}): Record<string, Value>[] =>
+  shorter(Object.entries(record)).map((fewer) => Object.fromEntries(fewer));
+
 function simplerThan(history: History): History[] {
-  const { deployment, contacts, traits } = history;
+  const { deployment, contacts, traits, rooms } = history;
   const steps = stepsOf(history);
   return [
     ...shorter(deployment).map((fewer) => ({ ...history, deployment: fewer })),
     ...shorter(contacts).map((fewer) => ({ ...history, contacts: fewer })),
+    ...sparser(rooms?.options).map((options) => ({ ...history, rooms: { ...rooms, options } })),
+    ...sparser(rooms?.affiliations).map((affiliations) => ({ ...history, rooms: { ...rooms, affiliations } })),
     ...CLIENTS.flatMap((jid) =>
       shorter(traits[jid]).map((fewer) => ({ ...history, traits: { ...traits, [jid]: fewer } })),
     ),

@@ -3,9 +3,10 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { actionOf, addressOf, roomOf } from '../../src/core/traces/stanza-words.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
-import { BURST, contents } from './contents.ts';
+import { BURST, contents, presenceContents, restoreIds } from './contents.ts';
 import { contactActs } from './deployments/contacts.ts';
 import { isIncident } from './deployments/incidents.ts';
+import { ROOM_TEXT } from './deployments/room-options.ts';
 import { CLIENTS } from './history.ts';
 import type { MessageStep, Step } from './history.ts';
 import type { Servers } from './servers.ts';
@@ -19,7 +20,8 @@ const INVISIBLE = ['rooms.verona.test', 'rooms.mantua.test', 'gateway.mantua.tes
 function xmlOf({ type, content }: MessageStep, id: string, to: string): string {
   const error = type === 'error' ? `<error type="cancel"><gone xmlns="${NS.stanzas}"/></error>` : '';
   const typed = type === 'none' ? '' : ` type="${type}"`;
-  return `<message to="${to}"${typed} id="${id}">${contents[content](id)}${error}</message>`;
+  const { xml, id: shown = id } = contents[content];
+  return `<message to="${to}"${typed}${shown === null ? '' : ` id="${shown}"`}>${xml(id)}${error}</message>`;
 }
 
 /** @param nickOf gives the nick of a client's session
@@ -35,14 +37,17 @@ export function perform(
   const command = (name: string): string => `<iq type="set" id="${name}"><${name} xmlns="${NS.invisible}"/></iq>`;
   const privacy = (name: string, xml: string): void =>
     client.send(`<iq type="set" id="${name}"><query xmlns="${NS.privacy}">${xml}</query></iq>`, '');
+  const shows = 'shows' in step ? step.shows : undefined;
+  const present = (attributes: string, children = '', does?: string): void => {
+    const xml = `<presence${attributes}>${children}${shows === undefined ? '' : presenceContents[shows](1)}</presence>`;
+    client.send(xml, shows === undefined ? does : `${does ?? actionOf(xml)} (${shows})`);
+  };
   switch (step.does) {
-    case 'available': {
-      const show = step.show === undefined ? '' : `<show>${step.show}</show>`;
-      const xml = `<presence>${show}<priority>${step.priority}</priority></presence>`;
-      return client.send(xml, step.show && `${actionOf(xml)}, and shows “${step.show}”`);
-    }
+    case 'available':
+      // Most clients leave out a priority of 0.
+      return present('', step.priority === 0 && shows === undefined ? '' : `<priority>${step.priority}</priority>`);
     case 'unavailable':
-      return client.send('<presence type="unavailable"/>');
+      return present(' type="unavailable"');
     case 'invisible':
       client.send('<presence type="unavailable"/>', 'goes invisible');
       privacy('list', `<list name="invisible">${INVISIBLE}</list>`);
@@ -54,12 +59,13 @@ export function perform(
       return client.send(command('visible'), 'sends the visible command');
     case 'speak': {
       const { room, content } = step;
-      const children = content === 'subject' ? `<subject>${id}</subject>` : contents[content ?? 'text'](id);
+      const children = contents[content ?? 'text'].xml(id);
       const xml = `<message to="${room}" type="groupchat" id="${id}">${children}</message>`;
       return client.send(xml, `says ${id} in ${roomOf(room)}${content === undefined ? '' : ` (${content})`}`);
     }
     case 'whisper': {
-      const xml = `<message to="${step.room}/${nickOf(step.to)}" type="chat" id="${id}">${contents.text(id)}</message>`;
+      const to = `${step.room}/${nickOf(step.to)}`;
+      const xml = `<message to="${to}" type="chat" id="${id}">${contents.text.xml(id)}</message>`;
       return client.send(xml, `writes ${id} to ${addressOf(step.to)} in ${roomOf(step.room)}`);
     }
     case 'contact':
@@ -67,9 +73,9 @@ export function perform(
         client.send(xml, index === 0 ? `${step.what} ${addressOf(step.to)}` : '');
       return;
     case 'join':
-      return client.send(`<presence to="${step.room}/${nick}"><x xmlns="${NS.muc}"/></presence>`);
+      return present(` to="${step.room}/${nick}"`, `<x xmlns="${NS.muc}"><password>${ROOM_TEXT}</password></x>`);
     case 'leave':
-      return client.send(`<presence to="${step.room}/${nick}" type="unavailable"/>`, `leaves ${roomOf(step.room)}`);
+      return present(` to="${step.room}/${nick}" type="unavailable"`, '', `leaves ${roomOf(step.room)}`);
     case 'active':
     case 'inactive':
       return client.indicate(step.does);
@@ -97,13 +103,15 @@ export interface Sent {
 
 /** Sends the messages of a step, whose ids go on from a number. */
 export function send(servers: Servers, step: MessageStep, count: number): Sent[] {
-  const client = CLIENTS.includes(step.by) ? servers.client(step.by) : servers.backend;
+  const write = (xml: string, does: string): void =>
+    CLIENTS.includes(step.by) ? servers.client(step.by).send(xml, does) : servers.submit?.(step.by, xml, does);
   const to = CLIENTS.includes(step.to) ? servers.client(step.to).address : step.to;
   return Array.from({ length: step.content === 'burst' ? BURST.messages : 1 }, (_, index) => {
     const number = count + index + 1;
     const id = `m${number}`;
     const xml = xmlOf(step, id, to);
-    client?.send(xml, index === 0 ? wordsOf(step, number) : '');
-    return { number, id, stanza: parse(xml) };
+    for (let time = 0; time < (contents[step.content].times ?? 1); time += 1)
+      write(xml, index + time === 0 ? wordsOf(step, number) : '');
+    return { number, id, stanza: restoreIds(parse(xml)) };
   });
 }

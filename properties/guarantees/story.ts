@@ -40,14 +40,14 @@ export async function tell<Values>(
     [`${names} ${count === 1 ? 'is' : 'are'} logged in, without presence`, ...premises].join('; ');
   const story = recording.narrator.finish({ situation, ending, hasPart: (client) => hasPart(client, ending) });
   const theorem = { name, statement: name };
-  const trace = recording.finish((counterexample as unknown[]).map(fc.stringify), {
+  const trace = recording.finish?.((counterexample as unknown[]).map(fc.stringify), {
     theorem,
     fault: messageOf(result.error),
     story,
   });
   const logged = recording.logged.slice(0, 1).map((error) => `  logged: ${error.split('\n', 2).join('\n')}`);
-  const saved = saveTrace(join(process.env['WAYSTATE_TRACES'] || 'traces', `${file}.jsonl`), trace);
-  return [storyText(story), ...logged, saved].join('\n');
+  const saved = trace ? [saveTrace(join(process.env['WAYSTATE_TRACES'] || 'traces', `${file}.jsonl`), trace)] : [];
+  return [storyText(story), ...logged, ...saved].join('\n');
 }
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

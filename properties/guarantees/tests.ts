@@ -1,14 +1,13 @@
-/** The two guarantees as tests, with the seed and the number of histories that a command has chosen (vitest.ts).
- *  `npm test` has a fixed seed. @module */
+/** The two guarantees as tests, for `npm test` and for the inspector, which chooses the seed and the number of
+ *  histories. @module */
 import { test } from 'vitest';
 import { guarantees } from '../guarantees.property.ts';
+import { ORDINALS } from './path.ts';
 
-const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '6', WAYSTATE_PATH: path, WAYSTATE_OPENFIRE } = process.env;
+const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '6' } = process.env;
 
-const again = (seed: number, at: string): string =>
-  `npm run guarantees -- ${WAYSTATE_OPENFIRE ? '--openfire ' : ''}--seed ${seed} --path ${at}`;
-
-for (const { statement, checkWith } of guarantees)
-  test(statement, () =>
-    checkWith({ again }, { seed: Number(WAYSTATE_SEED), runs: Number(WAYSTATE_RUNS), ...(path && { path }) }),
-  );
+for (const [index, { statement, checkWith }] of guarantees.entries()) {
+  const again = (seed: number, at: string): string =>
+    `npm run guarantees -- --seed ${seed} --path ${ORDINALS[index]}:${at}`;
+  test(statement, () => checkWith({ again }, { seed: Number(WAYSTATE_SEED), runs: Number(WAYSTATE_RUNS) }));
+}

@@ -5,7 +5,7 @@ import { SUBSCRIBERS } from './history.ts';
 import type { History, Step } from './history.ts';
 import { outcomesOf } from './status.ts';
 
-const PRESENCE: readonly Step['does'][] = ['available', 'unavailable', 'invisible', 'hide', 'reveal', 'contact'];
+export const PRESENCE_STEPS: readonly string[] = ['available', 'unavailable', 'invisible', 'hide', 'reveal', 'contact'];
 
 /** The same history, in which clients send presence only to opt out, and unavailable presence to opt in again.
  *  Nobody joins a room, so only subscribers speak. */
@@ -18,7 +18,7 @@ export function withoutPresence(history: History): History {
     done.push(step);
     if (isIncident(step)) return step;
     if (step.does === 'speak' && SUBSCRIBERS[step.room]?.includes(bareOf(by))) return step;
-    const isPresence = 'room' in step || PRESENCE.includes(does);
+    const isPresence = 'room' in step || PRESENCE_STEPS.includes(does);
     if (!isPresence || (does === 'available' && hasOptedOut(by))) return step;
     return hadOptedOut && !hasOptedOut(by) ? { by, does: 'unavailable' } : { by, does: 'logIn' };
   };

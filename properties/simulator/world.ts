@@ -76,6 +76,8 @@ export interface Wrappers {
   readonly wrapStore?: (store: FullStore) => FullStore;
   /** What an embedding program adds to each server. */
   readonly extensions?: ServerParts['extensions'];
+  /** Those of each server's gateway (XEP-0356). */
+  readonly privileges?: { readonly message: 'outgoing' } | undefined;
   /** Makes the domains those of one process. */
   readonly siblings?: ServerParts['siblings'];
   /** By domain, the stores of such a program. They have no delays and no faults. */
@@ -154,7 +156,10 @@ export class World implements DeviceHost {
       return new PushService(domain, (notification) => this.judges.forEach((judge) => judge.notified?.(notification)));
     });
     this.sites = domains.map((domain) => {
-      const components = ['gateway', 'push'].map((name) => ({ domain: `${name}.${domain}`, secret: COMPONENT_SECRET }));
+      const components = [
+        { domain: `gateway.${domain}`, secret: COMPONENT_SECRET, privileges: wrappers.privileges },
+        { domain: `push.${domain}`, secret: COMPONENT_SECRET },
+      ];
       const pushText = this.accounts.filter((account) => account.endsWith(domain) && settings.isPushDiscreet !== true);
       const pushSeconds = pushSecondsOf(settings);
       const own = { domain, components, pushText, 'ports.component': 5347, 'resumption.pushSeconds': pushSeconds };

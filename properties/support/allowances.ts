@@ -30,7 +30,6 @@ const others = {
   'may-resume': 'the stream ends without a closing tag, since its client may resume',
   replaced: 'a session is replaced, so it ends before its successor begins, and waits for no room',
   displaced: 'more routes drain than may, so the oldest waits for no room',
-  'empty-history': 'the history owes nothing, and another is drawn in its place',
 } as const;
 
 export const allowances = { ...exceptions, ...others, ...latenessReasons };

@@ -51,7 +51,7 @@ users. A failure is told as a story, and saved in ./traces; the exit code is 1.
 
 Examples:
   waystate guarantees --config /etc/waystate.json
-  waystate guarantees --config /etc/waystate.json --seed 7 --path 3:0:2`;
+  waystate guarantees --config /etc/waystate.json --seed 7 --path first:3:0:2`;
 
 /** Under the help of `status`. */
 export const statusText = `

@@ -8,7 +8,7 @@ import type { History as CoreHistory } from '../../random/arbitrary/history.ts';
 import { simulateCluster } from '../../simulator/cluster/commands.ts';
 import { play as playNodes } from '../../simulator/cluster/play.ts';
 import { randomPlan } from '../../simulator/cluster/random-plan.ts';
-import { runGuarantees } from '../../guarantees/vitest.ts';
+import { runGuarantees } from '../../guarantees/spawn.ts';
 import { models } from '../../models/all.ts';
 import { checkModel, reportOfModel } from '../../models/check.ts';
 import type { ModelFailure } from '../../models/check.ts';

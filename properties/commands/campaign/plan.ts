@@ -1,6 +1,6 @@
 /** What `npm run properties` plays, and a campaign of such runs. The numbers are chosen so that one run takes a few
  *  minutes on two cores. @module */
-import { GUARANTEE_HISTORIES } from '../../guarantees/vitest.ts';
+import { GUARANTEE_HISTORIES } from '../../guarantees/spawn.ts';
 import { models } from '../../models/all.ts';
 import type { Model } from '../../models/model.ts';
 import { exactPresence } from '../../presence-model.property.ts';

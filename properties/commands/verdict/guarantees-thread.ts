@@ -1,6 +1,7 @@
-/** A thread that samples the two guarantees. Not here: the same under vitest (../../guarantees/run.ts). @module */
+/** A thread that samples the two guarantees. Not here: the same as a command (../../guarantees/run.ts). @module */
 import { parentPort } from 'node:worker_threads';
 import { delivery, farewell, guarantees } from '../../guarantees.property.ts';
+import { ORDINALS } from '../../guarantees/path.ts';
 import type { GuaranteesJob } from '../campaign/jobs.ts';
 import type { Outcome } from './verdict.ts';
 
@@ -8,8 +9,9 @@ type Job = GuaranteesJob & { readonly traces: string };
 
 async function perform({ seed, runs, traces }: Job): Promise<Outcome> {
   process.env['WAYSTATE_TRACES'] = traces;
-  const again = (_: number, path: string): string => `npm run guarantees -- --seed ${seed} --path ${path}`;
-  for (const { statement, checkWith } of guarantees) {
+  for (const [index, { statement, checkWith }] of guarantees.entries()) {
+    const again = (_: number, path: string): string =>
+      `npm run guarantees -- --seed ${seed} --path ${ORDINALS[index]}:${path}`;
     try {
       await checkWith({ again }, { seed, runs });
     } catch (error) {

@@ -10,7 +10,7 @@ import { casesIn, statementsJudgedIn } from '../campaign/summary.ts';
 import { accountChecks } from '../../checker/account/check.ts';
 import type { Check } from '../../checker/check.ts';
 import { checks } from '../../checker/checks.ts';
-import { GUARANTEE_HISTORIES } from '../../guarantees/vitest.ts';
+import { GUARANTEE_HISTORIES } from '../../guarantees/spawn.ts';
 import { provedTheorems } from '../../prove/theorems.ts';
 import { Counts } from '../../simulator/coverage/counts.ts';
 import { areasOf } from '../../simulator/coverage/functions.ts';

@@ -1,8 +1,8 @@
 /** What happens to sessions without an act of their clients. No act of a client comes before an incident in its round,
- *  so the steps before it tell whose sessions it ends. Not here: when one is drawn and possible (scenes.ts,
- *  possible.ts). @module */
+ *  so the steps before it tell whose sessions it ends. Not here: when one is drawn and possible
+ *  (../generator). @module */
 import { parse } from 'ltx';
-import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Affiliation, BareJid } from '../../../machines/vocabulary.ts';
 import { addressOf, roomOf } from '../../../src/core/traces/stanza-words.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
@@ -37,12 +37,12 @@ export type Incident = {
   | { readonly does: 'forget'; readonly of: string }
   /** A client's connection dies, and the server learns of it at once, or only when it gets no answer. */
   | { readonly does: 'reset' | 'silence'; readonly of: string }
-  /** More comes for a detached client than the server keeps. */
+  /** More comes for a client than the server keeps. */
   | { readonly does: 'overflow'; readonly of: string }
   /** More group chat comes for a detached client with push than is kept, so its next resumption is refused. */
   | { readonly does: 'outdate'; readonly of: string }
-  /** The operator bans a user from a room, and lifts the ban. */
-  | { readonly does: 'ban'; readonly of: string; readonly room: string }
+  /** The operator bans a user from a room, and gives her back the affiliation that she had. */
+  | { readonly does: 'ban'; readonly of: string; readonly room: string; readonly had?: Affiliation }
 );
 
 /** For so long after a removal the server chooses the resourceparts of that name's sessions. */
@@ -51,7 +51,7 @@ const RENAMING_MS = 60_000;
 /** The characters that may wait in an account's backlog (src/core/host/ports.ts). */
 const BACKLOG = 4_194_304;
 
-const kinds: readonly string[] = [
+export const incidentKinds: readonly string[] = [
   ...([
     'stop',
     'wait',
@@ -72,7 +72,7 @@ const kinds: readonly string[] = [
 ];
 
 export const isIncident = <Step extends { readonly does: string }>(step: Step): step is Step & Incident =>
-  kinds.includes(step.does);
+  incidentKinds.includes(step.does);
 
 /** @param id that of an announcement */
 export function wordsOf(incident: Incident, id = ''): string {
@@ -176,7 +176,8 @@ export function cause(world: World, incident: Incident, clients: readonly Client
       return pass(silenceMs + answerMs + 20_000);
     }
     case 'overflow':
-      return fill(incident.of, tooMuch);
+      // The queue of a connected client may be four times as long for a while (machines/resource/counts.ts).
+      return fill(incident.of, clientOf(incident.of).isConnected ? 4 * queueBytes : tooMuch);
     case 'ban': {
       const affiliate = (affiliation: string): Promise<unknown> => {
         const item = `<item jid="${incident.of}" affiliation="${affiliation}"/>`;
@@ -184,7 +185,7 @@ export function cause(world: World, incident: Incident, clients: readonly Client
         return site.server.operated.calls.make({ type: 'room.request', address: incident.room as BareJid, xml });
       };
       return void affiliate('outcast')
-        .then(() => affiliate('none'))
+        .then(() => affiliate(incident.had ?? 'none'))
         .catch(() => {});
     }
   }

@@ -53,12 +53,12 @@ export const deploymentFaults: readonly CodeFault[] = [
     'filter-drops-for-the-unavailable',
     'T1',
     'Behind an asynchronous filter, a message for a client without presence is lost.',
-    'intercept.ts',
-    'const rest = proceed(yield* verdict);',
+    'filters.ts',
+    'yield* proceed(yield* verdict) ?? [];',
     `const said = yield* verdict;
     const own = [...(kernel.accounts.get(entering.to?.bare)?.resources.values() ?? [])];
     const isGone = own.length > 0 && !own.some(({ isAvailable }) => isAvailable);
-    const rest = proceed(isGone && entering.stanza.name === 'message' ? null : said);`,
+    yield* proceed(isGone && entering.stanza.name === 'message' ? null : said) ?? [];`,
   ),
   fault(
     'overflow-forgets-without-presence',
@@ -139,5 +139,39 @@ export const deploymentFaults: readonly CodeFault[] = [
     'binding.ts',
     "kernel.advance(resource, { type: 'session.replacing', room });",
     'resource.visits.delete(room);',
+  ),
+  fault(
+    'high-priority-opts-out',
+    'T1',
+    'A priority above 50 counts as a negative one.',
+    'presence-event.ts',
+    "return { type: 'presence.available', priority };",
+    "return { type: 'presence.available', priority: priority > 50 ? -1 : priority };",
+  ),
+  fault(
+    'hidden-occupant-hears-nothing',
+    'T1',
+    'An occupant whose presence the room does not broadcast gets none of its messages.',
+    'room.ts',
+    'return addressesOf(room.occupants.values());',
+    'return addressesOf([...room.occupants.values()].filter(({ isShown }) => isShown));',
+  ),
+  fault(
+    'set-aside-counts-as-waiting',
+    'T1',
+    'With SQLite, what a client without presence has read still counts against offline.limit.',
+    'sqlite-offline.ts',
+    'count.run(upTo, place.waiting, place.id);',
+    'count.run(upTo, place.waiting + upTo - after, place.id);',
+  ),
+  fault(
+    'full-outbox-drops-goodbye',
+    'T2',
+    'A session that ends because too much is unacknowledged gets no goodbyes.',
+    'write.ts',
+    'if (outbox.length === 0) outbox.movedAt = host.at;',
+    `if (parcel.kind.name === 'presence' && isTooLong(outbox, host.at, host.resumptionLimits))
+      return conclude(parcel, false);
+    if (outbox.length === 0) outbox.movedAt = host.at;`,
   ),
 ];

@@ -31,8 +31,14 @@ export function storyText(story: Story, isFull = false): string {
   const surplus = isFull || lines.length <= MAX_LINES ? 0 : lines.length - MAX_LINES + 1;
   const dropped = new Set(lines.toSorted((a, b) => a.rank - b.rank).slice(0, surplus));
   const kept = lines.filter((line) => !dropped.has(line)).map(({ text }) => harmless(text));
+  // Step 0 lists all that the failure needs, so it is never cut off.
+  const [situation = '', ...others] = kept;
+  const fitted = [
+    situation.replaceAll(/(?=.{116})(.{1,115}) /g, '$1\n     '),
+    ...others.map((text) => text.slice(0, MAX_COLUMNS)),
+  ];
   return [
-    ...(isFull ? kept : kept.map((text) => text.slice(0, MAX_COLUMNS))),
+    ...(isFull ? kept : fitted),
     ...(surplus > 0 ? [`  (${surplus} lines are left out; the inspector shows them)`] : []),
     ...story.ending.split('\n').map((line, index) => wrapped(`${index === 0 ? '✗' : ' '}  ${harmless(line)}`)),
   ].join('\n');

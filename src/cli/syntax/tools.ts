@@ -118,6 +118,7 @@ export function addToolCommands(program: Command): void {
       new Option('--seed <number>', 'Play the same histories as the run that printed this seed.').argParser(countOf),
     )
     .option('--path <path>', 'Play only the shrunk history of a failure. It needs the seed of that run.')
+    .option('--details', 'List the cases that were judged, and those that were left out.')
     .addHelpText('after', guaranteesText)
     .action(async (options: GuaranteesOptions, command: Command) =>
       // Loaded only here: this command brings the simulation with it.

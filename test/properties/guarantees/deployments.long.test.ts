@@ -76,7 +76,7 @@ test('each written fault of a deployment still applies to the source', () => {
 
 test('a failure shrinks to the one part that it needs, and its path plays it at once', async () => {
   // Only with the part `subjects` may a subscriber change the subject.
-  const tamper = (xml: string): string[] => (/<subject>s\d/.test(xml) && xml.includes('<event') ? [] : [xml]);
+  const tamper = (xml: string): string[] => (xml.includes('<subject>') && xml.includes('<event') ? [] : [xml]);
   const storyOf = async (path?: string) => {
     let output = '';
     const checked = guarantees[0].checkWith({ print: (text) => (output += text) }, { tamper, ...(path && { path }) });

@@ -3,14 +3,16 @@
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { tellArticle } from '../../../properties/guarantees/article.ts';
-import { GUARANTEE_HISTORIES, runGuarantees } from '../../../properties/guarantees/vitest.ts';
+import { GUARANTEE_HISTORIES, runGuarantees } from '../../../properties/guarantees/spawn.ts';
 import { storyText } from '../../../properties/random/story/text.ts';
 import { decodeTrace } from '../../../src/core/traces/trace.ts';
 
 test('a route that lasts only as long as presence loses a message, and the goodbye of a remote room', () => {
-  const { isHolding, output } = runGuarantees(2, GUARANTEE_HISTORIES, true);
+  const { isHolding, output } = runGuarantees(2, GUARANTEE_HISTORIES, '--openfire');
   expect(isHolding).toBe(false);
-  const files = [...output.matchAll(/see it: npm run waystate -- inspect (\S+)/g)].map(([, file = '']) => file);
+  const files = [...output.matchAll(/see it: npm run waystate -- inspect (\S+guarantee-\S+)/g)].map(
+    ([, file = '']) => file,
+  );
   const traces = files.map((file) => decodeTrace(readFileSync(file, 'utf8')));
   const stories = traces.flatMap(({ header }) => header.story ?? []);
   expect(stories.map(({ steps, ending }) => [...steps.slice(1).map(({ label }) => label), ending])).toEqual([
@@ -22,6 +24,7 @@ test('a route that lasts only as long as presence loses a message, and the goodb
       'Juliet was owed the goodbye of the room hall, and it never came.',
     ],
   ]);
+  expect(output).toMatch(/--path first:[^]*--path second:[^]*Both guarantees fail\.$/);
   for (const story of stories) expect(output).toContain(storyText(story));
   const routes = traces.map(({ steps }) =>
     steps

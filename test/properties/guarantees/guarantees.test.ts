@@ -6,12 +6,14 @@ import { parse } from 'ltx';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { wires } from '../../../machines/wires.ts';
 import { delivery, first, second } from '../../../properties/guarantees.property.ts';
-import { Obligations, check } from '../../../properties/guarantees/check.ts';
+import { check, tellHistory } from '../../../properties/guarantees/check.ts';
 import type { Property } from '../../../properties/guarantees/check.ts';
 import { contents } from '../../../properties/guarantees/contents.ts';
 import type { Content } from '../../../properties/guarantees/contents.ts';
+import { senders } from '../../../properties/guarantees/deployments/backends.ts';
 import { CLIENTS, histories } from '../../../properties/guarantees/history.ts';
 import type { Contact, History, MessageStep, Step } from '../../../properties/guarantees/history.ts';
+import { Obligations } from '../../../properties/guarantees/judges/obligations.ts';
 import type { ServersOptions } from '../../../properties/guarantees/servers.ts';
 import '../../../properties/guarantees/tests.ts';
 import { withoutPresence } from '../../../properties/guarantees/without-presence.ts';
@@ -172,7 +174,7 @@ test.for(kinds)('a server that drops each %s message is refuted', async (content
 });
 
 test('the histories have each kind of message, messages without a type, and contacts', () => {
-  const drawn = fc.sample(histories('messages'), { seed: 1, numRuns: 30, unbiased: true });
+  const drawn = fc.sample(histories('messages'), { seed: 1, numRuns: 100, unbiased: true });
   const messages = drawn.flatMap(({ rounds }) => rounds.flat().filter((step) => step.does === 'message'));
   expect(new Set(messages.map(({ content }) => content))).toEqual(new Set(Object.keys(contents)));
   expect(messages.map(({ type }) => type)).toContain('none');
@@ -299,6 +301,34 @@ test('a message for a deaf client that logs out over BOSH in its login goes on t
   expect(await faultOf(first(), rounds, traits)).toBeUndefined();
 });
 
+test.for([
+  { where: 'another server', to: 'nurse@mantua.test', deployment: [] },
+  { where: 'another worker', to: 'romeo@verona.test', deployment: ['workers'] },
+] as const)('a backend’s chat state does not overtake its text on the way to $where', async ({ to, deployment }) => {
+  const round = (['text', 'typing', 'text'] as const).map((content) => {
+    return { ...order, by: senders['message.send'], to, content };
+  });
+  expect(await faultOf(first(), [round], {}, [], deployment)).toBeUndefined();
+});
+
+test('what was written again to a BOSH client that logs out in its login may come once more to the desk', async () => {
+  const [close, toJuliet] = [{ by, does: 'close' } as const, { ...order, to: 'juliet@verona.test' }];
+  const rounds = [[close], [{ ...toJuliet, by: 'nurse@mantua.test/desk' }, { ...toJuliet, by: romeo }, close]];
+  const history: History = { traits: { [by]: ['acknowledges', 'deaf', 'bosh'] }, rounds };
+  const examples = fc
+    .sample(fc.scheduler(), { seed: 1, numRuns: 12 })
+    .map((each): [History, fc.Scheduler] => [history, each]);
+  delivery.allowances.clear();
+  await fc.assert(first(), { examples, numRuns: examples.length, endOnFailure: true });
+  expect(delivery.allowances.get('requeued')).toBeGreaterThan(0);
+});
+
+test('a server that takes the second of two equal messages for a repetition is refuted', async () => {
+  const seen = new Set<string>();
+  const tamper = where(isFromUser, (xml) => (seen.size < seen.add('m1').size ? [xml] : []));
+  expect(await faultOf(first({ tamper }), [[{ ...order, content: 'twice' }]])).toMatch(/^each time: m1/);
+});
+
 test('a property that judges nothing fails', async () => {
   const idle = fc.asyncProperty<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async () => {});
   await expect(check(idle, new Obligations('welcomes'))).rejects.toThrow('No obligation was judged of: welcomes');
@@ -361,4 +391,15 @@ test.for([
   const { fate } = await server.sendMessage({ to: 'juliet', body: 'Hello' });
   expect(fate).toBe(expected.fate);
   if (!expected.isWrong) expect((await juliet.element()).getChildText('body')).toBe('Hello');
+});
+
+test('a failure on a stanza host is told as a story, whose step 0 has all that it needs on short lines', async () => {
+  const history: History = { deployment: ['stanzaHost', 'late', 'sqlite', 'lowest'], traits: {}, rounds: [[order]] };
+  const [scheduler] = fc.sample(fc.scheduler(), { seed: 1, numRuns: 1 });
+  const failing = first({}, () => expect.unreachable('at the first rest'));
+  const story = (await tellHistory(failing, delivery, [history, scheduler!], 'host', 'host')) ?? '';
+  expect(story.replaceAll(/\s+/g, ' ')).toMatch(
+    /createStanzaHost.* the history permits .* writes m1 to Romeo .* reads/,
+  );
+  expect(story.split('\n').filter((line) => line.length > 120)).toEqual([]);
 });

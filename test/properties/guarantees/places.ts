@@ -1,21 +1,25 @@
-/** The places outside the statecharts that consult presence, or that can close a route or drop a goodbye, and which of
- *  them V8 has seen run. They are found by the words that such code must use. @module */
+/** The places outside the statecharts that consult presence, close a route, or handle a goodbye or a message, and which
+ *  of them V8 has seen run. They are found by the words that such code must use. @module */
 import { globSync, readFileSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
 import { pathToFileURL } from 'node:url';
 
 const FILES = [
   'machines/{which,whether}.ts',
-  'machines/messages/**/*.ts',
+  'machines/{account,messages}/**/*.ts',
+  'src/account-host/**/*.ts',
   'src/core/**/*.ts',
   'src/cluster/node/*.ts',
-  'src/runtime/{connection,driver}/*.ts',
+  'src/runtime/{bosh,connection,driver}/*.ts',
+  'src/stores/{memory,sqlite}/*.ts',
 ];
 
-/** These only describe a server, or serve streams that have no route. */
-const ELSEWHERE = /^src\/core\/(traces|watching|federation)\//;
+/** These only describe a server. */
+const ELSEWHERE = /^src\/core\/(traces|watching)\//;
 
-const either = (one: RegExp, other: RegExp): RegExp => new RegExp(`${one.source}|${other.source}`, 'g');
+const either = (...patterns: RegExp[]): RegExp => new RegExp(patterns.map(({ source }) => source).join('|'), 'g');
+
+export const OF_MESSAGES = 'passes on, stores, holds or drops a message';
 
 const words = {
   'consults presence': either(
@@ -27,10 +31,18 @@ const words = {
     /'stream\.(lost|ended|failed|broken)'|\b(dismiss|expel)\(/,
   ),
   'handles a goodbye': /'(room\.left|answer\.\w+|speakForRooms?|closeRoute)'|\b(owingRooms|isDraining)\b/g,
+  [OF_MESSAGES]: either(
+    /\b(deliver(Message|To|Copy|Copies|Written)|forwardMessage|sendCopies|(write|send)Message)\(|accept\((kernel|stanza)/,
+    /op: '(offline\.(append|share)|archive\.append)'|'(offline\.(append|share)|archive\.append)': \(|'message\.accepted'/,
+    /\b(append|keep|store)\((host|account|user|memory)|\bappend(Aside|\.run)\(|\bstore\.append\(/,
+    /\b(hold|wait|waitBehind)\((host|kernel|this)|inbox\.hold\(|\b(releaseOutput|requestOutput)\(/,
+    /\b(waiting|queue)\.(push|add)\((outbound|parcel)/,
+    /\b(settle|bounce\w*|refuse(Unknown|Unstored|Removed))\((kernel|host|this\.#kernel)|: 'drop'/,
+  ),
 };
 
 /** Imports, comments and types, which never run. */
-const NO_CODE = /^\s*(import |\/\/|\/?\*|(\| \{ )?readonly |(export )?type )|\): void;$/;
+const NO_CODE = /^\s*(import |\/\/|\/?\*|(\| \{ )?readonly |(export )?type )|\): void;$|Extract</;
 
 export interface Place {
   readonly kind: string;

@@ -1,7 +1,8 @@
 /** Why a default run of the two guarantees doesn't reach a place (places.ts). @module */
 import type { Place } from './places.ts';
 
-/** By reason, the ends of paths. One with `: text` stands only for the lines of that file which have the text. */
+/** By reason, the ends of paths, or folders. One with `: text` stands only for the lines there which have the text, so
+ *  lines and folders may move. */
 export const unreached: Readonly<Record<string, readonly string[]>> = {
   'A client that fetches its messages is an exception of the guarantees.': [
     'host/fetching.ts',
@@ -9,18 +10,38 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'retrieval/retrieval.ts',
     "sessions/joining.ts: 'fetching'",
   ],
-  'So is a client that stops reading.': ['order/held.ts', 'host/ports.ts: Too much waits to be read'],
+  'So is a client that stops reading.': [
+    'order/held.ts',
+    'host/ports.ts: Too much waits to be read',
+    'account/host.ts: dismiss',
+    'account/host.ts: stream.ended',
+    'account/host.ts: isDraining',
+    'stanzas/client.ts: stream.ended',
+  ],
   'The stream has no route yet.': [
     'streams/negotiation.ts',
     'streams/sasl.ts',
     'homes/stream-transfer.ts: not-authorized',
     'sessions/devices.ts: stream.failed',
   ],
+  'It is the stream of a server or a component, which has no route. No link fails here.': [
+    "federation/: 'stream.",
+    'federation/: dismiss(',
+    'federation/duplicates.ts',
+    'federation/outbound-stanza.ts',
+    'federation/component.ts: component-offline',
+  ],
   'It concerns requests, items or the presence of contacts, which are neither messages nor goodbyes.': [
     'routing/iq.ts: recipient.isDraining',
     'routing/questions.ts',
     'pubsub/audience.ts',
-    'pep/avatars.ts',
+    'pep/',
+    'arrive.ts: deliverWritten',
+    "arrive.ts: 'headline'",
+    'arrive.ts: whole()',
+    'request-handlers.ts: headline.deliver',
+    'host/inboxes.ts: probe',
+    'presence/neighbours.ts',
     'features/privacy-lists.ts: activeList',
     'presence/subscriptions.ts: isInterested',
     'presence/privacy-change.ts: isNamed',
@@ -43,7 +64,48 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'node/hosted-core.ts: stream.lost',
     'homes/stream-transfer.ts: system-shutdown',
     'sessions/removal.ts: departures',
+    'node/hosted-streams.ts: stream.lost',
+    'account/restart.ts',
+    'account-host/accounts.ts: closeRoute',
+    'account-host/user.ts: message.accepted',
+    'homes/recovered-inbox.ts',
+    'subscriptions/recovery.ts',
+    'messages/: bounceUnstored',
+    'messages/: refuseUnstored',
+    'messages/fate.ts: store-failed',
+    'subscriptions/absent.ts: refuseUnstored',
   ],
+  'No message is for an address without an account, and no history with messages removes one.': [
+    'messages/: refuseUnknown',
+    'messages/: refuseRemoved',
+    'messages/admission.ts: to-service',
+    'stanzas/router.ts: removals',
+    'core/: addressed-to-server',
+  ],
+  'No history exceeds a limit: the guarantees could not judge the messages that are refused.': [
+    'messages/: bounceOverLimit',
+    'messages/fate.ts: offline-store-full',
+    'messages/offline.ts: ...limit, ...room',
+  ],
+  'No client blocks anybody, and no filter refuses anything.': [
+    'messages/reach.ts: XEP-0191',
+    'messages/admission.ts: whenScreenable',
+    'messages/accept.ts: acceptError(kernel, message, to, true)',
+    "messages/fate.ts: reach.reach === 'drop'",
+    'messages/fate.ts: else bounce(',
+    'rooms/gated.ts',
+    'routing/intercept.ts: dropped',
+  ],
+  'It waits for the first presence of a session, so it needs one.': ['routing/decide.ts: awaitInitialPresence'],
+  'A stanza host runs its accounts in place, and on the memory store or SQLite.': [
+    'account/saved.ts',
+    'account-host/stores/postgres.ts',
+    'account-host/accounts.ts: checkCall',
+  ],
+  'The simulated SQLite takes its requests in batches, which set messages aside by another way.': [
+    'sqlite-offline.ts: appendAside([{ ...request',
+  ],
+  'No history lasts until an archived message expires.': ['messages/offline.ts: const again'],
   'The primary of the workers is simulated.': ['node/member.ts', 'node/node.ts: isDraining(shard'],
   'Each client here answers a closing tag and a roster push.': [
     'homes/leaving.ts: closing',
@@ -53,20 +115,35 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'push/notifier.ts: isOverflowed',
     'push/push-session.ts: session.abandoned',
     'sessions/resumption.ts: away[0]',
+    'kernel/write.ts: all who are away',
   ],
   'Each client has one connection at a time, and gives up no resumption.': [
     'sessions/resumption.ts: conflict',
     'sessions/resumption.ts: stream.lost',
   ],
-  'The judges tell sessions apart by their nicks, so no two share one.': ['messages/accept.ts: isDraining === false'],
+  'The judges tell sessions apart by their nicks, so no two share one.': [
+    'messages/accept.ts: isDraining === false',
+    'messages/accept.ts: isFirst ?',
+    'messages/deliver.ts: isSuperfluous',
+  ],
   'A history can lead there, but so seldom that the run of this seed has none.': [
     'sessions/joining.ts: receivers.length',
     'streams/receive.ts: kernel.dismiss',
     'homes/request-handlers.ts: account.expel',
+    'offline/pages.ts: wasAsideAtFirstPage',
+    'offline/removals.ts: seenAvailable',
+    'messages/stored.ts: startOfflineDelivery',
+    'routing/decide.ts: return wait(',
+    'account/host.ts: an error gets no error',
+    'host/saved-messages.ts: hold(',
+    'messages/accept.ts: !isRefusal(reach)',
+    'messages/fate.ts: neverReturned',
+    'messages/reach.ts: toNobody',
+    'subscriptions/delivery.ts: deliverCopy',
   ],
 };
 
 export function standsFor(entry: string, { file, line }: Place): boolean {
   const [path = '', text = ''] = entry.split(': ');
-  return file.endsWith(`/${path}`) && line.includes(text);
+  return (path.endsWith('/') ? file.includes(`/${path}`) : file.endsWith(`/${path}`)) && line.includes(text);
 }

@@ -11,7 +11,7 @@ import type { AccountsStore, StanzaHost, StanzaHostOptions, StoredStanza } from 
 import { addressOf } from '../../../src/account-host/stanzas/address.ts';
 import { BIND } from '../../../src/account-host/stanzas/xml.ts';
 import { Contacts } from './embedder-contacts.ts';
-import { Rooms } from './embedder-rooms.ts';
+import { Rooms } from '../../../properties/guarantees/stanza-host/embedder-rooms.ts';
 import { SteppedClock } from './stepped-clock.ts';
 import { DOMAIN } from './world.ts';
 import type { Client, Controls, Place, World } from './world.ts';

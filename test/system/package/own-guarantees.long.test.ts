@@ -15,6 +15,21 @@ beforeAll(() => {
       stanza: (_, { stanza }) => (stanza.name === 'message' && stanza.attrs.type === 'chat' ? null : undefined),
     }];`,
   );
+  project.write('memory.cjs', 'exports.announced = new Set();');
+  project.write(
+    'remembering.mjs',
+    `import memory from './memory.cjs';
+    const bare = (jid = '') => jid.split('/')[0];
+    export const extensions = [{
+      name: 'remembering',
+      stanza(_, { stanza: { name, attrs: { from, to, type } } }) {
+        if (name === 'presence' && !to && !type) memory.announced.add(bare(from));
+        // This needs a fresh memory, and a process that has played before.
+        if (name === 'message' && memory.announced.size === 0 && globalThis.loads > 6) return null;
+      },
+    }];
+    globalThis.loads = (globalThis.loads ?? 0) + 1;`,
+  );
 });
 afterAll(() => project.remove());
 
@@ -31,6 +46,7 @@ test('both hold with a configuration and a plugin, and no data is written', asyn
   expect(stdout).toContain('offline.waitMs is 1000.');
   expect(stdout).toContain('Two workers stand for');
   expect(stdout).toContain('The plugin passing.js runs on both servers, without its "start".');
+  expect(stdout).toMatch(/\d cases were judged, and [\d,]+ were left out; --details lists them\./);
   expect([code, stdout.trimEnd().split('\n').at(-1)]).toEqual([0, 'Both guarantees hold.']);
   expect(existsSync(join(project.folder, 'data'))).toBe(false);
 });
@@ -43,6 +59,13 @@ test('a plugin that drops chats fails with a story, and the printed command play
   const replayed = await guarantees(config, ...again.split(' '));
   for (const each of [found, replayed]) expect(each).toMatchObject({ code: 1, stdout: expect.stringMatching(story) });
   expect(replayed.stdout).toContain('the history at that path');
+  expect(replayed.stdout).not.toContain('A route closes');
+});
+
+test('each play has fresh plugins, and a failure that a new process does not repeat is no verdict', async () => {
+  const { code, stdout, stderr } = await guarantees({ plugins: ['./remembering.mjs'] }, '--runs', '4', '--seed', '1');
+  expect(stdout).toContain('UNCONFIRMED  Presence may choose');
+  expect([code, stderr]).toEqual([1, expect.stringContaining('passes in a new process')]);
 });
 
 test.for<[string, object, string[], string]>([

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { delivery, farewell, first, second } from '../../../../properties/guarantees.property.ts';
 import { check } from '../../../../properties/guarantees/check.ts';
 import { refuted } from './faults.ts';
-import { onStanzaHosts } from './world.ts';
+import { onStanzaHosts } from '../../../../properties/guarantees/stanza-host/hosts.ts';
 
 test.for([
   ['first', 'late', first, delivery],

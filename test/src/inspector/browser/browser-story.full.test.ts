@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { endingOf } from '../../../../properties/guarantees/owed.ts';
+import { endingOf } from '../../../../properties/guarantees/judges/owed.ts';
 import { startServers } from '../../../../properties/guarantees/servers.ts';
 import { tell } from '../../../../properties/guarantees/story.ts';
 import { checkServer, serverTheorems } from '../../../../properties/conformance/server/check.ts';

@@ -4,6 +4,7 @@ import { stripTypeScriptTypes } from 'node:module';
 import { DatabaseSync } from 'node:sqlite';
 import { Element, parse } from 'ltx';
 import * as machines from '../../../../machines/index.ts';
+import { slowed } from '../../../../properties/guarantees/stanza-host/slowed.ts';
 import { stanzaHostOn } from '../../../../src/account-host/stanzas/host.ts';
 import type { MakeAccounts } from '../../../src/account-host/stanzas/faults.ts';
 
@@ -61,13 +62,4 @@ export function compile(
     start(platform.later ? slowed(sqliteStore(database), platform.later) : sqliteStore(database));
     return accept;
   };
-}
-
-/** A store that does its work, but for `restore`, when `later` says so. */
-export function slowed<Store extends object>(store: Store, later: (run: () => void) => unknown): Store {
-  const slow = Object.entries(store).map(([name, method]) => {
-    const call = (...args: unknown[]) => new Promise((done) => later(() => done(method(...args))));
-    return [name, name === 'restore' ? method : call];
-  });
-  return Object.fromEntries(slow);
 }

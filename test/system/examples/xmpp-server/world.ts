@@ -6,7 +6,7 @@ import type { ServersOptions } from '../../../../properties/guarantees/servers.t
 import { PASSWORD } from '../../../../properties/simulator/client/login.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import type { MakeAccounts } from '../../../src/account-host/stanzas/faults.ts';
-import { WebSocketWorld } from '../../../support/world/websocket-world.ts';
+import { WebSocketWorld } from '../../../../properties/guarantees/stanza-host/websocket-world.ts';
 import { compile, source, variant } from './source.ts';
 import type { Socket } from './source.ts';
 

@@ -1,8 +1,8 @@
 /** The obligations of the two guarantees as data, and the sentence with which the story of each one's failure ends.
  *  @module */
-import { roomOf } from '../../src/core/traces/stanza-words.ts';
-import { bareOf } from '../../src/judges/presence.ts';
-import type { Ending } from '../random/story/narrator.ts';
+import { roomOf } from '../../../src/core/traces/stanza-words.ts';
+import { bareOf } from '../../../src/judges/presence.ts';
+import type { Ending } from '../../random/story/narrator.ts';
 
 /** What an obligation is about. */
 export interface Subject {
@@ -32,23 +32,26 @@ interface Words {
 /** A stanza that has not come, at least not in its place. */
 const never = (what: (facts: Facts) => string, missed: NonNullable<Words['missed']>): Words => ({
   sentence(facts) {
-    const end = typeof facts.actual === 'string' ? `read “${facts.actual}” in its place` : 'it never came';
+    // Without a number, what was read is the word before it.
+    const end =
+      typeof facts.actual === 'string' && facts.number !== undefined
+        ? `read “${facts.actual}” in its place`
+        : 'it never came';
     return `${facts.who} was owed ${what(facts)}, and ${end}.`;
   },
   missed,
 });
 
-const roomIn = ({ from, actual }: Facts): string => roomOf(from ?? String((actual as string[])[0]));
-const goodbye = never(
-  (facts) => `the goodbye of ${roomIn(facts)}`,
-  (facts) => `You have left ${roomIn(facts)}`,
-);
+const roomIn = ({ from = '' }: Facts): string => roomOf(from);
 
 const words = {
   arrivals: never(
     ({ id }) => `message ${id}`,
     ({ id }) => `Message ${id}`,
   ),
+  'each time': {
+    sentence: ({ who, id }) => `${who} was owed message ${id} as often as it was sent, and read it only once.`,
+  },
   unchanged: { sentence: ({ who, id }) => `${who} was owed only what was sent, and message ${id} is not that.` },
   once: { sentence: ({ who, id, actual }) => `${who} was owed message ${id} once, and read it ${actual} times.` },
   'not again': {
@@ -79,8 +82,10 @@ const words = {
     (facts) => `the welcome of ${roomIn(facts)}`,
     (facts) => `You are in ${roomIn(facts)}`,
   ),
-  'goodbyes of rooms': goodbye,
-  'rooms without a goodbye': goodbye,
+  'goodbyes of rooms': never(
+    (facts) => `the goodbye of ${roomIn(facts)}`,
+    (facts) => `You have left ${roomIn(facts)}`,
+  ),
   echoes: never(
     () => 'the echo of becoming available',
     () => 'You are available',

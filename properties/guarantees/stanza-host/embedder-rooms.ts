@@ -1,6 +1,6 @@
 /** The least of a room that an embedder has: it welcomes, says goodbye, and passes on what is said. @module */
 import { Element } from 'ltx';
-import { bareOf } from '../../../src/account-host/stanzas/address.ts';
+import { bareOf } from '../../../src/judges/presence.ts';
 
 export class Rooms {
   /** The full JID behind each address in a room. */

@@ -1,30 +1,36 @@
 /** Two stanza hosts in the simulated world of the two guarantees, in place of both servers. The scheduler decides
  *  when stores and callbacks answer, and when the link delivers. @module */
+import { DatabaseSync } from 'node:sqlite';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { WebSocket } from 'ws';
-import { NEWEST_EDITION } from '../../../../machines/editions.ts';
-import { createAccounts, memoryAccountsStore } from '../../../../machines/index.ts';
-import type { AccountsStore, StanzaClient, StanzaHost, StoredStanza } from '../../../../machines/index.ts';
-import type { StanzaHostContact } from '../../../../machines/index.ts';
-import { USERS } from '../../../../properties/guarantees/history.ts';
-import type { Contact } from '../../../../properties/guarantees/history.ts';
-import type { ServersOptions } from '../../../../properties/guarantees/servers.ts';
-import { SILENT_ROOM } from '../../../../properties/guarantees/silent-room.ts';
-import { DOMAINS } from '../../../../properties/simulator/world.ts';
-import { addressOf } from '../../../../src/account-host/stanzas/address.ts';
-import { stanzaHostOn } from '../../../../src/account-host/stanzas/host.ts';
-import { NS } from '../../../../src/core/xml/namespaces.ts';
-import { Rooms } from '../../../support/world/embedder-rooms.ts';
-import { WebSocketWorld } from '../../../support/world/websocket-world.ts';
-import { slowed } from '../../../system/examples/xmpp-server/source.ts';
-import type { MakeAccounts } from './faults.ts';
+import { NEWEST_EDITION } from '../../../machines/editions.ts';
+import { createAccounts, initialAccount, memoryAccountsStore, sqliteAccountsStore } from '../../../machines/index.ts';
+import type { AccountsStore, StanzaClient, StanzaHost, StoredStanza } from '../../../machines/index.ts';
+import type { StanzaHostContact } from '../../../machines/index.ts';
+import { USERS } from '../history.ts';
+import type { Contact } from '../history.ts';
+import type { ServersOptions } from '../servers.ts';
+import { SILENT_ROOM } from '../silent-room.ts';
+import { DOMAINS } from '../../simulator/world.ts';
+import { addressOf } from '../../../src/account-host/stanzas/address.ts';
+import { stanzaHostOn } from '../../../src/account-host/stanzas/host.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { Narrator } from '../../random/story/narrator.ts';
+import type { Client } from '../client.ts';
+import { wordsOf } from '../deployments/incidents.ts';
+import type { Incident } from '../deployments/incidents.ts';
+import { recordings } from '../servers.ts';
+import { Rooms } from './embedder-rooms.ts';
+import { slowed } from './slowed.ts';
+import { WebSocketWorld } from './websocket-world.ts';
 
 const XMPP = 'urn:ietf:params:xml:ns:xmpp';
 
 export interface HostsOptions {
-  readonly makeAccounts?: MakeAccounts;
-  /** Whether the callbacks answer with promises. */
+  /** Gives a test's hosts wrong accounts. */
+  readonly makeAccounts?: Parameters<typeof stanzaHostOn>[0];
+  /** Whether the callbacks answer with promises; as the deployment says unless given. */
   readonly isLate?: boolean;
   /** Told of each stop, each presence for a contact, and each late answer. */
   readonly note?: (fact: 'stop' | 'contact' | 'late') => void;
@@ -47,11 +53,14 @@ class Hosts extends WebSocketWorld {
   readonly #contacts: readonly Contact[];
   readonly #options: HostsOptions;
 
-  constructor(contacts: readonly Contact[], options: HostsOptions) {
+  constructor({ contacts = [], deployment = [], config }: ServersOptions, options: HostsOptions) {
     super();
-    [this.#contacts, this.#options] = [contacts, options];
+    [this.#contacts, this.#options] = [contacts, { isLate: deployment.includes('late'), ...options }];
+    const limits = { limit: config?.['offline.limit'] as number | undefined, clock: this.hostClock };
+    const inSqlite = () => sqliteAccountsStore<StoredStanza>(new DatabaseSync(':memory:'), limits);
     for (const domain of DOMAINS) {
-      const store = slowed(memoryAccountsStore<StoredStanza>(), (run) => this.loop.io(1, run));
+      const prompt = deployment.includes('sqlite') ? inSqlite() : memoryAccountsStore<StoredStanza>(limits);
+      const store = slowed(prompt, (run) => this.loop.io(1, run));
       this.#stores.set(domain, store);
       this.#start(domain);
     }
@@ -80,6 +89,22 @@ class Hosts extends WebSocketWorld {
   stop(domain: string): void {
     const restart = (): void => (this.#start(domain), this.#rooms.empty(domain), this.#options.note?.('stop'));
     this.loop.io(1, () => void this.#hosts.get(domain)?.stop().then(restart));
+  }
+
+  /** Causes one of the incidents of possible.ts. */
+  cause(incident: Incident, clients: readonly Client[]): void {
+    if (incident.does === 'stop') this.stop(incident.by);
+    else if (incident.does === 'wait')
+      this.loop.io(initialAccount().settings.resumptionTimeout + 10_000, () => {}, true);
+    else if (incident.does === 'reset') clients.find(({ jid }) => jid === incident.of)?.cut('reset');
+    else if (incident.does === 'remove') void this.#hosts.get(incident.by)?.removeUser(incident.of);
+  }
+
+  /** Sends a message of the embedder's own. */
+  submit(from: string, xml: string): void {
+    const message = parse(xml);
+    message.attrs.from = from;
+    this.#send(message);
   }
 
   #send(stanza: Element): void {
@@ -121,8 +146,21 @@ class Hosts extends WebSocketWorld {
 /** The option `start` of the two guarantees. */
 export function onStanzaHosts(hosts: HostsOptions = {}): NonNullable<ServersOptions['start']> {
   return async (jids, options) => {
-    const world = new Hosts(options.contacts ?? [], hosts);
-    const servers = await world.logIn(jids, options);
-    return { ...servers, stop: (domain: string) => world.stop(domain) };
+    const world = new Hosts(options, hosts);
+    const narrator = recordings.getStore() && new Narrator([]);
+    if (narrator) recordings.getStore()?.push({ narrator, logged: world.errors.log });
+    const servers = await world.logIn(jids, options, narrator);
+    return {
+      ...servers,
+      stop: (domain) => world.stop(domain),
+      cause(incident) {
+        narrator?.begin(wordsOf(incident));
+        world.cause(incident, servers.clients);
+      },
+      submit(from, xml, does) {
+        if (does !== '') narrator?.begin(`The embedder ${does}`);
+        world.submit(from, xml);
+      },
+    };
   };
 }

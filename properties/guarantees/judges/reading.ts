@@ -1,9 +1,10 @@
 /** What a client makes of the stanzas that it has read. @module */
 import type { Element } from 'ltx';
-import { NS } from '../../src/core/xml/namespaces.ts';
-import { bareOf, presenceOf } from '../../src/judges/presence.ts';
-import { messageIn, publishedMessageIn } from '../random/world/copies.ts';
-import type { Message, Rest, Session } from './play.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { bareOf, presenceOf } from '../../../src/judges/presence.ts';
+import { messageIn, publishedMessageIn } from '../../random/world/copies.ts';
+import { contents } from '../contents.ts';
+import type { Message, Rest, Session } from '../play.ts';
 
 /** Each message of a history has an id. */
 const isAnnouncement = ({ attrs }: Element): boolean => attrs.type === 'headline' && attrs.id === undefined;
@@ -21,12 +22,14 @@ const isOfUser = (message: Element): boolean =>
 export const messagesOf = ({ read, user }: Session): Element[] =>
   read.filter((stanza) => messageIn(stanza, user)?.how === 'live' && isOfUser(stanza));
 
-/** Whether a session has read a message, or a carbon of it as its recipient (XEP-0280). */
-const has = ({ read, user }: Session, id: string): boolean =>
-  read.some((stanza) => {
+/** How often a session has read a message, or a carbon of it as its recipient (XEP-0280). */
+export const timesHad = ({ read, user }: Session, id: string): number =>
+  read.filter((stanza) => {
     const heard = messageIn(stanza, user);
     return heard?.message.attrs.id === id && heard.how !== 'sent' && isOfUser(heard.message);
-  });
+  }).length;
+
+const has = (session: Session, id: string): boolean => timesHad(session, id) > 0;
 
 /** Whether a session has read a message in any form, also as a carbon of what its user has sent. */
 export const knows = ({ read, user }: Session, id: string): boolean =>
@@ -55,13 +58,13 @@ export const receivedBefore = (session: Session, { sessions }: Rest): string[] =
 /** The sessions that have a message. */
 export const readersOf = ({ id }: Message, { sessions }: Rest): Session[] => sessions.filter((each) => has(each, id));
 
-/** Whether another session has read a message too, or may have had it while it was without a connection: as its
- *  addressee, or as one that has not been resumed since. */
-export const wasWithAnother = ({ id, to, cut }: Message, reader: Session, { sessions }: Rest): boolean =>
-  sessions.some((each) => {
+/** The sessions that have read a message, or may have had it while they were without a connection: as its addressee, or
+ *  as one that has not been resumed since. */
+export const holdersOf = ({ id, to, cut }: Message, { sessions }: Rest): Session[] =>
+  sessions.filter((each) => {
     const wasCut = each.steps.some(({ isDetached }) => isDetached);
     const mayHave = each.client === to || (['detached', 'lost'].includes(each.state) && cut.includes(each.client));
-    return each !== reader && (has(each, id) || (wasCut && mayHave));
+    return has(each, id) || (wasCut && mayHave);
   });
 
 /** The bare JIDs of the users who have a message. */
@@ -88,10 +91,21 @@ export function contentOf(message: Element): object {
   };
 }
 
+const affiliationIn = (presence: Element): unknown =>
+  presence.getChild('x', NS.mucUser)?.getChild('item')?.attrs['affiliation'];
+
+/** Whether presence tells an occupant of a new affiliation, as the removal of her account does (XEP-0045 §10.7). */
+const isNewAffiliation = (presence: Element, before: Element | undefined): boolean =>
+  before !== undefined
+  && !before.attrs.type
+  && !presence.attrs.type
+  && affiliationIn(before) !== affiliationIn(presence);
+
 /** The types of the presence that a session has read from an address, in that order. */
 export const presenceFrom = ({ read }: Session, address: string): string[] =>
   read
     .filter(({ name, attrs }) => name === 'presence' && attrs.from === address && attrs.type !== 'error')
+    .filter((presence, index, all) => !isNewAffiliation(presence, all[index - 1]))
     .map(({ attrs }) => attrs.type ?? 'available');
 
 /** Whether a session has read a room's welcome only under another nick: a late answer to a former session of its name,
@@ -107,10 +121,10 @@ const ownPresenceOf = ({ read }: Session) =>
     .map(presenceOf)
     .filter(({ codes }) => codes?.includes('110'));
 
-/** The rooms whose last word to a session, under any nick, is that it is in them (XEP-0045 §7.2.2). */
-export function roomsOf(session: Session): string[] {
-  const last = new Map(ownPresenceOf(session).map(({ from, type }) => [bareOf(from), type]));
-  return [...last].flatMap(([room, type]) => (type === undefined ? room : []));
+/** The rooms that have welcomed a session under any nick, each with the type of its last word (XEP-0045 §7.2.2). */
+export function roomsOf(session: Session): [room: string, lastWord: string][] {
+  const words = ownPresenceOf(session).map(({ from, type }): [string, string] => [bareOf(from), type ?? 'available']);
+  return [...new Map(words)].filter(([room]) => words.some((word) => word[0] === room && word[1] === 'available'));
 }
 
 /** How many sessions were sent a message during their login, and have ended without a receipt of it. Each has put it
@@ -123,11 +137,13 @@ export const timesRequeued = (id: string, { sessions }: Rest): number =>
 const isEarly = ({ unheard = [], read, beforeEnabled = 0 }: Session, id: string): boolean =>
   unheard.includes(id) || read.slice(0, beforeEnabled).some((each) => each.attrs.id === id && isDelayed(each));
 
-/** A client may withhold its count, and the last count of a replaced one may come too late. */
+/** A client may withhold its count, and the last count of a replaced one may come too late. Over BOSH, the closing tag
+ *  is no receipt of what was written again. */
 function hasGivenReceipt(session: Session, id: string): boolean {
-  const { state, traits, read, received } = session;
+  const { state, traits, read, received, unheard = [] } = session;
   const counts = traits.includes('acknowledges') || traits.includes('resumes');
-  const isInDoubt = traits.includes('withholds') || (counts && state === 'replaced');
+  const isWrittenAgain = traits.includes('bosh') && unheard.includes(id);
+  const isInDoubt = traits.includes('withholds') || (counts && (state === 'replaced' || isWrittenAgain));
   return has(isInDoubt ? { ...session, read: read.slice(0, received) } : session, id);
 }
 
@@ -135,9 +151,9 @@ function hasGivenReceipt(session: Session, id: string): boolean {
  *  if a newer one has followed (XEP-0352 §5). None for any other message. */
 export function deferringOf(message: Message, { messages }: Rest): readonly string[] {
   const { by, to, number, content, inactive, cut } = message;
-  if (content !== 'typing') return [];
+  if (!contents[content].isChatState) return [];
   const isNewer = (other: Message): boolean =>
-    other.content === 'typing' && other.number > number && other.by === by && other.to === to;
+    contents[other.content].isChatState === true && other.number > number && other.by === by && other.to === to;
   return messages.some(isNewer) ? [...inactive, ...cut] : inactive;
 }
 

@@ -3,18 +3,19 @@
 import { WebSocketServer } from 'ws';
 import type { WebSocket } from 'ws';
 import { initialAccount } from '../../../machines/index.ts';
-import type { Trait } from '../../../properties/guarantees/client.ts';
-import { logInClients } from '../../../properties/guarantees/servers.ts';
-import type { Servers, ServersOptions } from '../../../properties/guarantees/servers.ts';
-import { Random } from '../../../properties/random/world/random.ts';
-import { ClientStream } from '../../../properties/simulator/client/stream.ts';
-import { Line } from '../../../properties/simulator/environment/line.ts';
-import type { End } from '../../../properties/simulator/environment/line.ts';
-import { EPOCH, upgrade } from '../../../properties/simulator/environment/server.ts';
-import type { Peer, Server } from '../../../properties/simulator/environment/server.ts';
-import { SimulatedSocket } from '../../../properties/simulator/environment/socket.ts';
-import { plainSettings } from '../../../properties/simulator/generator/settings.ts';
-import { World } from '../../../properties/simulator/world.ts';
+import type { Trait } from '../client.ts';
+import { logInClients } from '../servers.ts';
+import type { Servers, ServersOptions } from '../servers.ts';
+import type { Narrator } from '../../random/story/narrator.ts';
+import { Random } from '../../random/world/random.ts';
+import { ClientStream } from '../../simulator/client/stream.ts';
+import { Line } from '../../simulator/environment/line.ts';
+import type { End } from '../../simulator/environment/line.ts';
+import { EPOCH, upgrade } from '../../simulator/environment/server.ts';
+import type { Peer, Server } from '../../simulator/environment/server.ts';
+import { SimulatedSocket } from '../../simulator/environment/socket.ts';
+import { plainSettings } from '../../simulator/generator/settings.ts';
+import { World } from '../../simulator/world.ts';
 import type { HubClock } from '../../../src/hub/platform.ts';
 
 /** These servers have only WebSockets, and neither carbons nor SASL2. */
@@ -44,9 +45,9 @@ export abstract class WebSocketWorld extends World {
 
   protected abstract accept(socket: WebSocket, domain: string): void;
 
-  logIn(jids: readonly string[], options: ServersOptions): Promise<Servers> {
+  logIn(jids: readonly string[], options: ServersOptions, narrator?: Narrator): Promise<Servers> {
     const traits = Object.fromEntries(jids.map((jid) => [jid, traitsOf(options.traits?.[jid])]));
-    return logInClients(this, jids, { ...options, traits }, LONGEST_WAIT_MS);
+    return logInClients(this, jids, { ...options, traits }, LONGEST_WAIT_MS, narrator);
   }
 
   override connect(domain: string, peer: Peer): ClientStream {
