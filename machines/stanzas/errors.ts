@@ -49,6 +49,19 @@ export const isUnreachable = (condition: string): boolean =>
 export const isAnswer = ({ name, attrs: { type } }: XmlElement): boolean =>
   type === 'error' || (name === 'iq' && type === 'result');
 
+const subscriptionTypes: ReadonlySet<unknown> = new Set(['subscribe', 'subscribed', 'unsubscribe', 'unsubscribed']);
+const presenceTypes: ReadonlySet<unknown> = new Set([undefined, 'unavailable', 'probe', 'error', ...subscriptionTypes]);
+
+/** Whether the `type` of presence is about a subscription (RFC 6121 §3). */
+export const isSubscriptionType = (type: string | undefined): type is `${'un' | ''}subscribe${'d' | ''}` =>
+  subscriptionTypes.has(type);
+
+/** Whether a stanza is answered with `bad-request`, whoever has sent it (RFC 6120 §8.2.3, RFC 6121 §4.7.1). */
+export const isMalformed = (stanza: XmlElement): boolean =>
+  stanza.name === 'iq'
+    ? iqFaultOf(stanza) !== undefined
+    : stanza.name === 'presence' && !presenceTypes.has(stanza.attrs['type']);
+
 /** Why an iq is a bad request, if it is one (RFC 6120 §8.2.3). */
 export function iqFaultOf(iq: XmlElement): string | undefined {
   const { type, id } = iq.attrs;

@@ -13,7 +13,9 @@ const connectionFiles =
 const areas: Readonly<Record<string, RegExp>> = {
   'core: messages, presence, sessions, streams, routing':
     /\/(machines\/messages|src\/core\/(messages|presence|host|sessions|streams|routing))\//,
-  'runtime: connections and driver': new RegExp(`/src/runtime/((connection|driver)/)?(${connectionFiles})\\.ts$`),
+  'runtime: connections and driver': new RegExp(
+    `/(src/runtime/((connection|driver)/)?(${connectionFiles})|machines/streams/pulse)\\.ts$`,
+  ),
 };
 
 export interface AreaCoverage {

@@ -2,6 +2,7 @@
  *  Spec: XEP-0359 §3, §5, XEP-0313 §3.5. Not here: the identifiers themselves (ids.ts), what is archived
  *  (messages/content.ts). @module */
 import { Element, parse } from 'ltx';
+import { isStanzaIdBy } from '../../../machines/stanzas/content.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig } from '../config/config.ts';
 import { invariant } from '../support/invariant.ts';
@@ -38,18 +39,16 @@ export function idsOf({ accounts, archiveIds, secrets, config: { secret } }: Arc
 const markXml = (by: BareJid, id: string): string =>
   `<stanza-id xmlns="${NS.stanzaIds}"${attributeXml('by', by)}${attributeXml('id', id)}/>`;
 
-const isMarkBy = ({ name, attrs }: Element, by: BareJid): boolean =>
-  name === 'stanza-id' && attrs.xmlns === NS.stanzaIds && (attrs.by === by || isSpellingOf(attrs.by ?? '', by));
+function normalised(address: string): string | undefined {
+  const jid = parseJid(address);
+  return jid?.full ?? jid?.bare;
+}
+
+const isMarkBy = (child: Element, by: BareJid): boolean => isStanzaIdBy(child, by, normalised);
 
 function markIn({ children }: Element, by: BareJid): Element | undefined {
   for (const child of children) if (typeof child !== 'string' && isMarkBy(child, by)) return child;
   return undefined;
-}
-
-/** Whether a text is the account's JID after normalisation, which is how clients compare it (RFC 7622 §3). */
-function isSpellingOf(text: string, account: BareJid): boolean {
-  const jid = parseJid(text);
-  return jid?.bare === account && jid.resource === undefined;
 }
 
 /** Removes `<stanza-id/>` elements that others have added in the name of an account (XEP-0359 §5). */

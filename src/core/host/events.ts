@@ -3,15 +3,15 @@
 import type { Element } from 'ltx';
 import type { EventObject } from 'xstate';
 import type { Ordered } from '../../../machines/engine/interpreter.ts';
+import { followAnswer, partFrom } from '../../../machines/resource/addresses.ts';
 import { wireOf } from '../../../machines/resource/composition.ts';
 import type { LifecycleEvent } from '../../../machines/resource/rules.ts';
-import { isOwing, isWithheld } from '../../../machines/resource/visit.ts';
+import { isOwing } from '../../../machines/resource/visit.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wire } from '../../../machines/wires.ts';
-import { answerOf } from '../../../machines/stanzas/presence.ts';
+import { answerOf, meaningOf } from '../../../machines/stanzas/presence.ts';
 import type { Answer } from '../../../machines/stanzas/presence.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { forget, noteVisited, part } from '../presence/told.ts';
 import { admits } from '../privacy/filter.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -33,9 +33,9 @@ export function hearPresence(kernel: Kernel, to: Jid, presence: Element, deliver
   const session = from.resource === undefined ? undefined : kernel.latestAt(to);
   const visit = session?.visits?.get(from.bare);
   const wasOwing = visit !== undefined && isOwing(visit.state);
-  const answer = session && answerOf(presence, from, visit?.nick);
-  if (session === undefined || answer === undefined || (visit === undefined && answer.type !== 'room.entered')) {
-    if (visit === undefined || !isWithheld(visit.state.context)) deliver();
+  const answer = meaningOf(presence, from, visit);
+  if (session === undefined || typeof answer === 'string') {
+    if (answer !== 'withheld') deliver();
   } else if (!kernel.former.has(session.jid)) hearAnswer(kernel, session, from, answer, deliver);
   else if (visit !== undefined) {
     // A replaced session waits for nobody, but a room of this server answers before the stream has ended.
@@ -48,11 +48,10 @@ export function hearPresence(kernel: Kernel, to: Jid, presence: Element, deliver
 
 function hearAnswer(kernel: Kernel, session: Resource, from: Jid, answer: Answer, deliver: () => void): void {
   const { bare: room, resource: nick = '' } = from;
-  const { state, nick: formerNick = '' } = session.visits?.get(room) ?? {};
+  const before = { ...session.visits?.get(room) };
   kernel.advance(session, { ...answer, room, nick }, { deliver });
-  if (answer.type === 'room.entered') noteVisited(kernel, session, from, formerNick);
-  else if (answer.type === 'room.refused' && state?.hasTag('present') === true && nick !== formerNick)
-    forget(kernel, session, from.full ?? room);
+  if (followAnswer(kernel, session, { type: answer.type, from }, before))
+    kernel.modules.peerAdded?.(session.account.jid, from);
 }
 
 /** Whoever says that it is unavailable, or can't be reached, has parted from those who have told it of themselves. */
@@ -61,7 +60,6 @@ function hearParting(kernel: Kernel, to: Jid, from: Jid, presence: Element): voi
   if (type !== 'unavailable' && type !== 'error') return;
   for (const session of kernel.accounts.get(to.bare)?.resources.values() ?? []) {
     if (session.directed === undefined || (to.full !== undefined && session.jid !== to.full)) continue;
-    part(kernel, session, from.full ?? from.bare, answerOf(presence, from)?.type === 'room.left');
-    if (from.full !== undefined) part(kernel, session, from.bare, false);
+    partFrom(session, from, { at: kernel.at, isKnown: answerOf(presence, from)?.type === 'room.left' });
   }
 }

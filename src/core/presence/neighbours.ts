@@ -1,6 +1,7 @@
 /** Presence between the homes of a cluster: what a single core looks up in memory, a home asks of another home. Nothing
  *  here needs the store, and offline accounts don't answer. Spec: RFC 6121 §4.2.2, §4.3.1. Not here: who asks
  *  (broadcast.ts, directed.ts, privacy-change.ts). @module */
+import { isTold } from '../../../machines/resource/addresses.ts';
 import type { Element } from 'ltx';
 import type { ShardRequest } from '../kernel/shard-request.ts';
 import type { Home } from '../kernel/home.ts';
@@ -13,7 +14,7 @@ import { pack, unpack } from '../xml/packed.ts';
 import type { Packed } from '../xml/packed.ts';
 import { deliverPresence, writerOf } from './deliver.ts';
 import { isShownTo } from './subscribers.ts';
-import { addressTold, isTold } from './told.ts';
+import { addressTold } from './told.ts';
 import { isLocal } from '../kernel/destination.ts';
 import { outdate } from '../messages/coming.ts';
 import { admits } from '../privacy/filter.ts';
@@ -94,7 +95,7 @@ export function answerHome(kernel: Kernel, { from, contacts }: ShardRequest<'pre
       if (full !== undefined && other.jid !== full) continue;
       if (other.lastPresence !== undefined && isShownTo(kernel, other, seer.bare))
         answers.set(other, pack(other.lastPresence));
-      else if (full !== undefined && isTold(kernel, other, seer))
+      else if (full !== undefined && isTold(other, seer))
         answers.set(other, pack(presence({ from: full, to: addressTold(other, from, seer.bare) })));
     }
   }

@@ -1,6 +1,8 @@
 /** Presence probes that somebody sends to an account of this server. Spec: RFC 6121 §4.3.2, §4.6.6.
  *  Not here: the probes that the server would send for its own users (broadcast.ts). @module */
 import { Element } from 'ltx';
+import { isTold } from '../../../machines/resource/addresses.ts';
+import { probeAnswerOf } from '../../../machines/stanzas/presence.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { hasAsked, isApproved, isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -11,7 +13,6 @@ import { NS } from '../xml/namespaces.ts';
 import { deliverPresence } from './deliver.ts';
 import { lastSeenOf, loadLastSeen } from './last-seen.ts';
 import { shownTo } from './subscribers.ts';
-import { isTold } from './told.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { presence, readdressed } from '../stanzas/stanza.ts';
@@ -49,15 +50,14 @@ export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | un
     // Who may not must not learn from the order of the answers that somebody is coming (THEOREMS T5).
     if (mayKnow && isAnyComing(account)) return holdProbe(kernel, account, from, to, id);
     const resource = to.resource === undefined ? undefined : account.resources.get(to.resource);
-    const isKnown = resource && isTold(kernel, resource, from) && isAllowed(kernel, resource, 'other', from);
-    // A subscriber, too, may know of a resource by directed presence alone (RFC 6121 §4.6.6).
-    if (mayKnow && isKnown) reply(bare(resource, from));
-    else if (mayKnow) answerSubscriber(account, seen, from, to, id, reply, lastSeenOf(kernel, account));
-    // One who has just been approved is about to be shown what it asks for (RFC 6121 §3.1.5).
-    else if (!isApproved(roster, from.bare)) {
-      if (isKnown) reply(bare(resource, from));
-      // A refusal would withdraw the prober's request on its side only, and a later approval would meet nothing.
-      else if (!hasAsked(roster, from.bare)) yield* receiveSubscription(kernel, { type: 'unsubscribed', from: account.jid, to: from.bare, stanza: refusal(account.jid, from.bare, id) });
+    const isKnown = resource !== undefined && isTold(resource, from) && isAllowed(kernel, resource, 'other', from);
+    const standing = { hasAsked: hasAsked(roster, from.bare), isApproved: isApproved(roster, from.bare) };
+    const answer = probeAnswerOf({ mayKnow, isTold: isKnown, ...standing });
+    if (answer === 'resource' && resource !== undefined) reply(bare(resource, from));
+    else if (answer === 'presence') answerSubscriber(account, seen, from, to, id, reply, lastSeenOf(kernel, account));
+    else if (answer === 'unsubscribed') {
+      const stanza = refusal(account.jid, from.bare, id);
+      yield* receiveSubscription(kernel, { type: 'unsubscribed', from: account.jid, to: from.bare, stanza });
     }
   } finally {
     release(kernel, account);

@@ -41,11 +41,6 @@ interface SubscriptionStanza {
   readonly isFinal?: true;
 }
 
-/** Whether a presence type is that of a subscription stanza. */
-export function isSubscriptionType(type: string | undefined): type is SubscriptionType {
-  return type === 'subscribe' || type === 'subscribed' || type === 'unsubscribe' || type === 'unsubscribed';
-}
-
 /** What a user has sent: the user's side, and through it the contact's.
  *  @returns false when the user's roster is full */
 export function* sendSubscription(kernel: Kernel, user: Account, contact: BareJid, type: SubscriptionType, stanza: Element): Task<boolean> {

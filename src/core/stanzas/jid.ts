@@ -1,6 +1,7 @@
 /** Addresses of XMPP: what is one, and the one form in which two of them are equal exactly when
  *  they mean the same. Spec: RFC 7622. Not here: the profiles behind the parts (precis.ts). @module */
 import { toUnicode } from 'tr46';
+import { withoutFinalDot } from '../../../machines/stanzas/domain.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { detached } from '../xml/detached.ts';
 import { hasSymbol, isIdentifier, withoutIgnorable } from './precis-classes.ts';
@@ -109,7 +110,7 @@ export function prepareResourcepart(text: string): string | undefined {
 /** Prepares and enforces a domainpart; undefined when it is malformed (RFC 7622 §3.2).
  *  @param text the domainpart as it came: a domain name, an IPv4 address or a bracketed IPv6 address */
 export function prepareDomainpart(text: string): string | undefined {
-  const name = text.endsWith('.') ? text.slice(0, -1) : text;
+  const name = withoutFinalDot(text);
   if (!isShort(name)) return undefined;
   if (name.startsWith('[')) return prepareIpLiteral(name);
   return /^[a-z0-9]+([.-][a-z0-9]+)*$/.test(name) && !name.includes('xn--') ? name : prepareDomainName(name);

@@ -44,11 +44,3 @@ export interface AwaitedPresence {
   /** Of all that has come. */
   length: number;
 }
-
-/** That somebody who was told of a resource has parted from it. */
-export interface Parting {
-  /** When, in milliseconds since the epoch. */
-  readonly at: number;
-  /** It knows that the resource is not there for it, and need not be told. */
-  readonly isKnown: boolean;
-}

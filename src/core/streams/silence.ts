@@ -1,5 +1,5 @@
 /** A peer that is silent though something is on its way to it: it is asked whether it is there.
- *  Spec: RFC 6120 §4.6.1, XEP-0199 §4.1. Not here: when it is asked, and when it is given up (src/runtime/connection/liveness.ts). @module */
+ *  Spec: RFC 6120 §4.6.1, XEP-0199 §4.1. Not here: when it is asked, and when it is given up (machines/streams/pulse.ts). @module */
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { askClient } from '../sessions/sign-of-life.ts';

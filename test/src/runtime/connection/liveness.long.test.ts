@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { Pulse } from '../../../../src/runtime/connection/liveness.ts';
-import type { Watched } from '../../../../src/runtime/connection/liveness.ts';
+import { Pulse } from '../../../../machines/streams/pulse.ts';
+import type { Watched } from '../../../../machines/streams/pulse.ts';
 import type { Effect } from '../../../../src/core/effect.ts';
 import type { Input } from '../../../../src/core/input.ts';
 import { header, Peer } from '../peer.ts';
