@@ -21,8 +21,8 @@ import { Stopping } from './stopping.ts';
 import { isPromise } from './store-queue.ts';
 import { track } from './tracked.ts';
 import type { Tracked } from './tracked.ts';
-import { User } from './user.ts';
-import type { Shared } from './user.ts';
+import { createUser } from './user.ts';
+import type { Shared, User } from './user.ts';
 
 const methods = ['append', 'load', 'delete', 'setAside', 'save', 'restore'] as const;
 
@@ -271,7 +271,7 @@ class Host implements Shared {
   }
 
   #userOf(name: string): User {
-    const user = this.users.get(name) ?? new User(this, name);
+    const user = this.users.get(name) ?? createUser(this, name);
     this.users.set(name, user);
     return user;
   }
