@@ -188,7 +188,8 @@ export function traitsOf(event: EventOf<'message.accepted'>): MessageEntry['trai
   const isReturned = type === 'error' && event.isReturned === true;
   const routingType = isReturned ? 'chat' : type;
   const isStorable = isLasting && (routingType === 'chat' || routingType === 'normal');
-  const traits = { isStorable, isForTheMoment: !isStorable, routingType, ...(isReturned && { isReturned }) };
+  const isForTheMoment = !isStorable && event.isForTheMoment !== false;
+  const traits = { isStorable, isForTheMoment, routingType, ...(isReturned && { isReturned }) };
   return event.isForEverySession === true ? { ...traits, isForEverySession: true } : traits;
 }
 

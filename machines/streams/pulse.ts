@@ -67,24 +67,29 @@ export class Pulse {
     this.#owesAck = false;
   }
 
-  /** Whether nothing will be due until something is written. */
-  get isAtRest(): boolean {
-    return !this.#isOwed && !this.#owesAck && this.#owedSince === undefined && this.#watched.isBehind?.() !== true;
-  }
-
   /** The question that was called for has been sent: in a cluster it comes from another process, a moment later. */
   asked(): void {
     this.#askedAt ??= this.#triedAt;
   }
 
-  /** Does what is due. Times are those of the looks, so that nothing has to be timed as it goes by. */
-  look(now: number, { silenceMs, answerMs, keepOpenMs }: LivenessTimes): void {
+  /** Gives what has happened since the last look this time, and does nothing else. */
+  note(now: number): void {
     if (this.#wasHeard || this.#watched.isPaused?.() === true) {
       this.#owedSince = this.#triedAt = this.#askedAt = undefined;
     }
     if (this.#hasSpoken) this.#spokenAt = now;
     this.#wasHeard = this.#hasSpoken = false;
     if (this.#isOwed || this.#owesAck || this.#watched.isBehind?.() === true) this.#owedSince ??= now;
+  }
+
+  /** When the peer is to be asked or given up, as far as that was noted; Infinity if nothing is owed. */
+  dueAt({ silenceMs, answerMs }: LivenessTimes): number {
+    return this.#askedAt === undefined ? (this.#owedSince ?? Infinity) + silenceMs : this.#askedAt + answerMs;
+  }
+
+  /** Does what is due. Times are those of the looks, so that nothing has to be timed as it goes by. */
+  look(now: number, { silenceMs, answerMs, keepOpenMs }: LivenessTimes): void {
+    this.note(now);
     if (this.#askedAt !== undefined) {
       if (now - this.#askedAt < answerMs) return;
       this.#askedAt = Infinity;

@@ -2,8 +2,8 @@
  *  §3, XEP-0334. Not here: the table of what is for a person (machines/stanzas/content.ts). @module */
 import type { Element } from 'ltx';
 import type { MessageTraits } from '../../../machines/messages/entry.ts';
-import { isPassing, isRoomEvent, isText, noStoreRuleOf } from '../../../machines/stanzas/content.ts';
-import { routingTypeOf, typing } from '../../../machines/stanzas/content.ts';
+import { isForTheMoment, isOfUser, isRoomEvent, isText } from '../../../machines/stanzas/content.ts';
+import { noStoreRuleOf, routingTypeOf } from '../../../machines/stanzas/content.ts';
 import { childElements, childIn } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 
@@ -16,19 +16,16 @@ export const unstorableKindOf = (message: Element): 'no-store' | 'transient' =>
 
 const CHAT: MessageTraits = { isStorable: true, isForTheMoment: false, routingType: 'chat' };
 
-/** Whether the content of a message is of no use to another session than the one that it names. A chat is for any
- *  session of its user (RFC 6121 §8.5.3.2.1, DESIGN D20), unless it only shows typing. */
-const isBoundToSession = (message: Element): boolean =>
-  isPassing(message)
-  && (message.attrs.type !== 'chat' || childElements(message).some(({ attrs }) => typing.includes(attrs.xmlns ?? '')));
-
 /** Classifies a message as it enters an inbox. A chat state lasts where its sender asks for that (XEP-0334 §4.4). */
 export function traitsOf(message: Element): MessageTraits {
   const mayBeStored = isStorable(message);
   // Most messages share one object, which lives until they are received.
   if (mayBeStored && message.attrs.type === 'chat') return CHAT;
-  const isForTheMoment = !mayBeStored && (!isOfUser(message) || isBoundToSession(message));
-  const traits = { isStorable: mayBeStored, isForTheMoment, routingType: routingTypeOf(message) };
+  const traits = {
+    isStorable: mayBeStored,
+    isForTheMoment: isForTheMoment(message),
+    routingType: routingTypeOf(message),
+  };
   return isRoomEvent(message) ? { ...traits, isForEverySession: true } : traits;
 }
 
@@ -42,9 +39,6 @@ export const isArchived = (message: Element): boolean => isOfUser(message) && is
 
 /** Whether a message would wait for who is not there. */
 export const isStorable = (message: Element): boolean => isOfUser(message) && noStoreRuleOf(message) === undefined;
-
-const isOfUser = ({ attrs: { type } }: Element): boolean =>
-  type !== 'groupchat' && type !== 'headline' && type !== 'error';
 
 /** Whether what a message says is for later, too. */
 export const isLasting = (message: Element): boolean =>
