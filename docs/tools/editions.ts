@@ -8,6 +8,7 @@ type Switch = { [Part in keyof Table]: keyof Table[Part] }[keyof Table];
 const takenBy: Readonly<Record<keyof Table, string>> = {
   account: '`initialAccount`',
   accounts: '`createAccounts`',
+  stanzaHost: '`createStanzaHost`',
   hub: '`createHub`',
   core: '`createCore`',
   store: '`createCore`',
@@ -24,6 +25,8 @@ const without: Readonly<Record<Switch, string>> = {
   storeAttempts: "a message that the store rejects holds up its sender's later ones until a client comes",
   storeConcurrency: "a restart makes all users' calls of the store at once",
   sharesCommits: 'with stream management, each message takes two commits of SQLite on the event loop',
+  silenceMs: 'the dead line of a client without stream management is never noticed',
+  bindMs: 'a connection that never binds a resource is kept',
   roomLogs: "a room's message is stored for each member",
   keepsStored: 'a stored message expires `asideTime` after a client without presence has read it',
   postponesWait: 'the wait for stored messages can end in the middle of a slow login',
