@@ -53,6 +53,9 @@ function accept(socket) {
         send: (xml) => connection.send(xml),
         close,
         destroy: () => socket.destroy(),
+        pause: () => socket.pause(),
+        resume: () => socket.resume(),
+        unsent: () => socket.writableLength,
       });
     };
     connection.removeAllListeners('stanza').on('stanza', (element) => client?.receive(element));

@@ -5,7 +5,8 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { Element, parse } from 'ltx';
 import { createStanzaHost, sqliteAccountsStore } from 'waystate/accounts';
-import type { AccountsStore, StanzaClient, StanzaHost, StanzaHostOptions, StoredStanza } from 'waystate/accounts';
+import type { AccountsStore, StanzaClient, StanzaConnection, StanzaHost } from 'waystate/accounts';
+import type { StanzaHostOptions, StoredStanza } from 'waystate/accounts';
 import { WebSocketServer, type WebSocket } from 'ws';
 
 const NS = 'urn:ietf:params:xml:ns:xmpp';
@@ -53,6 +54,14 @@ function accept(socket: WebSocket): void {
   let client: StanzaClient<Element> | undefined;
   const send = (xml: string): void => socket.send(xml);
   const close = (): void => (send(`<close xmlns="${NS}-framing"/>`), socket.close());
+  const connection: StanzaConnection = {
+    send,
+    close,
+    destroy: () => socket.terminate(),
+    pause: () => socket.pause(),
+    resume: () => socket.resume(),
+    unsent: () => socket.bufferedAmount,
+  };
   const refuse = (condition: string): void => {
     if (client) return client.end(condition);
     send(`<stream:error xmlns:stream="${STREAMS}"><${condition} xmlns="${NS}-streams"/></stream:error>`);
@@ -63,7 +72,7 @@ function accept(socket: WebSocket): void {
       const plain = `<mechanisms xmlns="${NS}-sasl"><mechanism>PLAIN</mechanism></mechanisms>`;
       send(`<open xmlns="${NS}-framing" from="localhost" id="${crypto.randomUUID()}" version="1.0"/>`);
       send(`<stream:features xmlns:stream="${STREAMS}">${user ? host.features : plain}</stream:features>`);
-      if (user) client = host.attach(user, { send, close, destroy: () => socket.terminate() });
+      if (user) client = host.attach(user, connection);
     } else if (element.is('auth') && user === undefined) {
       const [, name, password] = atob(element.getText()).split('\0');
       if (users.has(`${name}@localhost`) && password === 'secret') user = `${name}@localhost`;

@@ -2,12 +2,18 @@
  *  The layers below it are in `waystate/machines`. @module waystate/accounts */
 export { createStanzaHost } from './stanzas/host.ts';
 export type {
+  AttachedClient,
   StanzaClient,
   StanzaConnection,
+  StanzaFate,
   StanzaHost,
   StanzaHostContact,
   StanzaHostLimits,
   StanzaHostOptions,
+  StanzaHostWithSessions,
+  StanzaSession,
+  StanzaSessionEvent,
+  StanzaSource,
   StoredStanza,
 } from './stanzas/api.ts';
 export type { XmlElement } from '../../machines/stanzas/element.ts';

@@ -61,6 +61,12 @@ function assemble(folder: string): void {
     LICENSE: 'LICENSE',
     'README.md': 'machines/README.md',
     'examples/xmpp-server.ts': 'docs/examples/xmpp-server.ts',
+    ...Object.fromEntries(
+      ['blocking', 'carbons', 'features', 'stanzas', 'subscriptions'].map((name) => [
+        `examples/host-features/${name}.ts`,
+        `docs/examples/host-features/${name}.ts`,
+      ]),
+    ),
     'examples/node-xmpp-server.js': 'docs/examples/node-xmpp-server.js',
   };
   for (const [name, source] of Object.entries(copies)) {

@@ -26,6 +26,11 @@ export const systemClock: HubClock = {
   clearTimeout: (timer) => clearTimeout((timer as SystemTimer).handle),
 };
 
+/** Lets the process end although a timer of the system's clock is running. Any other timer stays as it is. */
+export function unref(timer: unknown): void {
+  ((timer as SystemTimer | undefined)?.handle as { unref?(): unknown } | undefined)?.unref?.();
+}
+
 /** A clock whose timers can be ended together. Its `clearTimeout` takes any value. */
 export function scopedClock(clock: HubClock): HubClock & { readonly end: () => void } {
   let timers: Set<unknown> | undefined = new Set();

@@ -4,24 +4,29 @@ import { describe, expect, test } from 'vitest';
 import { StanzaHostWorld } from '../support/world/stanza-host.ts';
 import { readScenario, runScenario } from './scenario.ts';
 
-/** What a stanza host leaves to its embedder. */
+/** What neither a stanza host nor the guide's recipes have. */
 const features = [
-  ...['archive', 'blocking', 'carbons', 'client state', 'discovery', 'flexible retrieval', 'last activity'],
-  ...['privacy lists', 'private storage', 'push', 'rooms', 'roster changes'],
+  ...['archive', 'blocking of stored messages', 'client state', 'discovery', 'flexible retrieval', 'last activity'],
+  ...['iq behind stored messages', 'privacy lists', 'private storage', 'push', 'rooms of the same server', 'vCards'],
 ];
+
+/** Scenarios about rooms get those of a whole server, as another domain. */
+const startFor = (text: string, isLate = false) =>
+  StanzaHostWorld.start({ isLate, hasWholeRooms: /^# Needs: (.*, )?rooms/m.test(text) });
 
 const scenarios = globSync(['*.txt', 'federated/*.txt'], { cwd: import.meta.dirname }).map((file) => {
   const text = readFileSync(`${import.meta.dirname}/${file}`, 'utf8');
-  return { file, needs: /^# Needs: (.*)/m.exec(text)?.[1]?.split(', ') ?? [], ...readScenario(text) };
+  const needs = /^# Needs: (.*)/m.exec(text)?.[1]?.split(', ') ?? [];
+  return { file, text, needs: needs.filter((each) => each !== 'rooms'), ...readScenario(text) };
 });
 
 describe.each([
   ['at once', false],
   ['late', true],
 ])('scenarios, on a stanza host whose callbacks answer %s', (_, isLate) => {
-  for (const { file, title, lines } of scenarios.filter(({ needs }) => needs.length === 0))
+  for (const { file, text, title, lines } of scenarios.filter(({ needs }) => needs.length === 0))
     test(`${file}: ${title}`, async () => {
-      const world = await StanzaHostWorld.start({ isLate });
+      const world = await startFor(text, isLate);
       await runScenario(lines, world);
       await world.dispose();
       expect(world.errors).toEqual([]);
@@ -29,9 +34,9 @@ describe.each([
 });
 
 describe("scenarios that need an embedder's feature", () => {
-  for (const { file, needs, lines } of scenarios.filter((each) => each.needs.length > 0))
+  for (const { file, text, needs, lines } of scenarios.filter((each) => each.needs.length > 0))
     test(`${file} fails on a stanza host without ${needs.join(' and ')}`, async () => {
-      const world = await StanzaHostWorld.start();
+      const world = await startFor(text);
       expect(features).toEqual(expect.arrayContaining(needs));
       await expect(runScenario(lines, world)).rejects.toThrow(/^line \d+/);
       await world.dispose();

@@ -41,11 +41,43 @@ export interface StanzaHostLimits {
   readonly waitingLength: number;
   /** What may wait from all senders together: 67,108,864. */
   readonly totalWaitingLength: number;
+  /** A client that was written to and stays silent for so many milliseconds is asked for a sign of life: 30,000.
+   *  Before the edition '0.10', one without stream management is asked only if you give this. */
+  readonly silenceMs?: number | undefined;
+  /** Its connection is destroyed if it doesn't answer within so many: 60,000. */
+  readonly answerMs?: number | undefined;
+  /** A connection is closed that has no session after so many: 30,000. Before the edition '0.10', never. */
+  readonly bindMs?: number | undefined;
 }
 
-/** The parts that are yours. A user is a bare JID in lower case. Each of the four callbacks may return a promise, for
- *  which the same sender's later stanzas wait. If one throws, rejects or is late, `onError` is told, and the stanza
- *  goes back to its sender. */
+/** Who has given the host a stanza: a client, your call of `deliver`, or the host itself. That makes the copies of a
+ *  user's presence, her goodbyes, and probes and their answers. */
+export type StanzaSource = 'client' | 'deliver' | 'host';
+
+/** A session that has begun or ended. */
+export interface StanzaSessionEvent {
+  readonly user: string;
+  /** Its full JID. */
+  readonly jid: string;
+}
+
+/** What has become of a message for a user of this domain. */
+export interface StanzaFate<Element extends XmlElement> {
+  /** `routed`: sessions were chosen for it, which happens again if all of them end without it. Exactly one of the
+   *  others is its last: a client has it, the store has it, its sender gets an error, or a rule says to drop it.
+   *  Nothing is told when a stored message goes out. */
+  readonly fate: 'routed' | 'delivered' | 'stored' | 'returned' | 'dropped';
+  readonly stanza: Element;
+  /** Its recipient. */
+  readonly user: string;
+  /** For `routed`, the full JIDs of those sessions. Otherwise it is empty. */
+  readonly sessions: readonly string[];
+}
+
+/** The parts that are yours. A user is a bare JID in lower case. A callback may return a promise, for which the same
+ *  sender's later stanzas wait; for `route`, only those to the same domain. If one throws, rejects or is late,
+ *  `onError` is told, and the stanza goes back to its sender. Presence that waits for `rosterOf`, or that the host
+ *  itself has given to `admit`, is tried again instead. */
 export interface StanzaHostOptions<Element extends XmlElement> extends Omit<
   AccountsOptions<StoredStanza>,
   'perform' | 'clock' | 'observerOf'
@@ -55,13 +87,29 @@ export interface StanzaHostOptions<Element extends XmlElement> extends Omit<
   parse(xml: string): Element;
   /** Whether a user exists; only `true` means yes. It is asked for each message to a user without a session. */
   hasUser(user: string): boolean | PromiseLike<boolean>;
-  /** A user's contacts. It is asked at each change of her presence, and for each probe. Without it nobody has any. */
+  /** A user's contacts. It is asked at each change of her presence, and for each probe. Those who need a roster
+   *  while its promise is open share the next call. Without it nobody has any. */
   rosterOf?(user: string): readonly StanzaHostContact[] | PromiseLike<readonly StanzaHostContact[]>;
+  /** Whether `rosterOf` is asked only once while a user has sessions. You must then call `rosterChanged` after each
+   *  change, or a subscriber who was removed goes on seeing her. False unless given. */
+  readonly cachesRosters?: boolean | undefined;
   /** Takes a stanza for another domain, such as a room's. `false` returns it with `remote-server-not-found`. */
   route?(stanza: Element): unknown;
   /** Takes a stanza for the domain, an iq for a bare JID or without an address, or a client's presence about a
    *  subscription. Answer with `deliver`. `false` returns it with `service-unavailable`. */
   handle?(stanza: Element): unknown;
+  /** Decides about each stanza from one bare JID to another, before it is routed or handled. It is not asked about what
+   *  comes from the domain or goes to it, nor about the host's errors.
+   *  @returns `true` to admit it, or an `<error/>` to return it with that. Any other value refuses it as if the
+   *  recipient didn't exist: with `service-unavailable`, or for presence and headlines in silence */
+  admit?(stanza: Element, source: StanzaSource): boolean | Element | PromiseLike<boolean | Element>;
+  /** A client has bound a resource. A resumption begins no session. The host waits for none of the three listeners, and
+   *  tells `onError` what they throw or reject with. */
+  onBound?(session: StanzaSessionEvent): unknown;
+  /** A session's route has closed. One that is replaced ends before its successor is bound. */
+  onEnded?(session: StanzaSessionEvent): unknown;
+  /** A message for a user has been routed, or has met its fate. After a crash it may be told again. */
+  onFate?(event: StanzaFate<Element>): unknown;
   readonly limits?: Partial<StanzaHostLimits> | undefined;
   /** XState's option of that name, which is shown the machines of each login. Use it in development. */
   readonly inspect?: Observer<InspectionEvent> | ((event: InspectionEvent) => void) | undefined;
@@ -77,6 +125,14 @@ export interface StanzaConnection {
   close(): unknown;
   /** Cuts a socket that is dead. */
   destroy(): unknown;
+  /** Stops reading the socket. With this and `resume`, a client is slowed that sends faster than your callbacks, your
+   *  store or its recipient can take. Go on passing what was read already. */
+  pause?(): unknown;
+  resume?(): unknown;
+  /** How many bytes the socket holds that it has not sent, as `bufferedAmount` or `writableLength` say. With it, a
+   *  message for a client without stream management is delivered only once it has left the process, and the socket of
+   *  a client that doesn't read is destroyed. */
+  unsent?(): number;
 }
 
 /** What you tell a stanza host of one connection. None of these throws for what a client has sent. */
@@ -88,6 +144,12 @@ export interface StanzaClient<Element extends XmlElement> {
   end(condition?: string, text?: string): void;
   /** The socket has closed, also after `close` or `destroy`. */
   lost(): void;
+}
+
+/** What `attach` gives. It is a type of its own, since a program may implement `StanzaClient`. */
+export interface AttachedClient<Element extends XmlElement> extends StanzaClient<Element> {
+  /** The full JID of its session; undefined until the client has bound a resource, or has resumed a session. */
+  readonly jid: string | undefined;
 }
 
 /** The clients of one domain, from their login on. */
@@ -103,6 +165,8 @@ export interface StanzaHost<Element extends XmlElement> {
    *  @throws Error before `start` */
   attach(user: string, connection: StanzaConnection): StanzaClient<Element>;
   /** Routes a stanza of a room, of another server or of your own. Its `from` is trusted, and is the domain if missing.
+   *  A malformed iq or presence goes back with `bad-request`. An iq result of this domain may be longer than
+   *  other stanzas: up to 4,194,304 characters.
    *  @param onSafe called once no crash can lose the stanza, and you may acknowledge it
    *  @returns false if it is not a well-formed stanza with a `to`, or is beyond the limits; `onError` is told why
    *  @throws Error before `start` */
@@ -119,4 +183,26 @@ export interface StanzaHost<Element extends XmlElement> {
    *  take over two seconds are destroyed. Go on delivering the answers of rooms meanwhile. Afterwards those are
    *  ignored, and a message is returned. */
   stop(): Promise<void>;
+}
+
+/** One session, as `sessionsOf` gives it. */
+export interface StanzaSession<Element extends XmlElement> {
+  readonly jid: string;
+  readonly isInterested: boolean;
+  readonly presence: Element | undefined;
+  /** The subscribers and the other addresses that were sent its presence, and are owed its goodbye. */
+  readonly seenBy: readonly string[];
+}
+
+/** What `createStanzaHost` gives. It is a type of its own, since a program may implement `StanzaHost`. */
+export interface StanzaHostWithSessions<Element extends XmlElement> extends StanzaHost<Element> {
+  attach(user: string, connection: StanzaConnection): AttachedClient<Element>;
+  sessionsOf(user: string): readonly StanzaSession<Element>[];
+  /** Writes a stanza to the one session that its `to` names, as a carbon or a push needs it. `admit` is not asked. It
+   *  waits for a resumption, but is never stored, and never goes to another session.
+   *  @returns false if that session doesn't exist or is ending, or if `deliver` would refuse the stanza
+   *  @throws Error before `start` */
+  sendToSession(stanza: Element): boolean;
+  /** With `cachesRosters`, has `rosterOf` asked again for a user. */
+  rosterChanged(user: string): void;
 }

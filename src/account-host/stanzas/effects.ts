@@ -1,16 +1,20 @@
-/** The effects of the accounts as stanzas. Spec: RFC 6121 §4, XEP-0045 §7.14, XEP-0203. @module */
+/** The effects of the accounts as stanzas, and as the embedder's events. Spec: RFC 6121 §4, XEP-0045 §7.14, XEP-0203.
+ *  @module */
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { MUC_USER } from '../../../machines/stanzas/presence.ts';
 import type { AccountsEffect } from '../api.ts';
 import { withDelay } from '../stream-xml.ts';
-import type { StoredStanza } from './api.ts';
-import { broadcast, deliverRequests, endDirected, sendPresence, sendProbes } from './presence.ts';
+import type { Farewell, OwnEffect } from './account.ts';
+import { addressOf } from './address.ts';
+import type { StanzaFate, StoredStanza } from './api.ts';
+import { routeDirected, sendGoodbye } from './directed.ts';
+import { broadcastAvailable, broadcastGoodbye, deliverRequests, sendProbes } from './presence.ts';
 import type { Router } from './router.ts';
 import { noteEnding } from './session.ts';
 import type { Session } from './session.ts';
-import { StreamFault, element, stanza, streamErrorXml } from './xml.ts';
+import { StreamFault, element, readableXml, stanza, streamErrorXml } from './xml.ts';
 
-type Effect = AccountsEffect<StoredStanza>;
+type Effect = (AccountsEffect<StoredStanza> & { readonly farewell?: Farewell }) | OwnEffect;
 type SessionEffect = Extract<Effect, { session: string }>;
 
 /** The occupant itself (110) is removed because of a technical problem (333). */
@@ -21,21 +25,43 @@ const removal = element(
   ...['110', '333'].map((code) => element('status', { code })),
 );
 
-const occupantOf = ({ room, nick }: { room: string; nick?: string }): string => (nick ? `${room}/${nick}` : room);
-
 /** @param cause the presence that has led to this step */
 export function perform(router: Router, user: string, effect: Effect, cause: XmlElement | undefined): unknown {
-  if (effect.type === 'drop') return;
-  if (effect.type === 'return') return returnMessage(router, router.options.parse(effect.message.xml));
+  if (!('session' in effect)) return performForMessage(router, user, effect);
   const session = router.sessions.get(user, effect.session);
   if (effect.type === 'write') return session && writeMessage(router, session, effect);
+  if (effect.type === 'awaitSocket') return session && awaitSocket(router, session, effect.upTo);
   const from = `${user}/${effect.resource}`;
   const isOwn = cause?.attrs['from'] === from && cause.attrs['type'] === 'unavailable';
   const goodbye = isOwn ? cause : stanza('presence', { from, type: 'unavailable' });
   // A session of the last process has no record, but its subscribers and rooms are owed its goodbye.
-  if (effect.type === 'sendUnavailable') return sendPresence(router, user, goodbye, occupantOf(effect));
-  if (effect.type === 'broadcastUnavailable') return broadcast(router, user, session, goodbye);
-  return session && performFor(router, session, effect, cause, goodbye);
+  const speaker = { user, resource: effect.resource, session };
+  if (effect.type === 'broadcastUnavailable')
+    return effect.farewell && broadcastGoodbye(router, speaker, goodbye, effect.farewell);
+  if (effect.type !== 'sendUnavailable') return session && performFor(router, session, effect, cause, goodbye);
+  const to = addressOf(effect.room);
+  return to && sendGoodbye(router, speaker, goodbye, to, effect.farewell);
+}
+
+function performForMessage(router: Router, user: string, effect: Exclude<Effect, SessionEffect>): unknown {
+  const { options } = router;
+  const report = (fate: StanzaFate<XmlElement>['fate'], sessions: readonly string[] = []): void =>
+    void router.guarded(() => options.onFate?.({ fate, user, sessions, stanza: options.parse(effect.message.xml) }));
+  switch (effect.type) {
+    case 'reportRouted':
+      return report(
+        'routed',
+        effect.sessions.flatMap((id) => router.sessions.get(user, id)?.jid ?? []),
+      );
+    case 'reportSettled':
+      return report(effect.fate);
+    case 'drop':
+      return report('dropped');
+    default: {
+      const sent = returnMessage(router, options.parse(effect.message.xml));
+      return (report('returned'), sent);
+    }
+  }
 }
 
 /** The accounts keep the message until its error is safe; if that fails, for the next start. */
@@ -48,46 +74,57 @@ function returnMessage(router: Router, message: XmlElement): Promise<void> | und
   return isSafe ? undefined : promise;
 }
 
-function writeMessage({ domain }: Router, { stream }: Session, effect: Extract<Effect, { type: 'write' }>): void {
+function writeMessage(router: Router, { stream }: Session, effect: Extract<Effect, { type: 'write' }>): void {
   const { xml, acceptedAt } = effect.message;
-  if (effect.isDelayed) stream.write(withDelay(xml, domain, acceptedAt), effect.number);
-  // The stream stamps any other message that turns out to be late, as after a resumption.
-  else stream.write(xml, effect.number, acceptedAt);
+  // The stream stamps a message that turns out to be late, as after a resumption.
+  if (!effect.isDelayed) return stream.write(xml, effect.number, acceptedAt);
+  stream.write(withDelay(readableXml(xml, router.options), router.domain, acceptedAt), effect.number);
+}
+
+/** A socket that has sent a message at once spares it the write to the store, so that is told within this step. */
+function awaitSocket(router: Router, session: Session, upTo: number): void {
+  const [account, record] = [router.accountOf(session.user), router.recordOf(session)];
+  const event = { type: 'socket.sent', upTo } as const;
+  if (account === undefined || record === undefined) return;
+  let isInStep = true;
+  session.connection?.whenSent(() =>
+    isInStep ? account.advance({ ...event, session: session.id } as never) : account.tell(record, event),
+  );
+  isInStep = false;
 }
 
 function performFor(
   router: Router,
   session: Session,
-  effect: Exclude<SessionEffect, { type: 'write' | 'sendUnavailable' | 'broadcastUnavailable' }>,
+  effect: Exclude<SessionEffect, { type: 'write' | 'awaitSocket' | 'sendUnavailable' | 'broadcastUnavailable' }>,
   cause: XmlElement | undefined,
   goodbye: XmlElement,
 ): unknown {
-  const { user, jid, rooms } = session;
+  const { user, jid } = session;
   switch (effect.type) {
     case 'echoAvailable':
       return cause && router.write(session, cause, user);
     case 'echoUnavailable':
       return router.write(session, goodbye, user);
     case 'broadcastAvailable':
-      return cause && broadcast(router, user, session, cause);
+      return cause && broadcastAvailable(router, session, cause);
     case 'sendProbes':
       return sendProbes(router, session);
     case 'deliverRequests':
       return deliverRequests(router, session);
-    case 'endDirected': {
-      const directed = new Map(session.directed);
-      session.directed.clear();
-      return endDirected(router, user, directed, goodbye);
+    case 'endDirected':
+      // Each address gets a `sendUnavailable` of its own.
+      return undefined;
+    case 'routePresence': {
+      const to = addressOf(effect.room);
+      return cause && to && routeDirected(router, session, cause, to);
     }
-    case 'routePresence':
-      rooms.set(effect.room, effect.nick);
-      // A join without `<x/>` has gone out before its visit began, and is no cause.
-      return cause && sendPresence(router, user, cause, cause.attrs['to'] ?? effect.room);
     case 'deliverAnswer':
-      rooms.set(effect.room, effect.nick);
       return cause && router.write(session, cause);
-    case 'speakForRoom':
-      return router.write(session, stanza('presence', { from: occupantOf(effect), type: 'unavailable' }, removal), jid);
+    case 'speakForRoom': {
+      const from = effect.nick ? `${effect.room}/${effect.nick}` : effect.room;
+      return router.write(session, stanza('presence', { from, type: 'unavailable' }, removal), jid);
+    }
     case 'requestAck':
     case 'deliverQueue':
       return session.stream.perform(effect.type);
@@ -101,12 +138,14 @@ function performFor(
 }
 
 function closeRoute(router: Router, session: Session): void {
-  const { connection, ending, requests } = session;
+  const { user, jid, connection, ending, requests } = session;
   noteEnding(session, 'lost');
   router.sessions.delete(session);
   session.stream.close();
   session.connection = undefined;
   if (ending instanceof StreamFault) connection?.send(streamErrorXml(ending));
   connection?.close();
-  for (const request of requests.values()) router.refuse(request, 'service-unavailable');
+  for (const [, request] of requests.entries()) router.refuse(request, 'service-unavailable');
+  if (!router.sessions.has(user)) router.rosters.forget(user);
+  router.guarded(() => router.options.onEnded?.({ user, jid }));
 }

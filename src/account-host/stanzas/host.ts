@@ -1,17 +1,24 @@
 /** `createStanzaHost`: the accounts, with stanzas in and out. This file checks the embedder's calls, and stops.
  *  @module */
+import { defaultQueueLimits } from '../../../machines/resource/counts.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { systemClock } from '../../hub/platform.ts';
 import { createAccounts } from '../accounts.ts';
+import { CREATE_USER } from '../user.ts';
+import type { Shared } from '../user.ts';
 import { addressOf, bareOf } from './address.ts';
-import type { StanzaClient, StanzaConnection, StanzaHost, StanzaHostLimits, StanzaHostOptions } from './api.ts';
-import type { StoredStanza } from './api.ts';
+import { admit } from './admission.ts';
+import type { AttachedClient, StanzaConnection, StanzaHostLimits, StanzaHostOptions } from './api.ts';
+import type { StanzaHostWithSessions, StanzaSession, StoredStanza } from './api.ts';
 import { Client } from './client.ts';
+import { receivePresence } from './directed.ts';
 import { perform } from './effects.ts';
-import { receivePresence } from './presence.ts';
+import { addressesSeeing, noteSpokenFor } from './presence.ts';
 import { Router, outside } from './router.ts';
+import type { Envelope } from './router.ts';
 import { noteEnding } from './session.ts';
-import { BIND, SM, StreamFault, isStanza, readElement, serialize, withAttributes } from './xml.ts';
+import { BIND, SM, StreamFault, faultOf, isStanza, readElement, requestOf, serialize, withAttributes } from './xml.ts';
+import type { ReadElement } from './xml.ts';
 
 const defaultLimits: StanzaHostLimits = {
   stanzaLength: 262_144,
@@ -22,6 +29,9 @@ const defaultLimits: StanzaHostLimits = {
   waitMs: 10_000,
   waitingLength: 4_194_304,
   totalWaitingLength: 67_108_864,
+  silenceMs: undefined,
+  answerMs: undefined,
+  bindMs: undefined,
 };
 
 /** How long `stop` waits for acknowledgements, without which a message comes again. */
@@ -50,7 +60,9 @@ const SOCKET_WAIT_MS = 2_000;
  *  client.receive(parse('<message type="chat"><body>A note to herself, without presence</body></message>'));
  *  read.join(); // 'iq,message'
  *  await host.stop(); */
-export function createStanzaHost<Element extends XmlElement>(options: StanzaHostOptions<Element>): StanzaHost<Element> {
+export function createStanzaHost<Element extends XmlElement>(
+  options: StanzaHostOptions<Element>,
+): StanzaHostWithSessions<Element> {
   return stanzaHostOn(createAccounts, options);
 }
 
@@ -58,14 +70,14 @@ export function createStanzaHost<Element extends XmlElement>(options: StanzaHost
 export function stanzaHostOn<Element extends XmlElement>(
   makeAccounts: typeof createAccounts<StoredStanza, XmlElement>,
   options: StanzaHostOptions<Element>,
-): StanzaHost<Element> {
+): StanzaHostWithSessions<Element> {
   checkOptions(options);
   const clock = options.clock ?? systemClock;
   const accounts = makeAccounts({
     ...options,
     clock,
     perform: (user, effect, cause) => perform(router, user, effect, cause),
-    observerOf: (user, session) => router.sessions.get(user, session)?.observer,
+    ...{ [CREATE_USER]: (shared: Shared, user: string) => router.createAccount(shared, user) },
   });
   const router: Router = new Router(options, { limits: limitsOf(options.limits), clock, accounts, receivePresence });
   const host = new Host(router);
@@ -74,9 +86,19 @@ export function stanzaHostOn<Element extends XmlElement>(
     start: () => host.start(),
     attach: (user, connection) => host.attach(user, connection),
     deliver: (stanza, onSafe) => host.deliver(stanza, onSafe),
+    sendToSession: (stanza) => host.sendToSession(stanza),
+    rosterChanged: (user) => router.rosters.forget(bareOf(user)),
     sessionsOf: (user) =>
-      router.sessions.of(bareOf(user)).map(({ jid, isInterested = false, presence }) => {
-        return { jid, isInterested, presence: presence && options.parse(serialize(presence)) };
+      router.sessions.of(bareOf(user)).map((session) => {
+        const { jid, isInterested = false, presence } = session;
+        const shown = presence && options.parse(serialize(presence));
+        // Few callers need it, and it takes time for each subscriber.
+        const seenBy = { get: () => addressesSeeing(router, session) };
+        return Object.defineProperty(
+          { jid, isInterested, presence: shown },
+          'seenBy',
+          seenBy,
+        ) as StanzaSession<Element>;
       }),
     removeUser: (user) => host.removeUser(bareOf(user)),
     stop: () => host.stop(),
@@ -89,7 +111,7 @@ function checkOptions(options: StanzaHostOptions<XmlElement>): void {
     throw new TypeError('createStanzaHost needs a `domain`, such as example.org.');
   for (const name of ['parse', 'hasUser'] as const)
     if (typeof options[name] !== 'function') throw new TypeError(`createStanzaHost needs the function \`${name}\`.`);
-  for (const name of ['rosterOf', 'route', 'handle'] as const)
+  for (const name of ['rosterOf', 'route', 'handle', 'admit', 'onBound', 'onEnded', 'onFate'] as const)
     if (options[name] !== undefined && typeof options[name] !== 'function')
       throw new TypeError(`The \`${name}\` of createStanzaHost must be a function.`);
   if (options.clock !== undefined && typeof options.clock.now !== 'function')
@@ -101,7 +123,7 @@ function limitsOf(given: Partial<StanzaHostLimits> = {}): StanzaHostLimits {
   for (const [name, value] of entries) {
     if (!Object.hasOwn(defaultLimits, name))
       throw new RangeError(`There is no limit \`${name}\`, only ${Object.keys(defaultLimits).join(', ')}.`);
-    if (!Number.isSafeInteger(value) || value < 1)
+    if (!Number.isSafeInteger(value) || Number(value) < 1)
       throw new RangeError(`The limit \`${name}\` must be a whole number from 1 on.`);
   }
   return { ...defaultLimits, ...Object.fromEntries(entries) };
@@ -137,7 +159,7 @@ class Host {
     if (this.#router.phase === 'new') throw new Error('Await start() before the first attach() or deliver().');
   }
 
-  attach(user: string, given: StanzaConnection): StanzaClient<XmlElement> {
+  attach(user: string, given: StanzaConnection): AttachedClient<XmlElement> {
     const router = this.#router;
     const address = typeof user === 'string' ? addressOf(user) : undefined;
     if (address?.local === undefined || address.resource !== undefined || address.domain !== router.domain)
@@ -145,60 +167,80 @@ class Host {
     for (const name of ['send', 'close', 'destroy'] as const)
       if (typeof given?.[name] !== 'function') throw new TypeError(`The connection needs the function \`${name}\`.`);
     this.#checkStarted();
-    const client = new Client(router, address.bare, {
-      send: (xml) => this.#guarded(() => given.send(xml)),
-      close: () => this.#guarded(() => given.close()),
-      destroy: () => (this.#guarded(() => given.destroy()), lost()),
-    });
-    const lost = (): void => {
-      client.lost();
+    const client = new Client(router, address.bare, given, () => {
       if (this.#clients.delete(client) && this.#clients.size === 0) this.#onLastLost?.();
-    };
+    });
     this.#clients.add(client);
     // The embedder's `close` may name the client that this call gives.
     if (router.phase !== 'running') router.clock.setTimeout(() => client.end(shutdown()), 0);
     return {
       receive: (element) => client.receive(element),
-      end: (condition, text) => client.end(condition === undefined ? undefined : faultOf(condition, text)),
-      lost,
+      end: (condition, text) => client.end(condition === undefined ? undefined : streamFaultOf(condition, text)),
+      lost: () => client.lost(),
+      get jid() {
+        return client.jid;
+      },
     };
-  }
-
-  /** A socket that throws must not keep a stanza from other clients. */
-  #guarded(run: () => unknown): void {
-    try {
-      run();
-    } catch (error) {
-      this.#router.report(error);
-    }
   }
 
   deliver(given: XmlElement, onSafe?: () => void): boolean {
     const router = this.#router;
-    this.#checkStarted();
-    let read: ReturnType<typeof readElement>;
-    try {
-      read = readElement(given, router.limits);
-      if (!isStanza(read[0]) || read[0].attrs['to'] === undefined) throw new Error('It is no stanza with a `to`.');
-    } catch (cause) {
-      router.report(new TypeError(`deliver() has refused an element. ${(cause as Error).message}`));
-      return false;
-    }
-    const [element, length] = read;
-    const { from = router.domain } = element.attrs;
+    const read = this.#read('deliver', given);
+    if (read === undefined) return false;
+    const { element, length } = read;
+    const [{ from = router.domain }, to] = [element.attrs, addressOf(element.attrs['to'] ?? '')];
     // An iq without `from` is the server's word for the user's account (RFC 6120 §8.1.2.1), and clients check that.
-    const isForAccount = element.name === 'iq' && addressOf(element.attrs['to'] ?? '')?.domain === router.domain;
-    const stanza = isForAccount ? element : withAttributes(element, { from });
-    const [sender, safe] = [outside(from), onSafe && (() => this.#guarded(onSafe))];
+    const stanza = element.name === 'iq' && to?.domain === router.domain ? element : withAttributes(element, { from });
+    const [sender, safe, fault] = [outside(from), onSafe && (() => void router.guarded(onSafe)), faultOf(read)];
+    const envelope: Envelope = { stanza, sender, source: 'deliver', length, onSafe: safe };
     if (router.queues.isFull(sender)) router.refuse(stanza, 'resource-constraint', safe);
-    else router.send({ stanza, sender, length, onSafe: safe });
+    else if (to === undefined) router.refuse(withAttributes(stanza, { to: router.domain }), 'jid-malformed', safe);
+    else if (fault !== undefined) router.refuse(withAttributes(stanza, { from }), fault, safe);
+    else
+      admit(router, envelope, to, () => {
+        if (stanza.name === 'presence') noteSpokenFor(router, stanza, to);
+        router.send(envelope, to);
+      });
     return true;
+  }
+
+  sendToSession(given: XmlElement): boolean {
+    const router = this.#router;
+    const read = this.#read('sendToSession', given);
+    const to = addressOf(read?.element.attrs['to'] ?? '');
+    const session = to && router.sessions.at(to.bare, to.resource ?? '');
+    if (!read || !to || !session || session.ending !== undefined || faultOf(read) !== undefined) return false;
+    if (read.element.name === 'iq') router.receiveIq(read.element, to);
+    else router.write(session, read.element);
+    return true;
+  }
+
+  /** @returns undefined for an element that can't be routed. Who waits for it as an answer gets an error instead */
+  #read(caller: string, given: XmlElement): ReadElement | undefined {
+    const router = this.#router;
+    this.#checkStarted();
+    const { from, to, type } = given?.attrs ?? {};
+    const isResult = given?.name === 'iq' && type === 'result';
+    // An answer of this server, such as a large roster, is bounded only by what a session may leave unacknowledged.
+    const isOwn = isResult && (from === undefined || addressOf(String(from))?.domain === router.domain);
+    const stanzaLength = Math.max(router.limits.stanzaLength, isOwn ? defaultQueueLimits.queue : 0);
+    try {
+      const read = readElement(given, { depth: router.limits.depth, stanzaLength });
+      if (isStanza(read.element) && read.element.attrs['to'] !== undefined) return read;
+      throw new Error('It is no stanza with a `to`.');
+    } catch (cause) {
+      router.report(new TypeError(`${caller}() has refused an element. ${(cause as Error).message}`));
+    }
+    if (!isResult || to === undefined) return undefined;
+    router.guarded(() => router.refuse(readElement(requestOf(given), router.limits).element, 'internal-server-error'));
+    return undefined;
   }
 
   async removeUser(user: string): Promise<void> {
     const router = this.#router;
     const fault = new StreamFault('not-authorized', 'The account has been removed.');
-    for (const session of router.sessions.of(user)) noteEnding(session, fault);
+    for (const session of router.sessions.of(user)) noteEnding(Object.assign(session, { isRemoved: true }), fault);
+    router.rosters.forget(user);
     for (const client of this.#clients) if (client.user === user) client.end(fault);
     router.removals += 1;
     try {
@@ -218,10 +260,11 @@ class Host {
     for (const session of router.sessions.all()) noteEnding(session, shutdown());
     for (const client of this.#clients) client.end(shutdown());
     // The clients' last messages reach the accounts before these close, and their goodbyes the links before the end.
-    await new Promise<void>((done) => router.queues.afterAll(done));
+    await this.#afterQueues();
     await router.accounts.stop({ ackTimeout: ACK_WAIT_MS });
     router.phase = 'stopped';
-    await new Promise<void>((done) => router.queues.afterAll(done));
+    await this.#afterQueues();
+    router.retries.end();
     if (this.#clients.size === 0) return;
     const timer = router.clock.setTimeout(() => {
       for (const { connection } of this.#clients) connection.destroy();
@@ -229,9 +272,14 @@ class Host {
     await new Promise<void>((done) => (this.#onLastLost = done));
     router.clock.clearTimeout(timer);
   }
+
+  #afterQueues(): Promise<void> {
+    const { queues, links } = this.#router;
+    return new Promise((done) => queues.afterAll(() => links.afterAll(done)));
+  }
 }
 
-function faultOf(condition: string, text?: string): StreamFault {
+function streamFaultOf(condition: string, text?: string): StreamFault {
   if (typeof condition !== 'string' || !/^[a-z]+(-[a-z]+)*$/.test(condition))
     throw new TypeError("The condition of end() is a name of RFC 6120 §4.9.3, such as 'policy-violation'.");
   return new StreamFault(condition, text);

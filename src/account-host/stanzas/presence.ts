@@ -1,39 +1,37 @@
-/** Presence to subscribers and by name, and probes. Spec: RFC 6121 §4.2 to §4.6, §8.5. Not here: when a session's
- *  presence goes out (machines/presence.ts), and rooms (rooms.ts). @module */
-import { stepDirectedPresence } from '../../../machines/resource/directed-presence.ts';
-import type { DirectedPresenceEvent } from '../../../machines/resource/directed-presence.ts';
-import { hearsPresence } from '../../../machines/resource/recipients.ts';
+/** Presence to subscribers, and probes. What a failed callback has left undone is tried again. Spec: RFC 6121 §4.2 to
+ *  §4.5, §8.5. Not here: when a session's presence goes out (machines/presence.ts), presence by name (directed.ts).
+ *  @module */
+import { isOwedGoodbye, isTold, isWithdrawn } from '../../../machines/resource/addresses.ts';
+import { isHearing } from '../../../machines/resource/view.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
+import { isSubscriptionType } from '../../../machines/stanzas/errors.ts';
+import { probeAnswerOf } from '../../../machines/stanzas/presence.ts';
+import type { Farewell } from './account.ts';
 import { addressOf, bareOf } from './address.ts';
 import type { Address } from './address.ts';
-import type { StanzaHostContact } from './api.ts';
-import { receiveFromRoom } from './rooms.ts';
-import type { Router } from './router.ts';
+import { admit } from './admission.ts';
+import { contactIn, contactsWith, isSubscriber } from './rosters.ts';
+import type { Roster } from './rosters.ts';
+import type { Envelope, Router } from './router.ts';
 import { askedAhead } from './sender-queues.ts';
-import type { DirectedState, Session } from './session.ts';
+import type { Session } from './session.ts';
 import { readElement, serialize, stanza, withAttributes } from './xml.ts';
 
-type Roster = readonly StanzaHostContact[];
+/** Who speaks: a session, or one of the last process, of which only the address is known. */
+export interface Speaker {
+  readonly user: string;
+  readonly resource: string;
+  readonly session: Session | undefined;
+}
 
-const rosterOf = ({ options }: Router, user: string) => options.rosterOf?.(user) ?? [];
-
-const contactsWith = (roster: Roster, direction: 'to' | 'from'): string[] =>
-  roster.flatMap(({ jid, subscription }) => (subscription === direction || subscription === 'both' ? bareOf(jid) : []));
+function hearsPresence(router: Router, session: Session): boolean {
+  const record = router.recordOf(session);
+  return record !== undefined && isHearing(record.presence.value);
+}
 
 /** The sessions that get presence for a user's bare JID. */
-const listenersOf = ({ accounts, sessions }: Router, user: string): Session[] =>
-  accounts
-    .sessionsOf(user)
-    .flatMap(({ session, state }) => (hearsPresence(state) && sessions.get(user, session)) || []);
-
-/** Sends presence of a user, behind what she has caused before. Her own sessions get it at once, as they do her
- *  broadcasts, since a route may close in this step. */
-export function sendPresence(router: Router, user: string, presence: XmlElement, to: string): void {
-  const addressed = withAttributes(presence, { to });
-  const own = bareOf(to) === user && addressOf(to);
-  if (own) receivePresence(router, addressed, own, user);
-  else router.send({ stanza: addressed, sender: user, length: lengthOf(presence) });
-}
+export const listenersOf = (router: Router, user: string): Session[] =>
+  router.sessions.of(user).filter((session) => hearsPresence(router, session));
 
 const lengths = new WeakMap<XmlElement, number>();
 
@@ -42,91 +40,110 @@ function lengthOf(presence: XmlElement): number {
   return lengths.get(presence) as number;
 }
 
-export function receivePresence(router: Router, presence: XmlElement, to: Address, sender: string): void {
-  const from = addressOf(presence.attrs['from'] ?? router.domain);
-  if (from === undefined || receiveFromRoom(router, presence, from, to)) return;
-  if (presence.attrs['type'] === 'probe') return receiveProbe(router, sender, from, to, presence);
-  for (const session of recipientsOf(router, presence, to)) router.write(session, presence);
-}
-
-/** The news of a subscription goes to who has asked for the roster (RFC 6121 §3.1.6, §3.2.3, §3.3.3). */
-function recipientsOf(router: Router, { attrs: { type = '' } }: XmlElement, { bare, resource }: Address): Session[] {
-  if (resource !== undefined)
-    return router.sessions
-      .of(bare)
-      .filter((each) => each.resource === resource)
-      .slice(0, 1);
-  if (!['subscribed', 'unsubscribe', 'unsubscribed'].includes(type)) return listenersOf(router, bare);
-  return router.sessions.of(bare).filter(({ isInterested }) => isInterested);
-}
-
-/** Tells the user's other sessions and her subscribers. A goodbye also ends what the session has told by name.
- *  @param session undefined for one of the last process */
-export function broadcast(router: Router, user: string, session: Session | undefined, presence: XmlElement): void {
-  const isGoodbye = presence.attrs['type'] === 'unavailable';
-  const directed = new Map<string, DirectedState>();
-  if (session !== undefined) {
-    session.presence = isGoodbye ? undefined : presence;
-    const listeners = new Set([user, session.jid, ...listenersOf(router, user).map(({ jid }) => jid)]);
-    for (const [address, state] of [...session.directed]) {
-      if (!isGoodbye) advanceDirected(session, address, { type: 'resource.available' });
-      // Whether another user has had the goodbye is known only with the roster. `endDirected` tells her own sessions.
-      else if (bareOf(address) !== user) directed.set(address, state);
-      if (directed.has(address) || (isGoodbye && listeners.has(address))) session.directed.delete(address);
-    }
-  }
-  for (const other of listenersOf(router, user)) if (other !== session) router.write(other, presence, user);
-  const tell = (subscribers: readonly string[]): void => {
-    if (session !== undefined) session.subscribers = subscribers;
-    const told = new Set(subscribers.filter((to) => !isGoodbye || directed.get(to)?.hasTag('withdrawn') !== true));
-    told.delete(user);
-    for (const to of told) sendPresence(router, user, presence, to);
-    if (isGoodbye) endDirected(router, user, directed, presence, told);
-  };
-  router.queues.add(user, {
-    length: lengthOf(presence),
-    ask: () => rosterOf(router, user),
-    use: (roster) => tell(contactsWith(roster, 'from')),
-    // Those who have seen the session must not go on seeing it.
-    fail: () => isGoodbye && tell(session?.subscribers ?? []),
-  });
-}
-
-/** Says goodbye to those who were told by name.
- *  @param subscribers those whose bare JID has had it */
-export function endDirected(
+/** Sends presence in a user's name, behind what she has caused before.
+ *  @param isDue whether it is still true, should the hook have to be asked again */
+export function sendPresence(
   router: Router,
-  user: string,
-  directed: ReadonlyMap<string, DirectedState>,
-  goodbye: XmlElement,
-  subscribers: ReadonlySet<string> = new Set(),
+  { user, session }: Omit<Speaker, 'resource'>,
+  presence: XmlElement,
+  to: Address,
+  isDue: () => boolean,
+  onSent?: () => void,
 ): void {
-  for (const [address, state] of directed) {
-    const bare = bareOf(address);
-    const broadcast =
-      subscribers.has(bare) && (address === bare || listenersOf(router, bare).some(({ jid }) => jid === address));
-    const { effects } = stepDirectedPresence(state, { type: 'resource.unavailable', broadcast });
-    if (effects.length > 0) sendPresence(router, user, goodbye, address);
+  const addressed = withAttributes(presence, { to: to.jid });
+  const envelope: Envelope = { stanza: addressed, sender: user, source: 'host', session, length: lengthOf(presence) };
+  let attempts = 0;
+  // Each answer of the hook comes in the user's turn, but a repeated one comes behind her later presence.
+  const send = (): void => {
+    if (attempts > 1 && !isDue()) return;
+    onSent?.();
+    router.send(envelope, to);
+  };
+  router.retries.run((retry) => ((attempts += 1), admit(router, envelope, to, send, retry)), isDue);
+}
+
+/** Whether a goodbye still holds: the address has not been shown the same full JID since. */
+export function isStillGone(router: Router, { user, resource }: Speaker, to: Address, isSubscribed: boolean): boolean {
+  const session = router.sessions.at(user, resource);
+  const record = session && router.recordOf(session);
+  if (session === undefined || record === undefined) return true;
+  return !isOwedGoodbye(record, to.jid) && !(isSubscribed && session.presence !== undefined);
+}
+
+/** Writes presence to the sessions that it is for. The news of a subscription goes to who has asked for the roster, and
+ *  so does its error (RFC 6121 §3.1.2, §3.1.6, §3.2.3, §3.3.3). */
+export function writePresence(router: Router, presence: XmlElement, { bare, resource }: Address): void {
+  const { type } = presence.attrs;
+  const isNews = isSubscriptionType(type) && type !== 'subscribe';
+  for (const session of router.sessions.of(bare)) {
+    const isTold = session.isInterested === true && (isNews || (type === 'error' && session.ending === undefined));
+    if (resource === undefined && (isTold || (!isNews && hearsPresence(router, session))))
+      router.write(session, presence);
+    else if (resource === session.resource) return router.write(session, presence);
   }
 }
 
-/** Routes a client's presence for somebody who is not known as a room. */
-export function sendDirected(router: Router, session: Session, presence: XmlElement, { jid, bare }: Address): void {
-  const { directed, user } = session;
-  const isAvailable = presence.attrs['type'] === undefined;
-  const isFull = (): boolean => !directed.has(jid) && directed.size >= router.limits.directed;
-  if (isFull()) for (const [address, state] of directed) if (state.hasTag('withdrawn')) directed.delete(address);
-  if (isAvailable && isFull()) return router.refuse(presence, 'resource-constraint');
-  // A withdrawal is worth remembering only where a broadcast may say it again.
-  if (!isAvailable && (isFull() || jid !== bare || session.presence === undefined)) directed.delete(jid);
-  else advanceDirected(session, jid, { type: isAvailable ? 'directed.available' : 'directed.unavailable' });
-  sendPresence(router, user, presence, presence.attrs['to'] ?? jid);
+/** Uses a user's roster in a sender's turn. */
+function withRoster(router: Router, sender: string, user: string, use: (roster: Roster) => void, isDue: () => boolean) {
+  const lookUp = () => router.rosters.of(user);
+  // The lookups of many contacts go on together.
+  const askOf = () => (sender === user ? lookUp : askedAhead(lookUp));
+  router.retries.run((fail) => router.queues.add(sender, { ask: askOf(), use, fail }), isDue);
 }
 
-function advanceDirected({ directed }: Session, address: string, event: DirectedPresenceEvent): void {
-  const { state } = stepDirectedPresence(directed.get(address) ?? stepDirectedPresence.initial, event);
-  if (state.hasTag('untold')) directed.delete(address);
-  else directed.set(address, state);
+/** Tells the user's other sessions and her subscribers that a session is available. */
+export function broadcastAvailable(router: Router, session: Session, presence: XmlElement): void {
+  const { user } = session;
+  session.presence = presence;
+  for (const other of listenersOf(router, user)) if (other !== session) router.write(other, presence, user);
+  const isDue = (): boolean => session.presence === presence;
+  const isDueFor = ({ bare }: Address): boolean => isDue() && isShownTo(router, session, bare);
+  let attempts = 0;
+  const use = (roster: Roster): void => {
+    const subscribers = contactsWith(roster, 'from').filter((each) => each !== user);
+    if (attempts > 1 && !isDue()) return;
+    const told = subscribers.flatMap((each) => addressOf(each) ?? []).filter((to) => attempts === 1 || isDueFor(to));
+    // One who is no subscriber any more must not hear when she leaves.
+    session.subscribers = new Set(subscribers.filter((each) => session.subscribers.has(each)));
+    for (const to of told) {
+      const onSent = (): unknown => session.subscribers.add(to.bare);
+      sendPresence(router, { user, session }, presence, to, () => isDueFor(to), onSent);
+    }
+    session.audience = { presence, subscribers: new Set(subscribers) };
+  };
+  const job = { length: lengthOf(presence), ask: () => router.rosters.of(user), use };
+  router.retries.run((fail) => ((attempts += 1), router.queues.add(user, { ...job, fail })), isDue);
+}
+
+/** Tells them that it is not. Those who have seen it must not go on seeing it, even if the roster is not to be had. */
+export function broadcastGoodbye(router: Router, speaker: Speaker, goodbye: XmlElement, farewell: Farewell): void {
+  const { user, resource, session } = speaker;
+  if (session !== undefined) session.presence = undefined;
+  for (const other of listenersOf(router, user)) if (other !== session) router.write(other, goodbye, user);
+  const tell = (subscribers: Iterable<string>): void => {
+    for (const bare of subscribers) {
+      const to = bare === user || farewell.withdrawn.has(bare) || farewell.told.has(bare) ? undefined : addressOf(bare);
+      farewell.told.add(to?.bare ?? user);
+      if (to !== undefined) sendPresence(router, speaker, goodbye, to, () => isStillGone(router, speaker, to, true));
+    }
+  };
+  const isDue = (): boolean => router.sessions.at(user, resource)?.presence === undefined;
+  let attempts = 0;
+  const use = (roster: Roster): void => {
+    if (attempts === 1 || isDue()) tell(contactsWith(roster, 'from'));
+    if (session?.isRemoved === true) tell(session.subscribers);
+  };
+  const attempt = (retry: () => void): void => {
+    const fail = (): void => (session === undefined ? retry() : tell(session.subscribers));
+    attempts += 1;
+    router.queues.add(user, { length: lengthOf(goodbye), ask: () => router.rosters.of(user), use, fail });
+  };
+  router.retries.run(attempt, isDue);
+}
+
+function isShownTo(router: Router, session: Session, subscriber: string): boolean {
+  const record = router.recordOf(session);
+  return session.presence !== undefined && record !== undefined && !isWithdrawn(record, subscriber);
 }
 
 /** Gets a session the presence of the user's other sessions and of her contacts. */
@@ -134,51 +151,101 @@ export function sendProbes(router: Router, session: Session): void {
   const { user, jid } = session;
   for (const other of router.sessions.of(user))
     if (other !== session && other.presence !== undefined) router.write(session, other.presence, user);
-  const probe = (to: Address | undefined): void => {
+  const isDue = (): boolean => hearsPresence(router, session);
+  const [asker, probe] = [addressOf(jid) as Address, stanza('presence', { from: user, type: 'probe' })];
+  const ask = (to: Address | undefined): void => {
     if (to === undefined || to.bare === user) return;
-    if (to.domain !== router.domain)
-      sendPresence(router, user, stanza('presence', { from: user, type: 'probe' }), to.bare);
+    if (to.domain !== router.domain) sendPresence(router, { user, session }, probe, to, isDue);
     // A contact of this server who is away stays silent (RFC 6121 §4.3.2).
-    else if (router.sessions.of(to.bare).some(({ presence }) => presence !== undefined))
-      receiveProbe(router, user, addressOf(jid) as Address, to);
+    else if (isShown(router, to.bare)) receiveProbe(router, user, asker, to);
   };
-  const use = (roster: Roster): void => contactsWith(roster, 'to').map(addressOf).forEach(probe);
-  router.queues.add(user, { ask: () => rosterOf(router, user), use });
+  withRoster(router, user, user, (roster) => contactsWith(roster, 'to').map(addressOf).forEach(ask), isDue);
 }
+
+const isShown = (router: Router, user: string): boolean =>
+  router.sessions.of(user).some(({ presence }) => presence !== undefined);
 
 /** Sends a session the requests for a subscription that wait for the user's answer (RFC 6121 §3.1.3). */
 export function deliverRequests(router: Router, session: Session): void {
   const [{ user }, { options, limits }] = [session, router];
+  const isDue = (): boolean => session.ending === undefined;
   const use = (roster: Roster): void => {
-    for (const { jid: from, isAsking, request } of session.ending === undefined ? roster : []) {
+    for (const { jid: from, isAsking, request } of isDue() ? roster : []) {
       if (isAsking !== true) continue;
-      const [kept] = request === undefined ? [stanza('presence', {})] : readElement(options.parse(request), limits);
-      router.write(session, withAttributes(kept, { from, type: 'subscribe' }), user);
+      const kept = request && router.guarded(() => readElement(options.parse(request), limits).element);
+      const asking = withAttributes(kept || stanza('presence', {}), { from, to: user, type: 'subscribe' });
+      const write = (): void => void (isDue() && router.write(session, asking));
+      const envelope: Envelope = { stanza: asking, sender: user, source: 'host' };
+      router.retries.run((retry) => admit(router, envelope, addressOf(user) as Address, write, retry), isDue);
     }
   };
-  router.queues.add(user, { ask: () => rosterOf(router, user), use });
+  withRoster(router, user, user, use, isDue);
 }
 
-/** Answers a subscriber, or one whom a session has told by name. Others learn nothing.
+/** Answers a subscriber, or one whom a session has told by name.
  *  @param probe undefined if the server asks for a session of its own */
-function receiveProbe(router: Router, sender: string, from: Address, to: Address, probe?: XmlElement): void {
+export function receiveProbe(router: Router, sender: string, from: Address, to: Address, probe?: XmlElement): void {
   const user = to.bare;
-  const reply = (presence: XmlElement): void => {
-    const asker = from.domain === router.domain && router.sessions.at(from.bare, from.resource ?? '');
-    if (asker) router.write(asker, presence, from.bare);
+  const asker = from.domain === router.domain ? router.sessions.at(from.bare, from.resource ?? '') : undefined;
+  const reply = (presence: XmlElement, address: Address, isDue: () => boolean, session?: Session): void => {
+    const onSent = (): unknown => presence === session?.presence && session.subscribers.add(from.bare);
     // In the user's own queue, her later broadcasts can't overtake it.
-    else if (!router.queues.isFull(user)) sendPresence(router, user, presence, from.bare);
+    if (asker === undefined)
+      return void (
+        router.queues.isFull(user) || sendPresence(router, { user, session }, presence, address, isDue, onSent)
+      );
+    const envelope: Envelope = { stanza: withAttributes(presence, { to: address.jid }), sender, source: 'host' };
+    const write = (): void => void (isDue() && (onSent(), router.write(asker, envelope.stanza)));
+    router.retries.run((retry) => admit(router, envelope, from, write, retry), isDue);
   };
   const use = (roster: Roster): void => {
-    const mayKnow = from.bare === user || contactsWith(roster, 'from').includes(from.bare);
-    const answers = router.sessions.of(user).flatMap(({ jid, presence, directed }) => {
-      if (to.resource === undefined) return (mayKnow && presence) || [];
-      const isTold = [from.jid, from.bare].some((each) => directed.get(each)?.hasTag('told') === true);
-      return jid === to.jid && (isTold || (mayKnow && presence)) ? stanza('presence', { from: jid }) : [];
-    });
-    answers.forEach(reply);
-    if (answers.length === 0 && mayKnow && probe !== undefined)
-      reply(stanza('presence', { id: probe.attrs['id'], from: to.jid, type: 'unavailable' }));
+    const [contact, bare] = [contactIn(roster, from.bare), addressOf(from.bare) as Address];
+    const mayKnow = from.bare === user || isSubscriber(contact);
+    const seen = (): Session[] =>
+      router.sessions
+        .of(user)
+        .filter((each) => (to.full ?? each.jid) === each.jid && isShownTo(router, each, from.bare));
+    const named = router.sessions.at(user, to.resource ?? '');
+    const isKnown = (): boolean => {
+      const record = named && router.recordOf(named);
+      return record !== undefined && isTold(record, from);
+    };
+    const answer = probeAnswerOf({ mayKnow, isTold: isKnown(), hasAsked: contact?.isAsking === true });
+    const shown = answer === 'presence' ? seen() : [];
+    const own = (type: string, jid: string) => stanza('presence', { id: probe?.attrs['id'], from: jid, type });
+    if (answer === 'resource' || (to.resource !== undefined && shown.length > 0))
+      reply(stanza('presence', { from: to.jid }), from, () => isKnown() || seen().length > 0, named);
+    else if (answer === 'presence' && shown.length === 0 && probe !== undefined)
+      reply(own('unavailable', to.jid), bare, () => seen().length === 0);
+    // The subscriptions of this domain's users are the embedder's, and without `rosterOf` so are all.
+    else if (answer === 'unsubscribed' && from.domain !== router.domain && router.options.rosterOf !== undefined)
+      reply(own('unsubscribed', user), bare, () => false);
+    else
+      for (const each of shown) {
+        const presence = each.presence as XmlElement;
+        reply(presence, bare, () => each.presence === presence && isShownTo(router, each, from.bare), each);
+      }
   };
-  router.queues.add(sender, { ask: askedAhead(() => rosterOf(router, user)), use });
+  const isDue = (): boolean => isShown(router, user) && asker?.ending === undefined;
+  withRoster(router, sender, user, use, isDue);
+}
+
+/** Follows what the embedder tells others in a session's name, as at the begin and the end of a subscription. */
+export function noteSpokenFor(router: Router, presence: XmlElement, to: Address): void {
+  const { from = '', type } = presence.attrs;
+  const session = router.sessions.of(bareOf(from)).find(({ jid }) => jid === from);
+  const record = session && router.recordOf(session);
+  if (session === undefined || record === undefined) return;
+  if (type === undefined && to.resource === undefined) session.subscribers.add(to.bare);
+  if (type !== 'unavailable') return;
+  session.subscribers.delete(to.jid);
+  if (isOwedGoodbye(record, to.jid))
+    router.accountOf(session.user)?.tell(record, { type: 'directed.forgotten', room: to.jid });
+}
+
+/** Those who were sent a session's presence, and no goodbye since. */
+export function addressesSeeing(router: Router, session: Session): string[] {
+  const record = router.recordOf(session);
+  const told = [...(record?.directed?.keys() ?? [])].filter((each) => record && isOwedGoodbye(record, each));
+  return [...new Set([...[...session.subscribers].filter((each) => isShownTo(router, session, each)), ...told])];
 }

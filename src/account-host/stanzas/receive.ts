@@ -2,66 +2,82 @@
  *  @module */
 import { childIn } from '../../../machines/stanzas/element.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
-import { iqFaultOf, isAnswer } from '../../../machines/stanzas/errors.ts';
-import { isJoin, priorityOf } from '../../../machines/stanzas/presence.ts';
+import { isAnswer, isSubscriptionType } from '../../../machines/stanzas/errors.ts';
+import { priorityOf } from '../../../machines/stanzas/presence.ts';
+import { isBindRequest, requestKeyOf } from '../../../machines/stanzas/requests.ts';
+import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { addressOf } from './address.ts';
-import { sendDirected } from './presence.ts';
-import { sendToRoom } from './rooms.ts';
-import { requestKeyOf } from './router.ts';
+import type { Address } from './address.ts';
+import { admit, submit } from './admission.ts';
+import { sendDirected } from './directed.ts';
+import { withoutStanzaIds } from './router.ts';
 import type { Envelope, Router } from './router.ts';
 import type { Session } from './session.ts';
-import { PING, ROSTER, resultOf, withAttributes } from './xml.ts';
+import type { Throttle } from './throttle.ts';
+import { PING, ROSTER, faultOf, resultOf, withAttributes } from './xml.ts';
+import type { ReadElement } from './xml.ts';
 
 const INVISIBLE = 'urn:xmpp:invisible:1';
-const subscriptionTypes: ReadonlySet<unknown> = new Set(['subscribe', 'subscribed', 'unsubscribe', 'unsubscribed']);
 
 const isSessionRequest = (stanza: XmlElement): boolean =>
   stanza.name === 'iq' && childIn(stanza, 'session', 'urn:ietf:params:xml:ns:xmpp-session') !== undefined;
 
-export function receiveStanza(router: Router, session: Session, given: XmlElement, length: number): void {
-  const stanza = withAttributes(given, { from: session.jid });
-  const envelope = { stanza, sender: session.user, length, onSafe: session.stream.accept() };
+type Received = Envelope & { readonly session: Session };
+
+export function receiveStanza(router: Router, session: Session, read: ReadElement, throttle?: Throttle): void {
+  const [{ user, jid, stream }, { element, length }] = [session, read];
+  const stanza = withAttributes(element.name === 'message' ? withoutStanzaIds(element, user) : element, { from: jid });
+  const [counted, released] = [stream.accept(), throttle?.accept(length)];
+  const onSafe = released === undefined ? counted : () => (counted(), released());
+  const to = addressOf(stanza.attrs['to'] ?? user);
+  take(router, { stanza, sender: user, source: 'client', session, length, onSafe }, to, faultOf(read));
+  // A client that is paused can't acknowledge what it sends to its own user.
+  throttle?.follow(to === undefined || to.bare === user ? undefined : router.recipientOf(to.bare));
+}
+
+function take(router: Router, received: Received, to: Address | undefined, fault?: StanzaErrorCondition): void {
+  const { stanza, session, sender, length, onSafe } = received;
   const { name, attrs } = stanza;
-  const isBroadcast = name === 'presence' && attrs['to'] === undefined;
-  // Messages wait for the end of a login. Presence without an address ends it by its own event, with its priority.
+  const isBroadcast = name === 'presence' && attrs['to'] === undefined && attrs['type'] === undefined;
+  // Messages wait for the end of a login. Available presence ends it by its own event, with its priority.
   if (!isBroadcast) router.tell(session, { type: isSessionRequest(stanza) ? 'session.requested' : 'element.received' });
-  const isForServer = [undefined, session.user, router.domain].includes(attrs['to']?.toLowerCase());
-  if (name === 'iq' && isAnswer(stanza)) {
+  const isForServer = to?.jid === session.user || to?.jid === router.domain;
+  if (name === 'iq' && isAnswer(stanza) && to !== undefined) {
     if (isForServer) session.stream.receiveAnswer(attrs['id']);
-    for (const asker of isForServer ? [session.user, router.domain] : [attrs['to']])
+    for (const asker of isForServer ? [session.user, router.domain] : [to.jid])
       session.requests.delete(requestKeyOf(asker, attrs['id']));
   }
-  if (router.queues.isFull(session.user)) return router.refuse(stanza, 'resource-constraint', envelope.onSafe);
-  if (name === 'presence') receivePresence(router, session, envelope);
-  else if (name === 'iq') receiveIq(router, session, envelope, isForServer);
-  else router.send(envelope);
+  const refuse = (refused: XmlElement, condition: StanzaErrorCondition): void =>
+    router.queues.add(sender, { length, use: () => router.refuse(refused, condition, onSafe) });
+  if (router.queues.isFull(sender)) router.refuse(stanza, 'resource-constraint', onSafe);
+  else if (to === undefined) refuse(withAttributes(stanza, { to: router.domain }), 'jid-malformed');
+  else if (fault !== undefined) refuse(stanza, fault);
+  else if (name === 'presence') receivePresence(router, received, to);
+  else if (name === 'iq') receiveIq(router, received, to, isForServer);
+  else submit(router, received, to);
 }
 
 /** Acts on a stanza after the client's earlier ones (RFC 6120 §10.1), unless its session has ended meanwhile. */
-function inTurn(router: Router, session: Session, { sender, length, onSafe }: Envelope, act: () => void): void {
+function inTurn(router: Router, { session, sender, length, onSafe }: Received, act: () => void): void {
   const use = (): void => {
-    if (session.ending === undefined || !hasEnded(router, session)) act();
+    if (session.ending === undefined || router.recordOf(session)?.hasEnded === false) act();
     onSafe?.();
   };
   router.queues.add(sender, { length, use });
 }
 
-const hasEnded = (router: Router, session: Session): boolean =>
-  (router.stateOf(session)?.session.value ?? 'ended') === 'ended';
-
-function receiveIq(router: Router, session: Session, envelope: Envelope, isForServer: boolean): void {
-  const { stanza } = envelope;
+function receiveIq(router: Router, received: Received, to: Address, isForServer: boolean): void {
+  const { stanza, session } = received;
   const { type } = stanza.attrs;
-  if (iqFaultOf(stanza) !== undefined)
-    return inTurn(router, session, envelope, () => router.refuse(stanza, 'bad-request'));
+  if (isForServer && isBindRequest(stanza)) return inTurn(router, received, () => router.refuse(stanza, 'not-allowed'));
   const isSession = isSessionRequest(stanza);
   if (!isAnswer(stanza) && !isSession && childIn(stanza, 'ping', PING) === undefined)
     router.tell(session, { type: 'request.received' });
   if (isForServer && type === 'get' && childIn(stanza, 'query', ROSTER)) session.isInterested = true;
   const command = childIn(stanza, 'invisible', INVISIBLE) ?? childIn(stanza, 'visible', INVISIBLE);
-  if (!isForServer || type !== 'set' || (!isSession && !command)) return router.send(envelope);
-  inTurn(router, session, envelope, () => {
-    const { probe = 'false' } = command?.attrs ?? {};
+  if (!isForServer || type !== 'set' || (!isSession && !command)) return submit(router, received, to);
+  inTurn(router, received, () => {
+    const { probe = 'false' } = command?.name === 'invisible' ? command.attrs : {};
     if (!['true', '1', 'false', '0'].includes(probe)) return router.refuse(stanza, 'bad-request');
     if (command?.name === 'visible') router.tell(session, { type: 'presence.visible' });
     else if (command) router.tell(session, { type: 'presence.invisible', probe: probe === 'true' || probe === '1' });
@@ -69,17 +85,18 @@ function receiveIq(router: Router, session: Session, envelope: Envelope, isForSe
   });
 }
 
-function receivePresence(router: Router, session: Session, envelope: Envelope): void {
-  const { stanza } = envelope;
-  const { to, type } = stanza.attrs;
-  const address = to === undefined ? undefined : addressOf(to);
-  if (to !== undefined && (address === undefined || type === 'probe' || type === 'error')) return router.send(envelope);
-  if (subscriptionTypes.has(type) && address !== undefined) return router.pass('handle', envelope);
-  inTurn(router, session, envelope, () => {
+function receivePresence(router: Router, received: Received, to: Address): void {
+  const { stanza, session } = received;
+  const { type, to: address } = stanza.attrs;
+  const act = (run: () => void): void => inTurn(router, received, run);
+  if (type === 'probe' || (type === 'error' && address !== undefined)) return submit(router, received, to);
+  if (address !== undefined) {
+    const direct = (): void => act(() => sendDirected(router, session, stanza, to));
+    return admit(router, received, to, isSubscriptionType(type) ? () => router.handle(received) : direct);
+  }
+  act(() => {
     const priority = type === 'unavailable' ? 0 : priorityOf(stanza);
     if (priority === undefined || (type !== undefined && type !== 'unavailable')) router.refuse(stanza, 'bad-request');
-    else if (address === undefined) router.tell(session, { type: `presence.${type ?? 'available'}`, priority }, stanza);
-    else if (session.rooms.has(address.bare) || isJoin(stanza)) sendToRoom(router, session, stanza, address);
-    else sendDirected(router, session, stanza, address);
+    else router.tell(session, { type: `presence.${type ?? 'available'}`, priority }, stanza);
   });
 }

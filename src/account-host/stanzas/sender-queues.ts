@@ -1,6 +1,7 @@
 /** Keeps what each sender causes in order while the embedder's callbacks answer late, and bounds what waits for them
  *  or for the store. Spec: RFC 6120 §10.1. @module */
 import type { HubClock } from '../../hub/platform.ts';
+import { isPromise } from '../store-queue.ts';
 import type { StanzaHostLimits } from './api.ts';
 
 /** What a stanza takes beside its text, in characters, so that the limits also bound the number of short ones. */
@@ -12,8 +13,9 @@ export interface Job<Value = unknown> {
   /** Calls the embedder when the job's turn has come.
    *  @param isLate its time is over, so a promise that is still open fails at once */
   ask?(isLate: boolean): Value | PromiseLike<Value>;
-  /** Jobs that it adds for the same sender come before those that wait. */
-  use(value: Value): unknown;
+  /** Jobs that it adds for the same sender come before those that wait.
+   *  @param deadline its own, in milliseconds since the epoch */
+  use(value: Value, deadline: number): unknown;
   /** Called in place of `use` if `ask` throws, rejects or is too late. */
   fail?(): unknown;
 }
@@ -32,14 +34,11 @@ interface Queue {
   running?: { readonly deadline: number; readonly added: Entry[] } | undefined;
 }
 
-const isThenable = (value: unknown): value is PromiseLike<unknown> =>
-  typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
-
 /** Begins a lookup at once, and gives the `ask` of its job. The lookups for a burst then don't add up. */
 export function askedAhead<Value>(lookUp: () => Value | PromiseLike<Value>): () => Value | PromiseLike<Value> {
   try {
     const answer = lookUp();
-    if (!isThenable(answer)) return () => answer;
+    if (!isPromise(answer)) return () => answer;
     const promise = Promise.resolve(answer as PromiseLike<Value>);
     // A failure is reported in the job's turn.
     promise.catch(() => {});
@@ -51,8 +50,8 @@ export function askedAhead<Value>(lookUp: () => Value | PromiseLike<Value>): () 
   }
 }
 
-/** Bounds the messages that the accounts hold in memory while their store is slow or away. */
-export class UnsafeMessages {
+/** Bounds what waits beyond the senders' queues: for a slow store, or for a slow `route`. */
+export class Budget {
   readonly #lengths = new Map<string, number>();
   readonly #limits: StanzaHostLimits;
   #length = 0;
@@ -61,7 +60,7 @@ export class UnsafeMessages {
     this.#limits = limits;
   }
 
-  /** @returns what to call once the message is safe; undefined if it must be refused */
+  /** @returns what to call once the stanza waits no more; undefined if there is no room for it */
   admit(sender: string, length = 0): (() => void) | undefined {
     const { waitingLength, totalWaitingLength } = this.#limits;
     if ((this.#lengths.get(sender) ?? 0) >= waitingLength || this.#length >= totalWaitingLength) return undefined;
@@ -99,11 +98,13 @@ export class SenderQueues {
     return this.#length >= this.#limits.totalWaitingLength;
   }
 
-  /** Runs a job at once, or after those of the same sender. It takes a job beyond the limits, such as a goodbye. */
-  add<Value>(sender: string, job: Job<Value>): void {
+  /** Runs a job at once, or after those of the same sender. It takes a job beyond the limits, such as a goodbye.
+   *  @param until the deadline of a job that has waited elsewhere */
+  add<Value>(sender: string, job: Job<Value>, until?: number): void {
     const known = this.#queues.get(sender);
     const queue = known ?? { newer: [], older: [], length: 0 };
-    const deadline = queue.running?.deadline ?? this.#clock.now() + (this.#isTotalReached ? 0 : this.#limits.waitMs);
+    const deadline =
+      until ?? queue.running?.deadline ?? this.#clock.now() + (this.#isTotalReached ? 0 : this.#limits.waitMs);
     (queue.running?.added ?? queue.newer).push({ job, deadline });
     this.#count(queue, job, 1);
     if (known !== undefined) return;
@@ -132,7 +133,7 @@ export class SenderQueues {
       this.#report(error);
       return onFailure();
     }
-    if (!isThenable(answer)) return onAnswer(answer);
+    if (!isPromise(answer)) return onAnswer(answer);
     let isOpen = true;
     const end = (run: () => void): void => {
       if (!isOpen) return;
@@ -162,7 +163,7 @@ export class SenderQueues {
       };
       // The system's clock may have been set back.
       const leftMs = Math.min(Math.max(0, deadline - this.#clock.now()), this.#limits.waitMs);
-      const use = (value: unknown): void => end(() => job.use(value));
+      const use = (value: unknown): void => end(() => job.use(value, deadline));
       this.call(
         () => job.ask?.(leftMs === 0),
         use,

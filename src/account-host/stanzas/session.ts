@@ -1,36 +1,37 @@
 /** What the stanza host keeps of a session: its stream, and the XML and addresses that the machines leave out.
  *  @module */
-import type { stepDirectedPresence } from '../../../machines/resource/directed-presence.ts';
 import type { ResourceObserver } from '../../../machines/resource/api.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
-import type { StreamManagementHost } from '../stream-management.ts';
-import type { StanzaConnection } from './api.ts';
+import type { OpenRequests } from '../../../machines/stanzas/requests.ts';
+import type { MeasuredStream } from '../stream-management.ts';
+import type { Connection } from './connection.ts';
 import type { StreamFault } from './xml.ts';
-
-export type DirectedState = typeof stepDirectedPresence.initial;
 
 export interface Session {
   readonly id: string;
   readonly user: string;
   readonly resource: string;
   readonly jid: string;
-  readonly stream: StreamManagementHost;
+  readonly stream: MeasuredStream;
   readonly observer: ResourceObserver | undefined;
-  /** Its nick in each room that owes it a goodbye. */
-  readonly rooms: Map<string, string | undefined>;
-  /** What it has told the others by directed presence. */
-  readonly directed: Map<string, DirectedState>;
-  /** The iq requests that it has not answered, without their payload, by sender and id. */
-  readonly requests: Map<string, XmlElement>;
+  readonly requests: OpenRequests<XmlElement>;
   /** Undefined while it waits to be resumed. */
-  connection: StanzaConnection | undefined;
-  /** What its subscribers see, and who these were at the last broadcast. */
+  connection: Connection | undefined;
+  /** What its subscribers see. */
   presence?: XmlElement | undefined;
-  subscribers?: readonly string[];
+  /** Those who were sent that, for a goodbye at which the roster is not to be had. */
+  subscribers: Set<string>;
+  /** The last presence whose subscribers were looked up, and all of these, admitted or not. */
+  audience?: { readonly presence: XmlElement; readonly subscribers: ReadonlySet<string> };
   /** It has asked for the roster (RFC 6121 §2.2). */
   isInterested?: true;
+  /** How many of its client's stanzas wait for `route`, and what waits for them. */
+  routing: number;
+  onRouted?: (() => void) | undefined;
   /** Why it ends. From then on its stanzas are ignored. */
   ending?: Ending;
+  /** Its user is being removed, perhaps behind her roster. */
+  isRemoved?: true;
 }
 
 /** A stream error, the client's closing tag, or the loss of its connection. */

@@ -1,17 +1,20 @@
 /** A stanza host in this process, on SQLite in memory and a simulated clock, and a second one for the place `there`.
- *  Their embedder has subscriptions, a link between the two, and rooms that only welcome, pass on and say goodbye.
- *  @module */
+ *  Their embedder has the guide's recipes, a link between the two, and rooms that only welcome, pass on and say
+ *  goodbye. @module */
 import { DatabaseSync } from 'node:sqlite';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { featuresOf } from '../../../docs/examples/host-features/features.ts';
 import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import { createStanzaHost, memoryAccountsStore, sqliteAccountsStore } from '../../../machines/index.ts';
-import type { AccountsStore, StanzaHost, StanzaHostOptions, StoredStanza } from '../../../machines/index.ts';
+import type { AccountsStore, StanzaHostOptions, StoredStanza } from '../../../machines/index.ts';
+import type { StanzaHostWithSessions as StanzaHost } from '../../../machines/index.ts';
+import { isSubscriptionType } from '../../../machines/stanzas/errors.ts';
 import { addressOf } from '../../../src/account-host/stanzas/address.ts';
 import { BIND } from '../../../src/account-host/stanzas/xml.ts';
-import { Contacts } from './embedder-contacts.ts';
 import { Rooms } from '../../../properties/guarantees/stanza-host/embedder-rooms.ts';
+import { CoreRooms } from './core-rooms.ts';
 import { SteppedClock } from './stepped-clock.ts';
 import { DOMAIN } from './world.ts';
 import type { Client, Controls, Place, World } from './world.ts';
@@ -22,6 +25,8 @@ const THERE = 'mantua.test';
 export interface StanzaHostWorldOptions extends Partial<StanzaHostOptions<Element>> {
   /** The embedder's callbacks answer in a later turn. */
   readonly isLate?: boolean;
+  /** The rooms of both places are those of a whole server. */
+  readonly hasWholeRooms?: boolean;
   /** That of an earlier host. */
   readonly database?: DatabaseSync;
 }
@@ -35,7 +40,7 @@ export class StanzaHostWorld implements World, Controls {
   readonly clock = new SteppedClock();
   readonly #there: StanzaHost<Element>;
   readonly #users = new Set<string>();
-  readonly #contacts = new Contacts((jid) => this.#hostOf(jid));
+  readonly #rooms: CoreRooms | undefined;
   #storeState: Parameters<Controls['setStore']>[0] = 'answers';
   readonly #held: (() => void)[] = [];
   /** How many late callbacks have not answered. */
@@ -49,33 +54,41 @@ export class StanzaHostWorld implements World, Controls {
     return world;
   }
 
-  private constructor({ isLate = false, database = new DatabaseSync(':memory:'), ...options }: StanzaHostWorldOptions) {
+  private constructor(given: StanzaHostWorldOptions) {
+    const { isLate = false, hasWholeRooms = false, database = new DatabaseSync(':memory:'), ...options } = given;
+    const [here, there] = [featuresOf(() => this.host, DOMAIN), featuresOf(() => this.#there, THERE)];
     const deliver = (stanza: Element): boolean => this.#hostOf(stanza.attrs.to ?? '').deliver(stanza);
-    const rooms = new Rooms(deliver);
+    const rooms =
+      (this.#rooms = hasWholeRooms ? new CoreRooms([DOMAIN, THERE], deliver) : undefined) ?? new Rooms(deliver);
     const route = (stanza: Element): unknown => {
       const domain = addressOf(stanza.attrs.to ?? '')?.domain ?? '';
       if (!Object.values(this.domains).includes(domain)) return false;
-      return domain.startsWith('rooms.') ? rooms.take(stanza) : deliver(stanza);
+      if (domain.startsWith('rooms.')) return rooms.take(stanza);
+      const isSubscription = stanza.is('presence') && isSubscriptionType(stanza.attrs.type);
+      return isSubscription ? (domain === THERE ? there : here).subscriptions.receive(stanza) : deliver(stanza);
     };
     const answer = <Value>(give: () => Value): Value | Promise<Value> => {
       if (!isLate) return give();
       this.#open += 1;
       return nextTurn().then(() => ((this.#open -= 1), give()));
     };
-    const shared: Omit<StanzaHostOptions<Element>, 'domain' | 'store'> = {
+    const shared = ({ options: features }: typeof here): Omit<StanzaHostOptions<Element>, 'domain' | 'store'> => ({
+      ...features,
+      // A test's own `rosterOf` reports no change.
+      cachesRosters: options.rosterOf === undefined,
       edition: NEWEST_EDITION,
       parse,
       clock: this.clock,
       hasUser: (user) => answer(() => this.#users.has(user)),
-      rosterOf: (user) => answer(() => this.#contacts.rosterOf(user)),
+      rosterOf: (user) => answer(() => features.rosterOf(user)),
       route: (stanza) => answer(() => route(stanza)),
-      handle: (stanza) => answer(() => this.#contacts.handle(stanza)),
+      handle: (stanza) => answer(() => features.handle(stanza)),
       onError: (error) => this.errors.push(error),
-    };
+    });
     this.database = database;
-    this.#there = createStanzaHost({ ...shared, domain: THERE, store: memoryAccountsStore() });
+    this.#there = createStanzaHost({ ...shared(there), domain: THERE, store: memoryAccountsStore() });
     this.host = createStanzaHost({
-      ...shared,
+      ...shared(here),
       domain: DOMAIN,
       store: this.#controlled(sqliteAccountsStore(database, { clock: this.clock })),
       onReplaced: () => this.host.stop(),
@@ -152,7 +165,7 @@ export class StanzaHostWorld implements World, Controls {
   }
 
   async #rest(): Promise<void> {
-    do await nextTurn();
+    do await Promise.all([nextTurn(), this.#rooms?.settle()]);
     while (this.#open > 0);
   }
 

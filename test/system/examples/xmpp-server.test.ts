@@ -247,7 +247,11 @@ test.for([
   const [desk, phone] = [juliet('desk'), juliet('phone', resumable, '<presence/>')];
   write(1);
   phone.send(...frames);
-  for (let seconds = 0; seconds < 89; seconds += 1) advance(1_000);
+  for (let seconds = 0; seconds < 89; seconds += 1) {
+    advance(1_000);
+    // The desk is asked for a sign of life too.
+    if (seconds === 60) desk.send('<iq type="result" id="alive" to="localhost"/>');
+  }
   expect(desk.bodies()).toBe('');
   advance(1_000);
   expect(desk.bodies()).toBe(bodies);

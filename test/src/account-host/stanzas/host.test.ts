@@ -4,49 +4,12 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import type { InspectionEvent } from 'xstate';
-import { createStanzaHost, memoryAccountsStore } from '../../../../machines/index.ts';
+import { createStanzaHost, memoryAccountsStore, sqliteAccountsStore } from '../../../../machines/index.ts';
 import type { StanzaHostOptions } from '../../../../machines/index.ts';
-import { BIND, SM } from '../../../../src/account-host/stanzas/xml.ts';
+import { SM } from '../../../../src/account-host/stanzas/xml.ts';
 import { StanzaHostWorld } from '../../../support/world/stanza-host.ts';
 import type { StanzaHostWorldOptions } from '../../../support/world/stanza-host.ts';
-
-const ROOM = 'garden@rooms.localhost';
-const MUC = 'http://jabber.org/protocol/muc';
-
-const chat = (to: string, id: string | number): string =>
-  `<message to="${to}" type="chat" id="${id}"><body>Good night</body></message>`;
-const join = (nick: string): string => `<presence to="${ROOM}/${nick}"><x xmlns="${MUC}"/></presence>`;
-const never = (): Promise<never> => new Promise(() => {});
-
-/** An element as its name, its id or count, and its error or type. */
-function summaryOf(element: Element): string {
-  const error = element.name === 'stream:error' ? element : element.getChild('error');
-  const { id, h, type } = element.attrs;
-  return [element.name, id ?? h, error?.getChildElements()[0]?.name ?? type].filter(Boolean).join(' ');
-}
-
-async function start(options: StanzaHostWorldOptions = {}) {
-  const world = await StanzaHostWorld.start(options);
-  for (const name of ['juliet', 'romeo']) await world.account(name);
-  /** Its socket closes only when the test says so. */
-  async function connect(name: string, ...elements: string[]) {
-    const heard: string[] = [];
-    const client = world.host.attach(`${name}@localhost`, {
-      send: (xml) => heard.push(summaryOf(parse(xml))),
-      close: () => heard.push('closed'),
-      destroy: () => heard.push('destroyed'),
-    });
-    const send = (...all: string[]): Promise<void> => {
-      for (const xml of all) client.receive(parse(xml));
-      return world.settle();
-    };
-    await send(`<iq id="b" type="set"><bind xmlns="${BIND}"><resource>a</resource></bind></iq>`);
-    heard.length = 0;
-    await send(...elements);
-    return { ...client, send, read: () => heard.splice(0) };
-  }
-  return { world, connect };
-}
+import { MUC, ROOM, chat, join, never, start, summaryOf } from './clients.ts';
 
 describe('callbacks', () => {
   test.for([
@@ -63,14 +26,29 @@ describe('callbacks', () => {
 
   test("a sender's stanzas keep their order, and no other sender waits for them", async () => {
     const answer = Promise.withResolvers<boolean>();
-    const { world, connect } = await start({ route: () => answer.promise });
+    const { world, connect } = await start({ handle: () => answer.promise });
     const juliet = await connect('juliet');
-    await connect('romeo', chat('tybalt@verona.test', 1), chat('juliet@localhost', 2), chat('juliet@localhost', 3));
+    await connect('romeo', chat('localhost', 1), chat('juliet@localhost', 2), chat('juliet@localhost', 3));
     await connect('nurse', chat('juliet@localhost', 4));
     expect(juliet.read()).toEqual(['message 4 chat']);
     answer.resolve(true);
     await world.settle();
     expect(juliet.read()).toEqual(['message 2 chat', 'message 3 chat']);
+  });
+
+  test('only the stanzas to the same domain wait for route, and so does the logout', async () => {
+    const [answer, routed] = [Promise.withResolvers<boolean>(), [] as unknown[]];
+    const route = ({ attrs: { id } }: Element) => routed.push(id) > 1 || answer.promise;
+    const { world, connect } = await start({ route });
+    const juliet = await connect('juliet');
+    const addresses = ['tybalt@verona.test', 'paris@verona.test', 'friar@padua.test', 'juliet@localhost'];
+    const romeo = await connect('romeo', ...addresses.map(chat));
+    romeo.end();
+    expect([routed, juliet.read(), romeo.read()]).toEqual([['0', '2'], ['message 3 chat'], []]);
+    answer.resolve(false);
+    await world.settle();
+    expect(routed).toEqual(['0', '2', '1']);
+    expect(romeo.read()).toEqual(['message 0 remote-server-not-found', 'closed']);
   });
 
   test('the waits of a burst do not add up, and no message is acknowledged before its error', async () => {
@@ -169,22 +147,44 @@ describe('after a crash', () => {
         + `<x xmlns="${MUC}#user"><status code="110"/><status code="${code}"/></x></presence>`,
     );
 
-  test.for<[string, Element[], string[], string]>([
-    ['that she has asked for', [], [], 'Juliet'],
-    ['that the room has given her', [selfPresence('Capulet', 210)], [], 'Capulet'],
+  test.for<[string, Element[], string[], string[]]>([
+    ['that she has asked for', [], [], ['Juliet']],
+    ['that the room has given her', [selfPresence('Capulet', 210)], [], ['Capulet']],
     [
       'to which she has changed',
       [selfPresence('Juliet', 100), selfPresence('Juliet', 303, 'unavailable'), selfPresence('Jule', 100)],
       [],
-      'Jule',
+      ['Jule'],
     ],
-    ['that she has while she asks for another', [selfPresence('Juliet', 100)], [join('Romeo')], 'Juliet'],
-  ])('a room gets the goodbye under the nick %s', async ([, answers, later, nick]) => {
+    [
+      'that she has, and the one that she asks for',
+      [selfPresence('Juliet', 100)],
+      [join('Romeo')],
+      ['Juliet', 'Romeo'],
+    ],
+  ])('a room gets the goodbye under the nick %s', async ([, answers, later, nicks]) => {
     const { world, connect } = await start({ route: () => true });
     const juliet = await connect('juliet', join('Juliet'));
     for (const answer of answers) world.host.deliver(answer);
     await juliet.send(...later);
-    expect(await routedAfter(world)).toEqual([`unavailable from juliet@localhost/a to ${ROOM}/${nick}`]);
+    expect(await routedAfter(world)).toEqual(
+      nicks.map((nick) => `unavailable from juliet@localhost/a to ${ROOM}/${nick}`),
+    );
+  });
+
+  test('so does a gateway that was told by name, and only once', async () => {
+    const { world, connect } = await start({ route: () => true });
+    await connect('juliet', '<presence to="gateway.verona.test"/>', '<presence to="romeo@localhost"/>');
+    expect(await routedAfter(world)).toEqual(['unavailable from juliet@localhost/a to gateway.verona.test']);
+    expect(await routedAfter(world)).toEqual([]);
+  });
+
+  test('the record of 0.9.0 for a room gives one goodbye', async () => {
+    const { world } = await start();
+    const text = JSON.stringify({ version: 1, session: 's', resource: 'a', room: ROOM, nick: 'Juliet' });
+    await sqliteAccountsStore(world.database).save('juliet@localhost', [{ key: `session ["s","${ROOM}"]`, text }]);
+    expect(await routedAfter(world)).toEqual([`unavailable from juliet@localhost/a to ${ROOM}/Juliet`]);
+    expect(await routedAfter(world)).toEqual([]);
   });
 
   test('a subscriber on another server gets the goodbye', async () => {
@@ -195,6 +195,24 @@ describe('after a crash', () => {
       'unavailable from juliet@localhost/a to romeo@verona.test',
     ]);
   });
+});
+
+test('a message that 0.9.0 has stored with a broken namespace comes without that element', async () => {
+  const { world, connect } = await start();
+  const xml = chat('juliet@localhost', 1).replace('</body>', '</body><x xmlns="urn:example" xmlns:p=""/>');
+  await sqliteAccountsStore(world.database).append('juliet@localhost', [{ message: { xml, acceptedAt: 0 } }]);
+  const { texts } = await connect('juliet', '<presence/>');
+  expect(texts.at(-1)).toMatch(/ id="1".*><body>Good night<\/body><delay [^>]*><\/message>$/);
+});
+
+test("the error for a session's goodbye doesn't reach the next one with that resource", async () => {
+  const answer = Promise.withResolvers<boolean>();
+  const { world, connect } = await start({ route: ({ attrs }) => attrs.type === undefined || answer.promise });
+  await connect('juliet', '<presence to="gateway.verona.test"/>');
+  const next = await connect('juliet');
+  answer.resolve(false);
+  await world.settle();
+  expect(next.read()).toEqual([]);
 });
 
 describe('stop', () => {

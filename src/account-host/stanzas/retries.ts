@@ -1,0 +1,41 @@
+/** Repeats work that a failed callback has left undone, where no stanza can go back to say so. @module */
+import { scopedClock, unref } from '../../hub/platform.ts';
+import type { HubClock } from '../../hub/platform.ts';
+
+/** The pause doubles from the first to the longest. */
+const [FIRST_MS, LONGEST_MS] = [1_000, 30_000];
+/** About an hour. */
+const MOST_ATTEMPTS = 125;
+/** Of all users together. */
+const MOST_WAITING = 100_000;
+
+/** One attempt at some work.
+ *  @param retry has it tried again later */
+export type Attempt = (retry: () => void) => void;
+
+export class Retries {
+  readonly #clock: ReturnType<typeof scopedClock>;
+  #waiting = 0;
+
+  constructor(clock: HubClock) {
+    this.#clock = scopedClock(clock);
+  }
+
+  /** Makes the first attempt at once.
+   *  @param isDue whether a further one is still of use */
+  run(attempt: Attempt, isDue: () => boolean, failures = 0): void {
+    attempt(() => {
+      if (failures >= MOST_ATTEMPTS || this.#waiting >= MOST_WAITING) return;
+      const again = (): void => {
+        this.#waiting -= 1;
+        if (isDue()) this.run(attempt, isDue, failures + 1);
+      };
+      this.#waiting += 1;
+      unref(this.#clock.setTimeout(again, Math.min(FIRST_MS * 2 ** failures, LONGEST_MS)));
+    });
+  }
+
+  end(): void {
+    this.#clock.end();
+  }
+}
