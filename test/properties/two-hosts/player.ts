@@ -1,0 +1,164 @@
+/** Plays acts on one world, with clients that read by a strict parser, count, and answer each request. @module */
+import { SaxesParser } from 'saxes';
+import { seats } from './history.ts';
+import type { Act } from './history.ts';
+import { CLOSE } from './worlds.ts';
+import type { Line, World } from './worlds.ts';
+
+const SM = 'xmlns="urn:xmpp:sm:3"';
+
+/** An element whose prefixes are resolved. */
+export interface Tree {
+  readonly name: string;
+  readonly uri: string;
+  readonly attrs: Readonly<Record<string, string | undefined>>;
+  readonly children: (Tree | string)[];
+  /** For a first-level element, which of the world's connections has brought it. */
+  readonly line?: number;
+}
+
+const additionalNamespaces = { '': 'jabber:client', stream: 'http://etherx.jabber.org/streams' };
+
+/** ltx accepts what throws real clients out.
+ *  @throws Error if it is not well-formed */
+function treeOf(xml: string): Tree {
+  const open: Tree[] = [{ name: '', uri: '', attrs: {}, children: [] }];
+  const parser = new SaxesParser({ xmlns: true, additionalNamespaces });
+  parser.on('opentag', ({ local: name, uri, attributes }) => {
+    const kept = Object.values(attributes).filter(({ name, prefix }) => name !== 'xmlns' && prefix !== 'xmlns');
+    const entries = kept.map(({ uri, local, value }) => [uri ? `{${uri}}${local}` : local, value]);
+    open.push({ name, uri, attrs: Object.fromEntries(entries.sort()), children: [] });
+    open.at(-2)!.children.push(open.at(-1)!);
+  });
+  parser.on('text', (text) => open.at(-1)!.children.push(text));
+  parser.on('closetag', () => void open.pop());
+  parser.write(xml).close();
+  return open[0]!.children[0] as Tree;
+}
+
+export function textOf(tree: Tree | string): string {
+  if (typeof tree === 'string') return tree;
+  const attrs = Object.entries(tree.attrs).map(([key, value]) => (value === undefined ? '' : ` ${key}=${value}`));
+  const uri = tree.uri === 'jabber:client' ? '' : ` {${tree.uri}}`;
+  return `<${tree.name}${uri}${attrs.join('')}>${tree.children.map(textOf).join('')}</>`;
+}
+
+/** The ids of drawn stanzas begin with `d`. */
+export const isServersOwn = ({ name, attrs }: Tree): boolean => name === 'iq' && !/^(d\d|bind)/.test(attrs.id ?? 'd0');
+
+const isRequest = ({ name, attrs }: Tree): boolean => name === 'iq' && ['get', 'set'].includes(attrs.type ?? '');
+
+interface Client {
+  line: Line;
+  isOpen: boolean;
+  isSilent: boolean;
+  isLost?: boolean;
+  h: number;
+  id: string | undefined;
+}
+
+export const readers = [...seats, 'far'];
+
+export class Player {
+  /** By reader, what it has read since that was last taken. */
+  readonly read: Tree[][] = readers.map(() => []);
+  readonly #world: World;
+  readonly #clients: (Client | undefined)[] = [];
+  readonly #unreadable: string[] = [];
+  #lines = 0;
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  /** Whether a seat's client is connected and reads. */
+  isReading(seat: number): boolean {
+    const client = this.#clients[seat];
+    return client !== undefined && client.isOpen && !client.isSilent;
+  }
+
+  /** Whether a seat's client has gone without a word, so that its session may last. */
+  isAway(seat: number): boolean {
+    const client = this.#clients[seat];
+    return client !== undefined && (client.isSilent || client.isLost === true);
+  }
+
+  /** A host would take what is thrown here for a fault of its socket. */
+  #take(reader: number, xml: string, line = 0): Tree | undefined {
+    try {
+      const tree = { ...treeOf(xml), line };
+      this.read[reader]!.push(tree);
+      return tree;
+    } catch {
+      return void this.#unreadable.push(xml);
+    }
+  }
+
+  async #open(seat: number, h = 0, id?: string): Promise<Client> {
+    const client = { isOpen: true, isSilent: false, h, id } as Client;
+    const line = (this.#lines += 1);
+    const send = (xml: string) => queueMicrotask(() => client.isOpen && !client.isSilent && client.line.send(xml));
+    client.line = await this.#world.open(seats[seat]!.replace(/\/.*/, ''), (xml) => {
+      if (client.isSilent || !client.isOpen) return;
+      client.isOpen = xml !== CLOSE;
+      const tree = this.#take(seat, client.isOpen ? xml : '<closed/>', line);
+      if (tree === undefined) return;
+      const { id, from } = tree.attrs;
+      if (['message', 'presence', 'iq'].includes(tree.name)) client.h += 1;
+      if (tree.name === 'enabled') [client.h, client.id] = [0, id];
+      if (tree.name === 'r') send(`<a ${SM} h="${client.h}"/>`);
+      if (isRequest(tree)) send(`<iq type="result" id="${id}"${from ? ` to="${from}"` : ''}/>`);
+    });
+    return (this.#clients[seat] = client);
+  }
+
+  start(): Promise<void> {
+    return this.#world.start((xml) => {
+      const tree = this.#take(seats.length, xml.replace(/^(<\w+) xmlns="jabber:component:accept"/, '$1'));
+      if (tree === undefined || !isRequest(tree) || !isServersOwn(tree)) return;
+      const { id, from, to } = tree.attrs;
+      queueMicrotask(() => this.#world.fromFar(`<iq type="result" id="${id}" from="${to}" to="${from}"/>`));
+    });
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.#world.clock.pass(ms, () => this.#world.settle());
+  }
+
+  /** @param restMs the time that passes afterwards; the timers of two hosts differ by moments
+   *  @throws Error if somebody can't parse what it is sent */
+  async play(act: Act, restMs = 1_100): Promise<void> {
+    if (act.do === 'far') this.#world.fromFar(act.xml);
+    else if (act.do === 'crash') {
+      for (const each of this.#clients) if (each) each.isOpen = false;
+      await this.start();
+    } else if (act.do !== 'pass') await this.#playAt(act);
+    await this.pass(restMs + (act.do === 'pass' ? act.ms : 0));
+    if (this.#unreadable.length > 0) throw new Error(`A strict parser refuses ${this.#unreadable[0]}`);
+  }
+
+  async #playAt(act: Extract<Act, { seat: number }>): Promise<void> {
+    const { seat } = act;
+    const client = this.#clients[seat];
+    if (act.do === 'log in') {
+      const { line } = await this.#open(seat);
+      const resource = `<resource>${seats[seat]!.at(-1)}</resource>`;
+      line.send(`<iq type="set" id="bind"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">${resource}</bind></iq>`);
+      await this.pass(0);
+      if (act.acks !== 'none') line.send(`<enable ${SM} resume="${act.acks === 'resumable'}"/>`);
+      if (act.presence) line.send('<presence/>');
+    }
+    if (client === undefined) return;
+    if (act.do === 'send' && this.isReading(seat)) client.line.send(act.xml);
+    else if (act.do === 'close' && this.isReading(seat)) client.line.send(CLOSE);
+    else if (act.do === 'go silent') client.isSilent = true;
+    else if (act.do === 'drop' && client.isOpen) {
+      [client.isOpen, client.isLost] = [false, true];
+      client.line.drop();
+    } else if (act.do === 'resume' && client.id !== undefined) {
+      client.isSilent = true;
+      const { line } = await this.#open(seat, client.h, client.id);
+      line.send(`<resume ${SM} previd="${client.id}" h="${client.h}"/>`);
+    }
+  }
+}
