@@ -136,7 +136,11 @@ export class StanzaAccount extends User {
     if (event.type !== 'socket.sent') return super.step(event);
     const session = this.#sessionOf(event.session);
     if (session?.isReachable !== true) return undefined;
-    this.steps.run(account, event, () => this.conclude(session, event.upTo, true));
+    const end = session.queue.findIndex(({ number }) => number > event.upTo);
+    for (const each of session.queue.splice(0, end === -1 ? Infinity : end)) {
+      if ('copy' in each) each.copy.receipt?.(true);
+      else if ('removal' in each) noteSession(this, session, { type: 'page.settled', ...each, isReceived: true });
+    }
     if (session.isCongested && !this.#isWindowFull(session)) noteSession(this, session, { type: 'socket.drained' });
     settleAccount(this, account);
     return this.finish();
