@@ -155,10 +155,12 @@ export async function firstLoss(drawn: readonly Act[], seed: number, trial: Tria
     await both((player) => player.play(act, restMs));
   }
   await rest();
+  // An error may wait for a resumption.
+  isOn = false;
+  for (const seat of seats.keys()) if (prompt.isAway(seat)) await both((player) => player.play({ do: 'resume', seat }));
   const failure = (kind: string, text: string | undefined) => text && { at: drawn.length, kind, text };
   const atRest =
     failure('presence', differenceOfViews(prompt, late)) || failure('request', unansweredRequest(acts, prompt, late));
-  isOn = false;
   for (const act of ending) await both((player) => player.play(act));
   return atRest || failure('message', lostMessage(acts, prompt, late)) || undefined;
 }

@@ -28,9 +28,9 @@ export const ending: readonly Act[] = [
 
 /** One sender's messages keep their order, and so do its other stanzas (RFC 6120 §10.1). A room is one sender. The
  *  error that a server makes for a request has no place among them. */
-function orderOf({ name, attrs: { from, type }, line }: Tree): string {
+function orderOf({ name, attrs: { from, to, type }, line }: Tree): string {
   const sender = from?.startsWith('room@') ? 'room' : from;
-  return `${line} ${sender} ${name === 'message'} ${name === 'iq' && type === 'error'}`;
+  return `${line} ${sender} ${line === 0 && to} ${name === 'message'} ${name === 'iq' && type === 'error'}`;
 }
 
 /** @param leftOut the allowance that is not made */

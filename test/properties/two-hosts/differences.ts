@@ -1,6 +1,8 @@
 /** Where the two hosts may differ. A test fails when an entry of either list no longer occurs. @module */
 import type { Element } from 'ltx';
 import { messageTypeOf, noStoreRuleOf } from '../../../machines/stanzas/content.ts';
+import type { XmlElement } from '../../../machines/stanzas/element.ts';
+import { readElement } from '../../../src/account-host/stanzas/xml.ts';
 import { seats } from './history.ts';
 import { isServersOwn } from './player.ts';
 import type { Player, Tree } from './player.ts';
@@ -67,6 +69,15 @@ export const excused: Record<string, Allowance> = {
     without(tree, ({ name, attrs }) => host === 'core' && name === 'stanza-id' && attrs.id !== 'forged'),
 };
 
+/** Broken XML stays as it is. */
+function unprefixed(stanza: Element): XmlElement {
+  try {
+    return readElement(stanza, { stanzaLength: Infinity, depth: Infinity }).element;
+  } catch {
+    return stanza;
+  }
+}
+
 /** Stanzas that are left out of a history, since the hosts may answer them differently. */
 export const excusedStanzas: Record<string, (stanza: Element, player: Player) => boolean> = {
   'the archive keeps a normal message for a session that ends, which may be returned (RFC 6121 §8.5.3.2.1)': (
@@ -77,9 +88,15 @@ export const excusedStanzas: Record<string, (stanza: Element, player: Player) =>
     && messageTypeOf(stanza) === 'normal'
     && player.isAway(seats.indexOf(stanza.attrs.to?.toLowerCase() ?? '')),
   'a message for nobody that is never stored may be returned or ignored (RFC 6121 §8.5.1)': (stanza) =>
-    stanza.is('message') && stanza.attrs.to === 'nobody@localhost' && noStoreRuleOf(stanza) !== undefined,
+    stanza.is('message') && stanza.attrs.to === 'nobody@localhost' && noStoreRuleOf(unprefixed(stanza)) !== undefined,
   "a request for a resource of the domain is the embedder's to answer (RFC 6120 §10.5.2)": (stanza) =>
     stanza.is('iq') && stanza.attrs.to === 'localhost/x',
+  "so is another server's request for a session (RFC 6121 §1.4)": (stanza) =>
+    stanza.attrs.from !== undefined && stanza.attrs.to === 'localhost' && `${stanza}`.includes('xmpp-session'),
+  'a message that may not be archived is lost if the whole server crashes before its receipt (XEP-0334 §4.1)': (
+    stanza,
+    player,
+  ) => `${stanza}`.includes('no-permanent-store') && seats.some((_, seat) => player.isAway(seat)),
   'a command of XEP-0186 has no `to`, and the stanza host also takes one for the domain': (stanza) =>
     stanza.attrs.to === 'localhost' && `${stanza}`.includes('urn:xmpp:invisible:1'),
 };

@@ -109,8 +109,8 @@ function stanza(from: Optional, to: Optional, attribute: fc.Arbitrary<[string, s
     20,
   );
   const kinds = Object.entries(types).map(([name, type]) => {
-    const any = fc.array(payload(name, attribute), { maxLength: 2 });
-    const children = name === 'iq' ? often(fc.tuple(payload(name, attribute)), any as never) : any;
+    const some = fc.array(payload(name, attribute), { maxLength: 2 });
+    const children = name === 'iq' ? often(fc.tuple(payload(name, attribute)), some as never) : some;
     return fc.tuple(fc.record({ from, to, type, id }), children, fc.boolean()).map(([attrs, all, hasBody]) => {
       return xmlOf(name, attrs, (name === 'message' && hasBody ? '<body>text</body>' : '') + all.join(''));
     });

@@ -1,8 +1,8 @@
-/** `node test/properties/two-hosts/run.ts hosts|callbacks RUNS [SEED]`: plays fresh histories, and prints each kind of
- *  failure once, with a short history. @module */
+/** `node test/properties/two-hosts/run.ts hosts|callbacks RUNS [SEED]`: plays the histories of a seed, and prints each
+ *  kind of failure once, with a short history. @module */
 import { failuresOf, properties } from './survey.ts';
 
-const [name = '', runs = '1000', seed = String(Date.now() % 2 ** 31)] = process.argv.slice(2);
+const [name = '', runs = '1000', seed = '1'] = process.argv.slice(2);
 if (!Object.hasOwn(properties, name) || !/^\d+ \d+$/.test(`${runs} ${seed}`)) {
   console.error('Usage: node test/properties/two-hosts/run.ts hosts|callbacks RUNS [SEED]');
   process.exit(2);

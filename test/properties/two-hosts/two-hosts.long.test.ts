@@ -11,6 +11,7 @@ import { hostWorld } from './worlds.ts';
 import type { Callbacks } from './worlds.ts';
 
 const seed = 1_000 + Number(process.env['WAYSTATE_SEED'] ?? 1);
+const SESSION = 'urn:ietf:params:xml:ns:xmpp-session';
 const timeout = 600_000;
 
 const logIn = (seat: number, presence = true): Act => ({ do: 'log in', seat, acks: 'resumable', presence });
@@ -39,6 +40,10 @@ test('each excused stanza makes a difference', async () => {
     { do: 'far', xml: `<message id="d2" from="paris@far.test" to="nobody@localhost" type="chat">${noStore}</message>` },
     send(0, '<iq id="d3" type="get" to="localhost/x"><ping xmlns="urn:xmpp:ping"/></iq>'),
     send(0, '<iq id="d4" type="set" to="localhost"><visible xmlns="urn:xmpp:invisible:1"/></iq>'),
+    { do: 'far', xml: `<iq id="d5" type="set" from="far.test" to="localhost"><session xmlns="${SESSION}"/></iq>` },
+    ...[logIn(2), { do: 'drop', seat: 2 } as const],
+    send(0, `<message id="d6" to="romeo@localhost">${noStore.replace('no-', 'no-permanent-')}</message>`),
+    { do: 'crash' },
   ];
   expect(await firstDifference(acts)).toBeUndefined();
   for (const leftOut of Object.keys(excusedStanzas))

@@ -128,7 +128,15 @@ export class StanzaHostWorld implements World, Controls {
     const jid = `${name}@${this.domains[place]}`;
     const read: (Element | 'closed')[] = [];
     const client = this.#hostOf(jid).attach(jid, {
-      send: (xml) => read.push(parse(xml)),
+      send: (xml) => {
+        const element = parse(xml);
+        const { id = '' } = element.attrs;
+        // A client answers by itself when it is asked for a sign of life.
+        if (!id.startsWith('waystate-alive')) return read.push(element);
+        return queueMicrotask(() =>
+          client.receive(parse(`<iq type="result" id="${id}" to="${this.domains[place]}"/>`)),
+        );
+      },
       close: () => (read.push('closed'), queueMicrotask(client.lost)),
       destroy() {},
     });
