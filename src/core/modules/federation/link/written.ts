@@ -26,7 +26,8 @@ export function writtenFor(
     : substituteFor(stanza, isRefused ? { ...modest, bytes: Math.min(modest.bytes, limits.bytes) } : limits);
   const xml = substitute === undefined ? whole : serialize(substitute);
   if (!isWhole && xml === whole) return undefined;
-  const isLarge = isLonger(xml, SAFE_BYTES);
+  // A sibling states its limits, and its queue would have no bound while suspects travel alone.
+  const isLarge = !isToSibling && isLonger(xml, SAFE_BYTES);
   const isUsual = isWhole && !isLarge && losses === undefined;
   return { outbound: isUsual ? outbound : { ...outbound, substitute, isLarge }, xml };
 }
