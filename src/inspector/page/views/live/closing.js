@@ -8,7 +8,8 @@ import { isWithin } from '../../shared/taken.js';
 /** @param {string | undefined} route its state
  *  @param {Opened['closing']} steps */
 function headingOf(route, steps) {
-  if (steps.at(-1)?.step === 'session') return 'Why the session waits for its client';
+  // A stream whose session was resumed has handed its route on.
+  if (route !== undefined && steps.at(-1)?.step === 'session') return 'Why the session waits for its client';
   if (route === 'closed') return 'Why the route was closed';
   return isWithin(route, 'draining') ? 'Why the route is about to close' : 'Why the stream ended';
 }
