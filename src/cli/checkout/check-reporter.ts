@@ -17,10 +17,17 @@ const send = (reported: Reported | Progress): Promise<unknown> => new Promise((s
 
 export default class CheckReporter {
   #done = 0;
+  /** A test says itself how far all have come. */
+  #isAnnotated = false;
+
+  onTestCaseAnnotate(_: TestCase, { type, message }: { readonly type: string; readonly message: string }): void {
+    this.#isAnnotated ||= type === 'progress';
+    if (type === 'progress') void send(JSON.parse(message) as Progress);
+  }
 
   onTestCaseResult(test: TestCase): Promise<unknown> {
     const { state, errors } = test.result();
-    void send({ done: (this.#done += 1) });
+    if (!this.#isAnnotated) void send({ done: (this.#done += 1) });
     return send({ statement: test.name, isHolding: state === 'passed', message: errors?.[0]?.message ?? '' });
   }
 

@@ -14,7 +14,8 @@ export async function runVitest(
 ): Promise<number | null> {
   const args = ['run', `--project=${project}`, `--reporter=${join(import.meta.dirname, 'check-reporter.ts')}`];
   const onMessage = (message: unknown): void => take(message as Reported);
-  return (await job.run('node_modules/vitest/vitest.mjs', args, { env, onMessage })).code;
+  return (await job.run('node_modules/vitest/vitest.mjs', args, { env: { ...env, WAYSTATE_PROGRESS: '1' }, onMessage }))
+    .code;
 }
 
 /** Runs the scenarios, and the tests of tags and wires.

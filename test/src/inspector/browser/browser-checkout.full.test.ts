@@ -85,6 +85,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
         exploration: { isRunning: false, scopes: scopesOf('machines').length + scopesOf('systems').length },
         check: { isRunning: false, histories: 4 },
         proofs: { verdicts: expect.any(Array) },
+        progress: { guarantees: { done: 8, all: 8 } },
         types: { errors: [] },
         tests: { verdicts: [] },
       });
