@@ -27,8 +27,9 @@ function crashOf(seed: number): readonly Act[] {
   // It is on its way from the archive to the offline store. The room's history shows that the message was accepted.
   return [
     { do: 'close', by: PHONE, how: 'tag', then: 'rest' },
-    { ...crash, step: 4, then: 'none' },
-    post,
+    { ...post, then: 'none' },
+    // The core's next step takes the archive's answer.
+    { ...crash, cue: 'store', step: 1, then: 'rest' },
     follow(ROMEO, 'enter for the history'),
   ];
 }
