@@ -16,6 +16,10 @@ export abstract class DefaultPorts implements Partial<Ports<undefined>> {
   onHeld(): undefined {}
   askSocket(): void {}
 
+  mayWait(_entry: Entry): boolean {
+    return true;
+  }
+
   isOverflowed(): boolean {
     return false;
   }

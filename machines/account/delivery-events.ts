@@ -13,6 +13,7 @@ import { beginFetching, onFilterWidened, reroutePending } from '../messages/sess
 import * as socket from '../messages/sessions/socket.ts';
 import { advanceDelivery, beginWait, offerStored } from '../messages/stored.ts';
 import { nextSlice, runDueWork } from '../messages/order/turns.ts';
+import { setAsidePostponed } from '../messages/order/storing.ts';
 import type { AccountHost, BoundSession } from './lifecycle.ts';
 
 /** No lifecycle takes these events, so their host needs no table. */
@@ -103,6 +104,8 @@ export type AccountDeliveryEvent =
   | { readonly type: 'backlog.unblocked' }
   /** Other sessions may be chosen now for what nobody has received. */
   | { readonly type: 'sessions.changed' }
+  /** The host stops or moves, so no message may wait in its memory to be set aside. */
+  | { readonly type: 'host.leaving' }
   /** The host has restored all saved sessions and messages, so delivery may go on. */
   | { readonly type: 'recovery.ended' };
 
@@ -116,6 +119,8 @@ export function takeAccountEvent(host: Host, account: Account, event: AccountDel
       return schedule(host, account);
     case 'sessions.changed':
       return reroutePending(host, account);
+    case 'host.leaving':
+      return setAsidePostponed(host, account);
     case 'recovery.ended':
       for (const session of account.resources.values()) {
         awaitStored(host, session);

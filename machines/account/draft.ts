@@ -75,6 +75,9 @@ export class AccountDraft extends EffectCollector {
       case 'room.refused':
       case 'room.left':
         return this.#advance(this.latest(event.resource), event);
+      case 'session.resumed':
+      case 'close.received':
+        return this.#confirmLogin(event);
       default:
         return this.#advance(account.sessions.get(event.session), event);
     }
@@ -110,6 +113,15 @@ export class AccountDraft extends EffectCollector {
     if (upTo <= session.received && !session.login.hasTag('awaitsAck')) return false;
     checkWritten(session, upTo);
     return this.#advance(session, { type: 'messages.received', upTo: Math.max(upTo, session.received) });
+  }
+
+  /** These events may be the receipt of early messages, which a page then waits for no longer. */
+  #confirmLogin(event: SessionStepEvent & { readonly session: string }): boolean {
+    const session = this.account.sessions.get(event.session);
+    if (session === undefined || !this.#advance(session, event)) return false;
+    const { queue, received: upTo } = session;
+    if ((queue[0]?.number ?? Infinity) <= upTo) this.#advance(session, { type: 'messages.received', upTo });
+    return true;
   }
 
   #read({ session: id, upTo }: EventOf<'messages.read'>): boolean {

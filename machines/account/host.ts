@@ -3,7 +3,7 @@
 import { StepQueue } from '../engine/queue.ts';
 import { settleCopy } from '../messages/routing/copies.ts';
 import type { StoredMessage } from '../messages/offline/cursor.ts';
-import { isLoginTimer, loginDelayOf, recordEarly } from '../messages/sessions/early.ts';
+import { isLoginTimer, loginDelayOf, recordEarly, recordReceiver } from '../messages/sessions/early.ts';
 import { advanceEntry, noteRefused } from '../messages/routing/entries.ts';
 import { Schedule } from '../messages/host.ts';
 import type { EarlyMessage, Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
@@ -251,11 +251,13 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
   }
 
   awaitReceipt(session: SessionRecord, removal: Removal): void {
-    if (session.received === session.written) takeReceipt(this, session, removal, true);
-    else session.queue.push({ number: session.written, removal });
+    const { received, written, login, queue } = session;
+    if (received === written && !login.hasTag('awaitsAck')) takeReceipt(this, session, removal, true);
+    else queue.push({ number: written, removal });
     this.#releaseReadPage(session);
-    // Each write brings at most a copy and a page, but a client can have empty pages read without end.
-    if (session.queue.length > 2 * this.account.settings.queueLimit) this.dismiss(session);
+    // Each write brings at most one page, but a client can have empty pages read without end.
+    const pages = queue.filter((each) => 'removal' in each).length;
+    if (written - received + pages > 2 * this.account.settings.queueLimit) this.dismiss(session);
   }
 
   /** Tells what has waited for the writes up to a number whether they were received. */
@@ -265,7 +267,8 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     for (const each of concluded) {
       if ('copy' in each) settleCopy(this, each.copy, isReceived);
       else if ('stored' in each) settleStored(this, session, each.stored, isReceived);
-      else takeReceipt(this, session, each.removal, isReceived);
+      else if ('removal' in each) takeReceipt(this, session, each.removal, isReceived);
+      else if (isReceived) recordReceiver(session, { position: each.origin });
     }
   }
 

@@ -36,7 +36,11 @@ export interface MessageCopy extends Copy {
 
 /** What waits for the acknowledgement of the `write` with a number. */
 export type Unacknowledged = { readonly number: number } & (
-  { readonly copy: MessageCopy } | { readonly stored: StoredCopy } | { readonly removal: Removal }
+  | { readonly copy: MessageCopy }
+  | { readonly stored: StoredCopy }
+  | { readonly removal: Removal }
+  /** A saved copy of a message that has left the inbox, by its position. */
+  | { readonly origin: number }
 );
 
 /** What is remembered of an early message. A stored one has no `arrival`. */

@@ -4,7 +4,7 @@ import { stepDelivery } from '../messages/delivery.ts';
 import { stepInbox } from '../messages/inbox.ts';
 import type { CursorState } from '../messages/offline/cursor.ts';
 import type { MessageTraits } from '../messages/entry.ts';
-import type { HeldMessage, HeldStanza, Read, Removal, StoredCopy } from '../messages/host.ts';
+import type { HeldMessage, Read, Removal, StoredCopy } from '../messages/host.ts';
 import type { InboxCounts } from '../messages/account-inbox.ts';
 import { formerStateOf } from '../messages/sessions/joining.ts';
 import { stepLogin } from '../messages/login.ts';
@@ -35,9 +35,9 @@ interface SavedSession extends AccountSession {
   readonly received: number;
   readonly read?: number;
   readonly queue: readonly ({ readonly number: number } & (
-    SavedCopy | { readonly stored: StoredCopy } | { readonly removal: Removal }
+    SavedCopy | { readonly stored: StoredCopy } | { readonly removal: Removal } | { readonly origin: number }
   ))[];
-  /** The copies that wait for their turn. */
+  /** The copies that wait for their turn. States up to 0.9.0 have `precedesStored` in place of `heldAhead`. */
   readonly held: readonly (SavedCopy & { readonly precedesStored?: boolean | undefined })[];
 }
 
@@ -67,7 +67,14 @@ export interface Saved extends AccountState {
   readonly sessions: readonly SavedSession[];
   readonly messages: readonly SavedMessage[];
   readonly requests: readonly SavedRequest[];
-  readonly counts: { readonly inbox: InboxCounts; readonly lastRequest: number; readonly at: number };
+  readonly counts: {
+    readonly inbox: InboxCounts;
+    readonly lastRequest: number;
+    readonly at: number;
+    readonly isOfferDue?: true;
+    /** Where it is absent, the receivers of the messages give it. */
+    readonly lastGiven?: AccountRecord['inbox']['lastGiven'];
+  };
 }
 
 const saveCopy = ({ entry: { position }, mark, isDelayed }: MessageCopy): SavedCopy => ({
@@ -79,7 +86,7 @@ const saveCopy = ({ entry: { position }, mark, isDelayed }: MessageCopy): SavedC
 export function save(account: AccountRecord): AccountState {
   const { inbox, timers, settings, lastRequest, at } = account;
   const requests = [...account.requests].map(([request, each]) => saveRequest(request, each));
-  const waiting = inbox.waiting.all();
+  const [entries, waiting] = [inbox.entries(), inbox.waiting.all()];
   const waits = new Map(waiting.flatMap((held) => ('entry' in held ? [[held.entry, held.type] as const] : [])));
   // A message that one client has received is still written to the others that were chosen for it.
   const held = waiting.flatMap((each) => (each.type === 'stanza' ? (each.parcel as MessageCopy).entry : []));
@@ -89,8 +96,16 @@ export function save(account: AccountRecord): AccountState {
     sessions: [...account.sessions.values()].map(saveSession),
     timers: [...timers].map(([timer, delayMs]) => ({ timer, delayMs })),
     requests,
-    messages: [...new Set([...inbox.entries(), ...held])].map((entry) => saveMessage(entry, waits.get(entry))),
-    counts: { inbox: inbox.counts, lastRequest, at },
+    messages: [...new Set([...entries, ...held])].map((entry) => saveMessage(entry, waits.get(entry))),
+    counts: {
+      inbox: inbox.counts,
+      lastRequest,
+      at,
+      ...(inbox.isOfferDue && { isOfferDue: true }),
+      ...((inbox.lastGiven.length > 0 || entries.some(({ receivers }) => receivers.length > 0)) && {
+        lastGiven: inbox.lastGiven,
+      }),
+    },
   } satisfies Saved as AccountState;
 }
 
@@ -101,6 +116,8 @@ function saveRequest(request: number, each: Request): SavedRequest {
 
 function saveSession(session: SessionRecord): SavedSession {
   const { id, resourcepart, delivery, cursor, written, received, queue, account, login, early } = session;
+  // The receipt of a settled message matters only to a login that may requeue it.
+  const isLoginUnderWay = [...account.resources.values()].some((each) => each.early !== undefined);
   return {
     session: id,
     resource: resourcepart,
@@ -113,12 +130,12 @@ function saveSession(session: SessionRecord): SavedSession {
     received,
     ...(session.read > received && { read: session.read }),
     queue: queue.flatMap((each): SavedSession['queue'] => {
-      if (!('copy' in each)) return [each];
-      return each.copy.entry.isSettled ? [] : [{ number: each.number, ...saveCopy(each.copy) }];
+      if (!('copy' in each)) return 'origin' in each && !isLoginUnderWay ? [] : [each];
+      const { number, copy } = each;
+      if (!copy.entry.isSettled) return [{ number, ...saveCopy(copy) }];
+      return isLoginUnderWay ? [{ number, origin: copy.entry.position }] : [];
     }),
-    held: account.inbox.waiting
-      .stanzasFor(session)
-      .map(({ parcel, precedesStored }) => ({ ...saveCopy(parcel as MessageCopy), precedesStored })),
+    held: account.inbox.waiting.stanzasFor(session).map(({ parcel }) => saveCopy(parcel as MessageCopy)),
   };
 }
 
@@ -153,7 +170,10 @@ export function load(state: AccountState, createCopy: CopyMaker): AccountRecord 
   [inbox.counts, account.lastRequest, account.at] = [counts.inbox, counts.lastRequest, counts.at];
   for (const { timer, delayMs } of timers) account.timers.set(timer, delayMs);
   const entries = new Map(messages.map((saved) => [saved.position, loadMessage(account, saved)]));
+  inbox.isOfferDue = counts.isOfferDue === true;
+  if (counts.lastGiven !== undefined) inbox.lastGiven = counts.lastGiven;
   for (const saved of sessions) loadSession(account, saved, entries, createCopy);
+  inbox.orphans = inbox.entries().flatMap((entry) => (entry.isPostponed ? [[entry, true] as const] : []));
   for (const { request, ...saved } of requests) {
     const refers = 'session' in saved ? { session: account.sessions.get(saved.session) } : {};
     const entry = 'position' in saved ? { entry: entries.get(saved.position) } : {};
@@ -202,17 +222,11 @@ function loadSession(
   session.queue = saved.queue.map((each) =>
     'position' in each ? { number: each.number, copy: loadCopy(each) } : each,
   );
-  for (const held of saved.held) {
-    const { position, precedesStored = false } = held;
-    const stanza: HeldStanza = {
-      type: 'stanza',
-      position,
-      length: 1,
-      session,
-      parcel: loadCopy(held),
-      precedesStored,
-    };
-    account.inbox.hold(stanza);
+  for (const held of saved.held)
+    account.inbox.hold({ type: 'stanza', position: held.position, length: 1, session, parcel: loadCopy(held) });
+  for (const { position, precedesStored } of saved.held) {
+    if (precedesStored !== true) break;
+    session.cursor.heldAhead = position;
   }
   account.sessions.set(session.id, session);
   if (session.isReachable) account.resources.set(session.resourcepart, session);

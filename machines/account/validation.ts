@@ -62,6 +62,9 @@ const fields: Readonly<Partial<Record<AccountEvent['type'], Readonly<Record<stri
   'timer.expired': { timer: text },
 };
 
+/** The types of all events of an account. */
+export const eventTypes = ({ entries }: Table): string[] => [...new Set(Object.keys({ ...fields, ...entries }))];
+
 /** @throws TypeError for what is not an event of an account */
 export function checkEvent(event: AccountEvent, { entries }: Table): void {
   const type = (event as AccountEvent | undefined)?.type;

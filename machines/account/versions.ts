@@ -92,7 +92,8 @@ function sessionOf(record: SessionRecord, saved: () => AccountSession): AccountS
       ? saveResource(record, account.table)
       : withGetters(lifecycles, ['visits', 'rooms'], () => saved().state);
   const login = record.early === undefined ? [] : ['login'];
-  const rest = ['delivery', 'receiver', ...login, 'cursor', 'written', 'received', 'queue', 'held'];
+  const read = record.read > record.received ? ['read'] : [];
+  const rest = ['delivery', 'receiver', ...login, 'cursor', 'written', 'received', ...read, 'queue', 'held'];
   return withGetters({ session: id, resource: resourcepart, state }, rest, saved);
 }
 

@@ -6,7 +6,8 @@
  *     returned. The end of a session removes nothing.
  *  3. An entry lists exactly the copies that its machine counts, and a session has at most one of them.
  *  4. No message is decided about while an earlier one of its sender waits for its first turn (backlog.ts), and none is
- *     stored while the inbox awaits an earlier one from an ended session. Errors are outside this order.
+ *     stored or set aside while the inbox awaits an earlier one from an ended session (order/storing.ts).
+ *     Errors are outside this order.
  *  5. A session gets the stored part before any copy of an entry, unless it has opted out, the store has failed, or the
  *     message is an error that is not archived.
  *
@@ -22,7 +23,7 @@ import { OrphanedEntries } from './order/orphaned-entries.ts';
 /** The counters of an inbox, for a host that saves it as JSON. */
 export type InboxCounts = readonly [
   last: number,
-  lastStored: number,
+  unused: number,
   version: number,
   emptyAt: number,
   unreceivedAt: number,
@@ -39,22 +40,21 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
   readonly #backlog = new BacklogOf<M, S>();
   #newest: E | undefined;
   #orphans: OrphanedEntries<E> | undefined;
-  /** For each resourcepart, the position of the newest entry that it has received without presence. */
-  #lastSeen: Map<string, number> | undefined;
+  /** For each resourcepart, the position of the newest entry that it was given without presence. */
+  #lastGiven: Map<string, number> | undefined;
   #size = 0;
   #last = 0;
-  #lastStored = 0;
   #version = 0;
   #emptyAt = 0;
   /** The last `storedVersion` that added an unreceived message; 0 once all those are set aside. */
   #unreceivedAt = 0;
 
   get counts(): InboxCounts {
-    return [this.#last, this.#lastStored, this.#version, this.#emptyAt, this.#unreceivedAt];
+    return [this.#last, 0, this.#version, this.#emptyAt, this.#unreceivedAt];
   }
 
   set counts(counts: InboxCounts) {
-    [this.#last, this.#lastStored, this.#version, this.#emptyAt, this.#unreceivedAt] = counts;
+    [this.#last, , this.#version, this.#emptyAt, this.#unreceivedAt] = counts;
   }
 
   /** How many messages are in memory. */
@@ -81,11 +81,6 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     return this.#last;
   }
 
-  /** The position of the newest message that went to the store, which each session reads before any entry. */
-  get lastStored(): number {
-    return this.#lastStored;
-  }
-
   /** Allocates a position after all others. */
   nextPosition(): number {
     return (this.#last += 1);
@@ -98,21 +93,26 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     entry.previous = this.#newest;
     if (this.#newest !== undefined) this.#newest.next = entry;
     this.#newest = entry;
-    this.#noteReceivers(entry);
+    for (const name of entry.receivers) this.#noteGiven(name, entry);
     return entry;
   }
 
-  /** The position of the newest message in memory that a client without presence has received under a resourcepart. */
-  lastSeenBy(resourcepart: string): number | undefined {
-    return this.#lastSeen?.get(resourcepart);
+  /** The position of the newest message in memory that a resourcepart was given without presence. */
+  lastGivenTo(resourcepart: string): number | undefined {
+    return this.#lastGiven?.get(resourcepart);
   }
 
-  #noteReceivers(entry: E): void {
-    for (const name of entry.receivers) {
-      const last = this.lastSeenBy(name) ?? 0;
-      if (!entry.isSettled) (this.#lastSeen ??= new Map()).set(name, Math.max(last, entry.position));
-      else if (last === entry.position) this.#lastSeen?.delete(name);
-    }
+  /** For saving the inbox: those positions, by resourcepart. */
+  get lastGiven(): readonly (readonly [string, number])[] {
+    return [...(this.#lastGiven ?? [])].sort();
+  }
+
+  set lastGiven(all) {
+    this.#lastGiven = new Map(all);
+  }
+
+  #noteGiven(name: string, { position }: E): void {
+    (this.#lastGiven ??= new Map()).set(name, Math.max(this.lastGivenTo(name) ?? 0, position));
   }
 
   /** Applies a step of an entry's machine. This is the only way out of the inbox.
@@ -121,12 +121,13 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     invariant(!entry.isSettled, 'a message leaves its inbox once');
     if (event.type === 'store.asked' || event.type === 'copy.sent') this.#assertInTurn(entry, event.type);
     entry.follow(event, step, copy);
-    this.#noteReceivers(entry);
-    if (event.type === 'store.asked') this.#lastStored = Math.max(this.#lastStored, entry.position);
-    this.#orphans?.update(entry);
+    if (event.type === 'copy.sent' && copy?.mark !== undefined) this.#noteGiven(copy.session.resourcepart, entry);
+    if (entry.isPostponed) (this.#orphans ??= new OrphanedEntries()).add(entry);
+    else this.#orphans?.update(entry);
+    if (this.#orphans?.isEmpty === true) this.#orphans = undefined;
     if (step.state.status !== 'done') return;
     this.#size -= 1;
-    if (this.#orphans?.isEmpty === true) this.#orphans = undefined;
+    for (const [name, last] of this.#lastGiven ?? []) if (last === entry.position) this.#lastGiven?.delete(name);
     const { previous, next } = entry;
     if (previous !== undefined) previous.next = next;
     if (next === undefined) this.#newest = previous;
@@ -165,7 +166,12 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     return left !== undefined && senders.some((sender) => left.awaits(sender, position));
   }
 
-  /** Whether an ended session may have a copy. */
+  /** The messages of a sender that later ones wait for before they go to the store, by position. */
+  awaitedFrom(sender: string): Iterable<E> {
+    return this.#orphans?.awaitedFrom(sender) ?? [];
+  }
+
+  /** Whether an ended session has a copy, or a message waits for one that has. */
   get hasOrphans(): boolean {
     return this.#orphans !== undefined;
   }

@@ -15,8 +15,6 @@ export interface HeldStanzaOf<R = Recipient, P = Parcel> extends Slot {
   readonly type: 'stanza';
   readonly session: R;
   readonly parcel: P;
-  /** The session had read the whole store when this stanza was held, and no earlier message was set aside since. */
-  precedesStored?: boolean;
 }
 
 interface Place extends Slot {
@@ -63,27 +61,17 @@ export type BacklogView<M extends HeldMessageOf, S extends HeldStanzaOf> = Omit<
 >;
 
 const NONE: readonly never[] = [];
-
-/** The items from one sender, or for one session. */
-class Queue<T extends Slot> extends PositionQueue<T> {
-  /** Breaks ties, since a message and its copies share a position: the older queue has the lower rank and goes
-   *  first. */
-  readonly rank: number;
-
-  constructor(rank: number) {
-    super();
-    this.rank = rank;
-  }
-}
+/** Below that of any session, also of a closed one. */
+const MESSAGE_RANK = -2;
 
 export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
-  readonly #queues = new Map<string | Recipient, Queue<M | S>>();
+  /** The items from each sender, and for each session. */
+  readonly #queues = new Map<string | Recipient, PositionQueue<M | S>>();
   /** The items that are first in all their queues, except placeholders. A pass visits only these, so its cost doesn't
    *  grow with the backlog. */
   #heads: Record<'repeated' | 'other', PositionQueue<M | S>> | undefined;
   /** The items that the running pass must skip: those it has visited, and those added since it began. */
   #passed: Set<M | S> | undefined;
-  #lastRank = 0;
   #length = 0;
   #repeatedLength = 0;
 
@@ -106,7 +94,7 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     this.#passed?.add(held);
     for (const key of keysOf(held)) {
       let queue = this.#queues.get(key);
-      if (queue === undefined) this.#queues.set(key, (queue = new Queue((this.#lastRank += 1))));
+      if (queue === undefined) this.#queues.set(key, (queue = new PositionQueue()));
       const { first } = queue;
       queue.add(held);
       if (queue.first === held) this.#replaceHead(first, held);
@@ -129,7 +117,7 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
   take(session: Recipient, isTaken: (parcel: S['parcel']) => boolean): readonly S[] {
     const queue = this.#queues.get(session);
     if (queue === undefined) return NONE;
-    const [remaining, taken]: [Queue<M | S>, S[]] = [new Queue(queue.rank), []];
+    const [remaining, taken]: [PositionQueue<M | S>, S[]] = [new PositionQueue(), []];
     for (const held of this.stanzasFor(session))
       if (isTaken(held.parcel)) taken.push(held);
       else remaining.add(held);
@@ -147,8 +135,8 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     if (this.#heads === undefined) return;
     const passed = (this.#passed = new Set());
     try {
-      for (let held = this.#next(0, 0, skipsRepeated()); held !== undefined;) {
-        const rank = this.#rankOf(held);
+      for (let held = this.#next(0, MESSAGE_RANK, skipsRepeated()); held !== undefined;) {
+        const rank = rankOf(held);
         passed.add(held);
         visit(held);
         held = this.#next(held.position, rank, skipsRepeated());
@@ -172,9 +160,11 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     return this.#queues.get(key)?.first;
   }
 
-  /** The last message of a sender that waits before a position. */
-  lastBefore(sender: string, position: number): M | undefined {
-    return this.#queues.get(sender)?.lastBefore(position) as M | undefined;
+  /** The last message of a sender, or the last stanza for a session, that waits before a position. */
+  lastBefore(sender: string, position: number): M | undefined;
+  lastBefore(session: Recipient, position: number): S | undefined;
+  lastBefore(key: string | Recipient, position: number): M | S | undefined {
+    return this.#queues.get(key)?.lastBefore(position);
   }
 
   /** Whether a message waits at its position. */
@@ -191,7 +181,7 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
   /** All that waits, by position. */
   all(): readonly (M | S)[] {
     const all = [...this.#queues.values()].flatMap((queue) => queue.toArray());
-    return [...new Set(all)].sort((a, b) => a.position - b.position);
+    return [...new Set(all)].sort((a, b) => a.position - b.position || rankOf(a) - rankOf(b));
   }
 
   /** The next head that the pass must visit, starting at a position and a rank. */
@@ -200,14 +190,10 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     for (const heads of [this.#heads?.other, skipsRepeated ? undefined : this.#heads?.repeated])
       for (const held of heads?.from(position) ?? NONE) {
         if (next !== undefined && held.position > next.position) break;
-        if (this.#passed?.has(held) === true || (held.position === position && this.#rankOf(held) < rank)) continue;
-        if (next?.position !== held.position || this.#rankOf(held) < this.#rankOf(next)) next = held;
+        if (this.#passed?.has(held) === true || (held.position === position && rankOf(held) < rank)) continue;
+        if (next?.position !== held.position || rankOf(held) < rankOf(next)) next = held;
       }
     return next;
-  }
-
-  #rankOf(held: M | S): number {
-    return Math.min(...keysOf(held).map((key) => this.#queues.get(key)?.rank ?? Infinity));
   }
 
   /** Updates the heads after the first item of a queue has changed. */
@@ -227,6 +213,12 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
     this.#length += length;
     if (held.type === 'repeated') this.#repeatedLength += length;
   }
+}
+
+/** Breaks ties, since a message and its copies share a position. The message goes first, so that it is offered before a
+ *  copy can settle it. The copies follow in the order in which their sessions were bound. */
+function rankOf(held: HeldMessageOf | HeldStanzaOf): number {
+  return held.type === 'stanza' ? [...held.session.account.resources.values()].indexOf(held.session) : MESSAGE_RANK;
 }
 
 const keysOf = (held: HeldMessageOf | HeldStanzaOf): readonly (string | Recipient)[] =>

@@ -9,6 +9,7 @@ import { invariant } from '../engine/invariant.ts';
 /** What an inbox knows of a session. */
 export interface Recipient {
   readonly resourcepart: string;
+  readonly account: { readonly resources: ReadonlyMap<string, unknown> };
   /** Its transport confirms nothing by itself, so what is written to it counts as received. */
   readonly presumesReceipt: boolean;
   readonly isDraining: boolean;
@@ -173,6 +174,12 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
     this.#copies = copies;
   }
 
+  /** Whether the message is yet to be set aside behind an earlier one (order/storing.ts). Its machine then counts one
+   *  copy more, which is the inbox's own. */
+  get isPostponed(): boolean {
+    return this.#state.context.copies > this.#copies.length && !this.isSettled;
+  }
+
   /** Whether no other session may get it when its copies are lost. */
   get isForOneSession(): boolean {
     return this.traits.isForTheMoment && this.resourcepart !== undefined && !this.isRedirected;
@@ -214,14 +221,16 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
     const copies = this.#copies;
     // These copies can lead to the store after their route has closed. All others are settled before it closes.
     const lingers = (copy: C): boolean => isSeen || copy.sequence !== undefined || isWithoutPresence(copy);
-    if (this.traits.isStorable && copies.some(lingers) && copies.every(({ session }) => session.isDraining))
-      return 'next-session';
+    const isLeft = copies.every(({ session }) => session.isDraining) && (copies.some(lingers) || this.isPostponed);
+    if (this.traits.isStorable && isLeft) return 'next-session';
     return isSeen ? 'available-client' : 'any-client';
   }
 
   /** Applies a step of the entry's machine. Only the inbox calls this. */
   follow({ type }: AnyInboxEvent, { state, ignored }: InboxStep, copy: C | undefined): void {
     invariant(!ignored, 'a message of an inbox has an answer to each of its events');
+    const isOwnCopy = copy === undefined && (type === 'copy.sent' || type === 'copy.lost');
+    const own = Number(isOwnCopy ? type === 'copy.sent' : this.isPostponed);
     this.#state = state;
     if (copy !== undefined && type === 'copy.sent') {
       for (const { session } of this.#copies)
@@ -235,6 +244,6 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
     }
     // A detached session's copy refers to this entry, which must not retain the other sessions.
     if (this.isSettled) this.#copies = NONE;
-    else invariant(this.#copies.length === state.context.copies, 'a message counts its copies');
+    else invariant(this.#copies.length + own === state.context.copies, 'a message counts its copies');
   }
 }

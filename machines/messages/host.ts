@@ -70,6 +70,8 @@ export interface EarlyMessages<Message = unknown> {
   messages: EarlyMessage<Message>[];
   /** The total size of further messages that may still be recorded. */
   room: number;
+  /** Only stored messages after this sequence number can be early ones. Absent until the first is recorded. */
+  after?: number;
   /** The count (XEP-0198) that acknowledges the last message that was written again. */
   awaitedCount: number;
 }
@@ -162,6 +164,8 @@ export interface Queries {
   filterOf(entry: Entry): ((recipient: Session | Account) => boolean) | undefined;
   /** The size of a stanza, in the unit of {@link Limits}. */
   sizeOf(parcel: Parcel): number;
+  /** Whether a message may wait in memory for an ended session's socket: neither a crash nor a move would lose it. */
+  mayWait(entry: Entry): boolean;
   /** Whether a session's queue is so long that it discards messages which are never stored. */
   isOverflowed(session: Session): boolean;
 }
@@ -282,6 +286,8 @@ export interface Due {
   toAsk?: Set<Session>;
   /** The sessions whose wait for earlier messages is over. */
   toCatchUp?: Set<Session>;
+  /** The senders whose oldest postponed message may now be set aside. */
+  toSetAside?: Set<string>;
   /** The stored messages that clients have acknowledged in this step, and that the store has not been told of. */
   toRemove?: Map<Session, { readonly ranges: SequenceRange[]; readonly mark: number }>;
 }

@@ -8,9 +8,9 @@ import type { AnyDeliveryEvent } from './delivery.ts';
 import { MAX_DELAY_MS, STORE_RETRY_MS } from '../resource/clock.ts';
 import type { TimerEvent } from '../engine/step.ts';
 import { isAvailableForStored, markAvailability } from './entry.ts';
-import { schedule } from './order/held.ts';
+import { placeAmongHeld, schedule } from './order/held.ts';
 import type { Entry, Host, Limits, Read, Session, SessionTimer } from './host.ts';
-import { awaitsFetch, hasJoined, skipsSetAside } from './sessions/joining.ts';
+import { awaitsFetch, hasJoined, hasLostLogin, skipsSetAside } from './sessions/joining.ts';
 
 /** Advances the delivery to a session by one event and carries out what follows. */
 export function advanceDelivery(host: Host, session: Session, event: AnyDeliveryEvent | TimerEvent): void {
@@ -43,7 +43,7 @@ function readPage({ ports, inboxes }: Host, session: Session): void {
 function readOf(session: Session): Read {
   const { seen: after, lastHad } = session.cursor;
   // The store skips only until the session knows its last message, which the store may have deleted since.
-  const maySkip = skipsSetAside(session) && lastHad === 0;
+  const maySkip = skipsSetAside(session) && lastHad === 0 && !hasLostLogin(session.account);
   const version = session.account.inbox.storedVersion;
   return { version, mark: markAvailability(session), after, ...(maySkip && { maySkip }) };
 }
@@ -74,8 +74,9 @@ export function beginWait(host: Host, session: Session): void {
   if (host.ports.limits.offlineWait === undefined || !delivery.hasTag('live') || !takesStored(session)) return;
   const { inbox, hasRanges } = account;
   // Without ranges, set-aside messages start no wait. A script with a new resourcepart would get them at every login.
-  const lacksStored = cursor.lacksStored && (hasRanges || inbox.mayHaveUnreceivedStored) && !awaitsFetch(session);
-  if (lacksStored || (!hasJoined(session) && (hasRanges ? !inbox.isEmpty : inbox.hasUnreceivedEntry)))
+  const takesAll = hasRanges || hasLostLogin(account);
+  const lacksStored = cursor.lacksStored && (takesAll || inbox.mayHaveUnreceivedStored) && !awaitsFetch(session);
+  if (lacksStored || (!hasJoined(session) && (takesAll ? !inbox.isEmpty : inbox.hasUnreceivedEntry)))
     advanceDelivery(host, session, { type: 'messages.unreceived' });
 }
 
@@ -131,15 +132,15 @@ export function setAside(host: Host, entry: Entry): void {
   const denied = sessions.filter((session) => admits?.(session) === false).map(({ resourcepart }) => resourcepart);
   const had = [...denied, ...receivers];
   if (!host.ports.setAside(entry, had)) return;
-  // A session that received this message and every stored one need not read the store again.
-  const isUpToDate = ({ isHeldBack, cursor }: Session): boolean => !isHeldBack && !cursor.lacksStored;
+  // A session that received this message and every stored one need not read the store again. An available one does,
+  // since its receipt deletes the message.
+  const isUpToDate = (session: Session): boolean =>
+    !session.isHeldBack && !session.cursor.lacksStored && !isAvailableForStored(session);
   const upToDate = sessions.filter((session) => receivers.includes(session.resourcepart) && isUpToDate(session));
   account.inbox.noteStored('aside');
+  placeAmongHeld(entry, had);
   for (const { cursor } of upToDate) cursor.noteRead(account.inbox.storedVersion);
-  for (const other of sessions.filter(({ resourcepart }) => !had.includes(resourcepart))) {
-    // What is held for the session is newer than this message from here on, and follows it (RFC 6120 §10.1).
-    const newer = account.inbox.waiting.stanzaFrom(other, entry.position);
-    if (newer !== undefined) newer.precedesStored = false;
-    offerStored(host, other);
-  }
+  for (const other of sessions)
+    if (!had.includes(other.resourcepart) || (receivers.includes(other.resourcepart) && isAvailableForStored(other)))
+      offerStored(host, other);
 }

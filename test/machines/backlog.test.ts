@@ -24,12 +24,17 @@ class Entry extends EntryOf {
   }
 }
 
-const sessionOf = (resourcepart: string) => ({ resourcepart, isDraining: true, isAvailable: true }) as Recipient;
+const account = { resources: new Map<string, unknown>() };
+function sessionOf(resourcepart: string): Recipient {
+  const session = { resourcepart, account, isDraining: true, isAvailable: true } as unknown as Recipient;
+  account.resources.set(resourcepart, session);
+  return session;
+}
 const [phone, desk] = [sessionOf('phone'), sessionOf('desk')];
 
 const position = fc.integer({ min: 1, max: 8 });
 const anyHeld = fc.oneof(
-  fc.record({ type: fc.constant('stanza'), position, resource: fc.constantFrom(phone, desk), parcel: fc.boolean() }),
+  fc.record({ type: fc.constant('stanza'), position, session: fc.constantFrom(phone, desk), parcel: fc.boolean() }),
   fc.record({
     type: fc.constantFrom('repeated', 'queued', 'archiving'),
     position,
@@ -51,13 +56,20 @@ test('backlog: a pass visits what a walk through the sorted backlog visits, what
     const all = [...waiting, ...turns.map(({ adds }) => adds)];
     const play = (pass: typeof passOverAll): number[] => {
       const [backlog, visited]: [Backlog, number[]] = [new BacklogOf(), []];
+      // A position belongs to one message, of which a session has one copy.
+      const places = new Set<string>();
+      const add = (held: Held): void => {
+        const place = `${held.position} ${held.type === 'stanza' && held.session.resourcepart}`;
+        if (!places.has(place)) backlog.add(held);
+        places.add(place);
+      };
       const visit = (held: Held): void => {
         const turn = turns[visited.push(all.indexOf(held))];
         if (turn?.stays !== true) backlog.remove(held);
-        if (turn?.adds) backlog.add(turn.adds);
+        if (turn?.adds) add(turn.adds);
         if (turn?.takes === true) backlog.take(phone, Boolean);
       };
-      for (const held of waiting) backlog.add(held);
+      waiting.forEach(add);
       for (let round = 0; round < 4; round += 1) pass(backlog, visit, () => turns[visited.length]?.skips === true);
       visits += visited.length;
       return visited;

@@ -21,7 +21,7 @@ export interface CursorState {
   readonly takeovers: number;
   readonly retryAt: number;
   readonly since?: number | undefined;
-  readonly lastSent: number;
+  readonly heldAhead?: number | undefined;
   /** Absent where the session has had all up to `seen`. */
   readonly had?: Ranges | undefined;
   readonly lastHad?: number | undefined;
@@ -37,6 +37,8 @@ export class StoreCursor {
   /** When a resourcepart that had had no stored message got the first of several pages. Only the core's store has
    *  times to compare with it, so only the core saves it. */
   protected firstPageAt: number | undefined;
+  /** The stanzas that are held for the session up to this position go before the stored messages that it lacks. */
+  heldAhead = 0;
   readonly #stored: Stored;
   #seen = 0;
   #had = NO_RANGES;
@@ -49,8 +51,6 @@ export class StoreCursor {
   #retryAt = 0;
   /** The last position of the inbox when the session became available, or got its first message for the bare JID. */
   #since = 0;
-  /** The position of the last storable message that the session was sent while the account had other sessions. */
-  #lastSent = 0;
 
   constructor(stored: Stored) {
     this.#stored = stored;
@@ -106,11 +106,6 @@ export class StoreCursor {
   /** Whether the session began to take the user's messages after the message at this position was accepted. */
   hasJoinedAfter(position: number): boolean {
     return position <= this.#since;
-  }
-
-  /** Whether the session was sent the message at a position, or a later one. */
-  hasPassed(position: number): boolean {
-    return position <= this.#lastSent;
   }
 
   /** Records a page: the store was read up to a sequence number, and the session now has the messages in `had`. */
@@ -175,10 +170,6 @@ export class StoreCursor {
     this.#since = position;
   }
 
-  noteSent(position: number): void {
-    this.#lastSent = Math.max(this.#lastSent, position);
-  }
-
   get state(): CursorState {
     const had = this.#had;
     return {
@@ -188,13 +179,15 @@ export class StoreCursor {
       takeovers: this.#takeovers,
       retryAt: this.#retryAt,
       since: this.#since,
-      lastSent: this.#lastSent,
+      ...(this.heldAhead !== 0 && { heldAhead: this.heldAhead }),
       ...((hasGap(had) || lastOf(had) !== this.#seen) && { had }),
       ...(this.#lastHad !== 0 && { lastHad: this.#lastHad }),
     };
   }
 
-  set state({ seen, seenAvailable, upTo, takeovers, retryAt, since = 0, lastSent, had, lastHad = 0 }: CursorState) {
+  set state(state: CursorState) {
+    const { seen, seenAvailable, upTo, takeovers, retryAt, since = 0, heldAhead = 0, had, lastHad = 0 } = state;
+    this.heldAhead = heldAhead;
     this.#seen = seen;
     this.#had = had ?? prefix(seen);
     this.#lastHad = lastHad;
@@ -203,6 +196,5 @@ export class StoreCursor {
     this.#takeovers = takeovers;
     this.#retryAt = retryAt;
     this.#since = Math.max(0, since);
-    this.#lastSent = lastSent;
   }
 }

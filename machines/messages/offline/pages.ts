@@ -4,9 +4,17 @@
 import type { StoredMessage } from './cursor.ts';
 import { wasAvailable } from '../entry.ts';
 import type { Host, Read, Session } from '../host.ts';
+import { releaseBeforeStored } from '../order/held.ts';
 import { includes, lastOf, prefixEndOf } from '../ranges.ts';
 import type { SequenceRange } from '../ranges.ts';
-import { awaitsFetch, hasJoined, isLeftToFetch, skipsSetAside } from '../sessions/joining.ts';
+import {
+  awaitsFetch,
+  hasJoined,
+  hasLostLogin,
+  isLeftToFetch,
+  isUnconfirmed,
+  skipsSetAside,
+} from '../sessions/joining.ts';
 import { coverOf } from './removals.ts';
 import { advanceDelivery, takesStored, endReading, readLater } from '../stored.ts';
 
@@ -35,11 +43,12 @@ export function takePage(host: Host, session: Session, read: Read, page: Page | 
 /** Whether a page starts too late: during the read, the session came to need earlier messages, for example by becoming
  *  available. */
 const beginsLate = (session: Session, { after = 0 }: Read, { start = 0 }: Page): boolean =>
-  after > session.cursor.seen || (start > after && !skipsSetAside(session));
+  after > session.cursor.seen || (start > after && (!skipsSetAside(session) || hasLostLogin(session.account)));
 
 function sendPage(host: Host, session: Session, page: Page, { version, mark }: Read): void {
   const { account, cursor } = session;
   const { messages, more, start = readsBehindCursor(session) ? cursor.seen : 0 } = page;
+  if (messages.length > 0) releaseBeforeStored(host, session);
   if (skipsSetAside(session)) findLastHad(host, session, page);
   if (skipsSetAside(session) && cursor.lastHad === 0 && more) cursor.noteFirstPage(host.at);
   const had: SequenceRange[] = [];
@@ -95,12 +104,13 @@ function findLastHad(host: Host, session: Session, { messages, lastHad }: Page):
 /** Writes a stored message, unless the session doesn't need it.
  *  @returns whether the session now has the message, so that the page's receipt covers it */
 function send(host: Host, session: Session, message: StoredMessage, mark: number): boolean {
-  const { cursor } = session;
+  const { account, cursor, early } = session;
   if (includes(cursor.had, message.sequence) || isNamedIn(message, session)) return true;
   if (isLeftToFetch(session, message)) return false;
-  if (!isOwedWithoutPresence(message, cursor.lastHad) && skipsSetAside(session)) return false;
-  if (cursor.wasAsideAtFirstPage(message) && skipsSetAside(session)) return false;
+  const isPassed = !isOwedWithoutPresence(message, cursor.lastHad) || cursor.wasAsideAtFirstPage(message);
+  if (isPassed && skipsSetAside(session) && !isUnconfirmed(account, message)) return false;
   // The client may have it from the archive. Check that last, so that the result is the same if the store skips it.
   if (cursor.hasHad(message)) return true;
+  if (early !== undefined) early.after ??= message.sequence - 1;
   return host.ports.writeStored(session, message, mark) !== 'withheld' || !readsBehindCursor(session);
 }

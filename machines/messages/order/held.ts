@@ -11,15 +11,9 @@ export function put(host: Host, session: Session, parcel: Parcel): void {
   const mustWait = isHeldBack || account.inbox.isBehind([session], own);
   // A draining session must get stanzas such as a room's goodbye before its route closes, so they are not held.
   if (!mustWait || (session.isDraining && parcel.receipt === undefined)) return host.ports.write(session, parcel);
-  const [position, precedesStored] = [own ?? account.inbox.nextPosition(), !cursor.lacksStored];
-  hold(host, account, {
-    type: 'stanza',
-    position,
-    length: host.ports.sizeOf(parcel),
-    session,
-    parcel,
-    precedesStored,
-  });
+  const position = own ?? account.inbox.nextPosition();
+  if (!cursor.lacksStored) cursor.heldAhead = Math.max(cursor.heldAhead, position);
+  hold(host, account, { type: 'stanza', position, length: host.ports.sizeOf(parcel), session, parcel });
 }
 
 /** Adds a message or stanza to the backlog, and enforces the limits. */
@@ -78,9 +72,20 @@ export function releaseBeforeStored(host: Host, session: Session): void {
   const { account } = session;
   for (;;) {
     const held = account.inbox.waiting.first(session);
-    if (held?.type !== 'stanza' || held.precedesStored !== true) return;
+    if (held?.type !== 'stanza' || held.position > session.cursor.heldAhead) return;
     unhold(host, account, held);
     writeHeld(host, held);
+  }
+}
+
+/** Places a message that goes to the store among the held stanzas of each session. Later ones follow it. Earlier ones
+ *  of a session that has opted out precede it, even if they must then pass other stored messages (RFC 6120 §10.1). */
+export function placeAmongHeld({ account: { inbox, resources }, position }: Entry, had: readonly string[] = []): void {
+  for (const session of resources.values()) {
+    const { cursor, hasOptedOut, resourcepart } = session;
+    if (had.includes(resourcepart)) continue;
+    if (cursor.heldAhead >= position || hasOptedOut)
+      cursor.heldAhead = inbox.waiting.lastBefore(session, position)?.position ?? 0;
   }
 }
 

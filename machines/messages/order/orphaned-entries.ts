@@ -1,5 +1,6 @@
-/** Tracks the entries that had a copy in a session when it ended. Such a message may still have to be stored, so later
- *  messages from its sender must not be stored before it. Spec: RFC 6120 §10.1, DESIGN D11. Only the inbox uses this
+/** Tracks the entries that have a copy in an ended session, or wait behind one. Such a message may still have to be
+ *  stored, so later messages from its sender must not be stored before it.
+ *  Spec: RFC 6120 §10.1, DESIGN D11. Only the inbox uses this
  *  (account-inbox.ts). @module */
 import { isWithoutPresence } from '../entry.ts';
 import type { EntryOf } from '../entry.ts';
@@ -7,11 +8,14 @@ import { PositionQueue } from './position-queue.ts';
 
 /** Whether an entry may still return from ended sessions. This is true whenever `neededBy` is `next-session`. Unlike
  *  `neededBy`, it becomes true only at a step of the entry or the end of a session, so it can be indexed. */
-export const mayComeBack = ({ traits, copies, receivers, siblings }: EntryOf): boolean =>
-  copies.length > 0
-  && traits.isStorable
+export const mayComeBack = ({ traits, copies, receivers, siblings, isPostponed }: EntryOf): boolean =>
+  traits.isStorable
   && copies.every(({ session }) => session.isDraining)
-  && copies.some(({ sequence, mark }) => (sequence ?? mark) !== undefined || receivers.length + siblings.length > 0);
+  && (isPostponed
+    || copies.some(({ sequence, mark }) => (sequence ?? mark) !== undefined || receivers.length + siblings.length > 0));
+
+const isOrphaned = ({ copies, isPostponed }: EntryOf): boolean =>
+  isPostponed || copies.some(({ session }) => session.isDraining);
 
 const isBoundForStore = ({ receivers, copies }: EntryOf): boolean =>
   receivers.length > 0 || copies.some(isWithoutPresence);
@@ -44,19 +48,25 @@ export class OrphanedEntries<E extends EntryOf> {
   update(entry: E): void {
     if ((this.#returning ?? this.#unexamined) !== undefined && this.#isAwaited.get(entry) === true) {
       this.#index(entry, mayComeBack(entry));
-      if (entry.isSettled) this.#unexamined?.delete(entry);
-      else this.#unexamined?.add(entry);
+      this.#unexamined?.add(entry);
     }
-    if (entry.isSettled) this.#isAwaited.delete(entry);
+    if (isOrphaned(entry)) return;
+    this.#isAwaited.delete(entry);
+    this.#unexamined?.delete(entry);
   }
 
-  /** Whether a message of a sender, before a position, is awaited. */
-  awaits(sender: string, position: number): boolean {
+  /** The awaited entries of a sender that may come back, by position. */
+  awaitedFrom(sender: string): Iterable<E> {
     if (this.#returning === undefined) {
       this.#returning = new Map();
       this.#isAwaited.forEach((isAwaited, entry) => this.#index(entry, isAwaited && mayComeBack(entry)));
     }
-    for (const entry of this.#returning.get(sender)?.from(0) ?? []) {
+    return this.#returning.get(sender)?.from(0) ?? [];
+  }
+
+  /** Whether a message of a sender, before a position, is awaited. */
+  awaits(sender: string, position: number): boolean {
+    for (const entry of this.awaitedFrom(sender)) {
       if (entry.position >= position) break;
       if (entry.neededBy === 'next-session') return true;
     }
@@ -68,11 +78,12 @@ export class OrphanedEntries<E extends EntryOf> {
   stopAwaiting(): boolean {
     const given = [...(this.#unexamined ?? this.#isAwaited.keys())].filter((entry) => !isBoundForStore(entry));
     this.#unexamined = new Set();
+    const hasReleased = given.some((entry) => this.#isAwaited.get(entry) === true && mayComeBack(entry));
     for (const entry of given) {
       this.#isAwaited.set(entry, false);
       this.#index(entry, false);
     }
-    return given.length > 0;
+    return hasReleased;
   }
 
   #index(entry: E, isReturning: boolean): void {

@@ -5,6 +5,7 @@
 import { decide, decideAgain } from '../routing/decide.ts';
 import { advanceEntry } from '../routing/entries.ts';
 import { schedule, unhold, writeHeld } from './held.ts';
+import { setAsideOldest } from './storing.ts';
 import type { Account, Copy, HeldMessage, HeldStanza, Host } from '../host.ts';
 import { invariant } from '../../engine/invariant.ts';
 import { catchUp, offer } from '../routing/offer.ts';
@@ -23,6 +24,7 @@ export function runDueWork(host: Host, account: Account): void {
     due.toCatchUp?.forEach((session) => takesStored(session) && catchUp(host, session, true));
     due.toAsk?.forEach((session) => ports.askSocket(session));
     if (due.hasTurn) releaseBacklog(host, account);
+    due.toSetAside?.forEach((sender) => setAsideOldest(host, account, sender));
   }
 }
 

@@ -3,8 +3,9 @@
 import { recordReceiver } from '../sessions/early.ts';
 import { advanceEntry } from './entries.ts';
 import { isWithoutPresence, markAvailability } from '../entry.ts';
-import { put, unhold } from '../order/held.ts';
-import type { Copy, Entry, Host } from '../host.ts';
+import { put } from '../order/held.ts';
+import { postponeIfEarly } from '../order/storing.ts';
+import type { Copy, Entry, Host, Session } from '../host.ts';
 import { invariant } from '../../engine/invariant.ts';
 import { isBehindStore } from '../stored.ts';
 
@@ -39,25 +40,25 @@ export function sendCopies(host: Host, copies: readonly Copy[], isLate = false):
  *  server acknowledges the stanza that caused it. */
 export const isUrgent = ({ traits, isArchived }: Entry): boolean => traits.routingType === 'error' && !isArchived;
 
-/** Tells an entry that one of its copies was received or lost, unless the entry is already settled. */
+/** Tells an entry that one of its copies was received or lost, unless it has no use for that any more. */
 export function settleCopy(host: Host, copy: Copy, isReceived: boolean): void {
-  if (isReceived && copy.session.account.resources.size > 1) recordReceiver(copy);
-  if (copy.entry.isSettled) return;
+  const { entry, session } = copy;
+  if (isReceived && session.account.resources.size > 1) recordReceiver(session, entry);
+  if (!entry.copies.includes(copy)) return;
   const type = !isReceived ? 'copy.lost' : isWithoutPresence(copy) ? 'copy.seen' : 'copy.received';
-  advanceEntry(host, copy.entry, { type }, copy);
-  if (!isReceived && copy.session.isDraining) takeBackHeld(host, copy.entry);
+  const { inbox } = entry.account;
+  if (inbox.hasOrphans || !inbox.waiting.isEmpty) {
+    if (type === 'copy.seen') loseFormerCopies(host, copy);
+    const isSeen = type === 'copy.seen' || (type === 'copy.lost' && entry.state.hasTag('seen'));
+    if (isSeen && entry.state.context.copies === 1) postponeIfEarly(host, entry);
+  }
+  advanceEntry(host, entry, { type }, copy);
 }
 
-/** Takes back the copies of a message that is never stored, if all that are left are still held. Such a message is not
- *  offered to further sessions (choose.ts), so later ones of its sender would pass it unless it is decided again
- *  (RFC 6120 §10.1). */
-function takeBackHeld(host: Host, entry: Entry): void {
-  const { account, copies, position, traits } = entry;
-  if (traits.isStorable || entry.isArchived || entry.isForOneSession) return;
-  // A new decision might drop the message if its sessions are away or have opted out.
-  if (copies.some(({ session }) => session.isAway || session.hasOptedOut)) return;
-  const held = copies.flatMap(({ session }) => account.inbox.waiting.stanzaFrom(session, position) ?? []);
-  if (held.length < copies.length || held.some((each) => each.position !== position)) return;
-  for (const each of held) unhold(host, account, each);
-  for (const { parcel } of held) parcel.receipt?.(false);
+/** Gives up the copies in the sockets of a client's former sessions, whose receipts would only repeat its own. */
+function loseFormerCopies(host: Host, { entry, session }: Copy): void {
+  const isFormer = ({ isDraining, resourcepart }: Session): boolean =>
+    isDraining && !session.isDraining && resourcepart === session.resourcepart;
+  for (const copy of entry.copies)
+    if (isFormer(copy.session) && isWithoutPresence(copy)) advanceEntry(host, entry, { type: 'copy.lost' }, copy);
 }

@@ -1,7 +1,6 @@
 /** Decides where a message of an inbox goes, or has it wait for its turn. Spec: RFC 6121 §8, RFC 6120 §10.1, DESIGN D3,
  *  D7. Not here: the tables (whether.ts, which.ts), what waits (held.ts). @module */
-import { chosenIn } from '../../which.ts';
-import { isOutdated, isWaitedFor } from './choose.ts';
+import { chosenFor, isOutdated, isWaitedFor } from './choose.ts';
 import { addCopy, isForAside, isUrgent, sendCopies } from './copies.ts';
 import { advanceEntry, noteRefused } from './entries.ts';
 import { hold, schedule } from '../order/held.ts';
@@ -26,7 +25,7 @@ export function decide<Work>(host: Host<Work>, entry: Entry): Work | undefined {
   const isForAnySession = reach.reach === 'eligible';
   // A session's initial presence is still queued. Wait, because its priority may change the recipients.
   if (isForAnySession && ports.awaitInitialPresence(account)) return wait(host, entry);
-  const chosen = chosenIn(traits.routingType, reach, traits.isForEverySession);
+  const chosen = chosenFor(entry, reach);
   if (!traits.isStorable)
     entry.fallbacks = isForAnySession
       ? reach.routes.filter((each) => !chosen.includes(each)).map((each) => each.resourcepart)
@@ -49,8 +48,6 @@ function deliverTo(host: Host, entry: Entry, chosen: readonly Session[], isForAn
   const copies = carbons.length === 0 ? originals : [...originals, ...carbons];
   const mayBeAside = isForAnySession && !recipients.every((each) => each.isAvailable) && isForAside(host, entry);
   for (const copy of copies) addCopy(host, copy, mayBeAside);
-  if (account.resources.size > 1 && entry.traits.isStorable)
-    for (const { cursor } of recipients) cursor.noteSent(position);
   sendCopies(host, copies);
   if (!isForAnySession && chosen[0]?.isAway === true) requeueForOffer(host, entry);
 }

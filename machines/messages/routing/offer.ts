@@ -46,6 +46,6 @@ export function offer(host: Host, entry: Entry): void {
   const copies = host.ports.createDelayedCopies(entry, sessions);
   const mayBeAside = isForAside(host, entry);
   for (const session of sessions) if (!session.hasOptedOut) startOfflineDelivery(host, session);
-  for (const copy of copies) addCopy(host, copy, mayBeAside);
+  for (const copy of copies) addCopy(host, copy, mayBeAside && copy.session.resourcepart !== entry.resourcepart);
   sendCopies(host, copies, true);
 }

@@ -5,9 +5,10 @@
 import { delaysIn, runsIn } from '../../engine/delays.ts';
 import type { TimerEvent } from '../../engine/step.ts';
 import { releaseBeforeStored, schedule } from '../order/held.ts';
-import type { Copy, EarlyMessage, EarlyMessages, Entry, Host, LoginTimer, Session } from '../host.ts';
+import type { EarlyMessage, EarlyMessages, Entry, Host, LoginTimer, Session } from '../host.ts';
 import { stepLogin } from '../login.ts';
 import type { LoginEvent } from '../login.ts';
+import { advanceEntry } from '../routing/entries.ts';
 import { beginWait, takesStored, startOfflineDelivery, isBehindStore } from '../stored.ts';
 
 const delays = delaysIn(stepLogin.machine);
@@ -57,21 +58,31 @@ export function expireLogin(host: Host, session: Session, timer: LoginTimer): vo
 /** Completes a login if the client's count, from an acknowledgement or a resumption, covers the early messages. */
 export function confirmEarly(host: Host, session: Session): void {
   const { early, login, received } = session;
-  if (early !== undefined && login.hasTag('awaitsAck') && received >= early.awaitedCount)
-    advanceLogin(host, session, { type: 'ack.received' });
+  if (early === undefined || !login.hasTag('awaitsAck') || received < early.awaitedCount) return;
+  advanceLogin(host, session, { type: 'ack.received' });
+  if (session.receiver.hasTag('available')) claimSeen(host, session);
+}
+
+/** Counts the messages in memory that a session has had without presence as delivered, since it has become available
+ *  (DESIGN D10). Early ones have to be confirmed first. */
+export function claimSeen(host: Host, { account, resourcepart, login }: Session): void {
+  for (const entry of login.hasTag('awaitsAck') ? [] : account.inbox.entries())
+    if (entry.state.hasTag('seen') && entry.receivers.includes(resourcepart))
+      advanceEntry(host, entry, { type: 'client.available' });
 }
 
 /** Records a message that is written during a login, up to a size limit. It reserves a position, so that the message
  *  stays ahead of later ones if it enters the inbox again.
  *  @param entry the entry that it is a copy of, if any */
 export function recordEarly<Message>(
-  { early, login, account }: Omit<Session, 'early'> & { readonly early: EarlyMessages<Message> | undefined },
+  { early, login, account, cursor }: Omit<Session, 'early'> & { readonly early: EarlyMessages<Message> | undefined },
   message: NoInfer<Message>,
   size: number,
   entry?: Entry,
 ): void {
   if (early === undefined || !login.hasTag('records') || size > early.room) return;
   early.room -= size;
+  early.after ??= cursor.seen;
   const shared = entry && account.resources.size > 1 && { origin: entry.position, receivers: entry.receivers };
   const redirected = entry?.isRedirected === true && ({ isRedirected: true } as const);
   early.messages.push({ position: account.inbox.nextPosition(), message, ...shared, ...redirected });
@@ -79,7 +90,7 @@ export function recordEarly<Message>(
 
 /** Notes a copy's receipt in the early messages of the other sessions. If one of them requeues the message, this client
  *  does not get it again. */
-export function recordReceiver({ entry, session }: Copy): void {
+export function recordReceiver(session: Session, entry: Pick<Entry, 'position'>): void {
   for (const { messages } of loginsBeside(session)) {
     // A record's position is after its entry's, so the search can end at the first record before the entry.
     const index = messages.findLastIndex(

@@ -4,7 +4,7 @@ import { stepReceiver } from '../receiver.ts';
 import type { ReceiverEvent } from '../receiver.ts';
 import type { StoredMessage } from '../offline/cursor.ts';
 import { isAvailableForStored } from '../entry.ts';
-import type { Entry, Host, Session } from '../host.ts';
+import type { Account, Entry, Host, Session } from '../host.ts';
 import { includes, NO_RANGES } from '../ranges.ts';
 
 /** Advances a session's receiver machine. An offer is only marked as due, so that the caller can send the stored
@@ -44,11 +44,24 @@ export const skipsSetAside = (session: Session): boolean =>
   && !session.receiver.hasTag('available')
   && !isAvailableForStored(session);
 
+/** Whether a session has lost its line before its client has confirmed the early messages (DESIGN D22). */
+export const isLostLogin = (session: Session | undefined): session is Session =>
+  session?.early !== undefined && session.isDetached && session.login.hasTag('awaitsAck');
+
+export const hasLostLogin = ({ resources }: Account): boolean => [...resources.values()].some(isLostLogin);
+
+/** Whether only such logins have had a stored message. It then counts as unreceived, so no session skips it. */
+export const isUnconfirmed = ({ resources }: Account, { aside, sequence }: StoredMessage): boolean =>
+  aside?.had.every((name) => {
+    const session = resources.get(name);
+    return isLostLogin(session) && sequence > (session.early?.after ?? Infinity);
+  }) === true;
+
 /** Whether a session skips a message in memory that another client without presence has received. It gets only those
- *  after the last message that its own resourcepart has received, in memory or in the store (DESIGN D19). */
+ *  after the last message that its own resourcepart has had, in memory or in the store (DESIGN D19). */
 export function skipsEntry(session: Session, { account, receivers, position }: Entry): boolean {
-  if (receivers.length === 0 || !skipsSetAside(session)) return false;
-  const last = account.inbox.lastSeenBy(session.resourcepart);
+  if (!skipsSetAside(session) || receivers.every((name) => isLostLogin(account.resources.get(name)))) return false;
+  const last = account.inbox.lastGivenTo(session.resourcepart);
   return last === undefined ? session.cursor.lastHad === 0 : position < last;
 }
 

@@ -1,12 +1,12 @@
 /** Reroutes an account's messages when a session changes its presence, drains or closes. Spec: XEP-0198 §5, DESIGN D10,
  *  D11, D17. Not here: the lifecycle itself (machines/resource/). @module */
-import { advanceLogin } from './early.ts';
-import { advanceEntry } from '../routing/entries.ts';
+import { advanceLogin, claimSeen } from './early.ts';
 import type { Parcel } from '../entry.ts';
 import { releaseBeforeStored, schedule, takeHeld } from '../order/held.ts';
-import type { Account, Copy, Host, Session } from '../host.ts';
+import type { Account, Copy, Entry, Host, Session } from '../host.ts';
+import { additionalRecipientsOf } from '../routing/choose.ts';
 import { catchUp, requeueForOffer, offerUnreceived } from '../routing/offer.ts';
-import { advanceReceiver } from './joining.ts';
+import { advanceReceiver, hasJoined, isLostLogin } from './joining.ts';
 import { advanceDelivery, beginWait, takesStored, endWait, isBehindStore, offerStored } from '../stored.ts';
 import { runDueWork } from '../order/turns.ts';
 
@@ -39,14 +39,22 @@ export function onFilterWidened(host: Host, session: Session): void {
 /** Sends a session that has become available the stored messages, and then the unreceived ones in memory. Messages that
  *  it received earlier now count as delivered, and are no longer set aside (DESIGN D10). */
 export function onAvailable(host: Host, session: Session): void {
-  const { account, resourcepart } = session;
   advanceReceiver(host, session, { type: 'client.available' });
-  for (const entry of account.inbox.entries()) {
-    const isSeen = entry.state.hasTag('seen') && entry.receivers.includes(resourcepart);
-    if (isSeen) advanceEntry(host, entry, { type: 'client.available' });
-  }
+  claimSeen(host, session);
   catchUp(host, session, true);
-  runDueWork(host, account);
+  runDueWork(host, session.account);
+}
+
+/** Called when a session has lost its line, and may be resumed. If its client has not confirmed its early messages, the
+ *  other sessions go back for those that they have skipped (THEOREMS T1.e). */
+export function noteDetached(host: Host, session: Session): void {
+  const { account } = session;
+  for (const other of isLostLogin(session) ? account.resources.values() : []) {
+    if (other === session || !takesStored(other)) continue;
+    if (account.hasRanges) other.cursor.rewind();
+    offerStored(host, other);
+  }
+  reroutePending(host, account);
 }
 
 /** Adjusts delivery to a session's new presence. Called after the effects of the presence machine. */
@@ -82,12 +90,18 @@ export function resumeWriting(host: Host, session: Session): void {
   beginWait(host, session);
 }
 
-/** Called when a route stops taking messages. Offers those in its socket to other sessions, before any later one. */
+/** Called when a route stops taking messages. Offers its messages to other sessions, before any later one. */
 export function noteDraining(host: Host, session: Session): void {
   advanceLogin(host, session, { type: 'session.ended' });
-  for (const entry of session.account.inbox.noteEnded(session)) requeueForOffer(host, entry);
+  const { inbox } = session.account;
+  const entries = inbox.noteEnded(session);
+  // Any other copy is about to be lost. A client that is still logging in need not get such a message before that.
+  const hasBegun = (other: Session): boolean => hasJoined(other) || inbox.lastGivenTo(other.resourcepart) !== undefined;
+  const isDue = (entry: Entry): boolean =>
+    entry.copies.some(({ sequence }) => sequence !== undefined) || additionalRecipientsOf(host, entry).some(hasBegun);
+  if (entries.some(isDue)) for (const entry of entries) requeueForOffer(host, entry);
   // The route may wait for a room, and a later message must not overtake its held copies meanwhile (RFC 6120 §10.1).
-  if (session.account.inbox.waiting.stanzasFor(session).some(({ parcel }) => parcel.entry !== undefined))
+  if (inbox.waiting.stanzasFor(session).some(({ parcel }) => parcel.entry !== undefined))
     schedule(host, session.account);
 }
 

@@ -3,6 +3,7 @@
  *  unconfirmed messages (socket-queue.ts). @module */
 import { settleCopy } from '../routing/copies.ts';
 import { advanceEntry } from '../routing/entries.ts';
+import { requeueForOffer } from '../routing/offer.ts';
 import type { Parcel } from '../entry.ts';
 import type { Copy, Host, Session } from '../host.ts';
 import { reroutePending, resumeWriting } from './sessions.ts';
@@ -19,6 +20,8 @@ function advanceStall(host: Host, { socket, account, isClosed, jid }: Session, e
   if (ignored) return;
   // A socket outlives its route, and observers would attribute the step to the next session of the full JID.
   if (!isClosed) host.transit('stall', jid, stepStall, socket.stall, event);
+  // New messages go to other sessions from now on, so these must get the earlier ones first.
+  if (state.hasTag('stalled') && !socket.stall.hasTag('stalled')) account.inbox.isOfferDue = true;
   socket.stall = state;
   for (const { type } of effects) {
     if (type === 'offerNow') reroutePending(host, account);
@@ -101,12 +104,13 @@ export function confirm(host: Host, session: Session, sequence: number): void {
     if (!isCopy(parcel)) continue;
     const isLast = parcel.entry.copies.length === 1;
     settleCopy(host, parcel, true);
-    if (isLast) parcel.entry.dropText?.();
+    if (isLast && parcel.entry.isSettled) parcel.entry.dropText?.();
   }
 }
 
 /** Reroutes the messages that a dead connection has not confirmed. */
 export function loseUnconfirmed(host: Host, session: Session): void {
+  if (session.socket !== undefined) session.socket.isLost = true;
   const unconfirmed = takeWritten(host, session, Infinity);
   const lost = host.ports.reportUnsent(session, unconfirmed);
   // Hold back later stanzas. A write to the dead socket would wrongly count as sent.
@@ -114,7 +118,10 @@ export function loseUnconfirmed(host: Host, session: Session): void {
   for (const { waiters } of lost) waiters?.splice(0).forEach((waiter) => waiter(false));
   for (const parcel of lost) {
     if (host.ports.readmit(session, parcel)) continue;
-    if (isCopy(parcel)) settleCopy(host, parcel, false);
+    if (!isCopy(parcel)) continue;
+    // The sessions that are chosen now get it before the store does, as they get the earlier ones (order/storing.ts).
+    if (parcel.entry.state.hasTag('seen')) requeueForOffer(host, parcel.entry);
+    settleCopy(host, parcel, false);
   }
   reroutePending(host, session.account);
 }

@@ -30,7 +30,8 @@ export const countUpTo = (numbers: readonly number[], last: number): number =>
   numbers.filter((each) => each <= last).length;
 
 export function renumberAccount(account: Saved, names: Names): Saved {
-  const [, lastStored, version, emptyAt] = account.counts.inbox;
+  const [, , version, emptyAt] = account.counts.inbox;
+  const { lastGiven } = account.counts;
   const positions = account.messages.map(({ position }) => position);
   const counters: Counters = {
     position: (position) => countUpTo(positions, position),
@@ -60,7 +61,8 @@ export function renumberAccount(account: Saved, names: Names): Saved {
     // Only a store without ranges needs the last count.
     counts: {
       ...account.counts,
-      inbox: [positions.length, counters.position(lastStored), 1, counters.version(emptyAt), 0],
+      inbox: [positions.length, 0, 1, counters.version(emptyAt), 0],
+      ...(lastGiven && { lastGiven: lastGiven.map(([name, position]) => [name, counters.position(position)]) }),
     },
   };
 }
@@ -73,7 +75,7 @@ interface Counters {
   readonly mayHaveStored: boolean;
 }
 
-const NO_CURSOR = { seen: 0, seenAvailable: 0, upTo: 0, takeovers: 0, retryAt: 0, since: 0, lastSent: 0 };
+const NO_CURSOR = { seen: 0, seenAvailable: 0, upTo: 0, takeovers: 0, retryAt: 0, since: 0 };
 
 /** The new numbers of one session. The step never compares them with those of another. */
 class SessionNumbers {
@@ -130,7 +132,7 @@ class SessionNumbers {
         upTo: mayHaveStored ? version(cursor.upTo) : 0,
         retryAt: cursor.retryAt,
         since: position(cursor.since ?? 0),
-        lastSent: position(cursor.lastSent),
+        heldAhead: position(cursor.heldAhead ?? 0),
         had: this.#ranges(this.#had),
         lastHad: lastHad && Math.max(1, countUpTo(this.#names.rows, lastHad) * ROW_DISTANCE),
       },
@@ -157,6 +159,7 @@ class SessionNumbers {
   #queued(queued: Session['queue'][number]): Session['queue'][number] {
     const number = queued.number - this.#saved.received;
     if ('position' in queued) return { ...this.#copy(queued), number };
+    if ('origin' in queued) return { number, origin: this.#counters.position(queued.origin) };
     if ('stored' in queued)
       return {
         number,

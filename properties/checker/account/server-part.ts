@@ -11,6 +11,7 @@ import { resolve } from '../../../machines/resource/saved.ts';
 interface SavedSocket {
   readonly session: string;
   readonly confirms: boolean;
+  readonly isLost: boolean;
   readonly stall: SocketQueue['stall']['value'];
   readonly counts: SocketQueue['counts'];
   /** One without a position is no copy of a message that is still owed. */
@@ -22,6 +23,8 @@ export interface ServerPart {
   /** Stored messages go out after a wait (DESIGN D17). */
   readonly hasWait: boolean;
   readonly isOfferDue: boolean;
+  /** The messages that can't wait for an ended session's socket. */
+  readonly urgent: readonly number[];
   readonly hasTurn: boolean;
   readonly archived: readonly number[];
   readonly archiving: readonly number[];
@@ -37,6 +40,7 @@ export function saveServerPart(host: Host, account: Account, sessions: ReadonlyM
     canSetAside,
     hasWait: host.ports.limits.offlineWait !== undefined,
     isOfferDue: inbox.isOfferDue,
+    urgent: inbox.entries().flatMap((entry) => (host.ports.mayWait(entry) ? [] : entry.position)),
     hasTurn: host.inboxes.due.get(account)?.hasTurn === true,
     archived: inbox.entries().flatMap(({ isArchived, position }) => (isArchived ? position : [])),
     archiving: inbox.waiting.all().flatMap(({ type, position }) => (type === 'archiving' ? position : [])),
@@ -45,14 +49,16 @@ export function saveServerPart(host: Host, account: Account, sessions: ReadonlyM
   };
 }
 
-const saveSocket = (session: string, { confirms, stall, counts, parcels }: SocketQueue): SavedSocket => ({
+const saveSocket = (session: string, { confirms, isLost, stall, counts, parcels }: SocketQueue): SavedSocket => ({
   session,
   confirms,
+  isLost,
   stall: stall.value,
   counts,
-  parcels: (parcels as readonly Partial<MessageCopy>[]).map(({ sequence, entry, mark }) =>
-    entry?.isSettled === false ? { sequence, position: entry.position, mark } : { sequence },
-  ),
+  parcels: (parcels as readonly MessageCopy[]).map((copy) => {
+    const { sequence, entry, mark } = copy as Partial<MessageCopy>;
+    return entry?.copies.includes(copy) === true ? { sequence, position: entry.position, mark } : { sequence };
+  }),
 });
 
 export const entryAt = ({ account }: EffectCollector, position: number): MessageEntry =>
@@ -82,6 +88,6 @@ function loadSocket(host: EffectCollector, saved: SavedSocket): void {
     socket.counts = [sequence, 0];
     socket.attach(copy ?? { receipt: undefined });
   }
-  socket.counts = saved.counts;
+  [socket.counts, socket.isLost] = [saved.counts, saved.isLost];
   socket.stall = resolve(stepStall, { value: saved.stall, context: {} });
 }

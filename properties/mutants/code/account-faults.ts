@@ -45,8 +45,8 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'chat states',
     harm: 'A message that is never stored waits for a detached session, while a client without presence is connected.',
     file: 'choose.ts',
-    old: 'return fallbacksFor(host, entry)',
-    new: 'return []',
+    old: 'fallbacksOf(entry, open);',
+    new: '[];',
   },
   {
     name: 'account-writes-after-an-opt-out',
@@ -54,7 +54,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'two clients that change their presence',
     harm: 'A client with a negative priority gets messages to the bare JID.',
     file: 'decide.ts',
-    old: 'chosenIn(traits.routingType, reach, traits.isForEverySession)',
+    old: 'chosenFor(entry, reach)',
     new: '[...account.resources.values()]',
   },
   {
@@ -153,7 +153,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'a bot under new names',
     harm: 'A bot gets all its old orders again at each login.',
     file: 'pages.ts',
-    old: '!isOwedWithoutPresence(message, cursor.lastHad) && skipsSetAside(session)',
+    old: 'isPassed && skipsSetAside(session)',
     new: 'false',
   },
   {

@@ -95,7 +95,8 @@ function packHeld(kernel: Kernel, held: HeldMessage | HeldStanza, stanzas: Stanz
   if (held.type === 'stanza') return { ...stanzas.pack(held.parcel), resourcepart: held.session.resourcepart };
   if (held.type === 'probe') return { xml: serialize(held.probe), to: packJid(held.to) };
   const { entry } = held;
-  if (held.type !== 'queued' && !entry.state.hasTag('lost')) return undefined;
+  // One that a client has received, and of which no session has a copy, is repeated rather than lost.
+  if (held.type !== 'queued' && (entry.copies.length > 0 || entry.isSettled)) return undefined;
   const xml = held.type === 'queued' ? serialize(identified(kernel, entry, pendingOf(entry).message)) : entry.xml;
   return { xml, to: packJid(entry.to), at: entry.at };
 }

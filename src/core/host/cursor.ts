@@ -45,7 +45,7 @@ export class CoreCursor extends StoreCursor implements SessionCursor {
   }
 
   save(session: Session, renumber: (position: number) => number): SavedCursor {
-    const { seen, seenAvailable, upTo, since = 0, lastSent, had, lastHad } = this.state;
+    const { seen, seenAvailable, upTo, since = 0, had, lastHad } = this.state;
     const end = prefixEndOf(this.had);
     return {
       seen: end,
@@ -55,16 +55,15 @@ export class CoreCursor extends StoreCursor implements SessionCursor {
       ...(this.firstPageAt !== undefined && { firstPageAt: this.firstPageAt }),
       isUpToDate: upTo === session.account.inbox.storedVersion && !session.isHeldBack,
       since: hasJoined(session) ? renumber(since) : undefined,
-      lastSent: renumber(lastSent),
       copied: this.#copied?.entries(),
       fetched: this.#fetched?.range,
     };
   }
 
   restore({ storedVersion }: Stored, saved: SavedCursor, offlineLimit: number): void {
-    const { seen, seenAvailable = 0, isUpToDate = false, since, lastSent = 0, lastHad, sparse } = saved;
+    const { seen, seenAvailable = 0, isUpToDate = false, since, lastHad, sparse } = saved;
     const upTo = isUpToDate ? storedVersion : 0;
-    this.state = { ...this.state, seen, seenAvailable, upTo, since, lastSent, lastHad, ...sparse };
+    this.state = { ...this.state, seen, seenAvailable, upTo, since, lastHad, ...sparse };
     this.firstPageAt = saved.firstPageAt;
     for (const [name] of [...(saved.had ?? []), ...(saved.copied ?? [])]) this.#remember(name, offlineLimit);
     if (saved.fetched !== undefined) this.noteFetched(...saved.fetched);

@@ -8,12 +8,8 @@ import type { SharedText } from '../store/shared-operations.ts';
 import type { About, Notice, Parcel } from './parcel.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 
-interface Owned extends Recipient {
-  readonly account: unknown;
-}
-
 /** A message, or a carbon of it, on its way to one session. */
-export interface StanzaCopy<R extends Owned> extends Parcel, Pick<CopyOf<R>, 'session' | 'mark'> {
+export interface StanzaCopy<R extends Recipient> extends Parcel, Pick<CopyOf<R>, 'session' | 'mark'> {
   readonly entry: StanzaEntry<R>;
 }
 
@@ -43,7 +39,7 @@ export function pendingOf({ pending }: { readonly pending: PendingMessage | unde
 }
 
 /** The host makes it (host/entry.ts). */
-export interface StanzaEntry<R extends Owned> extends EntryOf<StanzaCopy<R>> {
+export interface StanzaEntry<R extends Recipient> extends EntryOf<StanzaCopy<R>> {
   readonly account: R['account'];
   readonly to: Jid;
   /** When it was accepted, in milliseconds since the epoch. */

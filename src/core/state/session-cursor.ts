@@ -21,7 +21,6 @@ export interface SavedCursor {
   readonly isUpToDate?: boolean;
   /** Absent or -1 where the session has not joined. */
   readonly since?: number | undefined;
-  readonly lastSent?: number;
   /** Of former releases only: more names like those of `copied`. */
   readonly had?: Names;
   readonly copied: Names | undefined;
