@@ -10,6 +10,7 @@ import { TraceError, decodeTrace } from '../../src/core/traces/trace.ts';
 import { listAllowances } from '../support/allowances.ts';
 import { accountChecks } from '../checker/account/check.ts';
 import { AccountSystem } from '../checker/account/system.ts';
+import { playWalks, storyOf } from '../checker/account/walks/walks.ts';
 import type { Check, CheckScope } from '../checker/check.ts';
 import { Composed } from '../checker/composed.ts';
 import { explore } from '../checker/explore.ts';
@@ -45,8 +46,10 @@ const { values } = readCommandLine({
     },
     only: {
       type: 'string', value: 'NAME', about: 'run one check',
-      choices: [...new Set([...checks.map(({ name }) => name), 'core', 'two cores', 'cluster'])],
+      choices: [...new Set([...checks.map(({ name }) => name), 'core', 'two cores', 'walks', 'cluster'])],
     },
+    walks: { type: 'integer', min: 1, default: 10_000, about: 'how many random walks through an account' },
+    seed: { type: 'integer', min: 0, default: 1, about: 'the seed of the first walk' },
     programme: { type: 'string', about: 'play only the programmes and scopes with this in their name' },
     update: { type: 'boolean', about: 'record the counts and the new witnesses of the programmes and the scopes' },
     machines: { type: 'boolean', about: 'play only the small scopes of the machines, which takes seconds' },
@@ -124,6 +127,19 @@ function checkScopes(check: Check): void {
   for (const name of Object.keys(check.statements)) if (!seen.includes(name)) fail(`${name} has no witness`);
 }
 
+/** Tells the story of the first failure of each statement, and the seeds of the others. */
+function checkWalks(): void {
+  console.log(`\nRandom walks through an account: ${values.walks} from seed ${values.seed}, half of them in place`);
+  const { failures: failed, witnesses: seen, allowances } = playWalks(values.seed, values.walks);
+  console.log(`  seen: ${[...seen].map(([what, times]) => `${what} ${times}`).join(', ')}`);
+  console.log(`  allowances: ${listAllowances(allowances)}`);
+  for (const [index, failure] of failed.entries()) {
+    const isFirst = failed.findIndex(({ broken }) => broken === failure.broken) === index;
+    const again = `again: npm run explore -- --only walks --seed ${failure.seed} --walks 1`;
+    fail([failure.broken, ...(isFirst ? storyOf(failure) : []), again].join('\n    '));
+  }
+}
+
 /** @returns how often the premise of each theorem occurred */
 function checkProgramme(programme: Programme): ScheduleCheck['premises'] {
   const [{ name }, bounds] = [programme, boundsOf(programme)];
@@ -179,6 +195,7 @@ function checkControls(): void {
 
 async function exploreAll(): Promise<void> {
   for (const check of checks) if (isWanted(check.name)) checkScopes(check);
+  if (isWanted('walks') || isWanted('account')) checkWalks();
   if (isWanted('core')) checkCore();
   if (isWanted('two cores')) checkTwoCores();
   const rows = summary.map((row) => ({ ...row, ...measuredAt }));

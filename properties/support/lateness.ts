@@ -5,8 +5,8 @@
 export const ORDER_STATEMENT =
   'A session reads the messages of one sender to its user in their order. One may be late, and then has a delay stamp, '
   + 'only after an opt-out, a failed login or a failed store, or where a client without presence has passed it over. '
-  + 'That another session has had it first is an excuse only if it is never stored, if the later message has another '
-  + "address, or if the later one could not wait for that session's socket.";
+  + 'That another session has had it first is an excuse only if one of the two is never stored, if they have different '
+  + "addresses, or if the later one could not wait for that session's socket.";
 
 /** Why a message may be late. A run counts each case under its name. */
 export const latenessReasons = {
@@ -14,7 +14,7 @@ export const latenessReasons = {
   'late-after-login': 'the message is late, since a login has ended or lost its line without a receipt of it',
   'late-after-failure': 'the message is late, since the store has failed or the server has crashed',
   'passed-over': 'the message is late, since its reader had no presence when another client had received it',
-  'late-unstored': 'the message is late and is never stored, and another session has had it first',
+  'late-unstored': 'the message or the later one is never stored, and another session has had it first',
   'other-address': 'the message is behind one for another address, and another session has had it first',
   'could-not-wait': "the message was in an ended session's socket, and a later one could not wait in memory for that",
 } as const;
@@ -25,7 +25,8 @@ export type LatenessReason = keyof typeof latenessReasons;
 export interface Lateness {
   /** It has a delay stamp. */
   readonly isDelayed: boolean;
-  /** It is of a kind that is stored for an absent user. */
+  /** It and the later message are of kinds that are stored for an absent user. A headline goes to more sessions than a
+   *  chat does, and doesn't wait for it. */
   readonly isStorable: boolean;
   /** The later message was sent to the same bare or full JID. */
   readonly hasSameAddress: boolean;

@@ -1,4 +1,4 @@
-/** `stepAccount` in single situations. Random histories: properties/models/decisions/account.ts. @module */
+/** `stepAccount` in single situations. Random histories: properties/checker/account/walks. @module */
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

@@ -135,7 +135,7 @@ describe('imports', () => {
   });
 
   test('the specification runs no code of the server', () => {
-    const tables = ['properties/simulator/excuses.ts', 'properties/simulator/skips.ts'];
+    const tables = ['simulator/excuses.ts', 'simulator/skips.ts', 'support/lateness.ts'].map((to) => `properties/${to}`);
     const own = [...files.filter((file) => isIn(file, 'properties/simulator/specification')), ...tables];
     const loaded = own.flatMap((file) =>
       [...sourceOf(file).matchAll(/^import (?!type)[^;]* '(.*)';/gm)].map(([, to = '']) => posix.join(file, '..', to)));

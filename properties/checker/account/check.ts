@@ -25,7 +25,7 @@ export const endlessHost: HostKind = {
 };
 
 /** The server has no `server.restarted`: it recovers from its notes. */
-const socketHost: HostKind = { settings: exactHost.settings, statements: commonStatements };
+export const socketHost: HostKind = { settings: exactHost.settings, statements: commonStatements };
 const asServer = { initial: initialServerAccount, step: stepServerAccount as typeof stepAccount };
 
 function checkOf(name: string, about: string, kind: HostKind, all = accountScopes): Check {
@@ -34,7 +34,7 @@ function checkOf(name: string, about: string, kind: HostKind, all = accountScope
     run: scope.run,
     bounds: boundsOf(scope),
     pinned: pinnedOf(name, scope.name),
-    system: () => new AccountSystem(scope, kind, scope.hasSockets && asServer),
+    system: () => new AccountSystem(scope, kind, scope.hasSockets ? asServer : {}),
   }));
   // The step imports its machines, so no mutant can stand in for one. Faults are placed in its source instead.
   return { name, about, statements: kind.statements, machines: [], scopes };

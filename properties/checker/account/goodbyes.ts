@@ -21,6 +21,9 @@ export const goodbyeStatements = {
 
 type Verdict = (statement: keyof typeof goodbyeStatements, holds: boolean | Allowance) => void;
 
+/** The events by which a client leaves all its rooms. */
+const LEAVING = ['presence.unavailable', 'presence.invisible', 'stream.ended', 'resource.replaced'];
+
 export class GoodbyeJudge {
   readonly #world: World;
   readonly #verdict: Verdict;
@@ -32,8 +35,8 @@ export class GoodbyeJudge {
 
   /** A client is about to cause an event. */
   act(client: Client, { type, room = '' }: { readonly type: string; readonly room?: string }): void {
-    if (type === 'presence.available') client.isOwedEcho = true;
-    if (type === 'presence.unavailable' || type === 'stream.ended') client.rooms = [];
+    if (type === 'presence.available' && client.isHidden !== true) client.isOwedEcho = true;
+    if (LEAVING.includes(type)) client.rooms = [];
     if (type === 'directed.unavailable') client.rooms = client.rooms.filter((each) => each !== room);
     if (type !== 'directed.available' || client.rooms.includes(room)) return;
     client.rooms = union(client.rooms, [room]);
@@ -60,7 +63,7 @@ export class GoodbyeJudge {
       client.isOwedEcho = false;
     } else if (effect.type === 'speakForRoom' && client.goodbyes.includes(effect.room)) {
       const isLate = cause.type === 'timer.expired' && cause.timer === `drainTimeout ${client.session}`;
-      this.#verdict('T2.c goodbye of a room', isLate || (cause.type === 'resource.bound' && 'replaced'));
+      this.#verdict('T2.c goodbye of a room', isLate || (cause.type.startsWith('resource.') && 'replaced'));
       client.goodbyes = client.goodbyes.filter((room) => room !== effect.room);
     } else if (effect.type === 'deliverAnswer' && answer?.type === 'room.left' && answer.session === client.session) {
       const index = client.goodbyes.indexOf(effect.room);

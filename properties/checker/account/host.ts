@@ -23,18 +23,19 @@ import {
   isOpen,
   isQuiet,
   isShort,
+  lingers,
   newClient,
   owesAck,
   union,
   upTo,
 } from './world.ts';
-import type { Client, PendingRequest, World } from './world.ts';
+import type { Client, World } from './world.ts';
 
 /** Advances the account, whose state the host never sees. */
 export type Step = (event: AccountEvent<number>) => Omit<AccountStep<number>, 'state'>;
 
-/** More requests and waits than any scope needs. An account that goes beyond them would go on for ever. */
-const ENDLESS = 60;
+/** More requests and waits than any scope or walk needs. An account that goes beyond them would go on for ever. */
+const ENDLESS = 600;
 
 /** What the judges know of an event, and the account doesn't. */
 interface Occasion {
@@ -83,22 +84,32 @@ export class Host {
 
   /** The process dies with its sockets, timers and requests, and another restores the state. */
   crash(): void {
-    const { world } = this;
-    for (const client of world.clients) this.#endSession(client, true);
-    [world.requests, world.timers] = [[], []];
-    this.#take({ type: 'server.restarted' });
+    this.restart([]);
     this.settle();
     this.judge.restarted();
-    world.stage = 'over';
+    this.world.stage = 'over';
+  }
+
+  /** The same in the middle of a history, where it counts as a failure of the store.
+   *  @param resumable the sessions with resumption that are to wait for their clients */
+  restart(resumable: readonly string[]): void {
+    const { world } = this;
+    for (const client of world.clients)
+      if (resumable.includes(client.session)) client.phase = 'detached';
+      else this.#endSession(client, true);
+    [world.requests, world.timers, world.isOrderly] = [[], [], false];
+    world.failures += 1;
+    this.#take({ type: 'server.restarted', resumable });
   }
 
   /** @param kind its index in the messages of the scope */
   accept(kind = this.world.accepted): void {
     this.world.kinds = [...this.world.kinds, kind];
     const message = (this.world.accepted += 1);
-    const { type, to, from = 'romeo', isChatState = false } = this.#scope.messages[kind] as Message;
+    const { type, to, from = 'romeo', isChatState = false, ...flags } = this.#scope.messages[kind] as Message;
     this.judge.accept(message);
-    this.#take({ type: 'message.accepted', message, from, messageType: type, resource: to, isStorable: !isChatState });
+    const traits = { messageType: type, isStorable: !isChatState, ...flags };
+    this.#take({ type: 'message.accepted', message, from, resource: to, ...traits });
   }
 
   logIn({ resource, bindsByIq, begins = [] }: Login): void {
@@ -139,16 +150,22 @@ export class Host {
     const [client, event] = [this.#client(session), actions[action]];
     const { type } = event;
     if (client.socket !== undefined) this.#followSocket(client, type);
-    if (type.startsWith('presence.') || type === 'stream.lost' || (type === 'stream.ended' && owesAck(client)))
+    const ends = type === 'stream.ended' || type === 'resource.replaced';
+    if (type.startsWith('presence.') || type === 'stream.lost' || (ends && owesAck(client)))
       this.world.isOrderly = false;
     if (client.login !== undefined) followLogin(client, type);
     this.#goodbyes.act(client, event);
+    const mayHold = client.availableUpTo === 0 && (owesAck(client) || client.socket === 'full');
+    if (type === 'presence.available' && mayHold && this.#scope.open === undefined)
+      client.heldUpTo = this.world.accepted;
     if (type === 'presence.available') client.priority = event.priority;
     else if (type === 'presence.unavailable') client.priority = null;
+    else if (type === 'presence.invisible') client.isHidden = true;
+    else if (type === 'presence.visible') [client.isHidden, client.priority] = [false, null];
     else if (type === 'acks.enabled') client.management = 'acks';
     else if (type === 'resumption.enabled') client.management = 'resumption';
     else if (type === 'stream.lost' && client.management === 'resumption') client.phase = 'detached';
-    else if (type.startsWith('stream.')) this.#endSession(client, type === 'stream.lost');
+    else if (ends || type === 'stream.lost') this.#endSession(client, type === 'stream.lost');
     else if (type === 'session.resumed') client.phase = 'open';
     this.#take({ ...event, session });
   }
@@ -158,12 +175,23 @@ export class Host {
     client.phase = 'ended';
   }
 
-  /** A socket ends with its stream, and first gives back what it has not confirmed. */
+  /** The session is about to end, and its socket stays open with what it has not confirmed. */
+  leaveSocketOpen(session: string): void {
+    this.#client(session).socket = 'lingers';
+  }
+
+  /** Such a socket closes, and gives that back. */
+  closeSocket(session: string): void {
+    this.#client(session).socket = 'open';
+    this.#take({ type: 'socket.lost', subject: 'session', session });
+  }
+
+  /** Any other socket ends with its stream, and first gives back what it has not confirmed. */
   #followSocket(client: Client, type: ServerEvent['type']): void {
     if (type === 'socket.congested' || type === 'socket.drained')
       client.socket = type === 'socket.drained' ? 'open' : 'full';
     else if (type === 'acks.enabled' || type === 'resumption.enabled') delete client.socket;
-    else if (type.startsWith('stream.') && owesAck(client))
+    else if (/^(stream|resource)\./.test(type) && owesAck(client) && !lingers(client))
       this.#take({ type: 'socket.lost', subject: 'session', session: client.session });
   }
 
@@ -174,6 +202,20 @@ export class Host {
     this.#receive(client, count);
     if (client.socket !== undefined) this.#take({ type: 'socket.confirmed', subject: 'session', session, upTo: count });
     else this.#take({ type: 'messages.received', session, upTo: unheard + count - (client.forgotten ?? 0) });
+  }
+
+  /** A client shows that it has read all that it was sent, and doesn't acknowledge it. */
+  read(session: string): void {
+    const { written, unheard = [] } = this.#client(session);
+    this.#take({ type: 'messages.read', session, upTo: unheard.length + written.length });
+  }
+
+  /** A client asks to join a room that the judge doesn't follow, and is refused. */
+  refuse(session: string): void {
+    const client = this.#client(session);
+    if (client.login !== undefined) followLogin(client, 'directed.available');
+    this.#take({ type: 'directed.available', session, room: 'closed' });
+    this.#take({ type: 'room.refused', resource: client.resource, room: 'closed', isByRoom: true });
   }
 
   /** The store carries out its oldest request. */
@@ -244,11 +286,13 @@ export class Host {
       const postponed = postpone();
       const client = world.clients.find(owesAck);
       const congested = world.clients.find(isCongested);
+      const ended = world.clients.find(lingers);
       const timer = world.timers.find((each) => isShort(each) && !postponed.includes(each));
       if (canAnswer(world)) this.answer();
       else if (world.room.answers.length > 0) this.hearRoom();
       else if (client !== undefined) this.acknowledge(client.session, client.written.length);
       else if (congested !== undefined) this.act(congested.session, 'drains its socket');
+      else if (ended !== undefined) this.closeSocket(ended.session);
       else if (timer !== undefined) this.expire(timer);
       else return this.judgeQuiet();
     }
@@ -263,13 +307,20 @@ export class Host {
   #take(told: ServerEvent, { unstored, answer }: Occasion = {}): readonly AccountEffect<number>[] {
     // Only a scope with sockets has the server's events, and its step takes them.
     const event = told as AccountEvent<number>;
-    const { world } = this;
+    const [{ world }, { hasSockets = false }] = [this, this.#scope];
     loseUnconfirmed(world);
     for (const client of world.clients.filter(isEligible)) {
       client.eligibleUpTo = world.accepted;
       if (isAvailable(client)) client.availableUpTo = world.accepted;
+      const isAway = client.phase === 'detached' || client.socket === 'full' || (hasSockets && owesAck(client));
+      if (isAway && world.clients.some((other) => other !== client && isLive(other))) client.awayUpTo = world.accepted;
     }
-    for (const client of world.clients) if (!isEligible(client)) client.unstoredForUser = [];
+    for (const client of world.clients.filter((each) => !isEligible(each))) {
+      client.unstoredForUser = [];
+      if (!isLive(client)) continue;
+      world.withdrawnUpTo = Math.max(world.withdrawnUpTo, client.eligibleUpTo);
+      if (this.#scope.messages.some(({ to }) => to !== undefined)) client.optedOutUpTo = world.accepted;
+    }
     const { effects, ignored, isIdle } = this.#step(event);
     for (const effect of effects) {
       this.#perform(effect, event, unstored);
@@ -296,7 +347,7 @@ export class Host {
     const { world, judge, shown } = this;
     if ('request' in effect) {
       shown.push(`the store is asked to ${wordsOfRequest(effect)}`);
-      world.requests = [...world.requests, event.type === 'store.loaded' ? this.#behindSocket(effect) : effect];
+      world.requests = [...world.requests, effect];
       if (effect.type === 'store') judge.store(effect.message);
       if (effect.type === 'store' && effect.had === undefined) judge.withhold(effect.message, 'store', event);
     } else if (effect.type === 'write') {
@@ -311,25 +362,25 @@ export class Host {
       client.priority = priority;
     } else if (effect.type === 'return' || effect.type === 'drop') {
       shown.push(`m${effect.message} is ${effect.type === 'drop' ? 'dropped' : 'returned'}`);
-      if (effect.type === 'drop' || effect.message !== unstored) judge.withhold(effect.message, effect.type, event);
+      if (effect.message !== unstored) judge.withhold(effect.message, effect.type, event);
       else this.#verdict('T1.a reach', 'store-failed');
       world.refused = union(world.refused, [effect.message]);
     } else if (effect.type === 'reportOverflow') {
       shown.push(`${effect.session} is ended, since too much waits for it`);
       this.#endSession(this.#client(effect.session));
+      loseUnconfirmed(world);
       world.isOrderly = false;
     } else if (effect.type === 'startTimer') world.timers = union(world.timers, [effect.timer]);
     else if (effect.type === 'cancelTimer') world.timers = world.timers.filter((timer) => timer !== effect.timer);
   }
 
-  /** A scope has one socket at a time, so an unconfirmed page is in that one. */
-  #behindSocket(request: StoreRequest<number>): PendingRequest {
-    const reader = this.world.clients.find((client) => client.socket !== undefined && owesAck(client));
-    return reader && 'upTo' in request ? { ...request, awaits: [reader.session, reader.written.length] } : request;
-  }
-
   #receive(client: Client, count: number): void {
-    if (isAvailable(client)) this.world.taken = union(this.world.taken, client.written.slice(client.received, count));
+    const { requests, store, taken } = this.world;
+    // A page in a socket is set aside or deleted as the client's presence was at its write.
+    const isPageKept = requests.some(({ type, awaits }) => type === 'setAside' && awaits?.[0] === client.session);
+    const isKept = (number: number): boolean => isPageKept && store.rows.some(({ message }) => message === number);
+    const received = client.written.slice(client.received, count).filter((number) => !isKept(number));
+    if (isAvailable(client)) this.world.taken = union(taken, received);
     client.received = count;
   }
 

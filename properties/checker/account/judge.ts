@@ -1,10 +1,23 @@
 /** What must hold of an account, judged by what its clients read and its store holds. It shares no code with the rules
  *  of delivery. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0198 §4, DESIGN D10, D17, D19, D20. @module */
-import type { AccountEvent } from '../../../machines/index.ts';
 import type { Allowance } from '../../support/allowances.ts';
+import { ORDER_STATEMENT, reasonToBeLate } from '../../support/lateness.ts';
+import type { Lateness, LatenessReason } from '../../support/lateness.ts';
 import type { goodbyeStatements } from './goodbyes.ts';
 import type { AccountScope, Message } from './scope.ts';
-import { hasReceived, isAvailable, isEligible, isLive, isOpen, isRequeued, union, upTo } from './world.ts';
+import type { ServerEvent } from './server-step.ts';
+import {
+  hasReceived,
+  isAvailable,
+  isEligible,
+  isInDoubt,
+  isLive,
+  isOpen,
+  isRequeued,
+  lingers,
+  union,
+  upTo,
+} from './world.ts';
 import type { Client, World } from './world.ts';
 
 /** What holds with any store. */
@@ -33,10 +46,7 @@ export const commonStatements = {
     'What a session has received goes to no later login of its name; if it was available, to no later login at all. '
     + 'A failure of the store may repeat it (DESIGN D20).',
   'T3 once in a session': 'No session hears a message twice, unless a login has ended without it (DESIGN D10, D22).',
-  'T4 order':
-    'A session gets the messages of one sender in their order. One may come late, with a delay stamp, only if a later '
-    + 'one passed it while another session had it, if the later one named a session that had opted out, or after a '
-    + 'failure of the store. Errors have an order of their own (RFC 6120 §10.1).',
+  'T4 order': `${ORDER_STATEMENT} Errors have an order of their own (RFC 6120 §10.1, DESIGN D28).`,
   'T12 sound steps':
     'The step never throws, takes every answer of the store, ends the waits of a closed route, and comes to rest.',
 } as const;
@@ -59,12 +69,12 @@ export type Statement = keyof typeof commonStatements | keyof typeof exactStatem
 /** Told whenever the premise of a statement occurs: whether it holds, or why it need not. */
 export type Verdict = (statement: Statement, holds: boolean | Allowance) => void;
 
-const isStorable = ({ type, isChatState = false }: Message): boolean =>
-  !isChatState && (type === 'chat' || type === 'normal');
+const isStorable = ({ type, isChatState = false, isReturned = false }: Message): boolean =>
+  isReturned || (!isChatState && (type === 'chat' || type === 'normal'));
 
 /** Whether any session of the user may get a message, if the one that it names is missing. */
-const isForUser = ({ type, to }: Message): boolean =>
-  type === 'chat' || (to === undefined && (type === 'normal' || type === 'headline'));
+const isForUser = ({ type, to, isReturned = false }: Message): boolean =>
+  type === 'chat' || isReturned || (to === undefined && (type === 'normal' || type === 'headline'));
 
 const canTake = (client: Client, message: Message): boolean =>
   (isLive(client) && client.resource === message.to) || (isEligible(client) && isForUser(message));
@@ -75,8 +85,22 @@ function absenceOf(clients: readonly Client[]): Allowance {
   return clients.some(isLive) ? 'negative-priority' : 'no-recipient';
 }
 
+/** An error that is not stored passes the stored messages, and so the errors that return one. */
 const shareOrder = (one: Message, other: Message): boolean =>
-  one.from === other.from && (one.type === 'error') === (other.type === 'error');
+  one.from === other.from && (one.type === 'error') === (other.type === 'error') && one.isReturned === other.isReturned;
+
+/** An account can always wait for a socket, since its host saves its state. */
+const NO_REASON: Lateness = {
+  isDelayed: true,
+  isStorable: true,
+  hasSameAddress: true,
+  followsOptOut: false,
+  followsFailedLogin: false,
+  followsFailedStore: false,
+  isPassedOver: false,
+  wasWithAnother: false,
+  couldNotWait: false,
+};
 
 export class Judge {
   readonly #scope: AccountScope;
@@ -109,10 +133,9 @@ export class Judge {
     if (client.written.length > 0) {
       this.#verdict('T3 once in a session', !client.written.includes(number) || requeued);
       const isLate = client.written.some((other) => other > number && shareOrder(message, this.#message(other)));
-      const wasHeldUp = isDelayed && !client.overtaken.includes(number) && 'out-of-order';
-      this.#verdict('T4 order', !isLate || wasHeldUp || requeued);
+      this.#verdict('T4 order', !isLate || (this.#reasonToBeLate(client, number, isDelayed) ?? false));
     }
-    if (!requeued) this.#notePassed(client, number);
+    this.#notePassed(client, number);
     if (failures > 0) return this.#verdict('T3 receipts last', 'store-failed');
     if (client.settled.length > 0) this.#verdict('T3 receipts last', !client.settled.includes(number) || requeued);
     const names = new Set(clients.map(({ resource }) => resource)).size;
@@ -121,12 +144,25 @@ export class Judge {
       this.#verdict('T1.f once without presence', !before.includes(number) || requeued);
   }
 
+  /** A failed login excuses a message afterwards. All other reasons must have held when it was passed. */
+  #reasonToBeLate(client: Client, number: number, isDelayed: boolean): LatenessReason | undefined {
+    const [, reason] = client.passed.find(([each]) => each === number) ?? [];
+    const followsFailedLogin = isRequeued(this.#world, number);
+    return (isDelayed && reason) || reasonToBeLate({ ...NO_REASON, isDelayed, followsFailedLogin });
+  }
+
   /** Notes the earlier messages that a message passes on its way to a client. */
   #notePassed(client: Client, number: number): void {
     const [message, { clients }] = [this.#message(number), this.#world];
-    const isOvertaken = (earlier: number): boolean =>
-      !client.written.includes(earlier) && !this.#mayOvertake(client, message, earlier);
-    client.overtaken = union(client.overtaken, upTo(number - 1).filter(isOvertaken));
+    const passed = new Map(client.passed);
+    passed.delete(number);
+    for (const earlier of upTo(number - 1)) {
+      if (client.written.includes(earlier) || !shareOrder(message, this.#message(earlier))) continue;
+      const [before, reason] = [passed.get(earlier), reasonToBeLate(this.#latenessOf(earlier, number, client))];
+      // What a client has passed over stays behind all that was decided for it before its presence (DESIGN D19).
+      if (before !== 'passed-over') passed.set(earlier, before === null || !reason ? null : (before ?? reason));
+    }
+    client.passed = [...passed].sort(([one], [other]) => one - other);
     const awaitsNamed = (earlier: number): boolean =>
       clients.some(
         (other) => other !== client && other.resource === this.#message(earlier).to && this.#holds(other, earlier),
@@ -134,14 +170,29 @@ export class Judge {
     this.#world.bypassed = union(this.#world.bypassed, upTo(number - 1).filter(awaitsNamed));
   }
 
-  #mayOvertake(client: Client, later: Message, number: number): boolean {
-    const { clients, failures, bypassed, store } = this.#world;
-    const earlier = this.#message(number);
-    if (!shareOrder(earlier, later) || failures > 0) return true;
-    if (bypassed.includes(number) || (later.to === client.resource && !isEligible(client))) return true;
-    if (this.#cameTooLate(client, number)) return true;
-    if (isAvailable(client) && store.rows.some(({ message }) => message === number)) return false;
-    return clients.some((other) => other !== client && (hasReceived(other, number) || this.#holds(other, number)));
+  /** What is known of a message at the moment at which a later one passes it on its way to a client. */
+  #latenessOf(number: number, laterNumber: number, client: Client): Lateness {
+    const { clients, failures, bypassed, store, withdrawnUpTo } = this.#world;
+    const [earlier, later] = [this.#message(number), this.#message(laterNumber)];
+    // A client that has opted out gets messages for a full JID before the stored ones.
+    const passesOptOut = later.to !== undefined && laterNumber <= client.optedOutUpTo;
+    const others = clients.filter((other) => other !== client);
+    const isInStore = isAvailable(client) && store.rows.some(({ message }) => message === number);
+    const isReceived = others.some((other) => hasReceived(other, number));
+    // A copy that is held for a session is not written, and one that is away is not waited for.
+    const mayHaveHad = (other: Client): boolean =>
+      other.written.includes(number) || this.#holds(other, number) || number <= other.awayUpTo;
+    const wasWithAnother = bypassed.includes(number) || (!isInStore && others.some(mayHaveHad));
+    return {
+      ...NO_REASON,
+      isStorable: isStorable(earlier) && isStorable(later),
+      hasSameAddress: earlier.to === later.to,
+      followsOptOut: passesOptOut || (wasWithAnother && number <= withdrawnUpTo),
+      followsFailedLogin: isRequeued(this.#world, laterNumber),
+      followsFailedStore: failures > 0,
+      isPassedOver: isReceived && (!isAvailable(client) || laterNumber <= (client.heldUpTo ?? 0)),
+      wasWithAnother,
+    };
   }
 
   /** A message that is never stored doesn't leave a detached session for a client that was not there when it came. */
@@ -152,28 +203,48 @@ export class Judge {
 
   #holds(client: Client, number: number): boolean {
     const isGiven = client.written.includes(number) || client.resource === this.#message(number).to;
-    return isLive(client) && isGiven && !hasReceived(client, number);
+    return (isLive(client) || lingers(client)) && isGiven && !hasReceived(client, number);
   }
 
   /** The store is asked to keep a message. */
   store(number: number): void {
     const world = this.#world;
-    const isHeld = (earlier: number): boolean => world.clients.some((client) => this.#holds(client, earlier));
-    world.bypassed = union(world.bypassed, upTo(number - 1).filter(isHeld));
+    const stored = [...world.store.rows, ...world.requests].flatMap((each) => ('message' in each ? each.message : []));
+    const isWith = (client: Client, earlier: number): boolean =>
+      this.#holds(client, earlier)
+      || ((client.written.includes(earlier) || earlier <= client.awayUpTo) && !stored.includes(earlier));
+    const isPassed = (earlier: number): boolean => world.clients.some((client) => isWith(client, earlier));
+    world.bypassed = union(world.bypassed, upTo(number - 1).filter(isPassed));
   }
 
   /** A message goes to no session, although the store has not refused it. */
-  withhold(number: number, how: 'store' | 'return' | 'drop', cause: AccountEvent): void {
+  withhold(number: number, how: 'store' | 'return' | 'drop', cause: ServerEvent): void {
     const [message, { clients }] = [this.#message(number), this.#world];
     // A session that is replaced ends before the new one begins (THEOREMS U7).
     const present = cause.type === 'resource.bound' ? clients.slice(0, -1) : clients;
     // A message that ends with the session that it names may be dropped only in its turn, after the next login.
-    const isOutdated = clients.some((client) => !isLive(client) && client.unstored.includes(number));
-    const takers = clients.filter((client) => canTake(client, message));
+    const hasEnded = (client: Client): boolean =>
+      !isLive(client) || (cause.type === 'socket.lost' && cause.session === client.session);
+    const isOutdated = clients.some((client) => hasEnded(client) && this.#isFor(client, number));
+    const takers = clients.filter((client) => canTake(client, message) && !hasEnded(client));
     const allowance = isOutdated ? 'named-session' : !takers.some((each) => present.includes(each)) && 'replaced';
-    this.#verdict('T1.a reach', takers.length === 0 || allowance);
+    // The store doesn't say which session a message has named.
+    const isRequeuedFromStore = !present.some(isEligible) && isRequeued(this.#world, number) && 'requeued';
+    // A restart repeats the requests that the store has not answered.
+    const isRepeated = how === 'store' && cause.type === 'server.restarted' && 'store-failed';
+    this.#verdict('T1.a reach', takers.length === 0 || allowance || isRepeated || isRequeuedFromStore);
     if (isStorable(message) && (how === 'drop' || isForUser(message)))
       this.#verdict('T3 nothing lost', how === 'store');
+  }
+
+  /** Whether a message that is never stored is for one session: it has named that, which may have come while it
+   *  waited. */
+  #isFor(client: Client, number: number): boolean {
+    const message = this.#message(number);
+    if (client.unstored.includes(number)) return true;
+    if (isStorable(message) || message.to !== client.resource) return false;
+    const isElsewhere = this.#world.clients.some((other) => other !== client && other.written.includes(number));
+    return !isElsewhere && number <= Math.max(client.eligibleUpTo, client.optedOutUpTo);
   }
 
   /** A step has closed a route. Only the wait for the late answers of rooms may go on. */
@@ -185,9 +256,9 @@ export class Judge {
   /** The store has carried out a request. */
   storeChanged(before: World['store']): void {
     const { rows } = this.#world.store;
-    // A message that a login has requeued may have two rows, and is in the store until the last one goes.
-    for (const { message } of before.rows)
-      if (!rows.some((row) => row.message === message)) this.#verdict('T3 true receipts', this.#isUsedUp(message));
+    // A message that a login has requeued is in the inbox again, or has a second row.
+    for (const { message } of before.rows.filter((each) => !rows.some((row) => row.message === each.message)))
+      this.#verdict('T3 true receipts', this.#isUsedUp(message) || (isRequeued(this.#world, message) && 'requeued'));
     for (const { message, had } of rows) {
       if (had === undefined) continue;
       const deaf = this.#world.clients.filter(({ unheard }) => unheard?.includes(message));
@@ -204,7 +275,7 @@ export class Judge {
     else this.#verdict('T3 a name goes on', 'store-failed');
     for (const number of upTo(accepted).filter((each) => !refused.includes(each))) {
       const message = this.#message(number);
-      const isReceived = this.#receiversOf(number).length > 0;
+      const isReceived = !this.#receiversOf(number).every(isInDoubt);
       const isStored = store.rows.some((row) => row.message === number);
       if (!clients.some(isLive)) this.#verdict('T3 nothing lost', isReceived || isStored);
       const awaitsNamed = detached.some(({ resource }) => resource === message.to) && 'named-session';
@@ -234,7 +305,7 @@ export class Judge {
     const { rows } = this.#world.store;
     const hasHad = ({ message }: (typeof rows)[number]): boolean =>
       this.#receiversOf(message).some((client) => client.resource === resource);
-    if (rows.slice(0, -1).some(({ message }) => settled.includes(message)))
+    if (rows.slice(0, -1).some(({ message }) => settled.includes(message) && !isRequeued(this.#world, message)))
       this.#verdict('T3 a name goes on', rows.slice(-1).every(hasHad));
   }
 

@@ -9,12 +9,17 @@ export function followLogin(client: Client, type: ServerEvent['type']): void {
   if (login === 'unconfirmed') {
     // The id of the session came behind the early messages, unless these were written again.
     if (type === 'session.resumed' && unheard.length === 0) delete client.login;
+    if (type === 'close.received') Object.assign(client, { login: undefined, received: rewrittenOf(client) });
   } else if (type === 'session.requested' || type === 'element.received') {
     if (type === 'session.requested' && login === 'silent') loseWritten(client);
     client.login = 'speaking';
   } else if (type.endsWith('.enabled') && written.length + unheard.length > 0) client.login = 'unconfirmed';
   else if (type.endsWith('.enabled') || type.endsWith('.available')) delete client.login;
 }
+
+/** The closing tag is a receipt of what was written again. */
+const rewrittenOf = ({ received, written, unheard = [] }: Client): number =>
+  Math.max(received, Math.min(unheard.length, written.length));
 
 /** The line of a session that ends before its first acknowledgement has lost all that was written to it. */
 export function loseUnconfirmed({ clients }: World): void {
@@ -23,5 +28,5 @@ export function loseUnconfirmed({ clients }: World): void {
 
 function loseWritten(client: Client): void {
   const { unheard = [], written } = client;
-  Object.assign(client, { unheard: [...unheard, ...written], written: [], received: 0, overtaken: [] });
+  Object.assign(client, { unheard: [...unheard, ...written], written: [], received: 0, passed: [] });
 }

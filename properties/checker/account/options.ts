@@ -85,7 +85,7 @@ function* optionsOfClient(client: Client, { does = [], may = [] }: Login, mayCho
 }
 
 /** A client sends only presence that differs from its last. */
-function canDo(client: Client, action: Action): boolean {
+export function canDo(client: Client, action: Action): boolean {
   const event = actions[action];
   if (event.type === 'session.resumed') return client.phase === 'detached';
   if ('room' in event && client.rooms.includes(event.room) === (event.type === 'directed.available')) return false;

@@ -46,6 +46,7 @@ export function renumber(
     refused: shift(world.refused, settled).sort(),
     taken: shift(world.taken, settled).sort(),
     bypassed: shift(world.bypassed, settled).sort(),
+    withdrawnUpTo: Math.max(0, world.withdrawnUpTo - settled),
     store: { rows, lastSequence: (rows.length + 1) * ROW_DISTANCE - 1 },
     requests: world.requests.map((request) => requestOf(request, names)),
     timers: world.timers.map(names.timer).sort(),
@@ -91,8 +92,10 @@ function withoutSettled(client: Client, settled: number): Client {
     written: shift(client.written, settled),
     forgotten: received.length,
     eligibleUpTo: Math.max(0, client.eligibleUpTo - settled),
+    optedOutUpTo: 0,
+    awayUpTo: Math.max(0, client.awayUpTo - settled),
     unstoredForUser: shift(client.unstoredForUser, settled),
-    overtaken: shift(client.overtaken, settled).sort(),
+    passed: client.passed.flatMap(([each, reason]) => (each > settled ? [[each - settled, reason] as const] : [])),
     settled: shift(client.settled, settled),
   };
 }

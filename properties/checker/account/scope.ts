@@ -12,13 +12,17 @@ export const actions = {
   'raises its priority': { type: 'presence.available', priority: 5 },
   'opts out': { type: 'presence.available', priority: -1 },
   'is unavailable': { type: 'presence.unavailable' },
+  hides: { type: 'presence.invisible', probe: false },
+  'stops hiding': { type: 'presence.visible' },
   'joins a silent room': { type: 'directed.available', room: 'room' },
   'joins a room': { type: 'directed.available', room: GARDEN },
   'leaves the room': { type: 'directed.unavailable', room: GARDEN },
   'sends a request': { type: 'request.received' },
   'asks for a session': { type: 'session.requested' },
   'sends a ping': { type: 'element.received' },
+  'sends its closing tag': { type: 'close.received' },
   'logs out': { type: 'stream.ended' },
+  'is replaced': { type: 'resource.replaced' },
   'loses its stream': { type: 'stream.lost' },
   resumes: { type: 'session.resumed' },
   'fills its socket': { type: 'socket.congested', subject: 'session' },
@@ -49,6 +53,10 @@ export interface Message {
   readonly to?: string;
   /** It has only a chat state, so it is never stored. */
   readonly isChatState?: boolean;
+  /** It is the error for a returned message, which goes like a chat. */
+  readonly isReturned?: boolean;
+  /** Presence doesn't choose its sessions. */
+  readonly isForEverySession?: boolean;
   /** Romeo, if it is missing. */
   readonly from?: string;
 }
@@ -84,12 +92,16 @@ export interface AccountScope {
   /** The host forgets the state whenever it is idle. */
   readonly forgets?: boolean;
   /** A client without acknowledgements has a message when its socket confirms it, as in the server. */
-  readonly hasSockets?: true;
+  readonly hasSockets?: boolean;
   readonly settings?: Partial<AccountSettings> & AccountOptions;
 }
 
-export const wordsOfMessage = ({ type, to = 'the bare JID', from, isChatState = false }: Message): string =>
-  `${isChatState ? 'chat state' : type} to ${to}${from === undefined ? '' : ` from ${from}`}`;
+export function wordsOfMessage(message: Message): string {
+  const { type, from, isChatState, isReturned, isForEverySession } = message;
+  const kind = isChatState ? 'chat state' : isReturned ? 'returned message' : type;
+  const to = message.to ?? (isForEverySession ? 'every session' : 'the bare JID');
+  return `${kind} to ${to}${from === undefined ? '' : ` from ${from}`}`;
+}
 
 function wordsOfLogin({ resource, comes, bindsByIq, begins = [], does = [], may = [] }: Login): string {
   const arrival = { first: 'is there', alone: 'logs in afterwards', any: 'logs in' }[comes ?? 'any'];

@@ -12,6 +12,7 @@ import { AccountDraft } from '../../../machines/account/draft.ts';
 import type { MessageCopy, SessionRecord } from '../../../machines/account/records.ts';
 import { save } from '../../../machines/account/saved.ts';
 import { initialAccount } from '../../../machines/account/step.ts';
+import type { Entry, Removal } from '../../../machines/messages/host.ts';
 import { SocketQueue } from '../../../machines/messages/sessions/socket-queue.ts';
 import { entryAt, loadServerPart, saveServerPart } from './server-part.ts';
 import type { ServerPart } from './server-part.ts';
@@ -32,8 +33,11 @@ type OwnEvent =
 export type ServerEvent = AccountEvent<number> | OwnEvent;
 
 export class ServerDraft extends AccountDraft {
+  readonly #urgent: readonly number[];
+
   constructor(state: ServerState) {
     super(state);
+    this.#urgent = state.server?.urgent ?? [];
     if (state.server !== undefined) loadServerPart(this, state.server);
   }
 
@@ -54,6 +58,17 @@ export class ServerDraft extends AccountDraft {
     return this.finish() as AccountEffect<number>[];
   }
 
+  /** Advances the account by one event, and by the turns that it leaves due. */
+  stepWithTurns(event: ServerEvent): readonly AccountEffect<number>[] | undefined {
+    const effects = this.step(event);
+    if (!this.inboxes.due.has(this.account)) return effects;
+    return [...(effects ?? []), ...(this.step({ type: 'turn.due', subject: 'account' }) ?? [])];
+  }
+
+  override mayWait({ position }: Entry): boolean {
+    return !this.#urgent.includes(position);
+  }
+
   override openSocket(session: SessionRecord): SocketQueue | undefined {
     return session.acknowledges ? undefined : (session.socket ??= new SocketQueue(session.id, true, this));
   }
@@ -68,6 +83,14 @@ export class ServerDraft extends AccountDraft {
     return super.writeStored(session, ...rest);
   }
 
+  /** As in the core, the request waits until the socket has confirmed the page. */
+  override removeStored(session: SessionRecord, removal: Removal): void {
+    super.removeStored(session, removal);
+    const { socket, acknowledges, id } = session;
+    if (acknowledges || socket === undefined || socket.parcels.length === 0) return;
+    Object.assign(this.effects.at(-1) as object, { awaits: [id, socket.written] });
+  }
+
   /** A socket outlives its route. */
   protected override isKept(session: SessionRecord): boolean {
     return super.isKept(session) || session.socket?.parcels[0] !== undefined;
@@ -80,12 +103,11 @@ export const initialServerAccount: typeof initialAccount = (settings) => ({
   server: undefined,
 });
 
-/** Advances an account by one event, and by the turns that it leaves due. */
+/** The pure form of {@link ServerDraft.stepWithTurns}. */
 export function stepServerAccount(before: ServerState, event: ServerEvent): AccountStep<number> {
   const draft = new ServerDraft(before);
   const { account } = draft;
-  const effects = draft.step(event);
-  const turns = draft.inboxes.due.has(account) ? draft.step({ type: 'turn.due', subject: 'account' }) : undefined;
+  const effects = draft.stepWithTurns(event);
   const state = { ...save(account), server: saveServerPart(draft, account, account.sessions) } as ServerState;
-  return { state, effects: [...(effects ?? []), ...(turns ?? [])], ignored: !effects, isIdle: draft.isIdle };
+  return { state, effects: effects ?? [], ignored: !effects, isIdle: draft.isIdle };
 }

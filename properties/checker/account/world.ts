@@ -1,5 +1,6 @@
 /** All that surrounds an explored account: its clients, its store, its room and its timers. It follows from events and
  *  effects, and never from the account's state. A message is its number, from 1. @module */
+import type { LatenessReason } from '../../support/lateness.ts';
 import type { Room } from './room.ts';
 import type { Store, StoreRequest } from './store.ts';
 
@@ -8,10 +9,12 @@ export interface Client {
   readonly resource: string;
   phase: 'open' | 'detached' | 'ended';
   management: 'none' | 'acks' | 'resumption';
-  /** Present where it has a socket that confirms its messages. */
-  socket?: 'open' | 'full';
+  /** Present where it has a socket that confirms its messages. One that `lingers` has outlived its session. */
+  socket?: 'open' | 'full' | 'lingers';
   /** Null without available presence. */
   priority: number | null;
+  /** It is invisible (XEP-0186), so its presence is not broadcast. */
+  isHidden?: boolean;
   /** How many actions of its script it has done. */
   done: number;
   written: readonly number[];
@@ -26,12 +29,18 @@ export interface Client {
   /** The newest message at the last moment at which it was available, and at which it had not opted out. */
   availableUpTo: number;
   eligibleUpTo: number;
+  /** The same for the last moment at which it was opted out. */
+  optedOutUpTo: number;
+  /** The same for the last moment at which it was eligible, and detached or behind a full socket beside another. */
+  awayUpTo: number;
+  /** The newest message before its first available presence, if it may have had that held since. */
+  heldUpTo?: number;
   /** The messages that are never stored, and have named it before its end. */
   unstored: readonly number[];
   /** Those that are never stored, and were for the user while it was eligible, as it has been since. */
   unstoredForUser: readonly number[];
-  /** The messages that would be out of order if they came now. */
-  overtaken: readonly number[];
+  /** The messages that a later one has passed on its way here, each with its reason to be late, if it has one. */
+  passed: readonly (readonly [message: number, reason: LatenessReason | null])[];
   /** Those whose receipt, by a session that had ended before this one began, counts for this one too. */
   settled: readonly number[];
   hasRoute: boolean;
@@ -54,9 +63,11 @@ export const newClient = (session: string, resource: string): Client => ({
   received: 0,
   availableUpTo: 0,
   eligibleUpTo: 0,
+  optedOutUpTo: 0,
+  awayUpTo: 0,
   unstored: [],
   unstoredForUser: [],
-  overtaken: [],
+  passed: [],
   settled: [],
   hasRoute: true,
   isOwedEcho: false,
@@ -81,6 +92,8 @@ export interface World {
   /** Those that have lost their place for all sessions: a later one was stored while a session had them, or went to
    *  another while they awaited the one that they name. */
   bypassed: readonly number[];
+  /** The newest message that a session could take before it opted out. */
+  withdrawnUpTo: number;
   store: Store<number>;
   requests: readonly PendingRequest[];
   timers: readonly string[];
@@ -99,6 +112,7 @@ export const initialWorld: Readonly<World> = {
   refused: [],
   taken: [],
   bypassed: [],
+  withdrawnUpTo: 0,
   store: { rows: [], lastSequence: 0 },
   requests: [],
   timers: [],
@@ -115,6 +129,10 @@ export const isAvailable = (client: Client): boolean => isEligible(client) && cl
 export const owesAck = (client: Client): boolean =>
   isOpen(client) && (client.received < client.written.length || client.login === 'unconfirmed');
 
+/** Its session has ended, and its socket has yet to confirm messages or to close. */
+export const lingers = ({ socket, received, written }: Client): boolean =>
+  socket === 'lingers' && received < written.length;
+
 export const isCongested = (client: Client): boolean => isOpen(client) && client.socket === 'full';
 
 /** The client whose socket has yet to confirm what the store's next request waits for. */
@@ -128,6 +146,9 @@ export const canAnswer = (world: World): boolean => world.requests.length > 0 &&
 export const hasReceived = ({ written, received }: Client, message: number): boolean =>
   written.includes(message) && written.indexOf(message) < received;
 
+/** Its line is lost, and it has not confirmed its early messages, so it may have heard none (DESIGN D22). */
+export const isInDoubt = ({ phase, login }: Client): boolean => phase === 'detached' && login === 'unconfirmed';
+
 /** Whether a session has ended during its login without a message. That may come late, and twice (DESIGN D22). */
 export const isRequeued = ({ clients }: World, message: number): boolean =>
   clients.some((client) => !isLive(client) && client.login !== undefined && client.unheard?.includes(message) === true);
@@ -135,11 +156,13 @@ export const isRequeued = ({ clients }: World, message: number): boolean =>
 /** A timer of seconds, unlike the minutes for which a session awaits its client. */
 export const isShort = (timer: string): boolean => !timer.startsWith('resumptionTimeout');
 
-/** Store and room have answered, the clients have acknowledged, no socket is full, and every short wait is over. */
+/** Store and room have answered, the clients have acknowledged, no socket is full or lingers,
+ *  and every short wait is over. */
 export const isQuiet = ({ requests, clients, timers, room }: World): boolean =>
   requests.length + room.answers.length === 0
   && !clients.some(owesAck)
   && !clients.some(isCongested)
+  && !clients.some(lingers)
   && !timers.some(isShort);
 
 /** The numbers from 1 to `last`. */

@@ -1,6 +1,6 @@
 /** The models of the functions of `waystate/machines`. test/properties/models/decisions.long.test.ts fails for a
  *  function that has none, or whose model refutes no wrong variant of it. @module */
-import { accountKeepsMessages } from './account.ts';
+import { accountWalks } from './account.ts';
 import { accountsStoresAgree, streamManagementCounts } from './accounts-parts.ts';
 import { accountsSurviveCrashes } from './accounts.ts';
 import { actorsLikeSteps, watchedActors } from './actors.ts';
@@ -14,7 +14,7 @@ export const decisions: readonly Decision[] = [
   tablesOfDelivery,
   recipientsOfResources,
   resourceSaysGoodbye,
-  accountKeepsMessages,
+  accountWalks,
   accountsSurviveCrashes,
   accountsStoresAgree,
   streamManagementCounts,

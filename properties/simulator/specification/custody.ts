@@ -209,7 +209,8 @@ export class Custodies {
   #committed({ site, stanza, as, step, at }: Extract<Entry, { type: 'committed' }>): void {
     const custody = this.of(stanza);
     custody.stored = as;
-    if (custody.isStored) custody.loss = undefined;
+    // A message is set aside as received, so that doesn't bring back one that a dead socket has taken.
+    if (as === 'offline' || (as === 'aside' && custody.loss?.name !== 'dead-socket')) custody.loss = undefined;
     if (as !== 'aside' && site === stanza.message.home) this.#divert(stanza, { step, at });
   }
 

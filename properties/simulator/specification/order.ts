@@ -1,6 +1,8 @@
 /** Safety of each reading: a message comes once, and in the order of its sender. In doubt a server repeats, so each
  *  repetition needs a failure that has touched this very message. Spec: RFC 6120 §10.1, XEP-0198 §5, XEP-0203.
  *  @module */
+import { reasonToBeLate } from '../../support/lateness.ts';
+import type { Lateness, LatenessReason } from '../../support/lateness.ts';
 import { citing } from '../excuses.ts';
 import type { Failure } from '../failures.ts';
 import type { Context } from './context.ts';
@@ -11,6 +13,9 @@ import type { Session } from './sessions.ts';
 
 /** At most so many messages of one sender come in reverse: each session that gives some back keeps their order. */
 const MAX_REVERSED = 4;
+
+/** The other reasons to be late follow a failure, which an excuse cites. */
+const WITHOUT_FAILURE: readonly LatenessReason[] = ['passed-over', 'late-after-opt-out', 'late-after-login'];
 
 const liveReadingsOf = ({ readings }: Custody): Copy[] => readings.filter(({ item }) => item.form === 'itself');
 
@@ -101,45 +106,81 @@ export function abandonmentOf({ premises }: Context, { message, itself, error }:
   return made > consumed && itself.arrived !== undefined ? outageOf(premises, message) : undefined;
 }
 
-/** What has kept a message from a reader for a while: another session has had it, or a failure has touched it. */
-function delayOf({ sessions }: Context, { itself }: Tracked, { session: reader, written }: Copy): Failure | undefined {
-  const since = itself.arrived?.step ?? 0;
+/** The other sessions that may have had a message before a reader got it. */
+function holdersOf({ sessions }: Context, { itself }: Tracked, { session: reader, written }: Copy): Session[] {
   const mayHaveHad = (other: Session): boolean => {
-    const routes = new Set(other.statesIn(since, written.step).map(({ route }) => route));
+    const routes = new Set(other.statesIn(itself.arrived?.step ?? 0, written.step).map(({ route }) => route));
     const hasGone = routes.has('detached') || (routes.has('connected') && !sessions.isResponsive(other));
     return other !== reader && (hasGone || itself.copies.some(({ session }) => session === other));
   };
-  const holder = sessions.of(reader.account).find(mayHaveHad);
-  return itself.failureOf('crash', 'store') ?? (holder && endOf(holder));
+  return sessions.of(reader.account).filter(mayHaveHad);
+}
+
+interface Reading {
+  readonly tracked: Tracked;
+  readonly copy: Copy;
+}
+
+/** What the log shows of a message that a session reads behind a later one. */
+function latenessOf(context: Context, { tracked, copy }: Reading, later: Reading): Lateness {
+  const [{ message, itself, account }, { premises }] = [tracked, context];
+  const holders = holdersOf(context, tracked, copy);
+  const hasOptedOut = (session: Session): boolean =>
+    session.statesIn(itself.arrived?.step ?? 0, Infinity).some(({ priority = 0 }) => priority < 0);
+  const others = itself.copies.filter(
+    ({ session, written }) => session !== copy.session && written.step < copy.written.step,
+  );
+  const isReceived = others.some(({ read, isFlushed }) => read !== undefined || isFlushed === true);
+  const isInEndedSocket = others.some(({ isCounted, session }) => !isCounted && session.latest.route === 'ended');
+  const isStop = premises.failures.find(['stop'], [account], message.sentAt) !== undefined;
+  const mayWait = premises.hasArchive && later.tracked.message.isLasting && premises.hasRoomFor(account) && !isStop;
+  return {
+    isDelayed: copy.item.isDelayed,
+    isStorable: message.isDurable && later.tracked.message.isDurable,
+    hasSameAddress: message.to === later.tracked.message.to,
+    followsOptOut: [copy.session, ...holders].some(hasOptedOut),
+    followsFailedLogin: [...itself.copies, ...later.tracked.itself.copies].some(isEarly),
+    followsFailedStore: itself.failureOf('crash', 'store') !== undefined,
+    isPassedOver:
+      isReceived && !copy.session.statesIn(itself.arrived?.step ?? 0, later.copy.written.step).every(isAvailable),
+    wasWithAnother: holders.length > 0,
+    couldNotWait: isInEndedSocket && !mayWait,
+  };
 }
 
 export class Order {
-  /** By reader, sender and address: the newest message that it has read, and the last ones that came in reverse. */
-  readonly #read = new Map<string, { newest: Tracked; reversed: Tracked[] }>();
+  /** By reader, sender and recipient: what it has read, by its number, and the last messages that came in reverse. */
+  readonly #read = new Map<string, { readings: Reading[]; reversed: Tracked[] }>();
 
   judge(context: Context, tracked: Tracked, copy: Copy): void {
     const { message, account, number, sender, itself } = tracked;
-    const { session, item } = copy;
+    const { session } = copy;
     if (sender === undefined || liveReadingsOf(itself).find((each) => each.session === session) !== copy) return;
     const ledger = context.ledgers.order;
     // An answer must not wait behind stored messages, so errors are outside the order of their sender.
     if (message.type === 'error') return ledger.skip('unspecified');
     const key = `${session.name} ${sender.name} ${message.target} ${account}`;
-    const { newest = tracked, reversed: before = [] } = this.#read.get(key) ?? {};
+    const { readings = [], reversed: before = [] } = this.#read.get(key) ?? {};
     const reversed = number < (before.at(-1)?.number ?? 0) ? [...before, tracked] : [tracked];
-    this.#read.set(key, { newest: number > newest.number ? tracked : newest, reversed });
+    const place = readings.findLastIndex((each) => each.tracked.number < number) + 1;
+    const later = readings.slice(place);
+    readings.splice(place, 0, { tracked, copy });
+    this.#read.set(key, { readings, reversed });
     if (reversed.length > MAX_REVERSED)
       return ledger.check(
         `${session.name} reads ${reversed.map((each) => each.message.id).join(', ')}: in reverse order`,
       );
-    if (number >= newest.number) return ledger.check(false);
-    const hasOptedOut = session.statesIn(itself.arrived?.step ?? 0, Infinity).some(({ priority = 0 }) => priority < 0);
-    if (item.isDelayed && hasOptedOut) return ledger.skip('opt-out');
-    ledger.check(`${session.name} reads message ${message.id} after ${newest.message.id}, which was sent later`, () => {
+    const reasons = later.map((each) => reasonToBeLate(latenessOf(context, { tracked, copy }, each)));
+    const [passing, reason] = [later[reasons.indexOf(undefined)] ?? later[0], reasons[0]];
+    if (passing === undefined) return ledger.check(false);
+    const isAllowed = reason !== undefined && !reasons.includes(undefined);
+    if (isAllowed && WITHOUT_FAILURE.includes(reason)) return ledger.allow(reason);
+    const { id } = passing.tracked.message;
+    ledger.check(`${session.name} reads message ${message.id} after ${id}, which was sent later`, () => {
       const repetition = resendingOf(context.premises, tracked) ?? abandonmentOf(context, tracked);
-      return (
-        citing('repeated', repetition) ?? citing('late', item.isDelayed ? delayOf(context, tracked, copy) : undefined)
-      );
+      const [holder] = holdersOf(context, tracked, copy);
+      const failure = itself.failureOf('crash', 'store') ?? (holder && endOf(holder));
+      return citing('repeated', repetition) ?? citing('late', isAllowed ? failure : undefined);
     });
   }
 }

@@ -1,4 +1,5 @@
 /** What the specification says, in words. @module */
+import { ORDER_STATEMENT } from '../../support/lateness.ts';
 import type { ExcuseName } from '../excuses.ts';
 
 /** What is always true, in words. */
@@ -170,10 +171,9 @@ export const statements = {
     number: 'T4',
     name: 'what one sends to another arrives in order',
     statement:
-      'A session first reads the messages of another session in the order in which they were sent, stored or not, and '
-      + 'whatever links fail. One that is late says so (XEP-0203), and those that are late come in at most four groups '
-      + 'that keep their order.',
-    unless: 'the reader has opted out, and reads stored messages when it opts in; the message is of type `error`',
+      `${ORDER_STATEMENT} That holds whatever links fail, and late messages come in at most four groups that keep `
+      + 'their order.',
+    unless: 'the message is of type `error`',
     excuses: ['late', 'repeated'],
     spec: ['RFC 6120 §10.1', 'DESIGN D8'],
   },

@@ -1,6 +1,5 @@
 /** Histories of the models that have failed, for a fault of the server or of the model. @module */
 import { expect, test } from 'vitest';
-import { accountKeepsMessages } from '../../../properties/models/decisions/account.ts';
 import { boshRequests } from '../../../properties/models/bosh/requests.ts';
 import { checkModel } from '../../../properties/models/check.ts';
 import { decidedAgain } from '../../../properties/models/delivery/changes.ts';
@@ -30,10 +29,6 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['that to a probe for a full JID has no time to wait for', contactsElsewhere, 510435626],
   ['the refusal of a doubled request does not overtake its answer', boshRequests, 5005, { store: 'batched' }],
   ['nor does its reset when the process ends', boshRequests, 1442565542, { store: 'batched' }],
-  ['a headline for an ended session is dropped after the next login', accountKeepsMessages, 650466541],
-  ['a headline stays with a detached session that has opted out since', accountKeepsMessages, 3993],
-  ['a chat state that was held for a detached session comes late', accountKeepsMessages, 6584],
-  ['a held message is stored in order while its route waits for a room', accountKeepsMessages, 1488778095],
   ['a carbon without presence leaves its message to the others', decidedAgain, 1703456792, { contacts: 'both' }],
   ['a far room returns a message to an absent user with lists', followsTheTables, 1583159414],
   ['a message that has waited long for a full socket has its time', slices, 1583066364],

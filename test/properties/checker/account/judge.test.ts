@@ -15,7 +15,7 @@ function verdictsOf(earlier: Partial<Client>, present: Partial<Client>): unknown
   const clients = [{ ...newClient('1', 'phone'), phase: 'ended' as const, written: [2], ...earlier }, client];
   const verdicts = new Map<string, unknown>();
   const world = { ...initialWorld, clients, accepted: 3, kinds: [0, 0, 0], isOrderly: true };
-  new Judge(scope, world, (statement, holds) => verdicts.set(statement, holds)).write(client, 1, false);
+  new Judge(scope, world, (statement, holds) => verdicts.set(statement, holds)).write(client, 1, true);
   return statements.map((statement) => verdicts.get(statement));
 }
 
@@ -24,9 +24,9 @@ const hasHadIt = { written: [1, 2], settled: [1] };
 
 test('a repetition breaks four statements, and for a requeued message each counts an allowance', () => {
   expect(verdictsOf({}, hasHadIt)).toEqual([false, false, false, false]);
-  expect(verdictsOf(deaf, hasHadIt)).toEqual(['requeued', 'requeued', 'requeued', 'requeued']);
+  expect(verdictsOf(deaf, hasHadIt)).toEqual(['requeued', 'late-after-login', 'requeued', 'requeued']);
 });
 
 test('a requeued message is judged wherever it needs no allowance', () => {
-  expect(verdictsOf(deaf, { written: [3], settled: [2] })).toEqual([true, 'requeued', true, true]);
+  expect(verdictsOf(deaf, { written: [3], settled: [2] })).toEqual([true, 'late-after-login', true, true]);
 });

@@ -381,3 +381,21 @@ test("a room's message that ends the wait brings a detached session's messages w
   const settings = { seed: 1_851_263_303, hasGroup: true, config: { 'resumption.acrossRestarts': true } };
   expect(await faultOf(settings, { [ROMEO_DESK]: { management: 'resumption' } }, acts)).toBeUndefined();
 });
+
+test('a message that a dead socket has taken is lost, also if it is set aside later (THEOREMS T1.e)', async () => {
+  // The phone's socket confirms messages, and is reset before its client has read them. The silent desk has copies, so
+  // they are set aside as had by the phone only when its session ends.
+  const acts: Act[] = [
+    { do: 'burst', by: JULIET, to: ROMEO_DESK, isFull: true, count: 20, then: 'rest' },
+    { do: 'login', by: JULIET_DESK, then: 'rest' },
+    { do: 'cut', by: JULIET, how: 'reset', step: 58, isAtStore: false, then: 'none' },
+    { do: 'cut', by: JULIET_DESK, how: 'silence', step: 11, isAtStore: false, then: 'none' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'burst', by: JULIET, to: JULIET, isFull: false, count: 32, then: 'rest' },
+  ];
+  const settings = { seed: 644_467_894, bufferBytes: 16_384 };
+  const excuses = new Set<string>();
+  const onOutcome = ({ number }: { number: string }, outcome: string) => void excuses.add(`${number} ${outcome}`);
+  expect(await faultOf(settings, { [JULIET_DESK]: { management: 'acks' } }, acts, { onOutcome })).toBeUndefined();
+  expect(excuses).toContain('T1.e dead-socket');
+}, 60_000);

@@ -1,0 +1,141 @@
+/** Histories of one account in which a message came late or waited for presence, and the smallest in which one still
+ *  comes late. Spec: RFC 6120 §10.1, DESIGN D28, THEOREMS T1.e. @module */
+import { describe, expect, test } from 'vitest';
+import type { Message } from '../../properties/checker/account/scope.ts';
+import type { Move, Setup, WalkAction } from '../../properties/checker/account/walks/history.ts';
+import { replay } from '../../properties/checker/account/walks/walk.ts';
+import { realFunctions } from '../../properties/checker/account/walks/walks.ts';
+
+const act = (resource: string, ...actions: WalkAction[]): Move[] =>
+  actions.map((action) => ({ do: 'act', resource, action }));
+const logIn = (resource: string, ...actions: WalkAction[]): Move[] => [
+  { do: 'log in', resource, bindsByIq: actions[0] === 'sends a ping' },
+  ...act(resource, ...actions),
+];
+const chat = (more: Partial<Message> = {}): Move => ({ do: 'send', message: { type: 'chat', ...more } });
+const ack = (resource: string): Move => ({ do: 'acknowledge', resource, left: 0 });
+const answer: Move = { do: 'store', outcome: 'answers' };
+const rest: Move = { do: 'rest' };
+
+/** Plays a history that must hold. In the end all log out, and `tablet` logs in and is available. */
+function play(moves: (Move | Move[])[], { hasSockets = false, settings = {} }: Partial<Setup> = {}) {
+  const [lines, allowances] = [[] as string[], new Set<unknown>()];
+  const setup = { settings: { storeRanges: true, ...settings }, hasSockets, isInPlace: false };
+  const broken = replay(
+    { ...setup, moves: moves.flat() },
+    { functions: realFunctions, onLine: (line) => lines.push(line), onVerdict: (_, each) => allowances.add(each) },
+  );
+  expect(broken, lines.join('\n')).toBeUndefined();
+  const readIn = (told: string[], session: string): string =>
+    [...told.join().matchAll(new RegExp(` ${session} is sent m(\\d)`, 'g'))].map(([, number]) => number).join('');
+  return {
+    allowances,
+    read: (session: string) => readIn(lines, session),
+    /** What it has read before the others log out. */
+    readInTime: (session: string) => readIn(lines.slice(0, -1), session),
+  };
+}
+
+describe('a session that is chosen for a message gets the earlier ones first', () => {
+  test('also while it is detached', () => {
+    const { read } = play([
+      ...[logIn('desk', 'enables acks'), rest, chat()],
+      ...[logIn('phone', 'enables resumption', 'loses its stream'), chat()],
+      ...[act('desk', 'loses its stream'), act('phone', 'resumes')],
+    ]);
+    expect(read('phone')).toBe('12');
+  });
+
+  test('also after it has given its held copy back by an opt-out', () => {
+    const { readInTime } = play([
+      ...[logIn('script', 'enables acks'), logIn('phone', 'enables resumption'), logIn('desk'), chat(), answer],
+      ...[act('phone', 'loses its stream'), act('desk', 'opts out', 'is available'), rest],
+    ]);
+    expect(readInTime('desk')).toBe('1');
+  });
+
+  test('also a chat state that is only held for another', () => {
+    const moves = [
+      ...[logIn('phone', 'enables acks'), logIn('desk', 'enables resumption'), rest, chat()],
+      ...[ack('phone'), chat({ isChatState: true }), act('phone', 'logs out'), logIn('script'), chat()],
+    ];
+    expect(play(moves, { settings: { window: 1 } }).read('script')).toBe('23');
+  });
+});
+
+describe('messages are set aside in their order', () => {
+  const sockets = { hasSockets: true };
+  const afterDeadLine = (name: string) => [
+    ...[logIn('script'), rest, chat(), act('script', 'leaves its socket open')],
+    ...[logIn(name), chat(), ack(name)],
+  ];
+
+  test('where a client logs in again while its dead socket has the first', () => {
+    expect(play(afterDeadLine('script'), sockets).read('tablet')).toBe('12');
+  });
+
+  test('where another client comes, and the socket confirms the first after all', () => {
+    const confirm: Move = { do: 'confirm late', resource: 'script', left: 0 };
+    const { read } = play([...afterDeadLine('tab'), confirm, rest, logIn('script'), rest], sockets);
+    expect([read('script#2'), read('tablet')]).toEqual(['2', '12']);
+  });
+
+  test('and one that waits for that goes to a client that becomes available', () => {
+    const moves = [...afterDeadLine('tab'), logIn('desk', 'is available'), answer];
+    expect(play(moves, sockets).readInTime('desk')).toBe('12');
+  });
+
+  test('where a detached session has only the first', () => {
+    const { read } = play([
+      ...[logIn('phone', 'enables resumption', 'is available'), rest, act('phone', 'loses its stream')],
+      ...[logIn('tab', 'enables resumption'), rest, chat(), act('tab', 'loses its stream'), logIn('script'), chat()],
+    ]);
+    expect(read('tablet')).toBe('12');
+  });
+});
+
+test('a message that is held for a session that has opted out stays ahead of one that is stored later', () => {
+  const { read } = play([
+    ...[logIn('phone', 'enables resumption'), chat({ to: 'phone' }), logIn('desk'), chat()],
+    ...[act('phone', 'opts out', 'loses its stream'), act('desk', 'logs out'), act('phone', 'resumes', 'is available')],
+  ]);
+  expect(read('phone')).toBe('12');
+});
+
+describe('early messages of a login that has lost its line', () => {
+  const wait: Move = { do: 'expire', kind: 'offlineWait', resource: 'phone' };
+  const early = [logIn('phone', 'sends a ping'), wait, answer, act('phone', 'enables resumption')];
+  const lost = act('phone', 'loses its stream');
+
+  test.each<WalkAction[]>([[], ['is available']])('reach another client once, which does this: %j', (...actions) => {
+    const { readInTime } = play([chat(), chat(), rest, ...early, lost, logIn('desk', ...actions), rest]);
+    expect(readInTime('desk')).toBe('12');
+  });
+
+  test('reach it although that login has sent presence', () => {
+    const shown = [act('phone', 'is available'), answer, answer, answer];
+    expect(play([chat(), rest, ...early, ...shown, lost, logIn('desk'), rest]).readInTime('desk')).toBe('1');
+  });
+
+  test('reach one that has passed them over', () => {
+    const look = [logIn('desk'), { ...wait, resource: 'desk' }, answer, answer, answer];
+    expect(play([chat(), rest, ...early, ...look, lost, rest]).readInTime('desk')).toBe('1');
+  });
+
+  test('do not bring back what an earlier login of its name has confirmed', () => {
+    const before = [chat(), logIn('phone'), rest, act('phone', 'logs out'), chat(), rest];
+    expect(play([...before, ...early, lost, logIn('desk'), rest]).readInTime('desk')).toBe('2');
+  });
+});
+
+describe('the limits', () => {
+  const first = [logIn('desk', 'enables acks', 'raises its priority'), logIn('phone', 'is available'), rest, chat()];
+
+  test.each<[string, Partial<Message>]>([
+    ['other-address', { to: 'phone' }],
+    ['late-unstored', { type: 'headline' }],
+  ])('%s: a chat to the desk alone is late at the phone, if the desk dies', (name, later) => {
+    const { read, allowances } = play([...first, chat(later), act('desk', 'loses its stream')]);
+    expect([read('phone'), allowances.has(name)]).toEqual(['21', true]);
+  });
+});
