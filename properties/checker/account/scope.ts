@@ -53,6 +53,8 @@ export interface Message {
   readonly to?: string;
   /** It has only a chat state, so it is never stored. */
   readonly isChatState?: boolean;
+  /** False for one that is never stored, and yet outlasts the session that it names. */
+  readonly isForTheMoment?: boolean;
   /** It is the error for a returned message, which goes like a chat. */
   readonly isReturned?: boolean;
   /** Presence doesn't choose its sessions. */

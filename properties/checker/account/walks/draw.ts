@@ -73,6 +73,7 @@ const chancesOf = (random: Random) => ({
 const UNSTORED: readonly Message[] = [{ type: 'headline' }, { type: 'chat', isChatState: true }];
 const UNUSUAL: readonly Message[] = [
   { type: 'normal' },
+  { type: 'chat', isChatState: true, isForTheMoment: false },
   { type: 'groupchat' },
   { type: 'error' },
   { type: 'error', isReturned: true },

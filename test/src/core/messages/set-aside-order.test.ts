@@ -1,6 +1,7 @@
 /** A message that is to be set aside waits for an earlier one in an ended session's socket, and nothing loses it
  *  meanwhile. Spec: RFC 6120 §10.1, DESIGN D10, D28. @module */
 import { expect, test } from 'vitest';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { heard } from '../../../support/world/heard.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
@@ -50,13 +51,8 @@ async function afterDeadLine(hint = '') {
       await first.settle();
     },
     async rows() {
-      const { messages } = await store.perform({
-        op: 'offline.read',
-        account: 'juliet@localhost',
-        after: 0,
-        maxBytes: 1e6,
-      } as never);
-      return (messages as unknown[]).length;
+      const account = 'juliet@localhost' as BareJid;
+      return (await store.perform({ op: 'offline.read', account, after: 0, maxBytes: 1e6 })).messages.length;
     },
     async readAtDesk() {
       const desk = await world.connect('juliet', 'desk');
