@@ -40,8 +40,8 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
   readonly #backlog = new BacklogOf<M, S>();
   #newest: E | undefined;
   #orphans: OrphanedEntries<E> | undefined;
-  /** For each resourcepart, the position of the newest entry that it was given without presence. */
-  #lastGiven: Map<string, number> | undefined;
+  /** For each resourcepart, the newest entry that it was given without presence. That counts until it is settled. */
+  #lastGiven: Map<string, E> | undefined;
   #size = 0;
   #last = 0;
   #version = 0;
@@ -99,20 +99,23 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
 
   /** The position of the newest message in memory that a resourcepart was given without presence. */
   lastGivenTo(resourcepart: string): number | undefined {
-    return this.#lastGiven?.get(resourcepart);
+    const entry = this.#lastGiven?.get(resourcepart);
+    return entry?.isSettled === false ? entry.position : undefined;
   }
 
   /** For saving the inbox: those positions, by resourcepart. */
   get lastGiven(): readonly (readonly [string, number])[] {
-    return [...(this.#lastGiven ?? [])].sort();
+    const all = [...(this.#lastGiven ?? [])].filter(([, { isSettled }]) => !isSettled);
+    return all.map(([name, { position }]) => [name, position] as const).sort();
   }
 
   set lastGiven(all) {
-    this.#lastGiven = new Map(all);
+    const entries = new Map(this.entries().map((entry) => [entry.position, entry]));
+    this.#lastGiven = new Map(all.map(([name, position]) => [name, entries.get(position) as E]));
   }
 
-  #noteGiven(name: string, { position }: E): void {
-    (this.#lastGiven ??= new Map()).set(name, Math.max(this.lastGivenTo(name) ?? 0, position));
+  #noteGiven(name: string, entry: E): void {
+    if (entry.position > (this.lastGivenTo(name) ?? 0)) (this.#lastGiven ??= new Map()).set(name, entry);
   }
 
   /** Applies a step of an entry's machine. This is the only way out of the inbox.
@@ -127,7 +130,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     if (this.#orphans?.isEmpty === true) this.#orphans = undefined;
     if (step.state.status !== 'done') return;
     this.#size -= 1;
-    for (const [name, last] of this.#lastGiven ?? []) if (last === entry.position) this.#lastGiven?.delete(name);
+    if (this.#size === 0) this.#lastGiven = undefined;
     const { previous, next } = entry;
     if (previous !== undefined) previous.next = next;
     if (next === undefined) this.#newest = previous;
@@ -190,6 +193,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
    *  with its resourcepart gets no stale message.
    *  @returns the entries of which it has copies */
   noteEnded(session: Recipient): readonly E[] {
+    for (const [name, { isSettled }] of this.#lastGiven ?? []) if (isSettled) this.#lastGiven?.delete(name);
     const all = this.entries();
     for (const entry of all.filter(({ fallbacks }) => fallbacks.includes(session.resourcepart)))
       entry.fallbacks = entry.fallbacks.filter((name) => name !== session.resourcepart);

@@ -230,7 +230,7 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
   follow({ type }: AnyInboxEvent, { state, ignored }: InboxStep, copy: C | undefined): void {
     invariant(!ignored, 'a message of an inbox has an answer to each of its events');
     const isOwnCopy = copy === undefined && (type === 'copy.sent' || type === 'copy.lost');
-    const own = Number(isOwnCopy ? type === 'copy.sent' : this.isPostponed);
+    const own = (isOwnCopy ? type === 'copy.sent' : this.isPostponed) ? 1 : 0;
     this.#state = state;
     if (copy !== undefined && type === 'copy.sent') {
       for (const { session } of this.#copies)

@@ -132,15 +132,14 @@ export function setAside(host: Host, entry: Entry): void {
   const denied = sessions.filter((session) => admits?.(session) === false).map(({ resourcepart }) => resourcepart);
   const had = [...denied, ...receivers];
   if (!host.ports.setAside(entry, had)) return;
-  // A session that received this message and every stored one need not read the store again. An available one does,
-  // since its receipt deletes the message.
-  const isUpToDate = (session: Session): boolean =>
-    !session.isHeldBack && !session.cursor.lacksStored && !isAvailableForStored(session);
-  const upToDate = sessions.filter((session) => receivers.includes(session.resourcepart) && isUpToDate(session));
+  // A session that received this message and every stored one need not read the store again. One that has become
+  // available meanwhile does, so that its receipt deletes the message.
+  const isDone = (session: Session): boolean =>
+    receivers.includes(session.resourcepart) && !isAvailableForStored(session);
+  const upToDate = sessions.filter((session) => isDone(session) && !session.isHeldBack && !session.cursor.lacksStored);
   account.inbox.noteStored('aside');
-  placeAmongHeld(entry, had);
   for (const { cursor } of upToDate) cursor.noteRead(account.inbox.storedVersion);
-  for (const other of sessions)
-    if (!had.includes(other.resourcepart) || (receivers.includes(other.resourcepart) && isAvailableForStored(other)))
-      offerStored(host, other);
+  if (upToDate.length === sessions.length) return;
+  placeAmongHeld(entry, had);
+  for (const other of sessions) if (!isDone(other) && !denied.includes(other.resourcepart)) offerStored(host, other);
 }
