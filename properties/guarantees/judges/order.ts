@@ -17,8 +17,8 @@ function latenessOf(sent: Message, stanza: Element, later: readonly Message[], r
   const isArchived = hasArchive && later.every(({ content }) => contents[content].isArchived);
   return {
     isDelayed: isDelayed(stanza),
-    isStorable: isStored(sent),
-    hasSameAddress: later.some(({ to }) => to === sent.to),
+    isStorable: isStored(sent) && later.some((each) => isStored(each)),
+    hasSameAddress: later.some((each) => each.to === sent.to && isStored(each)),
     followsOptOut: [reader, ...others].some(({ hasEverOptedOut }) => hasEverOptedOut),
     followsFailedLogin: timesRequeued(sent.id, rest) > 0,
     followsFailedStore: false,
