@@ -23,7 +23,7 @@ export const numbered: readonly Numbered[] = [
       + 'The exceptions are a negative priority, the client’s own filters, a dead connection, and a client that '
       + 'fetches (XEP-0013). A stored message waits only until a client has been quiet for `offline.waitMs`. '
       + 'A client without presence gets each message once, under the conditions of '
-      + '[T1.f](../explanation/what-is-proved.md#every-order-of-an-accounts-events).',
+      + '[T1.f](checks.md#every-order-of-an-accounts-events).',
     bounds: 'two users with two resources each in every order; three users and two servers at random',
     ofCore: ['presence does not decide', 'a connected resource is reached'],
     proved: 'T1.a (only the choice of recipients), T1.d',
