@@ -176,10 +176,10 @@ test('of two profiles from before the upgrade, the vCard keeps the kinds that th
 });
 
 test.each([
-  [[], name[1]],
-  [['vcard-conversion'], undefined],
-])('a server without %j publishes %s', async (without, published) => {
-  const config = loadConfig({ options: { memory: true, without }, flags: new Map() });
+  [{}, name[1]],
+  [{ convertVcards: false }, undefined],
+])('a server with the keys %j publishes %s', async (keys, published) => {
+  const config = loadConfig({ options: { memory: true, pubsub: keys }, flags: new Map() });
   const { convertsVcards = false } = coreConfigWith(config, { secret: 'the secret of this test' });
   await start({ edition: '0.9', convertsVcards });
   await save(name[0]);
