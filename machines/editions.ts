@@ -53,7 +53,7 @@ export const editions = {
     ...edition08,
     accounts: { ...edition08.accounts, sharesCommits: true },
     core: { ...edition08.core, convertsVcards: true },
-    stanzaHost: { silenceMs: 30_000, bindMs: 30_000 },
+    stanzaHost: { silenceMs: 30_000, bindMs: 30_000, screensStanzaIds: true },
   },
 } as const satisfies Record<Edition, object>;
 

@@ -26,6 +26,7 @@ const without: Readonly<Record<Switch, string>> = {
   storeConcurrency: "a restart makes all users' calls of the store at once",
   sharesCommits: 'with stream management, each message takes two commits of SQLite on the event loop',
   silenceMs: 'the dead line of a client without stream management is never noticed',
+  screensStanzaIds: 'a `<stanza-id/>` that another server has forged passes `deliver`',
   bindMs: 'a connection that never binds a resource is kept',
   roomLogs: "a room's message is stored for each member",
   keepsStored: 'a stored message expires `asideTime` after a client without presence has read it',

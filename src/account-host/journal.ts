@@ -3,16 +3,17 @@
  *  @module */
 import type { AccountEvent } from '../../machines/account/api.ts';
 import type { SessionRecord } from '../../machines/account/records.ts';
+import { isOwedGoodbye } from '../../machines/resource/addresses.ts';
 import type { EndedCount } from '../../machines/resource/counts.ts';
 import type { AccountsRecord, AccountsStore } from './api.ts';
-import { isSeenIn, nickOf } from './nicks.ts';
+import { nickOf } from './nicks.ts';
 import type { StoreQueue } from './store-queue.ts';
 
 const VERSION = 1;
 
 export type Acceptance = Extract<AccountEvent, { type: 'message.accepted' }>;
 
-/** A session that a room sees; without a room, one that contacts see. */
+/** A session that a room or another address sees; without a `room`, one that contacts see. */
 export interface Seen {
   readonly session: string;
   readonly resource: string;
@@ -75,7 +76,7 @@ export class Journal {
   noteSession(record: SessionRecord, room?: string, isRenamed = false): void {
     const saved = { session: record.id, resource: record.resourcepart, ...(room !== undefined && { room }) };
     const isSeen = (): boolean =>
-      room === undefined ? record.isAvailable && !record.presence.hasTag('invisible') : isSeenIn(record, room);
+      room === undefined ? record.isAvailable && !record.presence.hasTag('invisible') : isOwedGoodbye(record, room);
     const text = (): string | undefined =>
       isSeen() ? textOf({ ...saved, nick: room === undefined ? undefined : nickOf(record, room) }) : undefined;
     const key = keyOf(saved);

@@ -1,13 +1,10 @@
 /** The nick of each session in each room. The machines need none, but a room may ignore a goodbye that
  *  is not sent to the occupant's address. Spec: XEP-0045 §7.14. @module */
 import type { SessionRecord } from '../../machines/account/records.ts';
-import { directedAt } from '../../machines/resource/record.ts';
+import { isOwedGoodbye } from '../../machines/resource/addresses.ts';
 import { isOwing } from '../../machines/resource/visit.ts';
 
 const nicks = new WeakMap<SessionRecord, Map<string, string>>();
-
-/** Whether a room takes the session for present. */
-export const isSeenIn = (session: SessionRecord, room: string): boolean => directedAt(session, room).hasTag('told');
 
 export const nickOf = (session: SessionRecord, room: string): string | undefined => nicks.get(session)?.get(room);
 
@@ -18,5 +15,5 @@ export function setNick(session: SessionRecord, room: string, nick: string): voi
 /** Forgets a nick once neither the session nor the room owes a goodbye. */
 export function pruneNick(session: SessionRecord, room: string): void {
   const visit = session.visits?.get(room);
-  if (!isSeenIn(session, room) && (visit === undefined || !isOwing(visit.state))) nicks.get(session)?.delete(room);
+  if (!isOwedGoodbye(session, room) && (visit === undefined || !isOwing(visit.state))) nicks.get(session)?.delete(room);
 }

@@ -110,6 +110,9 @@ export interface StanzaHostOptions<Element extends XmlElement> extends Omit<
   onEnded?(session: StanzaSessionEvent): unknown;
   /** A message for a user has been routed, or has met its fate. After a crash it may be told again. */
   onFate?(event: StanzaFate<Element>): unknown;
+  /** Whether `deliver` removes a `<stanza-id/>` in the recipient's name, as is always done for a client's message. Turn
+   *  it off if your archive adds these, and removes forged ones itself. True from the edition '0.10' on. */
+  readonly screensStanzaIds?: boolean | undefined;
   readonly limits?: Partial<StanzaHostLimits> | undefined;
   /** XState's option of that name, which is shown the machines of each login. Use it in development. */
   readonly inspect?: Observer<InspectionEvent> | ((event: InspectionEvent) => void) | undefined;

@@ -40,6 +40,7 @@ export class Connection {
   readonly #socket: StanzaConnection;
   readonly #user: ConnectionUser;
   #isPaused = false;
+  #isClosed = false;
   #isWatched = false;
   /** What was unsent at the last look, and when it has last become less. Present while anything is. */
   #buffer: { length: number; movedAt: number; onSent?: (() => void) | undefined } | undefined;
@@ -78,16 +79,22 @@ export class Connection {
   }
 
   setPaused(isPaused: boolean): void {
-    if (isPaused === this.#isPaused) return;
+    if (isPaused === this.#isPaused || this.#isClosed) return;
     this.#isPaused = isPaused;
     this.#host.guarded(() => (isPaused ? this.#socket.pause?.() : this.#socket.resume?.()));
   }
 
   close(): void {
-    this.clock.end();
     // A socket that is not read never hears that its peer has closed too.
     this.setPaused(false);
+    this.end();
     this.#host.guarded(() => this.#socket.close());
+  }
+
+  /** Nothing more is asked of the socket. */
+  end(): void {
+    this.#isClosed = true;
+    this.clock.end();
   }
 
   destroy(): void {

@@ -29,7 +29,8 @@ function hasPlace({ limits }: Router, record: AddressedSession, to: Address, isJ
   const rooms = owingRooms(record);
   if (rooms.includes(to.bare) && isPlaceTaken(record, to.jid)) return true;
   if (isJoining && to.resource !== undefined && !rooms.includes(to.bare)) return rooms.length < limits.rooms;
-  return isPlaceTaken(record, to.jid) || placesTaken(record) - rooms.length < limits.directed;
+  // A join without `<x/>` becomes a visit only at its welcome, so there may be more rooms than the limit.
+  return isPlaceTaken(record, to.jid) || placesTaken(record) - Math.min(rooms.length, limits.rooms) < limits.directed;
 }
 
 /** Sends on a client's presence that its machines have taken. Her own sessions get it at once, as they do her

@@ -87,6 +87,7 @@ function awaitSocket(router: Router, session: Session, upTo: number): void {
   const event = { type: 'socket.sent', upTo } as const;
   if (account === undefined || record === undefined) return;
   let isInStep = true;
+  session.socketUpTo = upTo;
   session.connection?.whenSent(() =>
     isInStep ? account.advance({ ...event, session: session.id } as never) : account.tell(record, event),
   );
@@ -126,8 +127,14 @@ function performFor(
       return router.write(session, stanza('presence', { from, type: 'unavailable' }, removal), jid);
     }
     case 'requestAck':
-    case 'deliverQueue':
       return session.stream.perform(effect.type);
+    case 'deliverQueue': {
+      const [record, upTo] = [router.recordOf(session), session.socketUpTo];
+      // A client that resumes has read `<enabled/>`, and so all that its lost socket was awaited for.
+      if (record && upTo !== undefined) router.accountOf(user)?.tell(record, { type: 'socket.sent', upTo });
+      session.socketUpTo = undefined;
+      return session.stream.perform(effect.type);
+    }
     case 'reportOverflow':
       return noteEnding(session, new StreamFault('resource-constraint', 'Too many messages wait for this client.'));
     case 'closeRoute':

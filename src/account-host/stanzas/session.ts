@@ -28,6 +28,8 @@ export interface Session {
   /** How many of its client's stanzas wait for `route`, and what waits for them. */
   routing: number;
   onRouted?: (() => void) | undefined;
+  /** The number of the last message for which its socket was awaited. */
+  socketUpTo?: number | undefined;
   /** Why it ends. From then on its stanzas are ignored. */
   ending?: Ending;
   /** Its user is being removed, perhaps behind her roster. */

@@ -1,5 +1,5 @@
 /** The sockets of a stanza host: dead lines, and flow control in both directions. @module */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { SM } from '../../../../src/account-host/stanzas/xml.ts';
 import { chat, never, start } from './clients.ts';
 
@@ -72,10 +72,13 @@ describe('a sender is paused', () => {
 
   test('but not once its stream is closed', async () => {
     const socket = pausable();
+    const pause = vi.spyOn(socket, 'pause');
     const { world, connectWith } = await start({ hasUser: never });
     await connectWith(socket, 'romeo', ...burst(300));
     await connectWith({}, 'romeo');
-    expect([socket.isPaused, world.errors]).toEqual([false, []]);
+    expect(socket.isPaused).toBe(false);
+    await world.pass(10_000);
+    expect(pause).toHaveBeenCalledOnce();
   });
 
   async function flood(isReading: boolean) {
@@ -143,6 +146,18 @@ describe('a socket that tells what it has not sent', () => {
     const again = await connect('juliet', '<presence/>');
     await world.pass(1);
     expect(again.read().slice(1)).toEqual(burst(250).map((_, at) => `message ${at} chat`));
+  });
+
+  test('holds nothing up after its session has been resumed elsewhere', async () => {
+    const { attach, connect, connectWith, socket, methods } = await stalled();
+    const juliet = await connectWith(methods, 'juliet', '<presence/>');
+    socket.isStalled = true;
+    await connect('romeo', ...burst(101));
+    await juliet.send(`<enable xmlns="${SM}" resume="true"/>`);
+    const id = /<enabled .* id="([^"]*)"/.exec(juliet.texts.join())?.[1];
+    const again = attach('juliet');
+    await again.send(`<resume xmlns="${SM}" h="0" previd="${id}"/>`);
+    expect(again.read().filter((each) => each !== 'r')).toEqual(['resumed 0', 'message 100 chat']);
   });
 
   test('loses none in a crash', async () => {

@@ -126,6 +126,15 @@ describe('what waits is bounded', () => {
     expect(juliet.read()).toEqual(['presence resource-constraint']);
   });
 
+  test('joins without <x/> are bounded by both limits together', async () => {
+    const { connect } = await start({ limits: { rooms: 1, directed: 2 } });
+    const juliet = await connect('juliet', ...[1, 2, 3, 4].map((room) => `<presence to="${room}@rooms.localhost/J"/>`));
+    expect(juliet.read().filter((each) => each.startsWith('presence'))).toEqual([
+      ...['presence', 'presence', 'presence'],
+      'presence resource-constraint',
+    ]);
+  });
+
   test('a user has so many sessions', async () => {
     const { world } = await start({ limits: { sessions: 1 } });
     await world.connect('juliet', 'phone');
@@ -214,6 +223,26 @@ test("the error for a session's goodbye doesn't reach the next one with that res
   await world.settle();
   expect(next.read()).toEqual([]);
 });
+
+test.for([
+  [{}, [false, false]],
+  [{ screensStanzaIds: false }, [false, true]],
+  [{ edition: '0.8' }, [false, true]],
+] as const)(
+  'a stanza id in her name never passes from a client, and passes deliver by choice: %j',
+  async ([options, kept]) => {
+    const { world, connect } = await start(options);
+    const juliet = await connect('juliet', '<presence/>');
+    const xml = chat('juliet@localhost', 1).replace(
+      '<body>',
+      '<stanza-id xmlns="urn:xmpp:sid:0" by="Juliet@localhost"/>$&',
+    );
+    await connect('romeo', xml);
+    world.host.deliver(parse(xml.replace('to=', 'from="tybalt@verona.test" to=')));
+    await world.settle();
+    expect(juliet.texts.slice(-2).map((each) => each.includes('<stanza-id'))).toEqual(kept);
+  },
+);
 
 describe('stop', () => {
   async function stopping(options: StanzaHostWorldOptions = {}) {
