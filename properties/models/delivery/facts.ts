@@ -26,14 +26,6 @@ export class Facts {
     this.#sentences.set(subject, [...this.of(subject), ...sentences]);
   }
 
-  /** Gives the sentences about a message a subject of their own, as if it had been known to be stored. */
-  takeOutOfOrder(place: string, message: Name): void {
-    const isAbout = (sentence: string): boolean => sentence.split(' ').includes(message.id ?? '');
-    const others = this.of(place).filter((sentence) => !isAbout(sentence));
-    this.add(subjectOf(place, message, false), ...this.of(place).filter(isAbout));
-    this.#sentences.set(place, others);
-  }
-
   /** At least one of these sentences is true of the subject, and no other. */
   allow(subject: string, sentences: readonly string[]): void {
     this.#choices.set(subject, sentences);

@@ -29,10 +29,8 @@ export class Prediction {
   deaf: Client | undefined;
   /** What the store can't do in this step: read the lists of absent users, or keep what it does not archive. */
   failing: 'privacy.read' | 'offline.append' | undefined;
-  /** What only the deaf client was sent. */
-  readonly #unreceived: { readonly message: Message; readonly archiving: Archiving }[] = [];
-  /** What only clients without presence have received. An available one gets it through the store (DESIGN D10). */
-  readonly #kept: { account: Account; message: Message; receivers: readonly Client[] }[] = [];
+  /** What only the deaf client was sent, or what `isKept`, since only clients without presence have received it. */
+  readonly #unreceived: { readonly message: Message; readonly archiving: Archiving; readonly isKept?: true }[] = [];
   /** By account and message, how often it has been archived in this step. */
   readonly #entries = new Facts();
   readonly #premises: Premises;
@@ -117,19 +115,14 @@ export class Prediction {
   decideAgain(): void {
     const ended = this.deaf?.jid;
     this.deaf = undefined;
-    for (const { message, archiving } of this.#unreceived) {
+    for (const { message, archiving, isKept } of this.#unreceived) {
       const isBrief = isPassing(message) && (message.type !== 'chat' || message.parts.includes('chat state'));
       const isForTheMoment = !isConversation(message) || (isBrief && !isStorable(message));
       const account = this.#accountOf(message.to) as Account;
       const isChosenAgain = message.to !== ended && verdictOf(account, message).reach === 'eligible';
-      if (this.#keepsError(account, message)) this.deliver(account, message, 'due');
+      if (isKept) this.#offer(account, message);
+      else if (this.#keepsError(account, message)) this.deliver(account, message, 'due');
       else if (!isForTheMoment || isChosenAgain) this.deliver(account, message, archiving);
-    }
-    for (const { account, message, receivers } of this.#kept) {
-      const takes = (each: Client): boolean => isAvailable(each) && !hasOptedOut(each) && admits(each, message);
-      if (!account.clients.some(takes)) continue;
-      this.facts.add(subjectOf(`${account.jid} stores`, message), nameOf(message));
-      for (const { jid } of receivers) this.facts.takeOutOfOrder(`${jid} reads`, message);
     }
   }
 
@@ -141,6 +134,12 @@ export class Prediction {
     if (message.type === 'error') account.unreturned.delete(`${bareOf(peer)} ${message.id}`);
     this.#entries.add(`${account.jid} ${nameOf(message)}`, peer);
     this.facts.add(subjectOf(`${account.jid} archives`, message), `${nameOf(message)} with ${peer}`);
+  }
+
+  /** The available clients that are chosen now get a kept message before it is set aside (DESIGN D10). */
+  #offer(account: Account, message: Message): void {
+    const { eligible } = verdictOf(account, message);
+    for (const client of chosenOf(eligible, message.type).filter(isAvailable)) this.#read(client, message);
   }
 
   #accountOf(jid: string): Account | undefined {
@@ -177,7 +176,7 @@ export class Prediction {
     if (eligible.length > 0) account.stored = (account.waiting = withheldFrom(account, eligible)).length;
     if (receivers.length === 0) this.#unreceived.push({ message, archiving });
     const isKept = verdict.reach !== 'route' && !receivers.some(isAvailable);
-    if (isKept && receivers.length > 0 && isStorable(message)) this.#kept.push({ account, message, receivers });
+    if (isKept && receivers.length > 0 && isStorable(message)) this.#unreceived.push({ message, archiving, isKept });
     account.hasStored ||= isKept;
   }
 
