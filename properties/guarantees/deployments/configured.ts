@@ -21,6 +21,7 @@ const RANGES: readonly (readonly [key: RegExp, least: number, most?: number])[] 
   [/^(accounts\.(resource|directed|request)Limit|privacy\.(lists|items)|resumption\.sessions)$/, 10],
   [/^rooms\.limits\.(rooms|occupants|sessions|affiliations|items)$/, 10],
   [/^rooms\.limits\.(nickCharacters|waiting)$|^privacy\.nameLength$|^limits\.max(Depth|Attributes|Elements)/, 32],
+  [/^rooms\.limits\.presenceCharacters$/, 2_000],
   [/^limits\.(stanzasPerSecond|maxConnections)/, 50],
   [/^limits\.(bytesPerSecond|maxStanzaBytes(OfServers)?$)/, 50_000],
   [/^(limits\.maxQueuedBytes|s2s\.unacknowledgedLimit)$/, 2_000_000],

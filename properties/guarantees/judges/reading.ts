@@ -59,12 +59,13 @@ export const receivedBefore = (session: Session, { sessions }: Rest): string[] =
 export const readersOf = ({ id }: Message, { sessions }: Rest): Session[] => sessions.filter((each) => has(each, id));
 
 /** The sessions that have read a message, or may have had it while they were without a connection: as its addressee, or
- *  as one that has not been resumed since. */
-export const holdersOf = ({ id, to, cut }: Message, { sessions }: Rest): Session[] =>
+ *  as one that has not been resumed since. So may an addressee whose last BOSH answers took no messages. */
+export const holdersOf = ({ id, to, cut, isAddresseeLost }: Message, { sessions }: Rest): Session[] =>
   sessions.filter((each) => {
     const wasCut = each.steps.some(({ isDetached }) => isDetached);
     const mayHave = each.client === to || (['detached', 'lost'].includes(each.state) && cut.includes(each.client));
-    return has(each, id) || (wasCut && mayHave);
+    const hasTerminated = isAddresseeLost === true && each.client === to && each.traits.includes('bosh');
+    return has(each, id) || (wasCut && mayHave) || hasTerminated;
   });
 
 /** The bare JIDs of the users who have a message. */

@@ -80,6 +80,9 @@ async function faultOf(
   return (errorInstance as Error | null)?.message;
 }
 
+const underSchedulers = (history: History) =>
+  fc.sample(fc.scheduler(), { seed: 1, numRuns: 12 }).map((each): [History, fc.Scheduler] => [history, each]);
+
 test('the real server passes the history of the wrong ones', async () => {
   expect([await faultOf(first(), visit), await faultOf(second(), visit)]).toEqual([undefined, undefined]);
 });
@@ -290,6 +293,18 @@ test('a chat state ends with the BOSH session that it names, and a text goes on 
   expect(await faultOf(first({ tamper }), roundsWith('text'), traits)).toMatch(/^arrivals: m1/);
 });
 
+test('a message for a BOSH client that logs out may reach the desk behind one for the account', async () => {
+  const round: Step[] = [
+    { ...order, to: by },
+    { ...order, to: 'juliet@verona.test' },
+    { by, does: 'close' },
+  ];
+  const examples = underSchedulers({ traits: { [by]: ['bosh'] }, rounds: [round] });
+  delivery.allowances.clear();
+  await fc.assert(first(), { examples, numRuns: examples.length, endOnFailure: true });
+  expect(delivery.allowances.get('other-address')).toBeGreaterThan(0);
+});
+
 test('a message for a deaf client that logs out over BOSH in its login goes on to the desk', async () => {
   const from = (to: string): Step =>
     ({ by: 'nurse@mantua.test/desk', does: 'message', to, type: 'chat', content: 'text' }) as Step;
@@ -314,10 +329,7 @@ test.for([
 test('what was written again to a BOSH client that logs out in its login may come once more to the desk', async () => {
   const [close, toJuliet] = [{ by, does: 'close' } as const, { ...order, to: 'juliet@verona.test' }];
   const rounds = [[close], [{ ...toJuliet, by: 'nurse@mantua.test/desk' }, { ...toJuliet, by: romeo }, close]];
-  const history: History = { traits: { [by]: ['acknowledges', 'deaf', 'bosh'] }, rounds };
-  const examples = fc
-    .sample(fc.scheduler(), { seed: 1, numRuns: 12 })
-    .map((each): [History, fc.Scheduler] => [history, each]);
+  const examples = underSchedulers({ traits: { [by]: ['acknowledges', 'deaf', 'bosh'] }, rounds });
   delivery.allowances.clear();
   await fc.assert(first(), { examples, numRuns: examples.length, endOnFailure: true });
   expect(delivery.allowances.get('requeued')).toBeGreaterThan(0);
