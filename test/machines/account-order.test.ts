@@ -102,6 +102,14 @@ test('a message that is held for a session that has opted out stays ahead of one
   expect(read('phone')).toBe('12');
 });
 
+test('a session that opts out gives back a held message for the user, which would pass a stored one', () => {
+  const { read } = play([
+    ...[chat(), logIn('phone', 'enables acks'), rest, chat(), logIn('desk', 'is available', 'opts out')],
+    ...[act('phone', 'opts out'), chat(), act('desk', 'is available')],
+  ]);
+  expect(read('desk')).toMatch(/^1/);
+});
+
 describe('early messages of a login that has lost its line', () => {
   const wait: Move = { do: 'expire', kind: 'offlineWait', resource: 'phone' };
   const early = [logIn('phone', 'sends a ping'), wait, answer, act('phone', 'enables resumption')];

@@ -121,12 +121,12 @@ export const accountFaults: readonly AccountFault[] = [
     new: 'message.sequence)',
   },
   {
-    name: 'account-holds-copies-after-an-opt-out',
+    name: 'account-offers-nothing-to-a-new-client',
     theorem: 'T4 order',
     scope: 'opting out and in during a read',
-    harm: 'A client that opts out and in during a read of the store gets a live message before a stored one.',
-    file: 'sessions.ts',
-    old: 'giveBackHeld(host, session);',
+    harm: 'A client that joins gets a new message before an earlier one that another session has.',
+    file: 'offer.ts',
+    old: 'if (account.inbox.isOfferDue) offerUnreceived(host, account);',
     new: 'void 0;',
   },
   {
