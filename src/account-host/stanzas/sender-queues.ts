@@ -99,13 +99,13 @@ export class SenderQueues {
   }
 
   /** Runs a job at once, or after those of the same sender. It takes a job beyond the limits, such as a goodbye.
-   *  @param until the deadline of a job that has waited elsewhere */
+   *  @param until the deadline of a job that has had its turn elsewhere, and so overtakes none */
   add<Value>(sender: string, job: Job<Value>, until?: number): void {
     const known = this.#queues.get(sender);
     const queue = known ?? { newer: [], older: [], length: 0 };
     const deadline =
       until ?? queue.running?.deadline ?? this.#clock.now() + (this.#isTotalReached ? 0 : this.#limits.waitMs);
-    (queue.running?.added ?? queue.newer).push({ job, deadline });
+    ((until === undefined && queue.running?.added) || queue.newer).push({ job, deadline });
     this.#count(queue, job, 1);
     if (known !== undefined) return;
     this.#queues.set(sender, queue);

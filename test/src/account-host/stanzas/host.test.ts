@@ -51,6 +51,16 @@ describe('callbacks', () => {
     expect(romeo.read()).toEqual(['message 0 remote-server-not-found', 'closed']);
   });
 
+  test('a goodbye overtakes no presence that waits for route', async () => {
+    const [answer, routed] = [Promise.withResolvers<boolean>(), [] as string[]];
+    const route = (stanza: Element) => routed.push(summaryOf(stanza)) > 1 || answer.promise;
+    const { world, connect } = await start({ route });
+    (await connect('romeo', chat('tybalt@verona.test', 1), '<presence to="gateway@verona.test"/>')).end();
+    answer.resolve(true);
+    await world.settle();
+    expect(routed).toEqual(['message 1 chat', 'presence', 'presence unavailable']);
+  });
+
   test('the waits of a burst do not add up, and no message is acknowledged before its error', async () => {
     const { world, connect } = await start({ route: never, limits: { waitMs: 3_000 } });
     const burst = [1, 2, 3].map((id) => chat('tybalt@verona.test', id));
