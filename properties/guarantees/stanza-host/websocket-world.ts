@@ -32,10 +32,19 @@ export abstract class WebSocketWorld extends World {
   readonly #random = new Random(1);
   readonly #webSockets = new WebSocketServer({ noServer: true });
   readonly #sockets: SimulatedSocket[] = [];
+  /** When the latest timer that has fired was due. A short one races with the packets, and lets no time pass. The host
+   *  must still see its delay go by (THEOREMS A6), or it would set a timer for the same deadline for ever. */
+  #firedUpTo = 0;
   protected readonly hostClock: HubClock = {
-    setTimeout: this.#clock.setTimeout,
+    setTimeout: (run, delayMs) => {
+      const dueAt = Math.max(this.loop.now, this.#firedUpTo) + delayMs;
+      return this.#clock.setTimeout(() => {
+        this.#firedUpTo = Math.max(this.#firedUpTo, dueAt);
+        run();
+      }, delayMs);
+    },
     clearTimeout: this.#clock.clearTimeout as never,
-    now: () => EPOCH + this.loop.now,
+    now: () => EPOCH + Math.max(this.loop.now, this.#firedUpTo),
   };
 
   constructor() {
