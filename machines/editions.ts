@@ -1,6 +1,6 @@
 /** The editions: each is the table of defaults that one release recommends (DESIGN D24). A released table never
- *  changes, so a new switch joins the next one. Not here: what a core takes from its store (src/core/config/edition.ts).
- *  @module */
+ *  changes, so a new switch joins the next one. Not here: what a core takes from its store
+ *  (src/core/config/edition.ts). @module */
 
 /** The name of a table of defaults. Give a new program the newest one. A key that you set wins over the edition, and a
  *  program without an edition keeps the defaults of 0.6.0.

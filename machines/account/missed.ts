@@ -1,6 +1,7 @@
 /** Whether an account has missed something in one conversation, and whether a notification stands for that. Spec:
  *  XEP-0357 §7, XEP-0333 §4, XEP-0402 §3, XEP-0198 §4. Not here: how long a connected device has to acknowledge a
- *  message (notification.ts), the count of the messages and the names of the devices (src/core/modules/missed). @module */
+ *  message (notification.ts), the count of the messages and the names of the devices (src/core/modules/missed).
+ *  @module */
 import { setup } from 'xstate';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';

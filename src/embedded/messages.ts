@@ -1,5 +1,5 @@
-/** The messages that backend code sends. Not here: how a fate is found (src/core/modules/backend/fates.ts), the messages that
- *  it filters or listens to (src/server/plugins/extensions.ts). @module */
+/** The messages that backend code sends. Not here: how a fate is found (src/core/modules/backend/fates.ts), the
+ *  messages that it filters or listens to (src/server/plugins/extensions.ts). @module */
 import { randomUUID } from 'node:crypto';
 import { Element } from 'ltx';
 import type { Fate } from '../core/kernel/observer.ts';

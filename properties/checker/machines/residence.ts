@@ -1,6 +1,6 @@
 /** The residence of a room, alone: it leaves memory only when nobody is in it and nothing holds it, and whoever waits
- *  for the store is told once. Spec: XEP-0045 §4.2, RFC 6120 §10.1. Not here: what holds a room (src/core/modules/rooms).
- *  @module */
+ *  for the store is told once. Spec: XEP-0045 §4.2, RFC 6120 §10.1. Not here: what holds a room
+ *  (src/core/modules/rooms). @module */
 import type { ResidenceEvent } from '../../../machines/rooms/residence.ts';
 import { checkAlone, due } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';

@@ -74,7 +74,7 @@ function tableOf(passed: readonly (Passed & Pick<Part, 'method'>)[]): string {
     rowOf('How many statements of each theorem are', methods),
     ...rows,
     'Proved: by induction. Explored: in every order, within bounds. Sampled: at random.',
-    'docs/explanation/what-is-proved.md has the assumptions, the bounds, and the reasons for leaving a case out.',
+    'docs/explanation/what-is-proved.md leads to the assumptions, the bounds, and the reasons for leaving a case out.',
   ].join('\n');
 }
 

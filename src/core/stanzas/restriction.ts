@@ -27,5 +27,8 @@ export function restrict(payload: Element, jid?: string): void {
 export function restrictionIn(payload: Element | undefined): Restriction {
   const children = payload === undefined ? [] : childElements(payload);
   const jids = children.filter(({ attrs }) => attrs.xmlns === NS.restriction).map(({ attrs }) => attrs.jid);
-  return { isAnonymous: jids.includes(undefined), withheldFrom: new Set(jids.flatMap((jid) => jid ?? [])) };
+  return {
+    isAnonymous: jids.some((jid) => jid === undefined),
+    withheldFrom: new Set(jids.flatMap((jid) => jid ?? [])),
+  };
 }

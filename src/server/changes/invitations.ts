@@ -1,5 +1,5 @@
-/** An operator's operations on invitations, carried out on a store. Not here: the command
- *  (src/cli/commands/invite.ts), how invitations are stored (src/core/modules/features/invitations/records.ts). @module */
+/** An operator's operations on invitations, carried out on a store. Not here: the command (src/cli/commands/invite.ts),
+ *  how invitations are stored (src/core/modules/features/invitations/records.ts). @module */
 import { randomBytes } from 'node:crypto';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';

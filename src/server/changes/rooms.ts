@@ -1,6 +1,6 @@
 /** An operator's changes of rooms, with their checks and audit records. Each is a request of the server to the room,
- *  which takes it in its turn among those of its occupants. Not here: what the room does (src/core/modules/rooms/use-cases).
- *  @module */
+ *  which takes it in its turn among those of its occupants. Not here: what the room does
+ *  (src/core/modules/rooms/use-cases). @module */
 import { Element, parse } from 'ltx';
 import type { Affiliation, BareJid } from '../../../machines/vocabulary.ts';
 import type { Config } from '../../config/config.ts';

@@ -1,5 +1,6 @@
 /** Keeps a room out of a user's list if somebody whom she has blocked has made her a member, and she has never entered.
- *  Spec: XEP-0191 §3.3, XEP-0016 §2.2. Not here: its notifications (src/core/modules/missed/group-messages.ts). @module */
+ *  Spec: XEP-0191 §3.3, XEP-0016 §2.2. Not here: its notifications (src/core/modules/missed/group-messages.ts).
+ *  @module */
 import { hash } from 'node:crypto';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { readPrivacy } from '../../core/privacy/document.ts';

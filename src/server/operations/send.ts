@@ -1,4 +1,5 @@
-/** The operation that sends a message. Not here: how an idempotency key holds (src/core/modules/backend/submit.ts). @module */
+/** The operation that sends a message. Not here: how an idempotency key holds (src/core/modules/backend/submit.ts).
+ *  @module */
 import { hash } from 'node:crypto';
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
