@@ -107,16 +107,18 @@ export class Connection {
     if (!this.#user.isAskable) return;
     const [{ liveness }, now] = [this.#host, this.clock.now()];
     this.pulse.note(now);
-    const delayMs = this.pulse.dueAt(liveness) - now;
-    if (this.#isWatched || delayMs === Infinity) return;
+    const dueAt = this.pulse.dueAt(liveness);
+    if (this.#isWatched || dueAt === Infinity) return;
+    // After an answer, the next question may be due sooner than the end of the wait for that answer.
+    const lookAt = Math.min(dueAt, now + liveness.silenceMs);
     const look = (): void => {
-      this.pulse.look(this.clock.now(), liveness);
+      // A timer may fire a moment before the clock shows its time.
+      this.pulse.look(Math.max(lookAt, this.clock.now()), liveness);
       this.#isWatched = false;
       this.watchPulse();
     };
     this.#isWatched = true;
-    // After an answer, the next question may be due sooner than the end of the wait for that answer.
-    unref(this.clock.setTimeout(look, Math.min(Math.max(1, delayMs), liveness.silenceMs)));
+    unref(this.clock.setTimeout(look, Math.max(1, lookAt - now)));
   }
 
   #watchBuffer(): void {

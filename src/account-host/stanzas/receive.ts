@@ -20,7 +20,9 @@ import type { ReadElement } from './xml.ts';
 const INVISIBLE = 'urn:xmpp:invisible:1';
 
 const isSessionRequest = (stanza: XmlElement): boolean =>
-  stanza.name === 'iq' && childIn(stanza, 'session', 'urn:ietf:params:xml:ns:xmpp-session') !== undefined;
+  stanza.name === 'iq'
+  && stanza.attrs['type'] === 'set'
+  && childIn(stanza, 'session', 'urn:ietf:params:xml:ns:xmpp-session') !== undefined;
 
 type Received = Envelope & { readonly session: Session };
 
