@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import type { EnteringStanza, Feature } from '../../../../src/core/kernel/feature.ts';
 import { StanzaError } from '../../../../src/core/stanzas/error.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
-import { affiliate, configure, enter, groupchat, iq, outcomeOf, room } from '../modules/rooms/venue.ts';
-import { stanzaIdIn, toRoom, Venue } from '../modules/rooms/venue.ts';
+import { affiliate, configure, enter, groupchat, iq, outcomeOf, room } from './rooms/venue.ts';
+import { stanzaIdIn, toRoom, Venue } from './rooms/venue.ts';
 
 /** Juliet owns the room, and Romeo is in it. */
 async function open(decide: (entering: EnteringStanza) => unknown, config = {}) {
