@@ -67,7 +67,8 @@ export function isStillGone(router: Router, { user, resource }: Speaker, to: Add
   const session = router.sessions.at(user, resource);
   const record = session && router.recordOf(session);
   if (session === undefined || record === undefined) return true;
-  return !isOwedGoodbye(record, to.jid) && !(isSubscribed && session.presence !== undefined);
+  const isSeen = isSubscribed && session.presence !== undefined && session.subscribers.has(to.bare);
+  return !isSeen && !isOwedGoodbye(record, to.jid);
 }
 
 /** Writes presence to the sessions that it is for. The news of a subscription goes to who has asked for the roster, and
