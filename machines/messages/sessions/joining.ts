@@ -59,10 +59,24 @@ export const isUnconfirmed = ({ resources }: Account, { aside, sequence }: Store
 
 /** Whether a session skips a message in memory that another client without presence has received. It gets only those
  *  after the last message that its own resourcepart has had, in memory or in the store (DESIGN D19). */
-export function skipsEntry(session: Session, { account, receivers, position }: Entry): boolean {
+export function skipsEntry(session: Session, entry: Entry): boolean {
+  const { account, receivers, position } = entry;
   if (!skipsSetAside(session) || receivers.every((name) => isLostLogin(account.resources.get(name)))) return false;
   const last = account.inbox.lastGivenTo(session.resourcepart);
-  return last === undefined ? session.cursor.lastHad === 0 : position < last;
+  return (last === undefined ? session.cursor.lastHad === 0 : position < last) && !hasEarlierCopy(session, entry);
+}
+
+/** Whether a session has yet to settle an earlier message. Skipping this one would let it be set aside first. */
+function hasEarlierCopy(session: Session, entry: Entry): boolean {
+  if (session.receiver.hasTag('bound') && entry.account.inbox.lastGivenTo(session.resourcepart) === undefined)
+    return false;
+  for (let earlier = entry.previous; earlier !== undefined; earlier = earlier.previous)
+    if (
+      earlier.position < entry.position
+      && earlier.copies.some((copy) => copy.session === session && copy.mark !== undefined)
+    )
+      return true;
+  return false;
 }
 
 /** Whether a session must not read the store, because it or another client fetches the messages (XEP-0013). A fetching
