@@ -40,9 +40,9 @@ const renamed = (text: string): string =>
 
 /** The compiler indents by four spaces, which are a seventh of its output. A file in which a line has an odd number of
  *  backticks stays as it is, since that may begin a text of several lines. */
-function withoutIndentation(text: string): string {
+function withTabs(text: string): string {
   if (text.split('\n').some((line) => line.split('`').length % 2 === 0)) return text;
-  return text.replaceAll(/^(?: {4})+/gm, '');
+  return text.replaceAll(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
 }
 
 function assemble(folder: string): void {
@@ -56,7 +56,7 @@ function assemble(folder: string): void {
     entries.map(([, entry]) => entry),
   );
   for (const file of declarations) if (!needed.has(file)) rmSync(file);
-  for (const name of globSync('dist/**/*.{js,ts}', { cwd: folder })) change(join(folder, name), withoutIndentation);
+  for (const name of globSync('dist/**/*.{js,ts}', { cwd: folder })) change(join(folder, name), withTabs);
   const copies = {
     LICENSE: 'LICENSE',
     'README.md': 'machines/README.md',
