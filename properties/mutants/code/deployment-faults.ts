@@ -66,7 +66,8 @@ export const deploymentFaults: readonly CodeFault[] = [
     'What waits for a detached session without presence is lost when its queue overflows.',
     'write.ts',
     'if (isTooLong(outbox, host.at, host.resumptionLimits))',
-    `if (isTooLong(outbox, host.at, host.resumptionLimits) && !session.isAvailable) outbox.waiting.length = 0;
+    `if (isTooLong(outbox, host.at, host.resumptionLimits) && !session.isAvailable)
+    for (const each of outbox.waiting.splice(0)) conclude(each, true);
   if (isTooLong(outbox, host.at, host.resumptionLimits))`,
   ),
   fault(
@@ -75,7 +76,8 @@ export const deploymentFaults: readonly CodeFault[] = [
     'What waits for a detached session without presence is lost when nobody resumes it.',
     'end.ts',
     '  markDisplaced(kernel, outbox);',
-    `  if (!resource.isAvailable && kernel.at - outbox.detachedAt > 500_000) outbox.waiting.length = 0;
+    `  if (!resource.isAvailable && kernel.at - outbox.detachedAt > 500_000)
+    for (const each of outbox.waiting.splice(0)) each.receipt?.(true);
   markDisplaced(kernel, outbox);`,
   ),
   fault(

@@ -212,7 +212,7 @@ describe('sqlite, the thread', () => {
     const namesIn = (folder: string): string[] =>
       readdirSync(new URL(folder, sources), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`);
     const isForStore = (name: string): boolean =>
-      /^\w+\/(stores\/.*|store-wrappers|core\/retention|core\/xml\/namespaces|core\/store\/[^/]*)\.ts$/.test(name);
+      /^\w+\/(stores\/.*|store-wrappers|core\/config\/retention|core\/xml\/namespaces|core\/store\/[^/]*)\.ts$/.test(name);
     writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
     for (const name of namesIn('src').filter(isForStore)) {
       const source = readFileSync(new URL(name, sources), 'utf8');
