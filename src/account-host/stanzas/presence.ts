@@ -196,7 +196,9 @@ export function receiveProbe(router: Router, sender: string, from: Address, to: 
         router.queues.isFull(user) || sendPresence(router, { user, session }, presence, address, isDue, onSent)
       );
     const envelope: Envelope = { stanza: withAttributes(presence, { to: address.jid }), sender, source: 'host' };
-    const write = (): void => void (isDue() && (onSent(), router.write(asker, envelope.stanza)));
+    // A session that doesn't listen by now would miss the goodbye. It is asked for anew when it begins to listen.
+    const isWanted = (): boolean => probe !== undefined || hearsPresence(router, asker);
+    const write = (): void => void (isDue() && isWanted() && (onSent(), router.write(asker, envelope.stanza)));
     router.retries.run((retry) => admit(router, envelope, from, write, retry), isDue);
   };
   const use = (roster: Roster): void => {

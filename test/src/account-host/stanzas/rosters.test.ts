@@ -22,6 +22,23 @@ test('contacts see each other once rosterOf works again', async () => {
   expect([sees(romeo, JULIET), sees(juliet, ROMEO)]).toEqual([true, true]);
 });
 
+test('a late probe shows no contact to the next session, which would miss his goodbye', async () => {
+  const database = Promise.withResolvers<void>();
+  const rosterOf = (user: string) => (user === JULIET ? database.promise.then(() => both(ROMEO)) : both(JULIET));
+  const { world, connect } = await start({ rosterOf });
+  const romeo = await connect('romeo', '<presence/>');
+  await connect('juliet', '<presence/>');
+  const juliet = await connect('juliet');
+  database.resolve();
+  await world.settle();
+  romeo.end();
+  await world.settle();
+  await juliet.send('<presence/>');
+  expect(sees(juliet, ROMEO)).toBe(false);
+  await connect('romeo', '<presence/>');
+  expect(sees(juliet, ROMEO)).toBe(true);
+});
+
 test('those who ask during a lookup share the next one, and none gets the older answer', async () => {
   const open: (() => void)[] = [];
   let [roster, isSlow] = [both(ROMEO, 'nurse@localhost'), false];
