@@ -39,9 +39,10 @@ export function admit(
 
 /** An answer can't go back, and its request would stay without one. So that gets the error. */
 function reportFailure(router: Router, envelope: Envelope): void {
-  const { stanza, onSafe } = envelope;
-  if (stanza.name === 'iq' && isAnswer(stanza)) router.refuse(requestOf(stanza), 'internal-server-error', onSafe);
-  else router.giveBack(envelope, 'internal-server-error');
+  const { stanza, source, onSafe } = envelope;
+  if (stanza.name !== 'iq' || !isAnswer(stanza)) return router.giveBack(envelope, 'internal-server-error');
+  // A client's answer is counted even if that error is lost, since her later counts and her resumption wait for it.
+  router.refuse(requestOf(stanza), 'internal-server-error', onSafe, source === 'client' ? onSafe : undefined);
 }
 
 function errorIn(router: Router, verdict: unknown): XmlElement | undefined {

@@ -149,3 +149,12 @@ describe("the guide's recipes", () => {
     expect(juliet.read().slice(1)).toEqual([expect.stringMatching(/ set$/), 'iq s result', 'message 3 chat']);
   });
 });
+
+test("a client's answer is counted although the hook fails at it, and `route` at the error", async () => {
+  const fail = () => Promise.reject(new Error('no database'));
+  const { connect } = await start({ admit: fail, route: fail });
+  const juliet = await connect('juliet', '<enable xmlns="urn:xmpp:sm:3"/>');
+  await juliet.send('<iq type="result" id="1" to="verona.example"/>');
+  await juliet.send('<r xmlns="urn:xmpp:sm:3"/>');
+  expect(juliet.read()).toContain('a 1');
+});
