@@ -72,7 +72,9 @@ function viewOf(reader: string, read: readonly Tree[]): Map<string, string> {
   for (const tree of read) {
     const { from = '', to = '', type, id } = tree.attrs;
     const key = reader === 'far' ? `${from} at ${bareOf(to)}` : from;
-    if (id === 'bind' || (tree.name === 'presence' && from === reader && type === 'unavailable')) view.clear();
+    const isUnavailable = tree.name === 'presence' && from === reader && type === 'unavailable';
+    // A client whose resumption has failed has no session, and what it has read before no longer holds.
+    if (id === 'bind' || tree.name === 'failed' || isUnavailable) view.clear();
     if (tree.name !== 'presence') continue;
     if (type === undefined) view.set(key, reader === 'far' ? 'available' : textOf(tree));
     else if (type === 'unavailable') view.delete(key);

@@ -1,6 +1,6 @@
 /** Where the two hosts may differ. A test fails when an entry of either list no longer occurs. @module */
 import type { Element } from 'ltx';
-import { messageTypeOf, noStoreRuleOf } from '../../../machines/stanzas/content.ts';
+import { messageTypeOf, noStoreRuleOf, routingTypeOf } from '../../../machines/stanzas/content.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { readElement } from '../../../src/account-host/stanzas/xml.ts';
 import { seats } from './history.ts';
@@ -97,6 +97,14 @@ export const excusedStanzas: Record<string, (stanza: Element, player: Player) =>
     stanza,
     player,
   ) => `${stanza}`.includes('no-permanent-store') && seats.some((_, seat) => player.isAway(seat)),
+  // The whole server knows at a login that nothing is stored. The stanza host binds without asking its store, so a
+  // session there goes through the wait of DESIGN D17, and the end of that counts as its first message.
+  'a server chooses when another session gets a chat for one that is away (XEP-0198 §5)': (stanza, player) => {
+    const seat = seats.indexOf(stanza.attrs.to?.toLowerCase() ?? '');
+    if (!stanza.is('message') || !player.isAway(seat) || !player.hasSiblingBeforePresence(seat)) return false;
+    const message = unprefixed(stanza);
+    return routingTypeOf(message) === 'chat' && noStoreRuleOf(message) === undefined;
+  },
   'a command of XEP-0186 has no `to`, and the stanza host also takes one for the domain': (stanza) =>
     stanza.attrs.to === 'localhost' && `${stanza}`.includes('urn:xmpp:invisible:1'),
 };

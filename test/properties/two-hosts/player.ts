@@ -1,5 +1,6 @@
 /** Plays acts on one world, with clients that read by a strict parser, count, and answer each request. @module */
 import { SaxesParser } from 'saxes';
+import { bareOf } from '../../../src/account-host/stanzas/address.ts';
 import { seats } from './history.ts';
 import type { Act } from './history.ts';
 import { CLOSE } from './worlds.ts';
@@ -59,11 +60,16 @@ interface Client {
 
 export const readers = [...seats, 'far'];
 
+const siblingsOf = (seat: number): number[] =>
+  [...seats.keys()].filter((each) => each !== seat && bareOf(seats[each]!) === bareOf(seats[seat]!));
+
 export class Player {
   /** By reader, what it has read since that was last taken. */
   readonly read: Tree[][] = readers.map(() => []);
   readonly #world: World;
   readonly #clients: (Client | undefined)[] = [];
+  /** By seat, whether its session has been available, or was bound beside a connected one that had been. */
+  readonly #metPresence: boolean[] = [];
   readonly #unreadable: string[] = [];
   #lines = 0;
 
@@ -81,6 +87,11 @@ export class Player {
   isAway(seat: number): boolean {
     const client = this.#clients[seat];
     return client !== undefined && (client.isSilent || client.isLost === true);
+  }
+
+  /** Whether the seat's user has another session that has met no presence of hers, neither its own nor at its login. */
+  hasSiblingBeforePresence(seat: number): boolean {
+    return siblingsOf(seat).some((each) => (this.isReading(each) || this.isAway(each)) && !this.#metPresence[each]);
   }
 
   /** A host would take what is thrown here for a fault of its socket. */
@@ -105,6 +116,7 @@ export class Player {
       if (tree === undefined) return;
       const { id, from } = tree.attrs;
       if (['message', 'presence', 'iq'].includes(tree.name)) client.h += 1;
+      if (tree.name === 'presence' && from === seats[seat] && !tree.attrs.type) this.#metPresence[seat] = true;
       if (tree.name === 'enabled') [client.h, client.id] = [0, id];
       if (tree.name === 'r') send(`<a ${SM} h="${client.h}"/>`);
       if (isRequest(tree)) send(`<iq type="result" id="${id}"${from ? ` to="${from}"` : ''}/>`);
@@ -141,6 +153,7 @@ export class Player {
     const { seat } = act;
     const client = this.#clients[seat];
     if (act.do === 'log in') {
+      this.#metPresence[seat] = siblingsOf(seat).some((each) => this.isReading(each) && this.#metPresence[each]);
       const { line } = await this.#open(seat);
       const resource = `<resource>${seats[seat]!.at(-1)}</resource>`;
       line.send(`<iq type="set" id="bind"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">${resource}</bind></iq>`);

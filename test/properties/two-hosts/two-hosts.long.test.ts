@@ -44,6 +44,9 @@ test('each excused stanza makes a difference', async () => {
     ...[logIn(2), { do: 'drop', seat: 2 } as const],
     send(0, `<message id="d6" to="romeo@localhost">${noStore.replace('no-', 'no-permanent-')}</message>`),
     { do: 'crash' },
+    ...[logIn(0, false), logIn(1, false), { do: 'drop', seat: 1 } as const],
+    { do: 'far', xml: '<message id="d7" from="paris@far.test" to="juliet@localhost/b" type="chat"/>' },
+    send(0, '<message id="d8" type="chat"><body>A note</body></message>'),
   ];
   expect(await firstDifference(acts)).toBeUndefined();
   for (const leftOut of Object.keys(excusedStanzas))
