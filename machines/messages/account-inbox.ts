@@ -90,9 +90,13 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     const { position } = entry;
     invariant(Number.isInteger(position) && position > 0, 'a message has a position that an inbox has given out');
     this.#size += 1;
-    entry.previous = this.#newest;
-    if (this.#newest !== undefined) this.#newest.next = entry;
-    this.#newest = entry;
+    // A message that a login requeues has an older position. The links stay sorted, as they are in a restored inbox.
+    let previous = this.#newest;
+    for (; previous !== undefined && previous.position > position; previous = previous.previous) entry.next = previous;
+    entry.previous = previous;
+    if (previous !== undefined) previous.next = entry;
+    if (entry.next === undefined) this.#newest = entry;
+    else entry.next.previous = entry;
     for (const name of entry.receivers) this.#noteGiven(name, entry);
     return entry;
   }
@@ -231,12 +235,9 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
   /** The messages in memory, by position. */
   entries(): readonly E[] {
     const entries = new Array<E>(this.#size);
-    let [index, isSorted] = [this.#size, true];
-    for (let entry = this.#newest; entry !== undefined; entry = entry.previous) {
-      entries[(index -= 1)] = entry;
-      isSorted &&= entry.next === undefined || entry.position <= entry.next.position;
-    }
-    return isSorted ? entries : entries.sort((a, b) => a.position - b.position);
+    let index = this.#size;
+    for (let entry = this.#newest; entry !== undefined; entry = entry.previous) entries[(index -= 1)] = entry;
+    return entries;
   }
 
   /** Increases whenever a message is stored or set aside, so that a session can tell whether it has read them all. */

@@ -25,7 +25,6 @@ const others = {
   'kept-for-presence': 'the user has read the message, and a session that becomes available may get it again',
   requeued: 'a login has ended without its receipt of a message, so that comes once more (DESIGN D22)',
   withheld: 'a client withholds its count of a message, so another may read it again under a new name',
-  'out-of-order': 'the message is read, and may be late: it is an error, or was held up and has a delay stamp',
   'any-session': 'the message must reach its user, but the choice of the session is not judged',
   'may-resume': 'the stream ends without a closing tag, since its client may resume',
   replaced: 'a session is replaced, so it ends before its successor begins, and waits for no room',

@@ -13,7 +13,7 @@ const logIn = (resource: string, ...actions: WalkAction[]): Move[] => [
   ...act(resource, ...actions),
 ];
 const chat = (more: Partial<Message> = {}): Move => ({ do: 'send', message: { type: 'chat', ...more } });
-const ack = (resource: string): Move => ({ do: 'acknowledge', resource, left: 0 });
+const ack = (resource: string, left = 0): Move => ({ do: 'acknowledge', resource, left });
 const answer: Move = { do: 'store', outcome: 'answers' };
 const rest: Move = { do: 'rest' };
 
@@ -92,6 +92,55 @@ describe('messages are set aside in their order', () => {
     ]);
     expect(read('tablet')).toBe('12');
   });
+
+  test('where the first leaves a dead socket for the next session of its client', () => {
+    const { read } = play(
+      [
+        ...[logIn('desk'), rest, logIn('phone'), chat(), chat({ from: 'nurse' }), ack('desk', 1)],
+        ...[ack('phone'), act('desk', 'fills its socket'), chat({ from: 'nurse' }), act('phone', 'logs out')],
+        ...[chat(), logIn('phone'), logIn('desk')],
+      ],
+      sockets,
+    );
+    expect(read('tablet')).toMatch(/2.*3/);
+  });
+
+  test('where a session gets the first only after it has had the second', () => {
+    const wait = (resource: string): Move => ({ do: 'expire', kind: 'offlineWait', resource });
+    const { read } = play([
+      ...[logIn('desk'), wait('desk'), logIn('script', 'enables acks'), answer, logIn('phone', 'enables resumption')],
+      ...[chat({ to: 'phone' }), chat(), chat(), act('phone', 'loses its stream')],
+      ...[logIn('script', 'enables acks'), wait('script'), logIn('phone')],
+    ]);
+    expect(read('tablet')).toMatch(/2.*3/);
+  });
+});
+
+test('an available client gets a message whose named session skips it', () => {
+  const { readInTime } = play([
+    ...[logIn('script'), logIn('desk'), rest, act('script', 'opts out')],
+    ...[logIn('tab', 'enables resumption', 'loses its stream'), chat({ to: 'phone' })],
+    ...[logIn('phone'), act('script', 'is available'), rest],
+  ]);
+  expect(readInTime('script')).toBe('1');
+});
+
+test('a saved account and one in place agree after a login has requeued its messages', () => {
+  const { read } = play([
+    ...[{ do: 'log in', resource: 'script', bindsByIq: true } as const, chat(), act('script', 'sends a ping'), answer],
+    ...[logIn('phone', 'enables acks'), chat(), answer, act('script', 'enables acks')],
+    ...[logIn('desk'), logIn('script'), answer, logIn('phone')],
+  ]);
+  expect(read('tablet')).toMatch(/1.*2/);
+});
+
+test('a message held for a session that has opted out stays ahead, although an earlier one is stored after all', () => {
+  const { read } = play([
+    ...[logIn('phone', 'enables resumption'), chat({ to: 'phone' }), act('phone', 'loses its stream')],
+    ...[chat({ to: 'desk' }), logIn('desk', 'enables resumption'), chat(), act('desk', 'opts out', 'loses its stream')],
+    ...[act('phone', 'resumes', 'opts out'), logIn('phone'), act('desk', 'resumes', 'is available')],
+  ]);
+  expect(read('desk')).toBe('231');
 });
 
 test('a message that is held for a session that has opted out stays ahead of one that is stored later', () => {

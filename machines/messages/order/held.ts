@@ -84,8 +84,9 @@ export function placeAmongHeld({ account: { inbox, resources }, position }: Entr
   for (const session of resources.values()) {
     const { cursor, hasOptedOut, resourcepart } = session;
     if (had.includes(resourcepart)) continue;
-    if (cursor.heldAhead >= position || hasOptedOut)
-      cursor.heldAhead = inbox.waiting.lastBefore(session, position)?.position ?? 0;
+    if (cursor.heldAhead < position && !hasOptedOut) continue;
+    const before = inbox.waiting.lastBefore(session, position)?.position ?? 0;
+    cursor.heldAhead = hasOptedOut ? Math.max(cursor.heldAhead, before) : before;
   }
 }
 

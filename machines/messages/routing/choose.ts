@@ -60,10 +60,12 @@ function openFor({ ports }: Host, entry: Entry): readonly Session[] {
 const namedIn = (sessions: readonly Session[], { resourcepart }: Entry): Session | undefined =>
   sessions.find((session) => session.resourcepart === resourcepart);
 
-/** The sessions that the address of a message leads to now. Others stand in for a named one that is away. */
+/** The sessions that the address of a message leads to now. Others stand in for a named one that is away, or that
+ *  skips the message. */
 function chosenAgain(entry: Entry, open: readonly Session[]): readonly Session[] {
   const { position, resourcepart, traits, isArchived } = entry;
-  const named = namedIn(open, entry);
+  const found = namedIn(open, entry);
+  const named = found !== undefined && entry.isNewTo(found) && skipsEntry(found, entry) ? undefined : found;
   if (named?.isAway === false) return [named];
   // Of messages to a full JID, only chat and archived ones may go to another session (RFC 6121 §8.5.3.2.1).
   const isForAny = resourcepart === undefined || traits.routingType === 'chat' || isArchived;

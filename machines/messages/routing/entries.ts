@@ -29,13 +29,14 @@ export function advanceEntry(host: Host, entry: Entry, event: AnyInboxEvent, cop
   }
   if (event.type === 'store.asked') placeAmongHeld(entry);
   if (wasAwaited) scheduleNext(host, entry);
-  if (wasAwaited || entry.isPostponed) schedulePostponed(host, entry);
+  const mayRelease = inbox.hasOrphans && (entry.isSettled || entry.neededBy === 'nobody');
+  if (wasAwaited || mayRelease || entry.isPostponed) schedulePostponed(host, entry);
   if (entry.isSettled) host.ports.left(entry);
   return step.effects;
 }
 
 /** Has the oldest message of a sender set aside before this step ends, if that has only waited for earlier ones. */
-function schedulePostponed({ inboxes }: Host, { account, senders: [sender = ''] }: Entry): void {
+export function schedulePostponed({ inboxes }: Host, { account, senders: [sender = ''] }: Entry): void {
   const [oldest] = account.inbox.awaitedFrom(sender);
   if (oldest?.isPostponed === true) (inboxes.dueIn(account).toSetAside ??= new Set()).add(sender);
 }

@@ -71,11 +71,7 @@ function hasEarlierCopy(session: Session, entry: Entry): boolean {
   if (session.receiver.hasTag('bound') && entry.account.inbox.lastGivenTo(session.resourcepart) === undefined)
     return false;
   for (let earlier = entry.previous; earlier !== undefined; earlier = earlier.previous)
-    if (
-      earlier.position < entry.position
-      && earlier.copies.some((copy) => copy.session === session && copy.mark !== undefined)
-    )
-      return true;
+    if (earlier.copies.some((copy) => copy.session === session && copy.mark !== undefined)) return true;
   return false;
 }
 
