@@ -185,6 +185,16 @@ describe('early messages of a login that has lost its line', () => {
   });
 });
 
+test('a message that a client has passed over stays behind one that was held during its login', () => {
+  const expire = (kind: string): Move => ({ do: 'expire', kind, resource: 'phone' });
+  const { read, allowances } = play([
+    ...[chat(), logIn('script'), rest, { do: 'log in', resource: 'phone', bindsByIq: true } as const],
+    ...[expire('loginWait'), expire('offlineWait'), answer, act('phone', 'asks for a session')],
+    ...[chat(), act('phone', 'is available')],
+  ]);
+  expect([read('phone'), allowances.has('passed-over')]).toEqual(['21', true]);
+});
+
 describe('the limits', () => {
   const first = [logIn('desk', 'enables acks', 'raises its priority'), logIn('phone', 'is available'), rest, chat()];
 
