@@ -51,12 +51,16 @@ export function routeDirected(router: Router, session: Session, presence: XmlEle
 /** Says goodbye to an address that was told by name.
  *  @param farewell the broadcast of the same step, which the address may hear */
 export function sendGoodbye(router: Router, speaker: Speaker, goodbye: XmlElement, to: Address, farewell?: Farewell) {
-  const { user } = speaker;
+  const { user, resource } = speaker;
   const listens = (): boolean =>
     to.resource === undefined || listenersOf(router, to.bare).some(({ jid }) => jid === to.jid);
+  const shown = (): XmlElement | undefined => router.sessions.at(user, resource)?.presence;
+  const before = shown();
+  // A repeated goodbye must not undo a later broadcast that the address has heard as a subscriber.
+  const isDue = (): boolean => isStillGone(router, speaker, to, shown() !== before && listens());
   const send = (): void => {
     if (farewell?.told.has(to.bare) === true && listens()) return;
-    sendPresence(router, speaker, goodbye, to, () => isStillGone(router, speaker, to, false));
+    sendPresence(router, speaker, goodbye, to, isDue);
   };
   if (to.bare !== user) router.queues.add(user, { use: send });
   // A route may close in this step.

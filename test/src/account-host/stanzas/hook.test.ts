@@ -158,3 +158,23 @@ test("a client's answer is counted although the hook fails at it, and `route` at
   await juliet.send('<r xmlns="urn:xmpp:sm:3"/>');
   expect(juliet.read()).toContain('a 1');
 });
+
+test.for([
+  ['a new login', 'available'],
+  ['new presence', 'available'],
+  ['nothing', 'unavailable'],
+])('after a goodbye by name at which the hook has failed, and %s, a subscriber sees her %s', async ([next, seen]) => {
+  const PARIS = 'paris@verona.example';
+  let [failures, last] = [1, ''];
+  const { world, connect } = await start({
+    rosterOf: () => [{ jid: PARIS, subscription: 'from' }],
+    admit: ({ attrs }) => attrs.type !== 'unavailable' || (failures -= 1) < 0 || expect.fail('no database'),
+    route: ({ attrs }) => void (last = attrs.type ?? 'available'),
+  });
+  const juliet = await connect('juliet', `<presence to="${PARIS}"/>`);
+  if (next === 'a new login') await connect('juliet', '<presence/>');
+  else await juliet.send('<presence type="unavailable"/>');
+  if (next === 'new presence') await juliet.send('<presence/>');
+  await world.pass(5_000);
+  expect(last).toBe(seen);
+});
