@@ -1,6 +1,5 @@
 /** Two stanza hosts in the simulated world of the two guarantees, in place of both servers. The scheduler decides
  *  when stores and callbacks answer, and when the link delivers. @module */
-import { DatabaseSync } from 'node:sqlite';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { WebSocket } from 'ws';
@@ -57,6 +56,8 @@ class Hosts extends WebSocketWorld {
     super();
     [this.#contacts, this.#options] = [contacts, { isLate: deployment.includes('late'), ...options }];
     const limits = { limit: config?.['offline.limit'] as number | undefined, clock: this.hostClock };
+    // Not imported, so that an older Node loads the checks and is told which one is needed.
+    const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
     const inSqlite = () => sqliteAccountsStore<StoredStanza>(new DatabaseSync(':memory:'), limits);
     for (const domain of DOMAINS) {
       const prompt = deployment.includes('sqlite') ? inSqlite() : memoryAccountsStore<StoredStanza>(limits);
