@@ -35,7 +35,7 @@ const command = {
     runs: { type: 'integer', min: 1, default: 1, about: 'repeat and show medians' },
     seconds: {
       type: 'number', value: 'S', min: 0.5, default: 3,
-      about: 'how long a scenario measures; counts of log-ins and stored messages follow',
+      about: 'about how long a scenario measures Waystate; the counts of deliveries and log-ins follow',
     },
     tls: { type: 'boolean', default: true, about: 'connect over plain TCP instead of TLS with one certificate for all' },
     archive: { type: 'boolean', default: true, about: 'no server archives messages (XEP-0313); otherwise all do' },

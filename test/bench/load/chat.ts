@@ -143,7 +143,7 @@ export async function chat(job: Job, options: ChatOptions): Promise<Measure> {
   const pairs = await openPairs(job, options.hasPresence);
   const counts = new Map<Client, (count: number) => void>();
   if (options.acknowledged === true) for (const client of pairs.flat()) counts.set(client, await acknowledge(client));
-  const measurement = new Measurement(job.pid, job.seconds);
+  const measurement = new Measurement(job.pid, job.seconds * (options.window === 1 ? 7_000 : 20_000));
   const again = (pair: Pair, count: number): void => {
     counts.get(pair.to)?.(count);
     if (measurement.open) pair.send(count);
@@ -159,7 +159,7 @@ export async function chat(job: Job, options: ChatOptions): Promise<Measure> {
  *  would see it. */
 export async function latency(job: Job, perSecond: number): Promise<Measure> {
   const open = await openPairs(job);
-  const measurement = new Measurement(job.pid, job.seconds);
+  const measurement = new Measurement(job.pid, job.seconds * perSecond);
   const pairs = open.map(([from, to]) => new Pair(from, to, to.jid, RATE_SLOTS, measurement, () => {}));
   const start = performance.now();
   let sent = 0;

@@ -1,4 +1,4 @@
-/** Measures a steady flow of stanzas: a warm-up, the measured time, then the wait for what is still
+/** Measures a steady flow of stanzas: a warm-up, the measured deliveries, then the wait for what is still
  *  under way, because a stanza that never arrives makes the whole measurement void. @module */
 import type { Measure } from './job.ts';
 import { cpuMicros, startWatch } from './process.ts';
@@ -48,13 +48,12 @@ export function measureOf(reading: Reading, count: number, latencies?: Latencies
 export class Measurement {
   /** Whether more may be sent. */
   open = true;
-  /** Settled when the time is over and all that was sent has arrived. */
+  /** Settled when enough was measured, and all that was sent has arrived. */
   readonly done: Promise<Measure>;
   readonly #finish: (measure: Measure) => void;
   readonly #pid: Processes;
   readonly #latencies = new Latencies();
-  readonly #warmUntil: number;
-  readonly #until: number;
+  readonly #count: number;
   readonly #stallTimer: NodeJS.Timeout;
   #expected = 0;
   #arrived = 0;
@@ -64,15 +63,16 @@ export class Measurement {
   #measure: Measure | undefined;
   #closedAt = 0;
 
-  constructor(pid: Processes, seconds: number) {
+  /** @param count how many deliveries are measured, after as many to warm up. By time, a slow or busy machine would
+   *  measure code that is not yet optimized. */
+  constructor(pid: Processes, count: number) {
     const { promise, resolve } = Promise.withResolvers<Measure>();
     this.done = promise;
     this.#finish = resolve;
     this.#pid = pid;
     // The first reading is slow, and would show as latency.
     cpuMicros(pid);
-    this.#warmUntil = performance.now() + seconds * 250;
-    this.#until = this.#warmUntil + seconds * 1000;
+    this.#count = count;
     this.#stallTimer = setInterval(() => this.#look(), STALLED_MS);
   }
 
@@ -90,13 +90,12 @@ export class Measurement {
    *  under full load. */
   arrived(count: number): void {
     this.#arrived += count;
-    const now = performance.now();
-    if (this.#read === undefined && now >= this.#warmUntil) {
+    if (this.#read === undefined && this.#arrived >= this.#count) {
       this.#arrivedBefore = this.#arrived;
       this.#read = startWatch(this.#pid);
-    } else if (this.#read !== undefined && this.open && now >= this.#until) {
+    } else if (this.#read !== undefined && this.open && this.#arrived - this.#arrivedBefore >= this.#count) {
       this.open = false;
-      this.#closedAt = now;
+      this.#closedAt = performance.now();
       this.#measure = measureOf(this.#read(), this.#arrived - this.#arrivedBefore, this.#latencies);
     }
   }

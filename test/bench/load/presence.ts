@@ -19,7 +19,7 @@ export async function presence(job: Job): Promise<Measure> {
   await quiet(clients);
   await befriend(user, contacts);
   await quiet(clients);
-  const measurement = new Measurement(job.pid, job.seconds);
+  const measurement = new Measurement(job.pid, job.seconds * 40_000);
   fanOut(job, user, contacts, measurement, (n) => `<presence>${n % 2 === 1 ? '' : '<show>away</show>'}<status>${numbered(n)}</status></presence>`);
   const measure = await measurement.done;
   await sleep(200);

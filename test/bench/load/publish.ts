@@ -36,7 +36,7 @@ export async function publish(job: Job): Promise<Measure> {
   clients.push(await introduce(job));
   for (const contact of contacts) contact.send(PRESENCE);
   await quiet(clients, 1_000);
-  const measurement = new Measurement(job.pid, job.seconds);
+  const measurement = new Measurement(job.pid, job.seconds * 40_000);
   fanOut(job, user, contacts, measurement, (n) => `<iq type='set' id='p${n}'>${publication(TUNE, numbered(n))}</iq>`);
   const measure = await measurement.done;
   await sleep(200);

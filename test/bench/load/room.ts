@@ -55,7 +55,7 @@ export async function room(job: Job): Promise<Measure> {
   const jid = await fill(job, clients);
   const [owner] = clients;
   if (owner === undefined) throw new Error('a room needs an owner');
-  const measurement = new Measurement(job.pid, job.seconds);
+  const measurement = new Measurement(job.pid, job.seconds * 80_000);
   fanOut(job, owner, clients, measurement, (n) => `<message to='${jid}' type='groupchat' id='g${n}'><body>${numbered(n)} ${'x'.repeat(60)}</body></message>`);
   const measure = await measurement.done;
   await sleep(200);

@@ -36,7 +36,7 @@ export async function subscribers(job: Job, prefix: 'user' | 'mute'): Promise<Me
   for (const [index, client] of clients.entries()) await subscribe(client, room, index);
   await atRest(job.pid);
   await quiet(clients);
-  const measurement = new Measurement(job.pid, job.seconds);
+  const measurement = new Measurement(job.pid, job.seconds * 20_000);
   const message = (n: number): string =>
     `<message to='${room}' type='groupchat' id='g${n}'><body>${numbered(n)} ${'x'.repeat(60)}</body></message>`;
   fanOut(job, owner, clients, measurement, message);
