@@ -23,6 +23,7 @@ const others = {
   'sender-away': 'the message may have been returned, and its sender cannot read the error yet',
   'not-kept': 'a client has read the message, which was for a full JID or from the same account',
   'kept-for-presence': 'the user has read the message, and a session that becomes available may get it again',
+  'behind-an-error': 'the message is read after a later error of its sender, since errors are outside the order',
   requeued: 'a login has ended without its receipt of a message, so that comes once more (DESIGN D22)',
   withheld: 'a client withholds its count of a message, so another may read it again under a new name',
   'any-session': 'the message must reach its user, but the choice of the session is not judged',

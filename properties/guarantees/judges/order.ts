@@ -34,7 +34,10 @@ export function readsInOrder(session: Session, rest: Rest): void {
   for (const stanza of messagesOf(session)) {
     const sent = rest.messages.find(({ id }) => id === stanza.attrs.id);
     if (sent === undefined || read.includes(sent)) continue;
-    const before = read.filter(({ sender }) => sender === sent.sender);
+    const ofSender = read.filter(({ sender }) => sender === sent.sender);
+    const before = ofSender.filter(({ type }) => type !== 'error');
+    if (ofSender.some(({ type, number }) => type === 'error' && number > sent.number))
+      delivery.allow('behind-an-error', sent.id, session.nick);
     const later = before.filter(({ number }) => number > sent.number);
     const reason = later.length > 0 && reasonToBeLate(latenessOf(sent, stanza, later, session, rest));
     if (reason) delivery.allow(reason, sent.id, session.nick);

@@ -326,6 +326,13 @@ test.for([
   expect(await faultOf(first(), [round], {}, [], deployment)).toBeUndefined();
 });
 
+test('a backend’s error may overtake its text, which is counted', async () => {
+  const text = { ...order, by: senders['message.send'], to: 'juliet@verona.test' };
+  delivery.allowances.clear();
+  expect(await faultOf(first(), [[text, { ...text, to: by, type: 'error' } as Step]])).toBeUndefined();
+  expect(delivery.allowances.get('behind-an-error')).toBeGreaterThan(0);
+});
+
 test('what was written again to a BOSH client that logs out in its login may come once more to the desk', async () => {
   const [close, toJuliet] = [{ by, does: 'close' } as const, { ...order, to: 'juliet@verona.test' }];
   const rounds = [[close], [{ ...toJuliet, by: 'nurse@mantua.test/desk' }, { ...toJuliet, by: romeo }, close]];
