@@ -44,6 +44,8 @@ export function requeueForOffer(host: Host, entry: Entry): void {
 export function offer(host: Host, entry: Entry): void {
   const sessions = additionalRecipientsOf(host, entry);
   if (sessions.length === 0) return;
+  // The sessions have changed since earlier messages had their turns, so these get another one, and this one follows.
+  if (entry.account.inbox.isOfferDue && !host.inboxes.isStopping) return offerUnreceived(host, entry.account);
   const copies = host.ports.createDelayedCopies(entry, sessions);
   const mayBeAside = isForAside(host, entry);
   for (const session of sessions) if (!session.hasOptedOut) startOfflineDelivery(host, session);

@@ -399,3 +399,20 @@ test('a message that a dead socket has taken is lost, also if it is set aside la
   expect(await faultOf(settings, { [JULIET_DESK]: { management: 'acks' } }, acts, { onOutcome })).toBeUndefined();
   expect(excuses).toContain('T1.e dead-socket');
 }, 60_000);
+
+test('a client that logs in between two slices of an offer reads the first slice first (THEOREMS T4)', async () => {
+  const sizes = { releaseBatch: 2 };
+  const devices = { [ROMEO]: { roster: true } };
+  const fault = await faultOf(
+    { seed: 2141811533, config: { 'offline.waitMs': false }, sizes, bufferBytes: 4096 },
+    devices,
+    [
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET_DESK, isFull: false, count: 20, then: 'rest' },
+      { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+      { do: 'cut', by: JULIET, how: 'silence', step: 14, isAtStore: true, then: 'rest' },
+      { do: 'join', by: JULIET, room: 0, nick: 'own', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
