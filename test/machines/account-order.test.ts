@@ -195,6 +195,15 @@ test('a message that a client has passed over stays behind one that was held dur
   expect([read('phone'), allowances.has('passed-over')]).toEqual(['21', true]);
 });
 
+test('the first acknowledgement of a login does not use up what it has had since it became unavailable', () => {
+  const { read } = play([
+    ...[{ do: 'log in', resource: 'desk', bindsByIq: true } as const, chat()],
+    ...[{ do: 'expire', kind: 'loginWait', resource: 'desk' } as const, logIn('phone', 'enables acks'), answer],
+    ...[act('desk', 'enables acks', 'is available', 'is unavailable'), chat()],
+  ]);
+  expect(read('tablet')).toBe('2');
+});
+
 describe('the limits', () => {
   const first = [logIn('desk', 'enables acks', 'raises its priority'), logIn('phone', 'is available'), rest, chat()];
 
@@ -204,5 +213,16 @@ describe('the limits', () => {
   ])('%s: a chat to the desk alone is late at the phone, if the desk dies', (name, later) => {
     const { read, allowances } = play([...first, chat(later), act('desk', 'loses its stream')]);
     expect([read('phone'), allowances.has(name)]).toEqual(['21', true]);
+  });
+
+  test('left-aside: an early message comes to the next client, if its own opts out before it has read the store', () => {
+    const early = [
+      ...[{ do: 'log in', resource: 'phone', bindsByIq: true } as const, chat()],
+      ...[{ do: 'expire', kind: 'loginWait', resource: 'phone' } as const, answer],
+      ...[act('phone', 'asks for a session', 'enables acks', 'is available'), ack('phone')],
+    ];
+    const [gone, stays] = [[], [rest]].map((pause) => play([...early, pause, act('phone', 'opts out')]));
+    expect([gone?.read('tablet'), gone?.allowances.has('left-aside')]).toEqual(['1', true]);
+    expect([stays?.read('tablet'), stays?.allowances.has('left-aside')]).toEqual(['', false]);
   });
 });

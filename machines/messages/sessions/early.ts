@@ -64,10 +64,10 @@ export function confirmEarly(host: Host, session: Session): void {
 }
 
 /** Counts the messages in memory that a session has had without presence as delivered, since it has become available
- *  (DESIGN D10). Early ones have to be confirmed first. */
-export function claimSeen(host: Host, { account, resourcepart, login }: Session): void {
+ *  (DESIGN D10). Early ones have to be confirmed first, and by then it may have had later ones without presence. */
+export function claimSeen(host: Host, { account, resourcepart, login, cursor }: Session): void {
   for (const entry of login.hasTag('awaitsAck') ? [] : account.inbox.entries())
-    if (entry.state.hasTag('seen') && entry.receivers.includes(resourcepart))
+    if (entry.state.hasTag('seen') && entry.receivers.includes(resourcepart) && cursor.hasJoinedAfter(entry.position))
       advanceEntry(host, entry, { type: 'client.available' });
 }
 

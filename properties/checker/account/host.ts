@@ -301,6 +301,7 @@ export class Host {
   }
 
   judgeQuiet(): void {
+    for (const client of this.world.clients.filter(isOpen).filter(isAvailable)) delete client.hasYetToRead;
     this.judge.quiet();
     this.#goodbyes.quiet();
   }
@@ -382,6 +383,7 @@ export class Host {
     const isKept = (number: number): boolean => isPageKept && store.rows.some(({ message }) => message === number);
     const received = client.written.slice(client.received, count).filter((number) => !isKept(number));
     if (isAvailable(client)) this.world.taken = union(taken, received);
+    if (isAvailable(client) && received.some((number) => client.unheard?.includes(number))) client.hasYetToRead = true;
     client.received = count;
   }
 

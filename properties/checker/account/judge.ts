@@ -137,11 +137,20 @@ export class Judge {
     }
     this.#notePassed(client, number);
     if (failures > 0) return this.#verdict('T3 receipts last', 'store-failed');
-    if (client.settled.length > 0) this.#verdict('T3 receipts last', !client.settled.includes(number) || requeued);
+    if (client.settled.length > 0)
+      this.#verdict('T3 receipts last', !client.settled.includes(number) || requeued || this.#isLeft(client, number));
     const names = new Set(clients.map(({ resource }) => resource)).size;
     const before = clients.flatMap(({ written }) => written);
     if (isOrderly && (names === 1 || names === clients.length) && before.length > client.written.length)
       this.#verdict('T1.f once without presence', !before.includes(number) || requeued);
+  }
+
+  /** An early message is set aside before its client hears it. Only that client's next read finds the row to delete. */
+  #isLeft({ resource }: Client, number: number): 'left-aside' | false {
+    const leaves = (other: Client): boolean =>
+      other.resource !== resource && other.hasYetToRead === true && other.unheard?.includes(number) === true;
+    const receivers = this.#receiversOf(number);
+    return receivers.length > 0 && receivers.every(leaves) && 'left-aside';
   }
 
   /** A failed login excuses a message afterwards. All other reasons must have held when it was passed. */
