@@ -159,6 +159,15 @@ test('a session that opts out gives back a held message for the user, which woul
   expect(read('desk')).toMatch(/^1/);
 });
 
+test('a message that is held again after an opt-out follows one that was set aside meanwhile', () => {
+  const moves = [
+    ...[chat(), logIn('phone'), answer, chat(), answer, logIn('desk', 'enables acks'), ack('phone')],
+    ...[act('phone', 'is available'), chat(), answer, answer, act('phone', 'fills its socket'), answer, answer],
+    ...[chat(), answer, act('phone', 'opts out'), ack('desk'), act('phone', 'is available')],
+  ];
+  expect(play(moves, { hasSockets: true, settings: { window: 1 } }).read('phone')).toBe('1234');
+});
+
 describe('early messages of a login that has lost its line', () => {
   const wait: Move = { do: 'expire', kind: 'offlineWait', resource: 'phone' };
   const early = [logIn('phone', 'sends a ping'), wait, answer, act('phone', 'enables resumption')];

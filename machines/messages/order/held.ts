@@ -12,7 +12,10 @@ export function put(host: Host, session: Session, parcel: Parcel): void {
   // A draining session must get stanzas such as a room's goodbye before its route closes, so they are not held.
   if (!mustWait || (session.isDraining && parcel.receipt === undefined)) return host.ports.write(session, parcel);
   const position = own ?? account.inbox.nextPosition();
-  if (!cursor.lacksStored) cursor.heldAhead = Math.max(cursor.heldAhead, position);
+  // A message that was held before must not get its former place ahead of what has been stored since.
+  if (cursor.lacksStored)
+    cursor.heldAhead = account.inbox.waiting.lastBefore(session, cursor.heldAhead + 1)?.position ?? 0;
+  else cursor.heldAhead = Math.max(cursor.heldAhead, position);
   hold(host, account, { type: 'stanza', position, length: host.ports.sizeOf(parcel), session, parcel });
 }
 
