@@ -8,7 +8,7 @@ import { advanceEntry, noteRefused } from '../messages/routing/entries.ts';
 import { Schedule } from '../messages/host.ts';
 import type { EarlyMessage, Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
 import { settleStored, takeReceipt } from '../messages/offline/removals.ts';
-import { resumeWriting } from '../messages/sessions/sessions.ts';
+import { noteDrained } from '../messages/sessions/socket.ts';
 import { advanceDelivery, delayOf } from '../messages/stored.ts';
 import type { ResourceEvent, ResourceObserver } from '../resource/api.ts';
 import type { LifecycleEvent, Table } from '../resource/rules.ts';
@@ -208,7 +208,7 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     session.received = upTo;
     this.conclude(session, upTo, true);
     if (!wasFull || this.#isFull(session)) return;
-    resumeWriting(this, session);
+    noteDrained(this, session);
     if (this.#isFull(session)) advanceDelivery(this, session, { type: 'socket.congested' });
   }
 

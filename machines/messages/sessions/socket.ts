@@ -6,6 +6,7 @@ import { advanceEntry } from '../routing/entries.ts';
 import { requeueForOffer } from '../routing/offer.ts';
 import type { Parcel } from '../entry.ts';
 import type { Copy, Host, Session } from '../host.ts';
+import { schedule } from '../order/held.ts';
 import { reroutePending, resumeWriting } from './sessions.ts';
 import { stepStall } from '../stall.ts';
 import type { StallEvent } from '../stall.ts';
@@ -22,6 +23,8 @@ function advanceStall(host: Host, { socket, account, isClosed, jid }: Session, e
   if (!isClosed) host.transit('stall', jid, stepStall, socket.stall, event);
   // New messages go to other sessions from now on, so these must get the earlier ones first.
   if (state.hasTag('stalled') && !socket.stall.hasTag('stalled')) account.inbox.isOfferDue = true;
+  // What waits for a detached session now holds up the messages for this one (`isWaitedFor`).
+  if (socket.stall.hasTag('stalled') && !state.hasTag('stalled')) schedule(host, account);
   socket.stall = state;
   for (const { type } of effects) {
     if (type === 'offerNow') reroutePending(host, account);
