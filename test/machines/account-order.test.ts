@@ -213,6 +213,37 @@ test('the first acknowledgement of a login does not use up what it has had since
   expect(read('tablet')).toBe('2');
 });
 
+test('a copy that was held during a login is used up by the presence that ends it', () => {
+  const { read } = play([
+    ...[logIn('desk', 'enables acks'), chat(), logIn('phone'), answer, act('phone', 'logs out'), chat()],
+    ...[{ do: 'log in', resource: 'phone', bindsByIq: true } as const],
+    ...[{ do: 'expire', kind: 'offlineWait', resource: 'phone' } as const, ack('desk')],
+    ...[act('phone', 'is available'), logIn('phone')],
+  ]);
+  expect([read('phone#2'), read('tablet')]).toEqual(['2', '1']);
+});
+
+describe('a client that reads again gets what has waited behind a message for a detached one', () => {
+  const hold = [act('desk', 'loses its stream'), chat({ to: 'desk' }), chat(), answer, answer, answer];
+
+  test('after a full window', () => {
+    const moves = [
+      ...[logIn('phone'), logIn('desk'), act('phone', 'enables acks'), chat(), answer, logIn('desk'), ack('phone')],
+      ...[chat({ to: 'desk' }), act('desk', 'is available', 'enables resumption'), chat()],
+      ...[act('desk', 'loses its stream'), rest],
+    ];
+    expect(play(moves, { hasSockets: true, settings: { window: 1 } }).readInTime('phone')).toBe('13');
+  });
+
+  test('after a blocked socket', () => {
+    const moves = [
+      ...[logIn('phone'), rest, chat({ to: 'phone' }), act('phone', 'stops reading')],
+      ...[logIn('desk', 'enables resumption'), chat({ to: 'desk' }), ...hold, ack('phone')],
+    ];
+    expect(play(moves, { hasSockets: true, settings: { window: 1 } }).readInTime('phone')).toBe('14');
+  });
+});
+
 describe('the limits', () => {
   const first = [logIn('desk', 'enables acks', 'raises its priority'), logIn('phone', 'is available'), rest, chat()];
 

@@ -40,13 +40,25 @@ export function advanceLogin(host: Host, session: Session, event: LoginEvent | T
   if (state.hasTag('complete')) session.early = undefined;
   for (const effect of effects) {
     if (effect.type === 'writeAgain') writeAgain(host, session, early);
-    else if (effect.type === 'releaseHeld') releaseHeld(host, session);
+    else if (effect.type === 'releaseHeld') releaseHeld(host, session, event.type === 'presence.received');
     else if (effect.type === 'requestAck') ports.requestAck(session);
     else if (effect.type === 'requeueEarly') requeue(host, session, early);
     else if (effect.type === 'startTimer' || effect.type === 'cancelTimer')
       ports[effect.type](session, timerNames.get(effect.params.timer) as LoginTimer);
   }
   return !ignored;
+}
+
+/** Ends a login by the client's first presence. Held messages are written once that has taken effect, or they would be
+ *  set aside although their client is available.
+ *  @returns whether that means anything to the login */
+export function endLoginBy(host: Host, session: Session, takePresence: () => void): boolean {
+  const wasLive = !session.delivery.hasTag('holdsBack');
+  const hasEnded = advanceLogin(host, session, { type: 'presence.received' });
+  const readsNow = wasLive && session.delivery.hasTag('reading');
+  takePresence();
+  if (readsNow) releaseBeforeStored(host, session);
+  return hasEnded;
 }
 
 /** A timer of a login has run out. */
@@ -126,13 +138,14 @@ function writeAgain({ ports }: Host, session: Session, early: EarlyMessages): vo
 }
 
 /** Releases what was held during a login. Stored messages go out now only if a live message or the end of the wait has
- *  made them due; otherwise the wait of DESIGN D17 begins. */
-function releaseHeld(host: Host, session: Session): void {
+ *  made them due; otherwise the wait of DESIGN D17 begins.
+ *  @param awaitsPresence nothing is written yet (`endLoginBy`) */
+function releaseHeld(host: Host, session: Session, awaitsPresence: boolean): void {
   const { account, receiver } = session;
   schedule(host, account);
   if (session.isHeldBack || !takesStored(session) || !isBehindStore(host, session)) return;
   const hasCopy = account.inbox.waiting.stanzasFor(session).some(({ parcel }) => parcel.entry !== undefined);
   if (receiver.hasTag('bound') && !hasCopy) return beginWait(host, session);
-  releaseBeforeStored(host, session);
+  if (!awaitsPresence) releaseBeforeStored(host, session);
   startOfflineDelivery(host, session);
 }
