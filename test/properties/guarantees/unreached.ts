@@ -56,9 +56,10 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'missed/group-messages.ts',
     'sessions/visits.ts: of owingRooms',
     'driver/metrics.ts',
+    'stanzas/inspection.ts',
   ],
   'It reads what an older release has saved.': ['host/saved.ts: formerStateOf', 'sessions/joining.ts: wasAvailable'],
-  'No invariant breaks, no effect, store or node fails, and no home moves.': [
+  'No invariant breaks, no effect, callback, store or node fails, and no home moves.': [
     'core/server.ts: internal-server-error',
     "driver/driver.ts: this.feed({ type: 'stream.lost",
     'driver/performer.ts: stream.lost',
@@ -69,6 +70,7 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'account/restart.ts',
     'account-host/accounts.ts: closeRoute',
     'account-host/user.ts: message.accepted',
+    'stanzas/presence.ts: const isDue = (): boolean => hearsPresence',
     'homes/recovered-inbox.ts',
     'subscriptions/recovery.ts',
     'messages/: bounceUnstored',
@@ -132,6 +134,8 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'homes/request-handlers.ts: account.expel',
     'offline/removals.ts: seenAvailable',
     'messages/stored.ts: startOfflineDelivery',
+    'order/storing.ts: isTaken',
+    'routing/copies.ts: isDraining && !session.isDraining',
     'routing/decide.ts: return wait(',
     'account/host.ts: an error gets no error',
     'host/saved-messages.ts: hold(',
