@@ -13,6 +13,7 @@ import ofSixthManual from './configuration/manual-bb8e8f81.json' with { type: 'j
 import ofSeventhManual from './configuration/manual-fe710d23.json' with { type: 'json' };
 import ofEighthManual from './configuration/manual-57bea4d0.json' with { type: 'json' };
 import ofNinthManual from './configuration/manual-1eae53bf.json' with { type: 'json' };
+import ofTenthManual from './configuration/manual-6b3d75a9.json' with { type: 'json' };
 import { textAt, withHistory, type Commit } from './history.ts';
 
 interface Node {
@@ -156,3 +157,4 @@ withHistory('configuration of 0.5.0', () => testLaterRelease('bb8e8f81', ofSixth
 withHistory('configuration of 0.6.0', () => testLaterRelease('fe710d23', ofSeventhManual));
 withHistory('configuration of 0.7.0', () => testLaterRelease('57bea4d0', ofEighthManual));
 withHistory('configuration of 0.8.0', () => testLaterRelease('1eae53bf', ofNinthManual));
+withHistory('configuration of 0.9.0', () => testLaterRelease('6b3d75a9', ofTenthManual));

@@ -85,13 +85,15 @@ type LinkCauseCode =
         .replaceAll(/\bRoomAnswer\b/g, 'Extract<ResourceEvent, { type: `room.${string}` }>')
         // A property has no overloads (`comparable`), so only the general one is compared.
         .replace(/^ {4}send\(to: 'server',.*\n/m, '')
-        // All overloads of `on` are compared, as one type.
+        // All overloads of `on` and of `filter` are compared, as one type.
         .replace(/^ {4}on<T .*\n( {4}on[(<].*\n)+/m, (overloads) => {
           const types = [...overloads.matchAll(/on(.*\)): \(\) => void;/g)].map(
             ([, each]) => `(${each} => () => void)`,
           );
           return `    on: ${types.join(' & ')};\n`;
         })
+        .replace(/^ {4}filter(<.*\)): (.*);\n {4}filter(.*\)): (.*);$/m, '    filter: ($1 => $2) & ($3 => $4);')
+        .replaceAll(/\b(Value<T>|Stream<(?=Value))/g, 'fc.$1')
         // In unnamed.d.ts, `fc` names the types of fast-check. A value of that name would clash with it.
         .replace(/^const fc: typeof fastCheck;\n/m, '')
         .replaceAll('fastCheck.', 'fc.')
@@ -231,15 +233,24 @@ const given: readonly string[] = [
   'TestStore',
 ];
 const calls = '<{ count(text: string): number; now(): Date }>';
+const element = '<machines.XmlElement>';
 /** What generic types are looked at with. */
 const instances: Readonly<Record<string, string>> = {
   Accounts: '<string>',
   AccountsEffect: '<string>',
   AccountsEvent: '<string>',
   AccountsHost: '<string>',
+  AccountsHostWithCounts: '<string>',
   AccountsOptions: '<string>',
   AccountsStore: '<string>',
+  AnyArbitrary: '<string>',
   Awaitable: '<string>',
+  FastCheck5Parameters: '<[string]>',
+  FastCheck5Property: '<[string]>',
+  PortableArbitrary: '<string>',
+  StanzaClient: element,
+  StanzaHost: element,
+  StanzaHostOptions: element,
   NonEmpty: '<string>',
   Reach: '<string>',
   EffectOf: '<typeof machines.routeMachine>',

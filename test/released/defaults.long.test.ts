@@ -26,6 +26,7 @@ const changed: Partial<Record<Commit, Defaults>> = {
   // The server's core has the newest edition (DESIGN D24). Later ones only add what a store may offer.
   '57bea4d0': { 'core.edition': '0.10' },
   '1eae53bf': { 'core.edition': '0.10' },
+  '6b3d75a9': { 'core.edition': '0.10' },
 };
 
 test.each(commits)('the defaults of %s differ from today only as listed', async (commit) => {

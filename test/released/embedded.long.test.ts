@@ -1,6 +1,6 @@
-/** What programs have stored from 0.6.0 on goes on today: hubs, the records and stores of `createAccounts`, and a
- *  removal under way. Each release's own code writes it. Not here: the hubs of earlier releases
- *  (hub-upgrade.long.test.ts). @module */
+/** What programs have stored from 0.6.0 on goes on today: hubs, the records and stores of `createAccounts` and of
+ *  `createStanzaHost`, and a removal under way. Each release's own code writes it. Not here: the hubs of earlier
+ *  releases (hub-upgrade.long.test.ts). @module */
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import pg from 'pg';
@@ -20,6 +20,7 @@ import { commits, lastCommit, ReleasedSources, withHistory, type Commit } from '
 import { defaultsOfHub } from './hub-defaults.ts';
 import { checkUpgrade } from './hub-upgrade.ts';
 import type { withOwners } from './hub.ts';
+import { checkStanzaHostUpgrade } from './stanza-host-upgrade.ts';
 
 type Release = typeof entryPoint & typeof withOwners;
 
@@ -47,6 +48,7 @@ async function sessionOn({ createAccounts }: typeof machines, store: SlowStore, 
 
 function testRelease(commit: Commit): void {
   const hasAccountsStores = commit !== 'fe710d23';
+  const hasStanzaHost = commits.indexOf(commit) >= commits.indexOf('6b3d75a9');
   let sources: ReleasedSources;
   let release: Release;
   beforeAll(async () => {
@@ -75,13 +77,24 @@ function testRelease(commit: Commit): void {
       await checkUpgrade(old, () => store, release).finally(() => Promise.all([old.close(), store.close()]));
     });
 
+    async function poolOf(database: string): Promise<pg.Pool> {
+      const pool = new pg.Pool({ connectionString: await cluster.database(database) });
+      // The server may stop before an ended pool has closed its sockets.
+      pool.on('error', () => {});
+      onTestFinished(() => pool.end());
+      return pool;
+    }
+
     if (hasAccountsStores)
       test('the tables of its `postgresAccountsStore` are handed over', async () => {
-        const pool = new pg.Pool({ connectionString: await cluster.database('accounts') });
-        // The server may stop before an ended pool has closed its sockets.
-        pool.on('error', () => {});
-        onTestFinished(() => pool.end());
+        const pool = await poolOf('accounts');
         await checkAccountsUpgrade(release, ({ postgresAccountsStore }) => postgresAccountsStore(pool));
+      });
+
+    if (hasStanzaHost)
+      test('the messages and records of its `createStanzaHost` are handed over', async () => {
+        const pool = await poolOf('stanzas');
+        await checkStanzaHostUpgrade(release, ({ postgresAccountsStore }) => postgresAccountsStore(pool));
       });
   });
 
@@ -89,6 +102,12 @@ function testRelease(commit: Commit): void {
     test('the tables of its `sqliteAccountsStore` are handed over', async () => {
       using database = new DatabaseSync(':memory:');
       await checkAccountsUpgrade(release, ({ sqliteAccountsStore }) => sqliteAccountsStore(database));
+    });
+
+  if (hasStanzaHost)
+    test('the messages and records of its `createStanzaHost` are handed over in SQLite', async () => {
+      using database = new DatabaseSync(':memory:');
+      await checkStanzaHostUpgrade(release, ({ sqliteAccountsStore }) => sqliteAccountsStore(database));
     });
 
   test('after a crash of its `createAccounts`, goodbyes go out and unacknowledged messages arrive', async () => {

@@ -21,6 +21,7 @@ export const commits = [
   'fe710d23',
   '57bea4d0',
   '1eae53bf',
+  '6b3d75a9',
 ] as const;
 
 export type Commit = (typeof commits)[number];

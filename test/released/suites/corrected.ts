@@ -13,11 +13,6 @@ const ofPrograms: readonly Difference[] = [
     tests: { 'operations/live': ['a certificate that expires within a week'] },
   },
   {
-    reason: 'The same test of a fresh certificate, in the file of later releases.',
-    commits: ['1eae53bf'],
-    tests: { 'operations/live.long': ['a certificate that expires within a week'] },
-  },
-  {
     reason:
       'createStreamManagement sent no count unasked or at the end, so clients repeated delivered messages. These tests '
       + 'expect no `<a/>` before the stream error, or have a client that counts one as a stanza.',

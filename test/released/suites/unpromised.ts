@@ -93,12 +93,12 @@ export const unpromised: readonly Difference[] = [
   },
   {
     reason: 'The test imports a source file of the bundle, which the package has only as a built script.',
-    commits: ['57bea4d0', '1eae53bf'],
+    commits: ['57bea4d0', '1eae53bf', '6b3d75a9'],
     tests: { 'embedded/editions': ['the bundle refuses an unknown edition'] },
   },
   {
     reason: 'The test expects the log to recommend the edition that was the newest then.',
-    commits: ['1eae53bf'],
+    commits: ['1eae53bf', '6b3d75a9'],
     tests: { 'embedded/editions': ['the log recommends the edition to a core that would repeat messages'] },
   },
   {
