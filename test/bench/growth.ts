@@ -56,7 +56,7 @@ const curves: readonly Curve[] = [
   {
     name: 'chat',
     of: 'sessions, half of which write, one message of each under way',
-    sizes: [100, 1_000, 10_000],
+    sizes: [1_000, 10_000],
     populate: users,
     scenario: 'chat-w1',
     measures: [['chat-w1', 'µs per message']],

@@ -20,6 +20,8 @@ export interface Row {
   /** The highest ratio that meets the goal in the default configuration: to one server, or to the best peer. */
   readonly goal?: {
     readonly ratio: number;
+    /** More is better, so the ratio is the lowest that meets the goal. */
+    readonly isLowest?: true;
     /** Waystate unless given. */
     readonly of?: 'Stanza host';
     readonly to: 'Prosody' | 'ejabberd' | 'best' | 'Waystate';
@@ -57,11 +59,23 @@ export const scenarios: readonly Scenario[] = [
     about: `people with ${DEVICES} devices each who chat, talk in rooms and reconnect`,
     accounts: ({ size = PEOPLE }) => ({ user: size }),
     rows: [
-      { measure: 'realistic', unit: '% of a core', ...ofEjabberd(0.35) },
+      { measure: 'realistic', unit: '% of a core' },
       { measure: 'realistic, memory', unit: 'KiB per session', ...ofEjabberd(0.5) },
       { measure: 'realistic, median', unit: 'ms, half of the deliveries', ...ofEjabberd(1) },
       { measure: 'realistic, latency', unit: 'ms, 99 % of deliveries', ...ofEjabberd(0.8) },
       { measure: 'realistic, at first', unit: 'MiB without clients' },
+    ],
+    fresh: true,
+    staysConnected: true,
+  },
+  {
+    name: 'capacity',
+    about: 'the highest pace of the realistic scenario at which 99 % of deliveries take under 100 ms for a minute',
+    accounts: ({ size = PEOPLE }) => ({ user: size }),
+    rows: [
+      { measure: 'capacity', unit: 'actions a second', goal: { ratio: 3, to: 'ejabberd', isLowest: true } },
+      { measure: 'capacity, memory', unit: 'MiB at that pace' },
+      { measure: 'capacity, repeated', unit: 'deliveries, at any pace' },
     ],
     fresh: true,
     staysConnected: true,

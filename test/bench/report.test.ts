@@ -57,6 +57,16 @@ describe('bench: report', () => {
     );
   });
 
+  test.each([
+    [300, 'yes'],
+    [299, 'NO'],
+  ])('bench: where more is better, %i beside 100 meets a goal of three times: %s', (ours, met) => {
+    const goal = { ratio: 3, to: 'ejabberd', isLowest: true } as const;
+    const chosen = chat.map((scenario) => ({ ...scenario, rows: [{ measure: 'chat', unit: '', goal }] }));
+    const all = [...results('Waystate', ours), ...results('ejabberd', 100)];
+    expect(comparison(chosen, ['Waystate', 'ejabberd'], all)).toMatch(new RegExp(`≥ 3 of ejabberd \\| +${met}`));
+  });
+
   test('bench: a scenario that failed leaves its cells empty', () => {
     const cells = line(results('Prosody', 40), ['Waystate', 'Prosody']);
     expect(cells).toEqual(['chat', 'µs per message', '', '40', '', '≤ 0.12 of Prosody', '']);

@@ -70,8 +70,9 @@ function verdict(goal: Row['goal'], value: (server: string) => number | undefine
   if (goal === undefined) return ['', ''];
   const peers = goal.to === 'best' ? PEERS : [goal.to];
   const measured = (value(goal.of ?? OURS) ?? NaN) / Math.min(...peers.map((peer) => value(peer) ?? NaN));
-  const text = `${goal.of ?? ''} ≤ ${goal.ratio} of ${goal.to}`.trimStart();
-  return [text, Number.isNaN(measured) ? '' : measured <= goal.ratio ? 'yes' : 'NO'];
+  const text = `${goal.of ?? ''} ${goal.isLowest ? '≥' : '≤'} ${goal.ratio} of ${goal.to}`.trimStart();
+  const isMet = goal.isLowest ? measured >= goal.ratio : measured <= goal.ratio;
+  return [text, Number.isNaN(measured) ? '' : isMet ? 'yes' : 'NO'];
 }
 
 /** Three significant digits. */

@@ -26,7 +26,7 @@ export async function events(job: Job): Promise<Outcome> {
   const forMs = LENGTH * job.seconds * 1000;
   await sleep(TAIL_MS);
   const phases = new Map<string, Phase>();
-  for (const kind of ACTIONS) phases.set(kind, await phase(job, () => act(forMs, [kind])));
+  for (const kind of ACTIONS) phases.set(kind, await phase(job, () => act(forMs, { kinds: [kind] })));
   const idle = await phase(job, () => sleep(forMs, 0));
   await delivered(deliveries);
   const outcome = { 'events, idle': each(idle, (total) => total / idle.seconds) };

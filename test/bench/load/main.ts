@@ -3,6 +3,7 @@
  *  connection ends it with status 1 and the reason. Started by ../run.ts; by hand:
  *  `node test/bench/load/main.ts '{"scenario":"chat","port":5222,…}'`. @module */
 import { away } from './away.ts';
+import { capacity } from './capacity.ts';
 import { chat, latency } from './chat.ts';
 import { events } from './events.ts';
 import { flood } from './flood.ts';
@@ -44,6 +45,7 @@ const scenarios: Readonly<Record<string, (job: Job) => Promise<Outcome>>> = {
   'login-plain': async (job) => ({ 'login-plain': (await logins(job, 'PLAIN')).login }),
   'login-again': loginsAgain,
   realistic,
+  capacity,
   events,
   storm,
   offline,

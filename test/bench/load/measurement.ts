@@ -9,21 +9,27 @@ const LONGEST_MS = 10_000;
 /** Nothing arriving for this long means that something was lost. */
 const STALLED_MS = 15_000;
 
+/** A delivery that takes less seems immediate to a user. */
+const PROMPT_MS = 100;
+
 /** Latencies in buckets of 10 µs, so that noting one allocates nothing. */
 export class Latencies {
   readonly #buckets = new Uint32Array(LONGEST_MS * BUCKETS_PER_MS + 1);
-  #count = 0;
+  count = 0;
+  /** How many have taken {@link PROMPT_MS} or longer. */
+  late = 0;
 
   /** Notes one latency; those above ten seconds count as ten seconds. */
   add(ms: number): void {
     const bucket = Math.min(LONGEST_MS, Math.max(0, ms)) * BUCKETS_PER_MS | 0;
     this.#buckets[bucket] = (this.#buckets[bucket] ?? 0) + 1;
-    this.#count++;
+    this.count++;
+    if (ms >= PROMPT_MS) this.late++;
   }
 
   /** The latency that the fraction `q` of all stay below, in milliseconds. */
   quantile(q: number): number {
-    let left = q * this.#count;
+    let left = q * this.count;
     const bucket = this.#buckets.findIndex((count) => (left -= count) < 0);
     return (bucket < 0 ? LONGEST_MS * BUCKETS_PER_MS : bucket) / BUCKETS_PER_MS;
   }

@@ -40,23 +40,35 @@ export async function realistic(job: Job): Promise<Outcome> {
   const empty = residentKiB(job.pid);
   const deliveries = new Deliveries();
   const act = await populate(job, deliveries);
-  deliveries.measuredFrom = performance.now();
+  const latencies = deliveries.measureAnew();
   const read = startWatch(job.pid);
   const actions = await act(LENGTH * job.seconds * 1000);
   const reading = read();
   const resident = residentKiB(job.pid);
   await delivered(deliveries);
   return {
-    realistic: { ...measureOf(reading, actions, deliveries.latencies), value: 100 * reading.serverBusy },
+    realistic: { ...measureOf(reading, actions, latencies), value: 100 * reading.serverBusy },
     'realistic, memory': { value: (resident - empty) / (DEVICES * (job.size ?? PEOPLE)) },
     'realistic, at first': { value: empty / 1024 },
-    'realistic, median': { value: deliveries.latencies.quantile(0.5) },
-    'realistic, latency': { value: deliveries.latencies.quantile(0.99) },
+    'realistic, median': { value: latencies.quantile(0.5) },
+    'realistic, latency': { value: latencies.quantile(0.99) },
   };
 }
 
+/** Actions a second in the busy hour. */
+export const paceOf = ({ size = PEOPLE }: Pick<Job, 'size'>): number =>
+  Object.values(EVERY_SECONDS).reduce((sum, seconds) => sum + size / seconds, 0);
+
+interface ActOptions {
+  readonly kinds?: readonly Action[];
+  /** Actions of all kinds a second; those of the busy hour unless given. */
+  readonly pace?: number;
+  /** Ends the actions early. */
+  readonly isOver?: () => boolean;
+}
+
 /** Lets people act for some milliseconds, at random times, and tells how often they did. */
-export type Act = (forMs: number, kinds?: readonly Action[]) => Promise<number>;
+export type Act = (forMs: number, options?: ActOptions) => Promise<number>;
 
 /** Logs everybody in, fills the rooms, and warms the server up. */
 export async function populate(job: Job, deliveries: Deliveries): Promise<Act> {
@@ -113,15 +125,18 @@ function actor(people: readonly Person[], rooms: readonly Room[]): Act {
       if (at(index).phone.isSettled) void at(index).phone.reconnect();
     },
   };
-  const pauseMs = (kind: Action): number =>
-    (-Math.log((1 + random.below(1e6)) / 1e6) * EVERY_SECONDS[kind] * 1000) / people.length;
-  return async (forMs, kinds = ACTIONS) => {
-    const start = performance.now();
+  const usual = paceOf({ size: people.length });
+  return async (forMs, { kinds = ACTIONS, pace = usual, isOver } = {}) => {
+    const pauseMs = (kind: Action): number =>
+      (-Math.log((1 + random.below(1e6)) / 1e6) * EVERY_SECONDS[kind] * 1000 * usual) / (people.length * pace);
     const plan: { readonly afterMs: number; readonly kind: Action }[] = [];
     for (const kind of kinds) {
       for (let afterMs = pauseMs(kind); afterMs < forMs; afterMs += pauseMs(kind)) plan.push({ afterMs, kind });
     }
-    for (const { afterMs, kind } of plan.sort((a, b) => a.afterMs - b.afterMs)) {
+    plan.sort((a, b) => a.afterMs - b.afterMs);
+    const start = performance.now();
+    for (const [done, { afterMs, kind }] of plan.entries()) {
+      if (isOver?.() === true) return done;
       const restMs = start + afterMs - performance.now();
       if (restMs > 0) await sleep(restMs);
       actions[kind](random.below(people.length));
