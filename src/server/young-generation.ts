@@ -2,10 +2,21 @@
  *  memory. With less than 16, messages that wait for the disk would outlive it. The flag for it counts only when a
  *  process begins. A first line
  *  `#!/usr/bin/env -S node --max-semi-space-size=16` would give it, and is not understood everywhere, such as by
- *  BusyBox. Here too: what a start leaves behind is collected, and how far the rest of the heap grows. @module */
+ *  BusyBox. Here too: what a start leaves behind is collected, how far the rest of the heap grows, and which threads
+ *  collect it. @module */
 
 /** The flags of Node with which a server runs. */
 export const flags = ['--max-semi-space-size=16', '--expose-gc'];
+
+const markInSteps = '--no-concurrent-marking';
+
+/** On a single core the threads that mark the heap take that core from the event loop, and everybody waits until the
+ *  marking is done: 0.3 s with 10,000 sessions. Without them, V8 marks in small steps between the stanzas.
+ *  @param given the flags of whoever has started this process */
+function collectorFlags(given: string): string[] {
+  const hasOneCore = process.getBuiltinModule('node:os').availableParallelism() === 1;
+  return hasOneCore && !/concurrent[-_]marking/.test(given) ? [markInSteps] : [];
+}
 
 /** Begins this process anew with the flags, unless whoever has started it has set a size already. It stays the same
  *  process to everybody else: its number, its environment, its streams, and who hears its signals. Where that can't be
@@ -15,7 +26,8 @@ export function boundYoungGeneration(program: () => string): void {
   const given = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');
   if (/semi[-_]space/.test(given) || process.connected) return;
   try {
-    const args = [process.execPath, ...process.execArgv, ...flags, program(), ...process.argv.slice(2)];
+    const all = [...process.execArgv, ...flags, ...collectorFlags(given)];
+    const args = [process.execPath, ...all, program(), ...process.argv.slice(2)];
     // Some releases of Node, such as 22.15 and 24.9, empty the environment unless it is given.
     process.execve?.(process.execPath, args, process.env);
   } catch {
@@ -48,8 +60,16 @@ export function collectAfterStart(isAlone: () => boolean): void {
   // After one moment in which stanzas had to wait, V8 would make all later ones in the old generation: a quarter more
   // time for each.
   setFlags('--no-allocation-site-pretenuring');
-  setTimeout(
-    () => globalThis.gc?.({ type: 'major', execution: 'sync', flavor: isAlone() ? 'last-resort' : 'regular' }),
-    restMs,
-  ).unref();
+  setTimeout(() => {
+    globalThis.gc?.({ type: 'major', execution: 'sync', flavor: isAlone() ? 'last-resort' : 'regular' });
+    keepScavenging();
+  }, restMs).unref();
+}
+
+/** The V8 of Node 24 lets the young generation grow for as long as it marks. In small steps that takes seconds, and
+ *  ends with a long pause. Other releases of V8 may not know the flag, and would print an error. It is set after a
+ *  collection, when no marking is under way; on the command line it would slow the start by a tenth. */
+function keepScavenging(): void {
+  if (process.execArgv.includes(markInSteps) && process.versions.v8.startsWith('13.6.'))
+    setFlags('--no-separate-gc-phases');
 }

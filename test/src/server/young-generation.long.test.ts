@@ -17,8 +17,10 @@ beforeAll(() => {
   writeFileSync(
     program,
     `
+    import os from 'node:os';
     import { text } from 'node:stream/consumers';
     import { boundYoungGeneration } from ${JSON.stringify(begun)};
+    os.availableParallelism = () => Number(process.env.CORES ?? 2);
     boundYoungGeneration(() => process.argv[1]);
     const told = { pid: process.pid, flags: process.execArgv, args: process.argv.slice(2), heard: await text(process.stdin) };
     if (process.send === undefined) console.log(JSON.stringify(told));
@@ -38,6 +40,18 @@ test.skipIf(process.platform === 'win32').each([
   ],
   ['with a size on the command line it keeps that', [given], {}, [given]],
   ['with a size in NODE_OPTIONS it keeps that', [], { NODE_OPTIONS: given }, []],
+  [
+    'on one core it marks the heap without other threads',
+    [],
+    { CORES: '1' },
+    ['--max-semi-space-size=16', '--expose-gc', '--no-concurrent-marking'],
+  ],
+  [
+    'on one core it keeps the threads that were asked for',
+    ['--concurrent-marking'],
+    { CORES: '1' },
+    ['--concurrent-marking', '--max-semi-space-size=16', '--expose-gc'],
+  ],
 ])('heap: %s', async (_, flags, env, expected) => {
   const child = spawn(process.execPath, [...flags, program, 'serve', '--data', 'a b'], {
     env: { ...process.env, ...env },
@@ -64,7 +78,9 @@ test.skipIf(process.platform === 'win32')('heap: the environment stays, also whe
   writeFileSync(
     withoutDefault,
     `
+    import os from 'node:os';
     import { boundYoungGeneration } from ${JSON.stringify(begun)};
+    os.availableParallelism = () => 2;
     const { execve } = process;
     process.execve = (file, args, env = {}) => execve(file, args, env);
     boundYoungGeneration(() => process.argv[1]);
@@ -73,4 +89,30 @@ test.skipIf(process.platform === 'win32')('heap: the environment stays, also whe
   );
   const child = spawn(process.execPath, [withoutDefault], { env: { PGPASSWORD: 'a=b ü' } });
   expect(await text(child.stdout)).toBe('2 a=b ü\n');
+});
+
+test.skipIf(process.platform === 'win32' || !process.versions.v8.startsWith('13.6.')).each([
+  { cores: 1, expected: ['--no-separate-gc-phases'] },
+  { cores: 2, expected: [] },
+])('heap: on $cores cores V8 takes $expected after the first collection', async ({ cores, expected }) => {
+  const started = join(directory, `started-${cores}.mjs`);
+  writeFileSync(
+    started,
+    `
+    import os from 'node:os';
+    import v8 from 'node:v8';
+    import { mock } from 'node:test';
+    import { boundYoungGeneration, collectAfterStart } from ${JSON.stringify(begun)};
+    os.availableParallelism = () => ${cores};
+    boundYoungGeneration(() => process.argv[1]);
+    mock.timers.enable({ apis: ['setTimeout'] });
+    collectAfterStart(() => true);
+    const spy = mock.method(v8, 'setFlagsFromString');
+    mock.timers.runAll();
+    console.log(JSON.stringify(spy.mock.calls.flatMap((call) => call.arguments)));
+  `,
+  );
+  const child = spawn(process.execPath, ['--no-warnings', started]);
+  const [output, complaints] = await Promise.all([text(child.stdout), text(child.stderr)]);
+  expect({ flags: JSON.parse(output) as unknown, complaints }).toEqual({ flags: expected, complaints: '' });
 });
