@@ -21,8 +21,9 @@ export class Recent<V> {
     const short = detached(kept(key));
     this.#values.delete(short);
     this.#values.set(short, value);
+    if (this.#values.size <= this.#limit) return;
     const [oldest] = this.#values.keys();
-    if (this.#values.size > this.#limit && oldest !== undefined) this.#values.delete(oldest);
+    if (oldest !== undefined) this.#values.delete(oldest);
   }
 
   get(key: string): V | undefined {
