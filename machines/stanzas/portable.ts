@@ -94,15 +94,19 @@ export function portableCopyOf(element: XmlElement, refused: readonly string[] =
   };
 }
 
+const BEYOND_ASCII = /[\x80-\uffff]/;
 const TAG_BEYOND_ASCII = /<[^<>\x80-\uffff]*[\x80-\uffff]/;
 const ODD_NAME = new RegExp(`[<\\s](?:__proto__|[\\w:.-]{${LONGEST_NAME + 1}})`);
 const DECLARATION = /\sxmlns(?::[^\s=]*)?\s*=\s*(?:"([^"]*)"|'([^']*)')/g;
 
 /** Whether the text of an element needs to be parsed for {@link isPortable}. Nearly no stored text does. */
 export function mayBeUnportable(xml: string): boolean {
-  if (TAG_BEYOND_ASCII.test(xml) || ODD_NAME.test(xml)) return true;
-  for (const [, doubled, single] of xml.matchAll(DECLARATION)) {
-    const uri = doubled ?? single ?? '';
+  // Each stored message comes here, so cheap tests go before the slow patterns, and `matchAll` would copy its pattern.
+  if (BEYOND_ASCII.test(xml) && TAG_BEYOND_ASCII.test(xml)) return true;
+  if ((xml.length > LONGEST_NAME || xml.includes('__proto__')) && ODD_NAME.test(xml)) return true;
+  DECLARATION.lastIndex = 0;
+  for (let match = DECLARATION.exec(xml); match !== null; match = DECLARATION.exec(xml)) {
+    const uri = match[1] ?? match[2] ?? '';
     if (uri.includes('&') || !isNamespace(uri)) return true;
   }
   return false;
