@@ -25,7 +25,8 @@ describe.runIf(isInstalled)('an embedded resource in a browser', () => {
     const page = await open(address);
     await page.locator('.row a', { hasText: 'juliet@localhost/balcony' }).click();
     await page.locator('.opened .m-route').first().waitFor();
-    await juliet.send(xml('presence', { to: 'garden@rooms.localhost/Juliet' }));
+    const muc = xml('x', { xmlns: 'http://jabber.org/protocol/muc' });
+    await juliet.send(xml('presence', { to: 'garden@rooms.localhost/Juliet' }, muc));
     await page.locator('.entry', { hasText: 'asked → present' }).first().waitFor();
     await picture(page, 'resource');
     await juliet.stop();
