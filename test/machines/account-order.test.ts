@@ -244,6 +244,25 @@ describe('a client that reads again gets what has waited behind a message for a 
   });
 });
 
+describe('a message that a login has not heard at first', () => {
+  const expire: Move = { do: 'expire', kind: 'loginWait', resource: 'desk' };
+  const silent = [{ do: 'log in', resource: 'desk', bindsByIq: true } as const, expire];
+
+  test('is confirmed by a resumption, if it was written again before the id of the session', () => {
+    const again = [chat(), answer, act('desk', 'asks for a session'), expire];
+    const resumed = act('desk', 'enables resumption', 'loses its stream', 'resumes');
+    expect(play([silent, ...again, resumed, logIn('desk')]).read('desk#2')).toBe('');
+  });
+
+  test('is passed over by a client without presence, which gets it when that login loses its line', () => {
+    const { readInTime, allowances } = play([
+      ...[chat(), answer, silent, chat(), logIn('script'), answer, act('desk', 'asks for a session')],
+      ...[answer, answer, act('desk', 'enables resumption', 'loses its stream'), rest],
+    ]);
+    expect([readInTime('script'), allowances.has('passed-over')]).toEqual(['21', true]);
+  });
+});
+
 describe('the limits', () => {
   const first = [logIn('desk', 'enables acks', 'raises its priority'), logIn('phone', 'is available'), rest, chat()];
 

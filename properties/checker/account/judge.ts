@@ -187,7 +187,8 @@ export class Judge {
     const passesOptOut = later.to !== undefined && laterNumber <= client.optedOutUpTo;
     const others = clients.filter((other) => other !== client);
     const isInStore = isAvailable(client) && store.rows.some(({ message }) => message === number);
-    const isReceived = others.some((other) => hasReceived(other, number));
+    // A message of a login is set aside at its first write, also if its client hears only the second (DESIGN D22).
+    const isReceived = others.some((other) => hasReceived(other, number) || other.unheard?.includes(number) === true);
     // A copy that is held for a session is not written, and one that is away is not waited for.
     const mayHaveHad = (other: Client): boolean =>
       other.written.includes(number) || this.#holds(other, number) || number <= other.awayUpTo;

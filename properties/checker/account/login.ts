@@ -7,8 +7,8 @@ import type { Client, World } from './world.ts';
 export function followLogin(client: Client, type: ServerEvent['type']): void {
   const { login, written, unheard = [] } = client;
   if (login === 'unconfirmed') {
-    // The id of the session came behind the early messages, unless these were written again.
-    if (type === 'session.resumed' && unheard.length === 0) delete client.login;
+    // The id of the session came behind the early messages, unless these were written again behind it.
+    if (type === 'session.resumed' && client.received >= unheard.length) delete client.login;
     if (type === 'close.received') Object.assign(client, { login: undefined, received: rewrittenOf(client) });
   } else if (type === 'session.requested' || type === 'element.received') {
     if (type === 'session.requested' && login === 'silent') loseWritten(client);
