@@ -105,7 +105,8 @@ export interface BatchLimits {
 export const batchLimits: BatchLimits = { batchSize, quietLength: 8, quietLimit: 4_096, turnLength: 64 };
 
 interface Entry<Item> {
-  readonly item: Item;
+  /** Undefined once its batch is taken. */
+  item: Item | undefined;
   readonly number: number;
   readonly weight: number;
   readonly owners: readonly string[];
@@ -122,6 +123,14 @@ interface Line<Item> {
   last: Entry<Item> | undefined;
   /** The weight of those that are in no batch yet. */
   length: number;
+}
+
+/** A dead entry in V8's old generation keeps all behind it alive until the next full collection. So that their requests
+ *  can still die young, an entry lets go of its item. */
+function takeItem<Item>(entry: Entry<Item>): Item {
+  const item = entry.item as Item;
+  entry.item = undefined;
+  return item;
 }
 
 /** The entries of a transaction, and their weight. */
@@ -205,7 +214,7 @@ export class FairBatches<Item> {
     }
     this.#entries -= batch.entries.length;
     if (this.#entries === 0) this.#lines.clear();
-    return batch.entries.sort((a, b) => a.number - b.number).map(({ item }) => item);
+    return batch.entries.sort((a, b) => a.number - b.number).map(takeItem);
   }
 
   #enter(item: Item): void {
@@ -237,8 +246,11 @@ export class FairBatches<Item> {
 
   /** Moves the entries of a line into a batch, until that has so many. */
   #serve(line: Line<Item>, until: number, batch: Batch<Item>): void {
-    for (; line.first !== undefined && batch.length < until; line.first = line.first.next)
-      this.#move(line.first, batch);
+    for (let entry = line.first; entry !== undefined && batch.length < until; entry = line.first) {
+      this.#move(entry, batch);
+      line.first = entry.next;
+      entry.next = undefined;
+    }
   }
 
   /** Moves an entry into a batch, and with it all that it must not overtake. */
