@@ -13,7 +13,7 @@ import type { OfflineMessage } from '../store/store.ts';
 import { stampOf } from '../stanzas/time.ts';
 import { flat } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
-import { attributeXml, serialize } from '../xml/writer.ts';
+import { attributeXml } from '../xml/writer.ts';
 import type { ArchiveIds } from './ids.ts';
 
 /** Where the keys of the archives' identifiers are kept. */
@@ -97,9 +97,8 @@ export function numberIn(kernel: ArchiveHost, message: Element, by: BareJid): nu
 export function textOf(kernel: ArchiveHost, owner: BareJid, { xml, at, archived, formerId }: OfflineMessage): string {
   // The text that a store keeps when the archive lets go of a message has no delay yet (XEP-0160 §3).
   if (archived === undefined && (!xml.endsWith('</message>') || kindOf(parse(xml)).isDelayed)) return xml;
-  const delay = serialize(
-    new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t(OFFLINE_STORAGE),
-  );
+  const from = attributeXml('from', kernel.config.domain);
+  const delay = `<delay xmlns="${NS.delay}"${from} stamp="${stampOf(at)}">${OFFLINE_STORAGE}</delay>`;
   const id = archived === undefined ? undefined : idsOf(kernel, owner).idOfMessage({ id: archived, formerId });
   const text = id === undefined ? xml : withFirst(xml, markXml(owner, id));
   const end = text.lastIndexOf('</');

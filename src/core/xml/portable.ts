@@ -4,6 +4,7 @@
 import { Element, parse } from 'ltx';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { isPortable, mayBeUnportable, portableCopyOf } from '../../../machines/stanzas/portable.ts';
+import type { OfflineMessage, OfflinePage } from '../store/store.ts';
 import { serialize } from './writer.ts';
 
 const changed = new WeakSet<Element>();
@@ -73,8 +74,12 @@ const READS: ReadonlySet<string> = new Set([
   'roster.read',
 ]);
 
+const isPlain = ({ xml }: OfflineMessage): boolean => !mayBeUnportable(xml);
+
 /** The reply of a store to an operation, made portable. A document of which nothing is left is missing. */
 export function portableReply<T>(op: string | undefined, reply: T): T | null {
   if (op === 'document.read' && typeof reply === 'string' && reply !== '') return (portableXml(reply) as T) || null;
+  // A page of stored messages has many small records, and nearly never one to change.
+  if (op === 'offline.read' && (reply as OfflinePage | null)?.messages?.every(isPlain) === true) return reply;
   return op !== undefined && READS.has(op) ? withPortableXml(reply) : reply;
 }
