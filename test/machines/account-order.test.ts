@@ -54,6 +54,15 @@ describe('a session that is chosen for a message gets the earlier ones first', (
     expect(readInTime('desk')).toBe('1');
   });
 
+  test('also after its socket was blocked, and it was passed over', () => {
+    const moves = [
+      ...[logIn('phone'), logIn('tab'), act('phone', 'is available'), answer],
+      ...[act('tab', 'fills its socket'), act('phone', 'fills its socket'), logIn('script'), chat({ to: 'phone' })],
+      ...[act('tab', 'drains its socket'), chat({ to: 'phone' }), act('script', 'opts out')],
+    ];
+    expect(play(moves, { hasSockets: true }).readInTime('tab')).toBe('12');
+  });
+
   test('also a chat state that is only held for another', () => {
     const moves = [
       ...[logIn('phone', 'enables acks'), logIn('desk', 'enables resumption'), rest, chat()],

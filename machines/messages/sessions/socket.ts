@@ -21,8 +21,8 @@ function advanceStall(host: Host, { socket, account, isClosed, jid }: Session, e
   if (ignored) return;
   // A socket outlives its route, and observers would attribute the step to the next session of the full JID.
   if (!isClosed) host.transit('stall', jid, stepStall, socket.stall, event);
-  // New messages go to other sessions from now on, so these must get the earlier ones first.
-  if (state.hasTag('stalled') && !socket.stall.hasTag('stalled')) account.inbox.isOfferDue = true;
+  // New messages go to other sessions from now on, or to this one again. They must get the earlier ones first.
+  if (state.hasTag('stalled') !== socket.stall.hasTag('stalled')) account.inbox.isOfferDue = true;
   // What waits for a detached session now holds up the messages for this one (`isWaitedFor`).
   if (socket.stall.hasTag('stalled') && !state.hasTag('stalled')) schedule(host, account);
   socket.stall = state;
