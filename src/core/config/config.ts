@@ -360,7 +360,7 @@ export const defaultDelays: Required<Delays> = {
  *  config.delays.drainTimeout; // 5_000 */
 export const defaultConfig: Omit<CoreConfig, 'domain'> = {
   lang: 'en',
-  software: { name: 'Waystate', version: '0.9.0' },
+  software: { name: 'Waystate', version: '0.10.0' },
   delays: defaultDelays,
   offlineLimit: 1_000,
   asideTime: 2_592_000_000,
