@@ -283,6 +283,16 @@ describe('the limits', () => {
     expect([read('phone'), allowances.has(name)]).toEqual(['21', true]);
   });
 
+  test('other-address: also if the chat is still held for a desk that was detached alone', () => {
+    const moves = [
+      ...[chat(), chat(), answer, logIn('script'), logIn('desk', 'enables resumption', 'is available'), answer],
+      ...[act('script', 'joins a room', 'logs out'), chat(), answer],
+      ...[act('desk', 'loses its stream'), chat({ to: 'phone' }), act('desk', 'resumes')],
+      ...[ack('desk'), logIn('phone', 'enables resumption', 'loses its stream')],
+    ];
+    expect(play(moves, { settings: { queueLimit: 2, pageSize: 1 } }).allowances.has('other-address')).toBe(true);
+  });
+
   test('left-aside: an early message comes to the next client, if its own opts out before it has read the store', () => {
     const early = [
       ...[{ do: 'log in', resource: 'phone', bindsByIq: true } as const, chat()],

@@ -33,7 +33,8 @@ export interface Client {
   eligibleUpTo: number;
   /** The same for the last moment at which it was opted out. */
   optedOutUpTo: number;
-  /** The same for the last moment at which it was eligible, and detached or behind a full socket beside another. */
+  /** The same for the last moment at which it was eligible, and detached or behind a full socket beside another; or at
+   *  which it resumed with copies still held for it. */
   awayUpTo: number;
   /** The newest message before its first available presence, if it may have had that held since. */
   heldUpTo?: number;
