@@ -7,7 +7,7 @@ import type { CoreConfig } from '../../../src/core/config/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import { standardFeatures } from '../../../src/core/modules/features/all.ts';
 import type { Input } from '../../../src/core/input.ts';
-import type { Fate, Transition } from '../../../src/core/kernel/observer.ts';
+import type { Fate, FollowUp, Transition } from '../../../src/core/kernel/observer.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
 import { begunWith } from '../../../src/core/traces/recording.ts';
@@ -88,6 +88,7 @@ class World {
     const observer: HandoverObserver = {
       onHandover: (to, xml) => this.#watch?.handOver(to, xml),
       onFate: (fate) => this.#settle(fate),
+      onFollowUp: (followUp) => this.#withdrawFate(followUp),
       ...(onStep && { onTransition: (transition: Transition) => void this.#transitions.push(transition) }),
     };
     core.observe(observer);
@@ -156,6 +157,14 @@ class World {
     const { type, id = '', from, to, fate: what, routes, rule } = fate;
     const detail = routes === undefined ? rule : routes.join(', ');
     this.#shown.push({ to: 'fate', what: `${type} message ${id} from ${from ?? 'the server'} to ${to}: ${what}${detail === undefined ? '' : ` (${detail})`}` });
+  }
+
+  /** A login that ends without an acknowledgement gives back what was written to it, which then needs a new fate. */
+  #withdrawFate({ event, type, id, from }: FollowUp): void {
+    if (event.code !== 'returned' || !event.isFateWithdrawn) return;
+    const isSame = (fate: Fate): boolean => fate.type === type && fate.id === id && fate.from === from;
+    const index = this.#fates.findLastIndex((fate) => isSame(fate) && fate.fate === 'delivered');
+    if (index >= 0) this.#fates.splice(index, 1);
   }
 
   #do(session: App, deed: AnyDeed): void {

@@ -1,7 +1,7 @@
 /** Reduced histories of the core alone that once broke a theorem. @module */
 import { describe, expect, test } from 'vitest';
 import { blocksCommute } from '../../../properties/blocking.property.ts';
-import { inOrder, inOrderArchived } from '../../../properties/message.property.ts';
+import { inOrder, inOrderArchived, oneFateArchived } from '../../../properties/message.property.ts';
 import { noGhosts } from '../../../properties/presence.property.ts';
 import { nothingHidden } from '../../../properties/publishing.property.ts';
 import { judge } from '../../../properties/random/theorem.ts';
@@ -107,4 +107,21 @@ test("a block may change which of a user's sessions is written to first", () => 
     writes('nurse@localhost'),
   ];
   expect(judge(blocksCommute, history as Parameters<typeof judge>[1], homesApart).fault).toBeUndefined();
+});
+
+test('a message that a login gives back has one fate: its new one', () => {
+  const [juliet, romeo] = [clientOf('juliet', 'a'), clientOf('romeo', 'a')];
+  const history = [
+    ...[juliet, romeo].map((by) => ({ by, deed: { do: 'roster' } })),
+    { by: juliet, deed: { do: 'hold' } },
+    { by: juliet, deed: { do: 'available', priority: 0 } },
+    { by: romeo, deed: { do: 'message', to: 'juliet@localhost/a', type: 'chat' } },
+    { by: juliet, deed: { do: 'message', to: 'romeo@localhost/a', type: 'chat', isTyping: true } },
+    { by: juliet, deed: { do: 'answer', requests: 1 } },
+    { by: romeo, deed: { do: 'enable' } },
+    { by: romeo, deed: { do: 'cut' } },
+  ];
+  const { fault, run } = judge(oneFateArchived, history as Parameters<typeof judge>[1], undefined);
+  expect(fault).toBeUndefined();
+  expect(run?.fates.filter(({ id }) => id === '2').map(({ fate }) => fate)).toEqual(['dropped']);
 });
