@@ -96,9 +96,12 @@ export const decidedAgain: Model = {
       for (let left = random.below(3); left > 0; left -= 1) await scene.changeAccount(JULIET, random);
       const romeo = await scene.clientOf(ROMEO, random);
       const deaf = await scene.clientOf(JULIET, random);
-      // With this message each client has had what is stored, so that nothing is held back for it.
-      for (const { jid: to } of scene.account(JULIET).clients)
-        scene.transmit(scene.draw(random, { origin: 'program', from: 'verona.test', to, type: 'headline' }));
+      // With this message each client has had what is stored, so that nothing is held back for it. A block would
+      // stop one that relays Romeo's words.
+      for (const { jid: to } of scene.account(JULIET).clients) {
+        const headline = scene.draw(random, { origin: 'program', from: 'verona.test', to, type: 'headline' });
+        scene.transmit(withoutRelay(headline));
+      }
       await run.rest();
       await scene.begin();
       scene.stall(deaf.session);

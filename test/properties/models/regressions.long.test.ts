@@ -32,6 +32,7 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['a carbon without presence leaves its message to the others', decidedAgain, 1703456792, { contacts: 'both' }],
   ['a far room returns a message to an absent user with lists', followsTheTables, 1583159414],
   ['a message that has waited long for a full socket has its time', slices, 1583066364],
+  ['a client has had what is stored, although it blocks the sender', decidedAgain, 1747439256, { contacts: 'none' }],
 ])('%s', async (_what, model, seed, variations = {}) => {
   expect(await checkModel(model, seed, { variations })).toBeUndefined();
 });
