@@ -76,6 +76,8 @@ export interface Parcel extends OutboxStanza {
   readonly entry?: OwedMessage;
   /** Its number in the socket's queue, from its write until it is confirmed or lost. */
   sequence?: number | undefined;
+  /** Of a message that a login has written again: the `sequence` of its first write. */
+  repeats?: number | undefined;
   /** Of a stored message in an outbox, its number in the store. */
   stored?: number;
   /** Those who wait for the acknowledgement of all that was written up to it. */

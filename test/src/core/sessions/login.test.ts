@@ -165,6 +165,22 @@ describe('what was written before', () => {
     expect(reports).toEqual([true, 'stored']);
   });
 
+  test.each([
+    ['both writes', 0],
+    ['the second write', all.length],
+  ])('<session/> comes once at the next login if a dead socket gives back %s', async (_, sent) => {
+    const phone = await crossed();
+    const stream = world.core.standing().findLast(({ jid }) => jid.endsWith('/phone'))?.stream ?? '';
+    world.stuckStreams.add(stream);
+    expire('loginWait');
+    expect(await answers(phone)).toEqual(all);
+    expect(await answers(phone, `${SESSION}<presence/>`)).toEqual(['session', ...all]);
+    const written = world.effects.flatMap((each) => (each.type === 'send' && each.stream === stream ? each.xml : []));
+    world.feed({ type: 'stream.unsent', stream, stanzas: written.filter((xml) => /^<message/.test(xml)).slice(sent) });
+    phone.drop();
+    expect(await nextLogin()).toEqual(all);
+  });
+
   test('the end of a silent session is received', async () => {
     (await silent()).drop();
     expect(await nextLogin()).toEqual([]);
