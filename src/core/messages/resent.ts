@@ -13,9 +13,10 @@ import type { ArchivePage } from '../store/archive-operations.ts';
 import { ask, type Task } from '../store/task.ts';
 import { essenceOf, isForRoom, isKnowable, isTombstone, SKEW } from './repeated.ts';
 
-/** How far back a conversation is read. A message beyond that is archived again. */
 const PAGE_LIMIT = 1_000;
-const MOST_PAGES = 20;
+/** How many characters of a conversation are read back: what a link may leave unacknowledged by default. A message
+ *  beyond that is archived again. */
+const MOST_CHARACTERS = 16_777_216;
 /** For how many milliseconds what was read is kept. */
 const KEEP_MS = 60_000;
 
@@ -89,16 +90,17 @@ function* read(kernel: Kernel, from: Jid, to: Jid, since: number): Task<Said> {
   const conversation = { owner: to.bare, ...(!isRoom && { with: from.bare }), start: Math.max(0, since - SKEW) };
   const query = { ...conversation, isLast: true, limit: PAGE_LIMIT, maxLength: pageLengthOf(kernel.config) };
   let before: number | undefined;
-  for (let pages = 0; pages < MOST_PAGES; pages += 1) {
+  for (let characters = 0; characters < MOST_CHARACTERS;) {
     const page: ArchivePage | null = yield* ask({ op: 'archive.read', ...query, ...(before && { before }) });
     for (const { xml, sender } of page?.messages ?? []) {
+      characters += xml.length;
       if (isRoom && sender !== from.bare) continue;
       const archived = parse(xml);
       if (isTombstone(archived, sender)) said.retracted.add(archived.attrs.id);
       else said.essences.add(essenceOf(archived, sender));
     }
-    if (page?.more !== true) break;
-    before = page.messages[0]?.id;
+    before = page?.messages[0]?.id;
+    if (page?.more !== true || before === undefined) break;
   }
   return said;
 }

@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { defaultFederation } from '../../../../../src/core/config/config.ts';
 import type { Channel, StreamId } from '../../../../../src/core/input.ts';
+import { heard } from '../../../../support/world/heard.ts';
 import { InProcess } from '../../../../support/world/in-process.ts';
 
 const pipe: Channel = {
@@ -19,7 +20,14 @@ let asked: StreamId[];
 
 beforeEach(async () => {
   const federation = { ...defaultFederation, siblings: { 'club.test': 'club.test' } };
-  verona = new InProcess({ config: { domain: 'verona.test', secret: 'verona'.padEnd(32, '.'), federation } });
+  const config = {
+    domain: 'verona.test',
+    secret: 'verona'.padEnd(32, '.'),
+    federation,
+    archive: {},
+    pageLength: 1_000,
+  };
+  verona = new InProcess({ config });
   asked = [];
   verona.onConnect = ({ stream }) => void asked.push(stream);
   await verona.account('juliet');
@@ -88,4 +96,21 @@ test('only the server marks a message as sent before, and does so when a stream 
   expect(first.read.join('')).not.toContain('first-sent');
   verona.lose(first.stream);
   expect(establish().read.join('')).toMatch(/first-sent="(?!1")\d+"/);
+});
+
+test('a repetition is recognized many pages back in the archive', async () => {
+  const ids = Array.from({ length: 40 }, (_, index) => `m${index}`);
+  const from = 'from="ann@club.test/desk" to="juliet@verona.test" type="chat"';
+  for (const mark of ['', `first-sent="${verona.now}"`]) {
+    const { stream } = accept();
+    verona.hear(stream, `${header}<auth ${sasl} mechanism="EXTERNAL">=</auth>`);
+    verona.hear(stream, header);
+    for (const id of ids)
+      verona.hear(stream, `<message ${from} id="${id}" ${mark}><body>${'x'.repeat(999)}</body></message>`);
+    await verona.settle();
+  }
+  const juliet = await verona.connect('juliet', 'balcony');
+  juliet.send('<presence/>');
+  await verona.settle();
+  expect(await heard(juliet)).toEqual(ids);
 });
