@@ -101,8 +101,10 @@ export class Messages {
     // A recipient may answer with an error what it has read.
     if (type === 'error') return ledger.accepted(nameOf(id, escaped(address ?? '')));
     const name = nameOf(id, from);
-    // The messages of another server keep their order for each sender, not for the whole link.
-    order.sent(sender === undefined ? `${stream} ${from}` : stream, name);
+    // The messages of another server keep their order for each sender, not for the whole link. One may repeat a
+    // message that came in unseen and is still under way, and both copies are then written under one name.
+    if (sender !== undefined || this.#memory.isComplete)
+      order.sent(sender === undefined ? `${stream} ${from}` : stream, name);
     if (type === 'groupchat') return;
     ledger.accepted(name);
     const former = messages.get(name);

@@ -10,6 +10,7 @@ import { Monitors } from '../../../src/monitors/monitors.ts';
 import type { Violation } from '../../../src/monitors/monitors.ts';
 import { watchedTheorems } from '../../../src/monitors/theorems.ts';
 import { Component } from '../../support/world/component.ts';
+import { heard } from '../../support/world/heard.ts';
 import { InProcess } from '../../support/world/in-process.ts';
 
 /** Two people meet, write to each other and go, in several ways.
@@ -368,6 +369,29 @@ test('on a busy server messages are let pass for the rest of the second, and non
   const light = monitors?.lights().find(({ name }) => name === 'every message has one fate');
   expect(monitors?.violations).toEqual([]);
   expect(light?.premises).toBe(250);
+});
+
+test('messages that a peer repeats are not out of order behind their first copies, which came in unseen', async () => {
+  let monitors: Monitors | undefined;
+  const world = new InProcess({
+    config: { archive: {}, components: [{ domain: 'gate.localhost', secret: 'open sesame' }] },
+    around: (core) => (monitors = new Monitors(core)).core,
+  });
+  await world.account('juliet');
+  const gate = new Component(world, 'gate.localhost', 'open sesame');
+  const juliet = await world.connect('juliet', 'balcony');
+  const say = (id: string) =>
+    gate.say(`<message id="${id}" from="ann@gate.localhost" to="${juliet.jid}" type="chat"><body>x</body></message>`);
+  for (let id = 0; id < 300; id += 1) say(`busy-${id}`);
+  await world.settle();
+  world.heldAccount = 'juliet@localhost';
+  ['1', '2'].forEach(say);
+  world.now += 1_000;
+  ['1', '2'].forEach(say);
+  await world.releaseStore();
+  expect((await heard(juliet)).slice(300)).toEqual(['1', '2', '1', '2']);
+  expect(monitors?.violations).toEqual([]);
+  await world.dispose();
 });
 
 test('a resumable successor that is bound in the same step is not taken for the session that it replaces', () => {
