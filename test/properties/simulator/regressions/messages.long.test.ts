@@ -416,3 +416,18 @@ test('a client that logs in between two slices of an offer reads the first slice
   );
   expect(fault).toBeUndefined();
 });
+
+test("a room's event leaves another sender's messages behind a closing socket (THEOREMS T4)", async () => {
+  const config = { 'accounts.backlogLimit': 5, 'limits.maxQueuedBytes': 65_537 };
+  const settings = { seed: 509_494_111, config, bufferBytes: 16_384, hasMarket: true };
+  const fault = await faultOf(settings, { [JULIET_DESK]: { presence: 1 } }, [
+    { do: 'follow', by: JULIET, how: 'subscribe', then: 'rest' },
+    { do: 'follow', by: ROMEO, how: 'subscribe', then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'post', by: ROMEO, then: 'rest' },
+    { do: 'request', by: JULIET_DESK, to: ROMEO, what: 'push to a client', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
