@@ -163,7 +163,7 @@ class World {
   #withdrawFate({ event, type, id, from }: FollowUp): void {
     if (event.code !== 'returned' || !event.isFateWithdrawn) return;
     const isSame = (fate: Fate): boolean => fate.type === type && fate.id === id && fate.from === from;
-    const index = this.#fates.findLastIndex((fate) => isSame(fate) && fate.fate === 'delivered');
+    const index = this.#fates.findLastIndex(isSame);
     if (index >= 0) this.#fates.splice(index, 1);
   }
 
