@@ -303,4 +303,15 @@ describe('the limits', () => {
     expect([gone?.read('tablet'), gone?.allowances.has('left-aside')]).toEqual(['1', true]);
     expect([stays?.read('tablet'), stays?.allowances.has('left-aside')]).toEqual(['', false]);
   });
+
+  test('left-aside: also if a script without presence has had the message too', () => {
+    const moves = [
+      { do: 'log in', resource: 'phone', bindsByIq: true } as const,
+      ...['offlineWait', 'loginWait'].map((kind) => ({ do: 'expire', kind, resource: 'phone' }) as Move),
+      ...[logIn('script'), answer, chat()],
+      ...[act('phone', 'asks for a session', 'enables acks', 'is available'), ack('phone'), act('phone', 'logs out')],
+    ];
+    const { read, allowances } = play(moves);
+    expect([read('script'), read('tablet'), allowances.has('left-aside')]).toEqual(['1', '1', true]);
+  });
 });

@@ -4,7 +4,7 @@ import type { AccountEffect, AccountEvent, AccountStep } from '../../../machines
 import { GoodbyeJudge } from './goodbyes.ts';
 import { Judge } from './judge.ts';
 import type { Verdict } from './judge.ts';
-import { followLogin, loseUnconfirmed } from './login.ts';
+import { followLogin, loseUnconfirmed, noteYetToRead } from './login.ts';
 import { GARDEN, stepRoom } from './room.ts';
 import type { Answer } from './room.ts';
 import { actions } from './scope.ts';
@@ -311,7 +311,7 @@ export class Host {
   }
 
   judgeQuiet(): void {
-    for (const client of this.world.clients.filter(isOpen).filter(isAvailable)) delete client.hasYetToRead;
+    for (const client of this.world.clients.filter(isOpen).filter(isAvailable)) delete client.yetToRead;
     this.judge.quiet();
     this.#goodbyes.quiet();
   }
@@ -392,8 +392,10 @@ export class Host {
     const isPageKept = requests.some(({ type, awaits }) => type === 'setAside' && awaits?.[0] === client.session);
     const isKept = (number: number): boolean => isPageKept && store.rows.some(({ message }) => message === number);
     const received = client.written.slice(client.received, count).filter((number) => !isKept(number));
-    if (isAvailable(client)) this.world.taken = union(taken, received);
-    if (isAvailable(client) && received.some((number) => client.unheard?.includes(number))) client.hasYetToRead = true;
+    if (isAvailable(client)) {
+      noteYetToRead(this.world, client, received);
+      this.world.taken = union(taken, received);
+    }
     client.received = count;
   }
 

@@ -147,10 +147,9 @@ export class Judge {
 
   /** An early message is set aside before its client hears it. Only that client's next read finds the row to delete. */
   #isLeft({ resource }: Client, number: number): 'left-aside' | false {
-    const leaves = (other: Client): boolean =>
-      other.resource !== resource && other.hasYetToRead === true && other.unheard?.includes(number) === true;
     const receivers = this.#receiversOf(number);
-    return receivers.length > 0 && receivers.every(leaves) && 'left-aside';
+    const isLeft = receivers.some(({ yetToRead }) => yetToRead?.includes(number));
+    return isLeft && receivers.every((other) => other.resource !== resource) && 'left-aside';
   }
 
   /** A failed login excuses a message afterwards. All other reasons must have held when it was passed. */

@@ -26,6 +26,16 @@ export function loseUnconfirmed({ clients }: World): void {
   for (const client of clients) if (client.login === 'unconfirmed' && !isLive(client)) loseWritten(client);
 }
 
+/** An available client has received messages. One that it had not heard during its login is set aside by now, and only
+ *  its next read deletes that. */
+export function noteYetToRead({ clients, taken }: World, client: Client, received: readonly number[]): void {
+  const isEarly = (number: number): boolean => client.unheard?.includes(number) === true;
+  const early = received.filter((number) => isEarly(number) && !taken.includes(number));
+  if (early.length > 0) client.yetToRead = [...(client.yetToRead ?? []), ...early];
+  const isLeft = (number: number): boolean => isEarly(number) || !received.includes(number);
+  for (const other of clients) if (other.yetToRead !== undefined) other.yetToRead = other.yetToRead.filter(isLeft);
+}
+
 function loseWritten(client: Client): void {
   const { unheard = [], written } = client;
   Object.assign(client, { unheard: [...unheard, ...written], written: [], received: 0, passed: [] });

@@ -22,8 +22,9 @@ export interface Client {
   login?: 'silent' | 'speaking' | 'unconfirmed' | undefined;
   /** The messages that were written during its login, and that it has not heard. They are not among `written`. */
   unheard?: readonly number[];
-  /** It has received such a message after all while it was available, and has not been available at rest since. */
-  hasYetToRead?: true;
+  /** Those of them that it has received after all while it was available, unless it has been available at rest since,
+   *  or an available client has received them in the usual way. */
+  yetToRead?: readonly number[];
   /** How many of `written` it has received. */
   received: number;
   /** How many of these the account no longer counts, since it was renumbered. */
