@@ -283,12 +283,21 @@ export class Notifier {
   #attach(resource: Resource): PushSession {
     const push = new PushSession(this.#kernel, this.#ports, resource, {
       notify: (notices) => this.#send(resource, notices),
+      hasNotified: ({ settled }) => {
+        const endpoints = settled.size === 0 ? [] : this.#endpointsOf(resource);
+        return endpoints.length > 0 && endpoints.every((endpoint) => settled.has(endpoint));
+      },
       wake: () => this.#wake(resource),
       cancel: () => this.#dispatcher.cancel({ account: resource.account.jid, client: deviceOf(resource) }),
     });
     resource.push = push;
     if (resource.isDetached) push.advance({ type: 'session.detached' });
     return push;
+  }
+
+  #endpointsOf(resource: Resource): readonly string[] {
+    const services = this.services.cached(resource.account.jid) ?? [];
+    return services.filter(({ client }) => client === deviceOf(resource)).map(endpointOf);
   }
 
   /** Messages may be on their way already when a client enables push. Those with a `<delay/>` are not new. */
@@ -303,7 +312,9 @@ export class Notifier {
 
   #send(resource: Resource, notices: readonly Notice[]): void {
     const { jid: account, isLeaving } = resource.account;
-    if (!isLeaving) this.#notify(account, deviceOf(resource), notices);
+    if (isLeaving) return;
+    for (const endpoint of this.#endpointsOf(resource)) for (const { settled } of notices) settled.add(endpoint);
+    this.#notify(account, deviceOf(resource), notices);
   }
 
   /** Messages wake a device when their conversations say so. Calls, invitations and requests belong to none. */

@@ -33,6 +33,8 @@ export const deviceOf = ({ client, resourcepart }: Resource): string => client ?
 interface Services {
   /** Sends one notification for all these notices. */
   notify(notices: readonly Notice[]): void;
+  /** Whether they were all notified of a message while the device had another name. */
+  hasNotified(notice: Notice): boolean;
   /** Has the device begin a new session. */
   wake(): void;
   /** The device is connected again. */
@@ -125,7 +127,7 @@ export class PushSession implements SessionPush {
   }
 
   #expect(notice: Notice): () => void {
-    if (notice.settled.has(deviceOf(this.#resource))) {
+    if (notice.settled.has(deviceOf(this.#resource)) || this.#services.hasNotified(notice)) {
       // The device was woken while another session had the message. It waits here now, so a review is due.
       if (this.#resource.isDetached) this.advance({ type: 'message.sent', isUrgent: false });
       return () => {};
