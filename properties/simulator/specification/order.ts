@@ -8,7 +8,7 @@ import type { Failure } from '../failures.ts';
 import type { Context } from './context.ts';
 import { outageOf, resendingOf } from './custody.ts';
 import type { Copy, Custody, Tracked } from './custody.ts';
-import { endOf, isAvailable } from './sessions.ts';
+import { endOf, isAvailable, endsUncounted } from './sessions.ts';
 import type { Session } from './sessions.ts';
 
 /** At most so many messages of one sender come in reverse: each session that gives some back keeps their order. */
@@ -21,9 +21,8 @@ const liveReadingsOf = ({ readings }: Custody): Copy[] => readings.filter(({ ite
 
 /** Whether a copy was written during a login that has then cast doubt on it: by a request for a session, or by ending
  *  between `<enabled/>` and the first count (DESIGN D22). */
-const isEarly = ({ session: { established, counting, hasCounted, latest }, written, isCounted }: Copy): boolean =>
-  written.step < (established?.step ?? 0)
-  || (!isCounted && counting !== undefined && !hasCounted && latest.route !== 'connected');
+const isEarly = ({ session, written, isCounted }: Copy): boolean =>
+  written.step < (session.established?.step ?? 0) || (!isCounted && endsUncounted(session));
 
 /** Why a server can't have known that a client has a copy. */
 function doubtOf(context: Context, tracked: Tracked, copy: Copy): Failure | undefined {

@@ -94,6 +94,10 @@ export class Session {
   }
 }
 
+/** Whether a session has lost its connection between `<enabled/>` and its first count (DESIGN D22). */
+export const endsUncounted = ({ counting, hasCounted, latest }: Session): boolean =>
+  counting !== undefined && !hasCounted && latest.route !== 'connected';
+
 /** The end of a session's connection, as a failure that an excuse can cite. */
 export const endOf = ({ name, begun, released }: Session): Failure => ({
   kind: 'connection',

@@ -6,6 +6,8 @@ import { citing, LOSSES, lostIn } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
 import { DISTURBING, LOSSY, RESTARTS, siteOf } from '../failures.ts';
 import type { Failure } from '../failures.ts';
+import type { Context } from '../specification/context.ts';
+import { endsUncounted } from '../specification/sessions.ts';
 import type { Theorem } from '../theorem.ts';
 import { MARKET } from '../world.ts';
 import type { World } from '../world.ts';
@@ -42,6 +44,10 @@ function isSilenced({ conditions }: World, user: string, at: number): boolean {
   return doneAt <= at && !hasEnded && conditions.happened(['removal'], user, sentAt) === undefined;
 }
 
+/** Whether a session has ended between `<enabled/>` and its first count, which gives back what it was sent before. */
+const hasFailedLogin = ({ sessions }: Context, session: Session): boolean =>
+  sessions.all.some((each) => each.name === session.name && endsUncounted(each));
+
 export const subscribers: Theorem = {
   number: 'T1',
   name: 'a subscriber gets what is said in a room',
@@ -54,12 +60,14 @@ export const subscribers: Theorem = {
     + 'lowered or flooded',
   excuses: [...LOSSES, 'dead-socket', 'expired', 'repeated'],
   spec: ['XEP-0045 §7.4', 'XEP-0160 §2'],
-  judge: (world, ledger) => {
+  judge: (world, ledger, specified) => {
     if (world.settings.hasMarket !== true) return {};
     const { conditions, failures } = world;
     const readers = new Map<string, Session[]>();
     const firstReadAt = new Map<string, number>();
     const early = new Set<string>();
+    /** By post, the sessions that were sent it, and whether they counted what they read by then. */
+    const copies = new Map<string, { readonly session: Session; readonly isCounted: boolean }[]>();
     const changesOf = (account: string) => conditions.marketChanges.filter(({ user }) => user === account);
 
     const judgeReach = (user: string, id: string, sentAt: number): void => {
@@ -101,10 +109,18 @@ export const subscribers: Theorem = {
         const hasEnded = last === undefined || (!last.is && last.doneAt <= post.sentAt);
         ledger.check(published !== undefined && hasEnded && `${name} reads ${id} without a subscription`);
         ledger.check(isSilenced(world, post.from, post.sentAt) && `${name} reads ${id}, whose author was silenced`);
+        // A client may fetch a stored message as often as it likes (XEP-0013 §2.6).
+        if (heard.getChild('offline', NS.retrieval) !== undefined) return;
+        const sent = copies.get(id) ?? [];
+        copies.set(id, [...sent, { session, isCounted: session.counts?.isEnabled === true }]);
         // What is written before a client asks for a session is written again (DESIGN D22).
         if (early.delete(`${name} ${id}`)) return ledger.allow('requeued');
         if (session.isEstablishing) early.add(`${name} ${id}`);
-        ledger.check(earlier.includes(session) && `${name} reads ${id} twice`, () =>
+        const isRepeated = sent.some((copy) => copy.session === session);
+        const uncounted = sent.filter((copy) => !copy.isCounted && copy.session.account === account);
+        if (isRepeated && uncounted.some((copy) => hasFailedLogin(specified, copy.session)))
+          return ledger.allow('requeued');
+        ledger.check(isRepeated && `${name} reads ${id} twice`, () =>
           citing('repeated', failures.find([...DISTURBING, 'connection'], [account, post.from, MARKET], post.sentAt)),
         );
       },

@@ -277,3 +277,50 @@ test("a room's event that crosses the request for a session is written again (DE
   const settings: Changes = { seed: 201_924_109, hasMarket: true, config: { 'offline.waitMs': 0 } };
   expect(await faultOf(settings, { [JULIET]: { bindPauseMs: 150, asksForSession: true } }, acts)).toBeUndefined();
 });
+
+test('a device that returns under another resource is not woken again for its message (THEOREMS T16)', async () => {
+  const chat = { do: 'message', to: JULIET, isFull: false, type: 'chat', content: 'text' } as const;
+  const acts: Act[] = [
+    { do: 'remove', by: JULIET, who: 'operator', then: 'rest' },
+    { do: 'relogin', by: JULIET, resume: false, then: 'rest' },
+    { do: 'close', by: JULIET, how: 'unavailable first', then: 'rest', cue: 'store' },
+    { ...chat, by: ROMEO, to: ROMEO, content: 'call retracted', then: 'moment' },
+    { ...chat, by: JULIET, then: 'none' },
+    { do: 'close', by: JULIET, how: 'bad XML', then: 'moment' },
+    { do: 'cut', by: JULIET, how: 'silence', step: 2, isAtStore: false, then: 'none' },
+    { ...chat, by: ROMEO, then: 'rest' },
+  ];
+  const settings: Changes = { seed: 806_383_527, webhooks: { trouble: 'down', asksForMissed: true } };
+  expect(await faultOf(settings, { [JULIET]: { management: 'resumption', push: true } }, acts)).toBeUndefined();
+});
+
+const follows: Act[] = [JULIET, ROMEO].map((by) => ({ do: 'follow', by, how: 'subscribe', then: 'rest' }));
+
+test("a subscriber may fetch a room's event twice (XEP-0013)", async () => {
+  const acts: Act[] = [
+    ...follows,
+    { do: 'restart', server: 0, signal: 'SIGKILL', then: 'rest', cue: 'message' },
+    { do: 'post', by: ROMEO, then: 'rest' },
+    { do: 'retrieve', about: JULIET, how: 'fetch', then: 'rest' },
+    { do: 'retrieve', about: JULIET, how: 'fetch and purge', then: 'rest' },
+  ];
+  expect(await faultOf({ seed: 1_413_456_405, hasMarket: true }, {}, acts)).toBeUndefined();
+});
+
+test("a login that ends before its first count gives a room's event back (DESIGN D22)", async () => {
+  const acts: Act[] = [
+    ...follows,
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 3, isAtStore: true, then: 'none' },
+    { do: 'post', by: JULIET, then: 'rest' },
+    { do: 'post', by: ROMEO, then: 'moment' },
+    { do: 'close', by: JULIET_DESK, how: 'stream error', then: 'rest' },
+  ];
+  const inBrowser = { bosh: { usesAcks: true, mishaps: 0.2, retryMs: 1 }, asksForSession: true };
+  const devices = {
+    [JULIET]: { ...inBrowser, bindPauseMs: 150 },
+    [JULIET_DESK]: { management: 'resumption', bindPauseMs: 150 },
+    [ROMEO]: { ...inBrowser, bindPauseMs: 1 },
+  } as const;
+  const settings = { seed: 1_063_785_054, storeLatencyMs: 40, hasMarket: true };
+  expect(await faultOf(settings, devices, acts)).toBeUndefined();
+});
