@@ -170,7 +170,7 @@ describe('what was written before', () => {
     ['the second write', all.length],
   ])('<session/> comes once at the next login if a dead socket gives back %s', async (_, sent) => {
     const phone = await crossed();
-    const stream = world.core.standing().findLast(({ jid }) => jid.endsWith('/phone'))?.stream ?? '';
+    const stream = world.core.standing().findLast(({ jid }) => jid === 'juliet@localhost/phone')?.stream ?? '';
     world.stuckStreams.add(stream);
     expire('loginWait');
     expect(await answers(phone)).toEqual(all);
