@@ -293,6 +293,14 @@ describe('the limits', () => {
     expect(play(moves, { settings: { queueLimit: 2, pageSize: 1 } }).allowances.has('other-address')).toBe(true);
   });
 
+  test('late-after-opt-out: a message that was passed over follows those that were held at the opt-out', () => {
+    const { read, allowances } = play([
+      ...[chat(), logIn('desk', 'enables acks'), rest, chat(), chat({ to: 'script' }), act('desk', 'opts out')],
+      ...[logIn('phone'), chat(), logIn('script'), act('phone', 'opts out'), act('script', 'opts out', 'is available')],
+    ]);
+    expect([read('script'), allowances.has('late-after-opt-out')]).toEqual(['2314', true]);
+  });
+
   test('left-aside: an early message comes to the next client, if its own opts out before it has read the store', () => {
     const early = [
       ...[{ do: 'log in', resource: 'phone', bindsByIq: true } as const, chat()],

@@ -182,12 +182,14 @@ export class Judge {
   #latenessOf(number: number, laterNumber: number, client: Client): Lateness {
     const { clients, failures, bypassed, store, withdrawnUpTo } = this.#world;
     const [earlier, later] = [this.#message(number), this.#message(laterNumber)];
-    // A client that has opted out gets messages for a full JID before the stored ones.
-    const passesOptOut = later.to !== undefined && laterNumber <= client.optedOutUpTo;
     const others = clients.filter((other) => other !== client);
     const isInStore = isAvailable(client) && store.rows.some(({ message }) => message === number);
     // A message of a login is set aside at its first write, also if its client hears only the second (DESIGN D22).
     const isReceived = others.some((other) => hasReceived(other, number) || other.unheard?.includes(number) === true);
+    // A client that has opted out gets messages for a full JID before the stored ones. Those of other sessions that
+    // were held for it by then still go before a message that it had passed over.
+    const wasOffered = isReceived && others.some(({ written }) => written.includes(laterNumber));
+    const passesOptOut = (later.to !== undefined || wasOffered) && laterNumber <= client.optedOutUpTo;
     // A copy that is held for a session is not written, and one that is away is not waited for.
     const mayHaveHad = (other: Client): boolean =>
       other.written.includes(number) || this.#holds(other, number) || number <= other.awayUpTo;
