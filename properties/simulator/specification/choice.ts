@@ -90,11 +90,14 @@ export function judgeChoice(context: Context, tracked: Tracked): void {
   if (stray) return ledgers.choice.check(`${message.name} is read by ${stray.session.name}, which is not chosen`);
   const inTime = readings.filter(({ session, written }) => written.step <= sessions.deadlineOf(session, last));
   const missing = chosenFor(tracked, last).filter((session) => !inTime.some((copy) => copy.session === session));
-  // A new block also holds for what waits for a detached session (XEP-0191 §3.3).
-  const mayBeScreened = (session: Session): boolean =>
-    mayPart(context, tracked) && session.statesIn(last.step, Infinity).some(({ route }) => route === 'detached');
+  const isUnwritten = (session: Session): boolean => !itself.copies.some((copy) => copy.session === session);
+  // A new block also holds for what waits for a detached session, or for a full socket (XEP-0191 §3.3).
+  const hasWaited = (session: Session): boolean =>
+    session.statesIn(last.step, Infinity).some(({ route }) => route === 'detached')
+    || (isUnwritten(session) && session.blocks.some(({ until }) => until >= last.step));
+  const mayBeScreened = (session: Session): boolean => mayPart(context, tracked) && hasWaited(session);
   const isWithdrawn = (session: Session): boolean =>
-    !itself.copies.some((copy) => copy.session === session) && hasOptedOut(context, tracked, session, last);
+    isUnwritten(session) && hasOptedOut(context, tracked, session, last);
   const hindrances = missing.map(
     (session) =>
       hindranceOf(context, tracked, session, last)

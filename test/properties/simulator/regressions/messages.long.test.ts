@@ -431,3 +431,14 @@ test("a room's event leaves another sender's messages behind a closing socket (T
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a new block stops what waits for a full socket (XEP-0191 §3.3)', async () => {
+  const fault = await faultOf({ seed: 1_788_380_260, store: 'sqlite' }, {}, [
+    { do: 'presence', by: JULIET_DESK, priority: 0, then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'block', by: JULIET, to: JULIET_DESK, is: true, how: 'command', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
