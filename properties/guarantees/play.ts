@@ -50,6 +50,8 @@ export interface Message extends MessageStep, Sent {
   readonly hasRaced: boolean;
   /** The session that it names has since ended without a connection, or without one that takes messages. */
   readonly isAddresseeLost?: boolean;
+  /** The user's clients that logged out over BOSH in that round. */
+  readonly terminating?: readonly string[];
   /** The user's clients that were inactive, and those that were detached, at some time of that round. */
   readonly inactive: readonly string[];
   readonly cut: readonly string[];
@@ -230,7 +232,8 @@ export async function play(history: History, { lastStep, atRest, ...options }: P
       const [nick, id] = [nickNow(step.by), `s${speeches.length + 1}`];
       if (step.does === 'message') {
         const facts = { ...step, user: bareOf(step.to), sender: nick, ...circumstancesOf(step, before, round) };
-        const lost = terminatesIn(round, step.to, traits) && { isAddresseeLost: true };
+        const terminating = CLIENTS.filter((each) => bareOf(each) === facts.user && terminatesIn(round, each, traits));
+        const lost = { terminating, ...(terminatesIn(round, step.to, traits) && { isAddresseeLost: true }) };
         messages.push(...send(servers, step, messages.length).map((each) => ({ ...facts, ...lost, ...each })));
       } else perform(servers, step, nickNow, id);
       if (step.does === 'speak') {

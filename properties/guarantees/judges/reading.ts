@@ -59,12 +59,13 @@ export const receivedBefore = (session: Session, { sessions }: Rest): string[] =
 export const readersOf = ({ id }: Message, { sessions }: Rest): Session[] => sessions.filter((each) => has(each, id));
 
 /** The sessions that have read a message, or may have had it while they were without a connection: as its addressee, or
- *  as one that has not been resumed since. So may an addressee whose last BOSH answers took no messages. */
-export const holdersOf = ({ id, to, cut, isAddresseeLost }: Message, { sessions }: Rest): Session[] =>
+ *  as one that has not been resumed since. So may a client whose last BOSH answers took no messages. */
+export const holdersOf = ({ id, to, cut, isAddresseeLost, terminating }: Message, { sessions }: Rest): Session[] =>
   sessions.filter((each) => {
     const wasCut = each.steps.some(({ isDetached }) => isDetached);
     const mayHave = each.client === to || (['detached', 'lost'].includes(each.state) && cut.includes(each.client));
-    const hasTerminated = isAddresseeLost === true && each.client === to && each.traits.includes('bosh');
+    const isLostAddressee = isAddresseeLost === true && each.client === to && each.traits.includes('bosh');
+    const hasTerminated = isLostAddressee || terminating?.includes(each.client) === true;
     return has(each, id) || (wasCut && mayHave) || hasTerminated;
   });
 

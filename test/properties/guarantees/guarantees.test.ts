@@ -305,6 +305,20 @@ test('a message for a BOSH client that logs out may reach the desk behind one fo
   expect(delivery.allowances.get('other-address')).toBeGreaterThan(0);
 });
 
+test('so may one that presence has given to that client, behind one for the desk', async () => {
+  const desk = 'juliet@verona.test/desk';
+  const round: Step[] = [
+    { ...order, by, to: 'juliet@verona.test' },
+    { ...order, by, to: desk },
+    { by, does: 'close' },
+  ];
+  const rounds: Step[][] = [[{ by, does: 'available', priority: 0 }], round];
+  const examples = underSchedulers({ traits: { [by]: ['bosh'] }, rounds });
+  delivery.allowances.clear();
+  await fc.assert(first(), { examples, numRuns: examples.length, endOnFailure: true });
+  expect(delivery.allowances.get('other-address')).toBeGreaterThan(0);
+});
+
 test('a message for a deaf client that logs out over BOSH in its login goes on to the desk', async () => {
   const from = (to: string): Step =>
     ({ by: 'nurse@mantua.test/desk', does: 'message', to, type: 'chat', content: 'text' }) as Step;
