@@ -39,6 +39,8 @@ export interface CopyOf<R extends Recipient = Recipient> extends Parcel {
   /** Set by `addCopy` for a session without available presence. Its receipt then sets the message aside, unless the
    *  session has become available meanwhile (`markAvailability`, DESIGN D10). */
   mark: number | undefined;
+  /** It is for its session at any priority, as a room's message is for an occupant. */
+  ignoresOptOut?: true;
 }
 
 /** One message that comes as a stanza for each of several sessions, as a room's private message does. */

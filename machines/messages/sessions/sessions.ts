@@ -77,8 +77,8 @@ export function onPresenceChanged(
  *  carbons keeps its copies, since it gets messages at any priority. */
 function giveBackHeld(host: Host, session: Session): void {
   if (session.hasCarbons === true) return;
-  const isForUser = ({ entry }: Parcel & Partial<Copy>): boolean =>
-    entry !== undefined && entry.resourcepart !== session.resourcepart;
+  const isForUser = ({ entry, ignoresOptOut }: Parcel & Partial<Copy>): boolean =>
+    entry !== undefined && entry.resourcepart !== session.resourcepart && ignoresOptOut !== true;
   for (const { receipt } of takeHeld(host, session, isForUser)) receipt?.(false);
 }
 

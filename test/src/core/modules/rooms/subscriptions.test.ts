@@ -255,6 +255,19 @@ describe('an event', () => {
     expect([await read(), await comeBack()]).toEqual([['one'], []]);
   });
 
+  test('is read in the room by a session that opts out while it is held', async () => {
+    const { venue, tell, read } = await open();
+    await venue.send(DESK, '');
+    await venue.send('romeo', enter('Romeo'));
+    const { jid } = await venue.client('romeo');
+    const stream = venue.world.core.standing().find((each) => each.jid === jid)?.stream ?? '';
+    venue.world.feed({ type: 'stream.congested', stream });
+    await tell('one');
+    await venue.send('romeo', '<presence><priority>-1</priority></presence>');
+    venue.world.feed({ type: 'stream.relieved', stream });
+    expect(await read()).toEqual(['one']);
+  });
+
   test('comes after all if the session in the room ends without a receipt', async () => {
     const { venue, tell, comeBack } = await open();
     await venue.send('romeo', acks, AVAILABLE, enter('Romeo'));
