@@ -46,6 +46,14 @@ describe('a session that is chosen for a message gets the earlier ones first', (
     expect(read('phone')).toBe('12');
   });
 
+  test('also those that the session whose end makes it a recipient has never had', () => {
+    const moves = [
+      ...[logIn('script', 'is available'), answer, chat({ type: 'normal', to: 'script' }), chat({ to: 'script' })],
+      ...[logIn('desk'), logIn('script'), logIn('desk')],
+    ];
+    expect(play(moves, { hasSockets: true }).read('script#2')).toBe('12');
+  });
+
   test('also after it has given its held copy back by an opt-out', () => {
     const { readInTime } = play([
       ...[logIn('script', 'enables acks'), logIn('phone', 'enables resumption'), logIn('desk'), chat(), answer],
@@ -270,6 +278,18 @@ describe('a message that a login has not heard at first', () => {
     ]);
     expect([readInTime('script'), allowances.has('passed-over')]).toEqual(['21', true]);
   });
+});
+
+test('messages are set aside in their order, although the last client has read the later one first', () => {
+  const byIq = (resource: string): Move => ({ do: 'log in', resource, bindsByIq: true });
+  const { read } = play([
+    ...[logIn('script', 'enables resumption', 'loses its stream'), rest],
+    ...[chat({ to: 'laptop' }), byIq('phone'), chat({ to: 'laptop' })],
+    ...[byIq('desk'), { do: 'expire', kind: 'offlineWait', resource: 'desk' } as const],
+    ...[act('phone', 'sends a ping', 'enables resumption'), byIq('desk'), act('script', 'resumes')],
+    ...[act('desk', 'enables acks'), act('phone', 'loses its stream', 'resumes')],
+  ]);
+  expect([read('desk#2'), read('tablet')]).toEqual(['21', '12']);
 });
 
 describe('the limits', () => {

@@ -47,7 +47,9 @@ export function settleCopy(host: Host, copy: Copy, isReceived: boolean): void {
   if (!entry.copies.includes(copy)) return;
   const type = !isReceived ? 'copy.lost' : isWithoutPresence(copy) ? 'copy.seen' : 'copy.received';
   const { inbox } = entry.account;
-  if (inbox.hasOrphans || !inbox.waiting.isEmpty) {
+  // Another session may have got an earlier message late, and still owe its receipt.
+  const mayBeEarly = entry.previous !== undefined && session.account.resources.size > 1;
+  if (inbox.hasOrphans || !inbox.waiting.isEmpty || mayBeEarly) {
     if (type === 'copy.seen') loseFormerCopies(host, copy);
     const isSeen = type === 'copy.seen' || (type === 'copy.lost' && entry.state.hasTag('seen'));
     if (isSeen && entry.state.context.copies === 1) postponeIfEarly(host, entry);

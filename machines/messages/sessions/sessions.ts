@@ -5,7 +5,7 @@ import type { Parcel } from '../entry.ts';
 import { releaseBeforeStored, schedule, takeHeld } from '../order/held.ts';
 import type { Account, Copy, Entry, Host, Session } from '../host.ts';
 import { additionalRecipientsOf } from '../routing/choose.ts';
-import { catchUp, requeueForOffer, offerUnreceived } from '../routing/offer.ts';
+import { catchUp, offerUnreceived } from '../routing/offer.ts';
 import { advanceReceiver, hasJoined, isLostLogin } from './joining.ts';
 import { advanceDelivery, beginWait, takesStored, endWait, isBehindStore, offerStored } from '../stored.ts';
 import { runDueWork } from '../order/turns.ts';
@@ -99,7 +99,8 @@ export function noteDraining(host: Host, session: Session): void {
   const hasBegun = (other: Session): boolean => hasJoined(other) || inbox.lastGivenTo(other.resourcepart) !== undefined;
   const isDue = (entry: Entry): boolean =>
     entry.copies.some(({ sequence }) => sequence !== undefined) || additionalRecipientsOf(host, entry).some(hasBegun);
-  if (entries.some(isDue)) for (const entry of entries) requeueForOffer(host, entry);
+  // The new recipient may also lack earlier messages that this session never had.
+  if (entries.some(isDue)) offerUnreceived(host, session.account);
   // The route may wait for a room, and a later message must not overtake its held copies meanwhile (RFC 6120 §10.1).
   if (inbox.waiting.stanzasFor(session).some(({ parcel }) => parcel.entry !== undefined))
     schedule(host, session.account);
