@@ -9,7 +9,7 @@ import type { About, Notice, Parcel } from './parcel.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 
 /** A message, or a carbon of it, on its way to one session. */
-export interface StanzaCopy<R extends Recipient> extends Parcel, Pick<CopyOf<R>, 'session' | 'mark'> {
+export interface StanzaCopy<R extends Recipient> extends Parcel, Pick<CopyOf<R>, 'session' | 'mark' | 'ignoresOptOut'> {
   readonly entry: StanzaEntry<R>;
 }
 
