@@ -37,8 +37,6 @@ export class Receipts {
   /** Those whose sockets have been found full with a message. */
   readonly #blocked = new Set<Holder>();
   readonly #isAway = (holder: Holder): boolean => this.#superseded.has(holder) && this.#blocked.has(holder);
-  /** The index of the newest text that was decided for each session. */
-  readonly #lastText = new Map<Holder, number>();
   /** Those that presence has kept a message from. One that is never stored goes on only to them. */
   readonly #fallbacks = new Map<Message, readonly Holder[]>();
 
@@ -107,20 +105,14 @@ export class Receipts {
     }
     const named = [...this.holders].filter((holder) => holder.jid === to);
     const others = named.every(this.#isAway) ? this.#chosen(kind) : [];
-    for (const holder of named.length > 0 ? [...named, ...others.filter((each) => !this.#isAway(each))] : others) {
-      const isInTime = isStranded || !this.#hasLater(holder, message);
-      if (isInTime && !keepers.includes(holder)) this.#give(message, holder, `${id} delayed`);
-    }
+    for (const holder of named.length > 0 ? [...named, ...others.filter((each) => !this.#isAway(each))] : others)
+      if (!keepers.includes(holder)) this.#give(message, holder, `${id} delayed`);
   }
 
   #chosen(kind: Message['kind'], among = [...this.holders]): readonly Holder[] {
     const best = chosenOf(among, kind);
     const present = among.filter((holder) => !this.#isAway(holder));
     return best.every(this.#isAway) ? [...best, ...chosenOf(present, kind)] : best;
-  }
-
-  #hasLater(holder: Holder, message: Message): boolean {
-    return (this.#lastText.get(holder) ?? -1) > this.messages.indexOf(message);
   }
 
   /** A session reads, and acknowledges if it does that.
@@ -164,8 +156,6 @@ export class Receipts {
     for (const holder of all) {
       const isCopy = !chosen.includes(holder);
       if (isCopy && (!holder.hasCarbons || kind === 'headline')) continue;
-      if (kind === 'text' && !this.#hasLater(holder, message))
-        this.#lastText.set(holder, this.messages.indexOf(message));
       this.#give(message, holder, `${id}${isCopy ? ' copy' : ''}${delay}`);
     }
     if (named.some(this.#isAway)) this.#offer(message, true);

@@ -15,6 +15,7 @@ import { slices } from '../../../properties/models/slow-readers/limits.ts';
 test.each<[string, Model, number, RunOptions['variations']?]>([
   ['a late message does not make an older one timely', deadSocket, 1171275782],
   ['each message that a socket gives back takes its former position', deadSocket, 1812469231],
+  ['a message whose addressee has ended goes also to who has a later one', deadSocket, 864780759],
   ['a restored session that has opted out leaves messages aside', restartChangesNothing, 88001204],
   ['no acknowledgement crosses the request for a page', restartChangesNothing, 75060134],
   ['the stanza ids of a temporary room differ by their time', homesLookLikeOneCore, 461760196],
