@@ -339,6 +339,8 @@ export class Sessions {
     } else if (item.is === 'enabled' && session !== undefined) {
       session.counting = item;
       if (session.released !== undefined && item.token !== undefined) session.change({ route: 'detached' }, now.step);
+      // A login that ends during a stop is suspended at once, like the sessions that the stop has found.
+      else if (item.token !== undefined && this.#stopping.has(connection.site)) this.#interrupt(session, now.step);
     } else if (item.is === 'closing tag' && session !== undefined) session.change({ route: 'ended' }, now.step);
   }
 

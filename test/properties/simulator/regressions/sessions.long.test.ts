@@ -675,3 +675,17 @@ test('a client gets no carbon of what it has written to its own account in an ea
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a login with resumption that ends during a stop is suspended at once (THEOREMS T12)', async () => {
+  const devices = {
+    [JULIET]: { login: 'token', management: 'resumption', transport: 'websocket' },
+    [ROMEO]: { roster: true, push: true },
+  } as const;
+  const acts: Act[] = [
+    { do: 'cut', by: JULIET, how: 'reset', step: 4, isAtStore: false, then: 'none' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'moment' },
+    { do: 'restart', server: 0, signal: 'SIGTERM', step: 4, isAtStore: true, then: 'none' },
+    { do: 'message', by: JULIET, to: JULIET, isFull: false, type: 'headline', content: 'event', then: 'rest' },
+  ];
+  expect(await faultOf({ seed: 10, storeLatencyMs: 2, latencyMs: 2 }, devices, acts)).toBeUndefined();
+});
