@@ -101,8 +101,8 @@ export class Messages {
     // A recipient may answer with an error what it has read.
     if (type === 'error') return ledger.accepted(nameOf(id, escaped(address ?? '')));
     const name = nameOf(id, from);
-    // The messages of another server keep their order for each sender, not for the whole link. One may repeat a
-    // message that came in unseen and is still under way, and both copies are then written under one name.
+    // The messages of another server keep their order for each sender, not for the whole link. That server may
+    // repeat a message whose first copy came in unseen, so its order is judged only when no such copy is under way.
     if (sender !== undefined || this.#memory.isComplete)
       order.sent(sender === undefined ? `${stream} ${from}` : stream, name);
     if (type === 'groupchat') return;

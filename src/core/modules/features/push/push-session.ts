@@ -33,7 +33,7 @@ export const deviceOf = ({ client, resourcepart }: Resource): string => client ?
 interface Services {
   /** Sends one notification for all these notices. */
   notify(notices: readonly Notice[]): void;
-  /** Whether they were all notified of a message while the device had another name. */
+  /** Whether each of the device's push nodes has been notified of a message, perhaps under another resource. */
   hasNotified(notice: Notice): boolean;
   /** Has the device begin a new session. */
   wake(): void;
