@@ -17,6 +17,8 @@ import { holdProbe } from '../presence/probe.ts';
 import { Recent } from '../support/recent.ts';
 import type { Account, Entry, HeldMessage, HeldStanza, Resource } from '../state/resources.ts';
 import { serialize } from '../xml/writer.ts';
+import { packEvent, restoreEvent } from './moved-event.ts';
+import type { MovedEvent } from './moved-event.ts';
 import { packSession, unpackSession } from './moved-session.ts';
 import type { MovedSession } from './moved-session.ts';
 import { StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
@@ -24,7 +26,7 @@ import type { MovedMessage, MovedStanza } from './moved-stanzas.ts';
 import { pendingOf } from '../state/entry.ts';
 
 type MovedHeld =
-  | { readonly xml: string; readonly to: string; readonly at?: number }
+  | (MovedEvent & { readonly xml: string; readonly to: string; readonly at?: number })
   | (MovedStanza & { readonly resourcepart: string });
 
 export interface MovedAccount {
@@ -98,7 +100,7 @@ function packHeld(kernel: Kernel, held: HeldMessage | HeldStanza, stanzas: Stanz
   // One that a client has received, and of which no session has a copy, is repeated rather than lost.
   if (held.type !== 'queued' && (entry.copies.length > 0 || entry.isSettled)) return undefined;
   const xml = held.type === 'queued' ? serialize(identified(kernel, entry, pendingOf(entry).message)) : entry.xml;
-  return { xml, to: packJid(entry.to), at: entry.at };
+  return { xml, to: packJid(entry.to), at: entry.at, ...packEvent(entry) };
 }
 
 /** Restores all sessions of an account, or none if it throws.
@@ -108,7 +110,7 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
   const sessions = moved.resources.map((session) => unpackSession(kernel, account, session, { stanzas, now }));
   const resources = sessions.map(({ resource }) => resource);
   const backlog = moved.backlog.map((held) => unpackHeld(kernel, account, held, { resources, stanzas }));
-  stanzas.finish();
+  stanzas.finish(resources);
   if (account.roster !== undefined) account.roster.isBehind = moved.roster?.isBehind === true;
   const directed = new Set(moved.believedDirected);
   const beliefIn = (address: string) => [address, { isConfirmed: true, isBroadcast: !directed.has(address) }] as const;
@@ -145,7 +147,12 @@ function unpackHeld(
     const [stanza, to] = [parse(xml), unpackJid(held.to)];
     const prober = stanza.name === 'presence' ? unpackJid(stanza.attrs.from ?? '') : undefined;
     if (prober !== undefined) return () => holdProbe(kernel, account, prober, to, stanza.attrs.id);
-    return () => restoreQueued(kernel, stanza, to, held.at ?? kernel.at);
+    return () => {
+      const entry = kernel.inboxes.admit(stanza, to, { at: held.at ?? kernel.at });
+      if (entry === undefined) return;
+      restoreEvent(entry, held, resources);
+      restoreQueued(kernel, entry, stanza);
+    };
   }
   const resource = resources.find(({ resourcepart }) => resourcepart === held.resourcepart);
   invariant(resource !== undefined, 'nothing is held back for a session that has ended');

@@ -9,9 +9,11 @@ import { hold } from '../../../machines/messages/order/held.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { createCopy } from '../messages/receipts.ts';
 import { awaitAcknowledgement } from '../messages/stored.ts';
-import type { Jid } from '../stanzas/jid.ts';
 import type { Parcel } from '../state/parcel.ts';
 import type { Copy, Entry, Resource } from '../state/resources.ts';
+
+/** A parcel, with what is saved of it if it is a copy. */
+export type SavedParcel = Parcel & Pick<Copy, 'ignoresOptOut'>;
 
 /** All that is saved of the marks of a message's copies: whether a receipt would leave it to an available client. */
 export const isAnyForAside = (copies: readonly Copy[]): boolean => copies.some(isWithoutPresence);
@@ -21,11 +23,12 @@ export const isAnyForAside = (copies: readonly Copy[]): boolean => copies.some(i
 export function restoreCopies(
   kernel: Kernel,
   entry: Entry,
-  parcels: ReadonlyMap<Resource, Parcel>,
+  parcels: ReadonlyMap<Resource, SavedParcel>,
   isForAside: boolean,
 ): readonly (readonly [Parcel, Copy])[] {
   const copies = [...parcels].map(([session, parcel]) => {
     const copy = createCopy(kernel, entry, session, parcel);
+    if (parcel.ignoresOptOut === true) copy.ignoresOptOut = true;
     addCopy(kernel, copy, isForAside);
     return [parcel, copy] as const;
   });
@@ -38,11 +41,8 @@ export function restoreStored(kernel: Kernel, session: Resource, parcel: Parcel,
   awaitAcknowledgement(kernel, session, parcel, { sequence, mark: markAvailability(session) });
 }
 
-/** A message waits for its first turn again.
- *  @param at when it was accepted, in milliseconds since the epoch */
-export function restoreQueued(kernel: Kernel, message: Element, to: Jid, at: number): void {
-  const entry = kernel.inboxes.admit(message, to, { at });
-  if (entry === undefined) return;
+/** A message waits for its first turn again. */
+export function restoreQueued(kernel: Kernel, entry: Entry, message: Element): void {
   entry.pending = { message };
   wait(kernel, entry);
 }

@@ -11,6 +11,7 @@ import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { heard } from '../../../support/world/heard.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';
+import { configure, groupchat, room, subscribe } from '../modules/rooms/venue.ts';
 
 const account = 'juliet@localhost' as BareJid;
 
@@ -188,6 +189,32 @@ test('a message that is set aside after a restart has the time of its arrival', 
   await send(await send(await world.logIn('juliet'), resume), '<a xmlns="urn:xmpp:sm:3" h="1"/>');
   const page = await store.perform({ op: 'offline.read', account: 'juliet@localhost' as never, after: 0, maxBytes: 1 });
   expect(page.messages.map(({ at }) => at)).toEqual([arrivedAt]);
+});
+
+test.each([
+  { state: 'undecided', hasDesk: false },
+  { state: 'held', hasDesk: true },
+])("a subscriber in the room reads a line that is $state across a restart and her opt-out", async ({ hasDesk }) => {
+  const inRoom = (xml: string) => xml.replace(room, 'tomb@rooms.localhost');
+  const romeo = await logIn('romeo', enter('Romeo') + inRoom(configure({ persistentroom: 1 })));
+  await send(await logIn('juliet', inRoom(subscribe('Juliet'))), '</stream:stream>');
+  if (hasDesk) await send(await world.connect('juliet', 'desk'), '');
+  for (const timer of [...world.timers.keys()]) if (/Wait/.test(timer)) world.fire(timer);
+  // Each is a page of its own, so later stanzas are held until the first is acknowledged.
+  await send(romeo, ['a', 'b'].map((id) => chat(id, `<subject>${'x'.repeat(200_000)}</subject>`)).join(''));
+  const phone = await logIn('juliet', `<enable xmlns="urn:xmpp:sm:3" resume="true"/><presence/>${enter('Juliet')}`);
+  const id = /<enabled[^>]* id="([^"]*)"/.exec(written().join(''))?.[1];
+  await send(romeo, inRoom(groupchat('<body>line</body>', 'line')));
+  phone.drop();
+  await order('server.stopping');
+  await order('server.stopped');
+  await start(2);
+  const resumed = await send(await world.logIn('juliet'), `<resume xmlns="urn:xmpp:sm:3" previd="${id}" h="0"/>`);
+  await send(resumed, '<presence><priority>-1</priority></presence>');
+  expect(written().filter((xml) => xml.includes('<body>line</body>'))).toEqual([]);
+  const count = () => written().filter((xml) => /^<(message|presence|iq)/.test(xml)).length;
+  for (let page = 0; page < 2; page += 1) await send(resumed, `<a xmlns="urn:xmpp:sm:3" h="${count()}"/>`);
+  expect(await heard(resumed)).toContain('line');
 });
 
 test('an attempt that fails at a roster has sent no goodbye that the next would repeat', async () => {
