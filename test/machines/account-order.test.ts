@@ -292,6 +292,17 @@ test('messages are set aside in their order, although the last client has read t
   expect([read('desk#2'), read('tablet')]).toEqual(['21', '12']);
 });
 
+test("a failed login's message goes to the client that it names, and the next login is not owed its row", () => {
+  const expire = (kind: string, resource: string): Move => ({ do: 'expire', kind, resource });
+  const { read } = play([
+    ...[logIn('phone'), logIn('script', 'is available'), expire('offlineWait', 'phone'), answer],
+    ...[act('script', 'is unavailable'), chat(), chat({ to: 'phone' })],
+    ...[{ do: 'log in', resource: 'script', bindsByIq: true } as const, expire('loginWait', 'script')],
+    ...[logIn('phone'), act('script', 'enables acks'), logIn('script'), rest],
+  ]);
+  expect([read('phone#2'), read('script#3')]).toEqual(['2', '']);
+});
+
 describe('the limits', () => {
   const first = [logIn('desk', 'enables acks', 'raises its priority'), logIn('phone', 'is available'), rest, chat()];
 

@@ -316,8 +316,12 @@ export class Judge {
     const { rows } = this.#world.store;
     const hasHad = ({ message }: (typeof rows)[number]): boolean =>
       this.#receiversOf(message).some((client) => client.resource === resource);
+    // A failed login leaves its row behind. If the named client has received the message since, nobody is owed it.
+    const isKept = ({ message }: (typeof rows)[number]): boolean =>
+      !isRequeued(this.#world, message)
+      || this.#receiversOf(message).every((client) => client.resource !== this.#message(message).to);
     if (rows.slice(0, -1).some(({ message }) => settled.includes(message) && !isRequeued(this.#world, message)))
-      this.#verdict('T3 a name goes on', rows.slice(-1).every(hasHad));
+      this.#verdict('T3 a name goes on', rows.filter(isKept).slice(-1).every(hasHad));
   }
 
   /** Whether a message needs no further client. The sessions of one resource are one device. */
