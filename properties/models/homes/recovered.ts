@@ -99,7 +99,8 @@ class History {
     const romeo = deviceOf(this.#world, 2);
     const sent = random.chance(0.5) ? await this.#writeToSleeper(random, romeo) : [];
     // What is not archived is only in memory, or in what a stop has saved.
-    const owed = sent.filter((id) => id.startsWith('archived') || isSaved);
+    const isReadable = isSaved || (damage !== undefined && 'shards' in damage);
+    const owed = sent.filter((id) => id.startsWith('archived') || isReadable);
     if (!isRestored) this.#truth.clear();
     await this.#restarts.restart(restart, async () => {
       if (sent.length > 0 && random.chance(0.5)) romeo.logIn(true);

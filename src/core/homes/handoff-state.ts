@@ -19,7 +19,7 @@ import { unpackRoom } from '../modules/rooms/moved-room.ts';
 import type { MovedRoom } from '../modules/rooms/moved-room.ts';
 import { roomsOf } from '../modules/rooms/service.ts';
 import { HANDOFF_KEY } from '../store/shards.ts';
-import type { HomeConfig, Note } from '../store/shards.ts';
+import type { Note } from '../store/shards.ts';
 import type { Task } from '../store/task.ts';
 import { abandonAccount, packAccount, unpackAccount } from './moved-account.ts';
 import type { MovedAccount } from './moved-account.ts';
@@ -52,7 +52,12 @@ interface OwnedState extends HandoffState {
   readonly owner: BareJid;
 }
 
-type Lockouts = ReadonlyMap<BareJid, Lockout>;
+interface Restored {
+  /** The accounts that have been locked out since, whose sessions are still to be ended. */
+  readonly lockouts: ReadonlyMap<BareJid, Lockout>;
+  /** The notes of a server with another number of shards, which are still to be abandoned. */
+  readonly unrestored: ReadonlySet<Note>;
+}
 
 /** Writes the handoff state. This is the last thing that a home does. */
 export function writeHandoffState(kernel: Kernel, notes: Notes): void {
@@ -78,12 +83,19 @@ export function writeHandoffState(kernel: Kernel, notes: Notes): void {
 
 /** Restores the handoff state. The notes are removed first: the home after this one must not go back to counts that are
  *  out of date.
- *  @param all the notes of the handoff state, and those of the accounts that have been removed since
- *  @returns the accounts that have been locked out since, whose sessions are still to be ended */
-export function* restoreHandoffState(kernel: Kernel, { config }: Notes, all: readonly Note[]): Task<Lockouts> {
+ *  @param all the notes of the handoff state, and those of the accounts that have been removed since */
+export function* restoreHandoffState(kernel: Kernel, { config }: Notes, all: readonly Note[]): Task<Restored> {
   const [notes, removals] = [all.filter((note) => !isRemovalNote(note)), all.filter(isRemovalNote)];
   const remove = ({ owner, key }: Note): Task<null> => askNode({ op: 'note.remove', shard: config.shard, owner, key });
-  const states = notes.flatMap((note) => attempt(kernel, note.owner, () => read(config, note)) ?? []);
+  const states: OwnedState[] = [];
+  const unrestored = new Set<Note>();
+  for (const note of notes) {
+    const state = attempt(kernel, note.owner, () => read(note));
+    if (state?.shards === config.shards) states.push(state);
+    else if (state !== undefined) unrestored.add(note);
+  }
+  if (unrestored.size > 0)
+    report(kernel, "What was in memory can't be taken to its next home, since the number of workers has changed");
   const accounts: Account[] = [];
   const lockouts = new Map<BareJid, Lockout>();
   function* load({ owner, account: moved, at }: OwnedState): Task {
@@ -98,34 +110,31 @@ export function* restoreHandoffState(kernel: Kernel, { config }: Notes, all: rea
     const rooms = roomsOf(kernel);
     // The list of rooms is read first: few stanzas may wait for it, and all those sent during the move come at once.
     if (rooms !== undefined && states.some(({ room }) => room !== undefined)) yield* rooms.readList();
-    yield* kernel.all(notes.map(remove));
+    yield* kernel.all(notes.filter((note) => !unrestored.has(note)).map(remove));
     // A crash between the two must not leave a saved room without the note that corrects it.
     if (removals.length > 0) yield* kernel.all(removals.map(remove));
     const groups = states.find(({ shard }) => shard !== undefined)?.shard?.groups;
     underFormerGroups(kernel, groups, () => restore(kernel, states, removals));
-    return lockouts;
+    return { lockouts, unrestored };
   } finally {
     for (const account of accounts) release(kernel, account);
   }
 }
 
-/** Gives up a note of the handoff state when it is too late to restore it. Its sessions end as after a death, but
- *  their messages are not lost. */
+/** Gives up a note of the handoff state that comes too late, or is for other shards. Its sessions end as after a death,
+ *  but their messages are not lost. */
 export function* abandonHandoffState(kernel: Kernel, { config }: Notes, note: Note): Task {
   const { owner, key } = note;
   yield* askNode({ op: 'note.remove', shard: config.shard, owner, key });
   attempt(kernel, owner, () => {
-    const { account, at } = read(config, note);
+    const { account, at } = read(note);
     if (account !== undefined) abandonAccount(kernel, account, at);
   });
 }
 
-function read({ shards }: HomeConfig, { owner, text }: Note): OwnedState {
+function read({ owner, text }: Note): OwnedState {
   const state = withPortableXml(JSON.parse(text) as HandoffState);
-  invariant(
-    state.version === version && state.shards === shards && Number.isFinite(state.at),
-    'the handoff state is for this release and these shards',
-  );
+  invariant(state.version === version && Number.isFinite(state.at), 'the handoff state is for this release');
   // Only a session whose client acknowledges is handed over, but releases up to 0.3.0 don't write that down.
   for (const { session } of state.account?.resources ?? []) Object.assign(session.context, { isAcknowledged: true });
   return { ...state, owner };
@@ -158,11 +167,11 @@ function attempt<R>(kernel: Kernel, owner: BareJid, work: () => R): R | undefine
   try {
     return work();
   } catch {
-    kernel.effects.push({
-      type: 'report',
-      stream: undefined,
-      error: new Error(`What was in memory of ${owner} can't be taken to its next home: its clients begin anew`),
-    });
+    report(kernel, `What was in memory of ${owner} can't be taken to its next home`);
     return undefined;
   }
+}
+
+function report({ effects }: Kernel, cause: string): void {
+  effects.push({ type: 'report', stream: undefined, error: new Error(`${cause}: its clients begin anew`) });
 }

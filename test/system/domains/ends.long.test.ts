@@ -194,3 +194,22 @@ describe('failed logins', { timeout: 60_000 }, () => {
     expect(performance.now() - began).toBeGreaterThan(990);
   });
 });
+
+it.for([
+  [1, 2],
+  [2, 1],
+])('saved sessions lose no message when %i workers become %i', { timeout: 120_000 }, async ([before, after]) => {
+  const settings = { archive: { accounts: false }, resumption: { acrossRestarts: true } };
+  const server = await hosted({ ...settings, workers: before });
+  const [phone, writer] = [await server.logIn(juliet), await server.logIn(ann)];
+  await phone.ask('<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
+  writer.send(chat(`${juliet}/here`, 'first') + chat(`${juliet}/here`, 'second'));
+  await next(phone, 'second');
+  phone.drop();
+  await Promise.all([rest(writer), server.process.stop()]);
+  await server.start({ ...settings, workers: after });
+  const desk = await server.logIn(juliet, 'desk');
+  desk.send('<presence/>');
+  const messages = (await until(desk, 'second')).filter(({ name }) => name === 'message');
+  expect(messages.map(({ attrs }) => attrs['id'])).toEqual(['first', 'second']);
+});

@@ -21,11 +21,12 @@ let failing: Pick<RegExp, 'test'> | undefined;
 let world: InProcess;
 
 /** Starts the next core a minute later. The former one ends as in a crash, unless it was stopped. */
-async function start(epoch: number, observer?: Observer): Promise<void> {
+async function start(epoch: number, observer?: Observer, isTolerant = false): Promise<void> {
   const perform = (request: { op: string }) =>
     failing?.test(request.op) === true ? Promise.reject(new Error('the disk fails')) : store.perform(request as never);
   const config = { archive: {}, recovery: { epoch, acrossRestarts: true } };
   world = new InProcess({ config, store: { ...store, perform } as Store });
+  world.tolerant = isTolerant;
   if (observer !== undefined) world.core.observe(observer);
   world.now += epoch * 60_000;
   await order('server.starting');
@@ -152,6 +153,25 @@ describe('messages of a detached session', () => {
       'route.abandoned',
     ]);
     expect((await heard(await logIn('juliet'))).toSorted()).toEqual(['archived', 'hinted']);
+  });
+
+  test.each([undefined, /archive.read/])('outlast another number of workers, where %s fails', async (operations) => {
+    await order('server.stopping');
+    await order('server.stopped');
+    for (const note of (await store.perform({ op: 'note.list', shard: 0 } as never)) as unknown as readonly Note[]) {
+      const text = note.text.replace('"shards":1', '"shards":2');
+      await store.perform({ op: 'note.write', shard: 0, ...note, text } as never);
+    }
+    failing = operations;
+    await start(2, undefined, true);
+    failing = undefined;
+    const reports = world.effects.flatMap((effect) => (effect.type === 'report' ? String(effect.error) : []));
+    expect(reports.filter((text) => text.includes('next home'))).toEqual([expect.stringMatching(/number of workers/)]);
+    if (operations !== undefined) await retry();
+    expect(world.core.census().resources).toBe(0);
+    expect((await heard(await logIn('juliet'))).toSorted()).toEqual(['archived', 'hinted']);
+    await start(3);
+    expect(await heard(await logIn('juliet'))).toEqual([]);
   });
 
   test('are stored by a stop that comes during the pause', async () => {
