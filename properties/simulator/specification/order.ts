@@ -38,6 +38,13 @@ function doubtOf(context: Context, tracked: Tracked, copy: Copy): Failure | unde
   );
 }
 
+/** Whether a session has ended before its socket confirmed a copy, by the time of another session's copy. The server
+ *  doesn't wait for that socket, since later messages would go first (DESIGN D11). */
+const hasEndedUnconfirmed = ({ session, confirmed }: Copy, { session: other, written: { step } }: Copy): boolean =>
+  session !== other
+  && (confirmed?.step ?? Infinity) > step
+  && session.statesIn(step).some(({ route }) => route !== 'connected');
+
 /** Several clients may get one message. But none gets it twice, and a later one doesn't once the user has it. */
 function repeats({ message, sender }: Tracked, first: Copy, again: Copy): boolean {
   if (first.session === again.session) return true;
@@ -56,7 +63,9 @@ export function judgeOnce(context: Context, tracked: Tracked, copy: Copy): void 
   const first = readings.slice(0, readings.indexOf(copy)).findLast((each) => repeats(tracked, each, copy));
   if (first !== undefined) {
     const what = isError ? 'is bounced twice' : `is read by ${first.session.name}, and again by ${copy.session.name}`;
-    return ledger.check(`${message.name} ${what}`, () => citing('repeated', doubtOf(context, tracked, first)));
+    return ledger.check(`${message.name} ${what}`, () =>
+      citing('repeated', hasEndedUnconfirmed(first, copy) ? endOf(first.session) : doubtOf(context, tracked, first)),
+    );
   }
   // A client that acknowledges may read a message and go before it has said so.
   const isBounced = message.target === 'account' && liveReadingsOf(error).length > 0;

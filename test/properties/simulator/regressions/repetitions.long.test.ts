@@ -324,3 +324,17 @@ test("a login that ends before its first count gives a room's event back (DESIGN
   const settings = { seed: 1_063_785_054, storeLatencyMs: 40, hasMarket: true };
   expect(await faultOf(settings, devices, acts)).toBeUndefined();
 });
+
+test('an error in the socket of a session that a stop ends may come to another session too (THEOREMS T3)', async () => {
+  const acts: Act[] = [
+    { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+    { do: 'presence', by: JULIET_DESK, priority: 0, then: 'rest' },
+    { do: 'deny', server: 1, forMs: 120_000, then: 'rest' },
+    { do: 'message', by: JULIET, to: NURSE, isFull: false, type: 'chat', content: 'text', then: 'none' },
+    { do: 'restart', server: 1, signal: 'SIGTERM', cue: 'message', then: 'rest' },
+  ];
+  const config = { 'resumption.acrossRestarts': true };
+  const settings: Changes = { seed: 969_393_813, servers: 2, areSiblings: true, config };
+  const devices = { [JULIET]: { asksForSession: true, bindPauseMs: 150 }, [JULIET_DESK]: { bindPauseMs: 150 } };
+  expect(await faultOf(settings, devices, acts)).toBeUndefined();
+});
