@@ -303,6 +303,16 @@ test("a failed login's message goes to the client that it names, and the next lo
   expect([read('phone#2'), read('script#3')]).toEqual(['2', '']);
 });
 
+test('a name goes on with the message of its failed login, also if a desk that opted out still holds that', () => {
+  const { read } = play([
+    ...[logIn('script', 'enables acks'), chat(), chat(), logIn('desk', 'enables acks'), answer, logIn('phone')],
+    ...[ack('script', 1), act('desk', 'opts out'), { do: 'log in', resource: 'script', bindsByIq: true } as const],
+    ...['offlineWait', 'loginWait'].map((kind) => ({ do: 'expire', kind, resource: 'script' }) as Move),
+    ...[act('script', 'enables acks'), logIn('script'), rest],
+  ]);
+  expect(read('script#3')).toBe('2');
+});
+
 describe('the limits', () => {
   const first = [logIn('desk', 'enables acks', 'raises its priority'), logIn('phone', 'is available'), rest, chat()];
 

@@ -123,6 +123,10 @@ function requeue({ ports }: Host, session: Session, { messages }: EarlyMessages)
   const withoutOwn = (each: EarlyMessage): EarlyMessage =>
     each.receivers ? { ...each, receivers: each.receivers.filter((name) => name !== session.resourcepart) } : each;
   for (const other of loginsBeside(session)) other.messages = other.messages.map(withoutOwn);
+  // A first entry that is set aside behind its second one would have the next login of this name skip both.
+  const origins = new Set(messages.flatMap(({ origin }) => origin ?? []));
+  for (const entry of origins.size > 0 ? session.account.inbox.entries() : [])
+    if (origins.has(entry.position)) entry.forgetReceiver(session.resourcepart);
   for (const each of messages) ports.requeueEarly(session, withoutOwn(each));
 }
 
