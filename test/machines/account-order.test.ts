@@ -313,6 +313,19 @@ test('a name goes on with the message of its failed login, also if a desk that o
   expect(read('script#3')).toBe('2');
 });
 
+test.each([
+  { when: 'as a fallback', wait: [] },
+  { when: 'beside a detached script', wait: [{ do: 'expire', kind: 'offlineWait', resource: 'phone' } as const] },
+])('a headline that a broken login gets $when also reaches a phone that was detached', ({ wait }) => {
+  const { readInTime } = play([
+    ...[logIn('phone', 'enables resumption'), wait, logIn('script', 'is available'), chat({ type: 'headline' })],
+    ...[logIn('desk', 'sends a ping'), act('phone', 'loses its stream'), act('script', 'enables resumption'), answer],
+    ...[act('script', 'loses its stream'), act('desk', 'enables resumption', 'loses its stream')],
+    ...[act('phone', 'resumes'), rest],
+  ]);
+  expect(readInTime('phone')).toBe('1');
+});
+
 describe('the limits', () => {
   const first = [logIn('desk', 'enables acks', 'raises its priority'), logIn('phone', 'is available'), rest, chat()];
 

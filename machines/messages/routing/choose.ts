@@ -12,6 +12,15 @@ import { skipsEntry } from '../sessions/joining.ts';
 export const chosenFor = ({ traits }: Entry, reach: Reach<Session>): readonly Session[] =>
   chosenIn(traits.routingType, reach, traits.isForEverySession);
 
+/** Adds the sessions that are away to the recipients of a message that is never stored, if only logins would read it
+ *  now. It is settled at its write to one of those, and nobody could get it later if that line broke (DESIGN D22). */
+export function includeAway(chosen: readonly Session[], eligible: readonly Session[]): readonly Session[] {
+  if (chosen.length === eligible.length) return chosen;
+  const reading = chosen.filter(({ isAway }) => !isAway);
+  if (reading.length === 0 || reading.some(({ early }) => early === undefined)) return chosen;
+  return [...chosen, ...eligible.filter((each) => each.isAway && !each.hasOptedOut && !chosen.includes(each))];
+}
+
 /** Whether a message must wait because this chosen session is held back. A session that is away may stay so for days,
  *  so it blocks the message only while all other sessions are away too. */
 export const isWaitedFor = (session: Session): boolean =>
@@ -84,8 +93,7 @@ function chosenAgain(entry: Entry, open: readonly Session[]): readonly Session[]
 function fallbacksOf(entry: Entry, open: readonly Session[]): readonly Session[] {
   const { copies, fallbacks, traits } = entry;
   if (!copies.every(({ session }) => session.isAway || session.isDraining)) return [];
-  const attached = open.filter(
-    (session) => fallbacks.includes(session.resourcepart) && !session.isDetached && entry.isNewTo(session),
-  );
-  return chosenFor(entry, whetherToBare(traits.routingType, attached));
+  const left = open.filter((session) => fallbacks.includes(session.resourcepart) && entry.isNewTo(session));
+  const attached = left.filter(({ isDetached }) => !isDetached);
+  return includeAway(chosenFor(entry, whetherToBare(traits.routingType, attached)), left);
 }

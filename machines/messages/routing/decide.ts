@@ -1,6 +1,6 @@
 /** Decides where a message of an inbox goes, or has it wait for its turn. Spec: RFC 6121 §8, RFC 6120 §10.1, DESIGN D3,
  *  D7. Not here: the tables (whether.ts, which.ts), what waits (held.ts). @module */
-import { chosenFor, isOutdated, isWaitedFor } from './choose.ts';
+import { chosenFor, includeAway, isOutdated, isWaitedFor } from './choose.ts';
 import { addCopy, isForAside, isUrgent, sendCopies } from './copies.ts';
 import { advanceEntry, noteRefused } from './entries.ts';
 import { hold, schedule } from '../order/held.ts';
@@ -25,7 +25,8 @@ export function decide<Work>(host: Host<Work>, entry: Entry): Work | undefined {
   const isForAnySession = reach.reach === 'eligible';
   // A session's initial presence is still queued. Wait, because its priority may change the recipients.
   if (isForAnySession && ports.awaitInitialPresence(account)) return wait(host, entry);
-  const chosen = chosenFor(entry, reach);
+  const best = chosenFor(entry, reach);
+  const chosen = isForAnySession && !traits.isStorable ? includeAway(best, reach.routes) : best;
   if (!traits.isStorable)
     entry.fallbacks = isForAnySession
       ? reach.routes.filter((each) => !chosen.includes(each)).map((each) => each.resourcepart)
