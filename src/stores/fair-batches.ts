@@ -133,6 +133,15 @@ function takeItem<Item>(entry: Entry<Item>): Item {
   return item;
 }
 
+/** Unlinks the first entries of a line as far as they are in a batch. Another line's turn may have taken them there, and
+ *  under overload they would pile up until this line's own. */
+function dropMoved<Item>(line: Line<Item>): void {
+  for (let entry = line.first; entry !== undefined && entry.behind === undefined; entry = line.first) {
+    line.first = entry.next;
+    entry.next = undefined;
+  }
+}
+
 /** The entries of a transaction, and their weight. */
 interface Batch<Item> {
   readonly entries: Entry<Item>[];
@@ -246,11 +255,7 @@ export class FairBatches<Item> {
 
   /** Moves the entries of a line into a batch, until that has so many. */
   #serve(line: Line<Item>, until: number, batch: Batch<Item>): void {
-    for (let entry = line.first; entry !== undefined && batch.length < until; entry = line.first) {
-      this.#move(entry, batch);
-      line.first = entry.next;
-      entry.next = undefined;
-    }
+    while (line.first !== undefined && batch.length < until) this.#move(line.first, batch);
   }
 
   /** Moves an entry into a batch, and with it all that it must not overtake. */
@@ -265,6 +270,7 @@ export class FairBatches<Item> {
       batch.entries.push(entry);
       for (const owner of entry.owners) if (this.#newest.get(owner) === entry) this.#newest.delete(owner);
       if (this.#barrier === entry) this.#barrier = undefined;
+      dropMoved(entry.line);
     }
   }
 }
