@@ -47,8 +47,24 @@ function setFlags(text: string): void {
     process.getBuiltinModule('node:v8').setFlagsFromString(text);
 }
 
-/** The V8 flags that are set after the start. */
+/** How long after the start its garbage is collected. */
 const restMs = 1_000;
+
+/** How far the heap may grow beyond what a full collection has left. */
+const GROWTH_PERCENT = 100;
+const SMALL_HEAP = { bytes: 128 * 2 ** 20, growthPercent: 70 };
+
+/** Calls back after the next full collection, and needs no timer. */
+const collections = new FinalizationRegistry<() => void>((callback) => callback());
+
+/** What a busy server allocates while V8 marks in steps counts as alive: about 20 MB. That is half of a small heap,
+ *  which would grow too far. A large heap keeps its limit, since each of its collections is dear. */
+function limitGrowthOfSmallHeap(current = GROWTH_PERCENT): void {
+  const { used_heap_size: bytes } = process.getBuiltinModule('node:v8').getHeapStatistics();
+  const percent = bytes < SMALL_HEAP.bytes ? SMALL_HEAP.growthPercent : GROWTH_PERCENT;
+  if (percent !== current) setFlags(`--heap-growing-percent=${percent}`);
+  collections.register({}, () => limitGrowthOfSmallHeap(percent));
+}
 
 /** Collects what the start has left behind. In a server that has nothing to do V8 never looks for it, and 10 MB stay;
  *  in one that has clients already it may look so late that messages cost a fifth more until then.
@@ -56,7 +72,8 @@ const restMs = 1_000;
 export function collectAfterStart(isAlone: () => boolean): void {
   // Messages that wait for the disk outlive the young generation, and V8 would let the heap grow to four times what is
   // alive.
-  setFlags('--heap-growing-percent=100');
+  setFlags(`--heap-growing-percent=${GROWTH_PERCENT}`);
+  if (process.execArgv.includes(markInSteps)) limitGrowthOfSmallHeap();
   // After one moment in which stanzas had to wait, V8 would make all later ones in the old generation: a quarter more
   // time for each.
   setFlags('--no-allocation-site-pretenuring');

@@ -116,3 +116,35 @@ test.skipIf(process.platform === 'win32' || !process.versions.v8.startsWith('13.
   const [output, complaints] = await Promise.all([text(child.stdout), text(child.stderr)]);
   expect({ flags: JSON.parse(output) as unknown, complaints }).toEqual({ flags: expected, complaints: '' });
 });
+
+test.skipIf(process.platform === 'win32').each([
+  { cores: 1, expected: [70, 100, 70] },
+  { cores: 2, expected: [100, 100, 100] },
+])('heap: on $cores cores a small, a large and a small heap grow by $expected %', async ({ cores, expected }) => {
+  const growing = join(directory, `growing-${cores}.mjs`);
+  writeFileSync(
+    growing,
+    `
+    import os from 'node:os';
+    import v8 from 'node:v8';
+    import { setTimeout } from 'node:timers/promises';
+    import { boundYoungGeneration, collectAfterStart } from ${JSON.stringify(begun)};
+    os.availableParallelism = () => ${cores};
+    boundYoungGeneration(() => process.argv[1]);
+    const [percents, { setFlagsFromString }] = [[], v8];
+    let percent;
+    v8.setFlagsFromString = (text) => {
+      percent = /growing-percent=(\\d+)/.exec(text)?.[1] ?? percent;
+      setFlagsFromString(text);
+    };
+    collectAfterStart(() => true);
+    for (const arrays of [0, 200, 0]) {
+      globalThis.kept = Array.from({ length: arrays }, () => new Array(131_072).fill(0.5));
+      for (let round = 0; round < 3; round += 1) await setTimeout(1).then(() => gc());
+      percents.push(Number(percent));
+    }
+    console.log(JSON.stringify(percents));
+  `,
+  );
+  expect(JSON.parse(await text(spawn(process.execPath, [growing]).stdout))).toEqual(expected);
+});
