@@ -37,6 +37,16 @@ function play(moves: (Move | Move[])[], { hasSockets = false, settings = {} }: P
 }
 
 describe('a session that is chosen for a message gets the earlier ones first', () => {
+  test('also one that the socket of the session whose end makes it a recipient has lost', () => {
+    const moves = [
+      ...[logIn('desk'), logIn('script', 'enables resumption'), chat(), logIn('desk'), answer],
+      ...[logIn('phone', 'is available'), answer, answer, act('phone', 'stops reading', 'fills its socket')],
+      ...[{ do: 'log in', resource: 'desk', bindsByIq: true } as const, act('script', 'loses its stream'), chat()],
+      ...[logIn('desk'), act('phone', 'logs out')],
+    ];
+    expect(play(moves, { hasSockets: true }).read('script')).toBe('12');
+  });
+
   test('also while it is detached', () => {
     const { read } = play([
       ...[logIn('desk', 'enables acks'), rest, chat()],

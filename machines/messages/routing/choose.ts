@@ -33,8 +33,8 @@ export function additionalRecipientsOf(host: Host, entry: Entry): readonly Sessi
   const isForLaterLogins = traits.isStorable || entry.isArchived || isOnlyHeld(entry);
   if (!isForLaterLogins && entry.fallbacks.length === 0) return [];
   const open = openFor(host, entry);
-  const chosen = isForLaterLogins ? chosenAgain(entry, open) : fallbacksOf(entry, open);
-  return chosen.filter((session) => entry.isNewTo(session) && !skipsEntry(session, entry));
+  const chosen = isForLaterLogins ? chosenAgain(entry, open) : fallbacksOf(entry, open.filter(isConnected));
+  return chosen.filter((session) => isConnected(session) && entry.isNewTo(session) && !skipsEntry(session, entry));
 }
 
 /** Whether to drop a message whose copies are all lost: it is of no use later, and no other session can take it. If one
@@ -42,7 +42,7 @@ export function additionalRecipientsOf(host: Host, entry: Entry): readonly Sessi
 export function isOutdated(host: Host, entry: Entry): boolean {
   const { traits, isForOneSession } = entry;
   if (!traits.isForTheMoment || isForOneSession) return isForOneSession;
-  const open = openFor(host, entry);
+  const open = openFor(host, entry).filter(isConnected);
   const reach = whetherToFull(traits.routingType, namedIn(open, entry), open);
   const chosen = chosenFor(entry, entry.resourcepart === undefined ? whetherToBare(traits.routingType, open) : reach);
   // An overflowed session would give its copy back at once, and be chosen again without end.
@@ -59,12 +59,14 @@ const isOnlyHeld = ({ account, copies, position, isForOneSession }: Entry): bool
     return isTaking && account.inbox.waiting.stanzaFrom(session, position)?.parcel === copy;
   });
 
-/** The sessions that take messages, and whose filters admit this one. */
+/** The sessions that take messages, and whose filters admit this one. As for a new message, one whose socket has died
+ *  takes part in the choice until its route drains. */
 function openFor({ ports }: Host, entry: Entry): readonly Session[] {
   const admits = ports.filterOf(entry);
-  const isOpen = (session: Session): boolean => !session.isDraining && !session.isDisconnected;
-  return [...entry.account.resources.values()].filter((session) => isOpen(session) && admits?.(session) !== false);
+  return [...entry.account.resources.values()].filter((session) => !session.isDraining && admits?.(session) !== false);
 }
+
+const isConnected = ({ isDisconnected }: Session): boolean => !isDisconnected;
 
 const namedIn = (sessions: readonly Session[], { resourcepart }: Entry): Session | undefined =>
   sessions.find((session) => session.resourcepart === resourcepart);

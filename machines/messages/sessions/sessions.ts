@@ -95,11 +95,12 @@ export function noteDraining(host: Host, session: Session): void {
   advanceLogin(host, session, { type: 'session.ended' });
   const { inbox } = session.account;
   const entries = inbox.noteEnded(session);
+  // Others are chosen from now on, and must get the earlier messages first, also those of which this one has no copy.
+  inbox.isOfferDue = true;
   // Any other copy is about to be lost. A client that is still logging in need not get such a message before that.
   const hasBegun = (other: Session): boolean => hasJoined(other) || inbox.lastGivenTo(other.resourcepart) !== undefined;
   const isDue = (entry: Entry): boolean =>
     entry.copies.some(({ sequence }) => sequence !== undefined) || additionalRecipientsOf(host, entry).some(hasBegun);
-  // The new recipient may also lack earlier messages that this session never had.
   if (entries.some(isDue)) offerUnreceived(host, session.account);
   // The route may wait for a room, and a later message must not overtake its held copies meanwhile (RFC 6120 §10.1).
   if (inbox.waiting.stanzasFor(session).some(({ parcel }) => parcel.entry !== undefined))
