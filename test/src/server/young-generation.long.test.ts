@@ -21,6 +21,7 @@ beforeAll(() => {
     import { text } from 'node:stream/consumers';
     import { boundYoungGeneration } from ${JSON.stringify(begun)};
     os.availableParallelism = () => Number(process.env.CORES ?? 2);
+    Object.defineProperty(process.versions, 'v8', { value: process.env.V8 ?? process.versions.v8 });
     boundYoungGeneration(() => process.argv[1]);
     const told = { pid: process.pid, flags: process.execArgv, args: process.argv.slice(2), heard: await text(process.stdin) };
     if (process.send === undefined) console.log(JSON.stringify(told));
@@ -30,6 +31,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
+const flagsOfServer = ['--max-semi-space-size=16', '--expose-gc'];
 const given = '--max-semi-space-size=32';
 test.skipIf(process.platform === 'win32').each([
   [
@@ -40,16 +42,17 @@ test.skipIf(process.platform === 'win32').each([
   ],
   ['with a size on the command line it keeps that', [given], {}, [given]],
   ['with a size in NODE_OPTIONS it keeps that', [], { NODE_OPTIONS: given }, []],
+  ['V8 13.6 begins on one core as on two', [], { CORES: '1', V8: '13.6.1' }, flagsOfServer],
   [
-    'on one core it marks the heap without other threads',
+    'on one core any other V8 marks the heap without other threads',
     [],
-    { CORES: '1' },
+    { CORES: '1', V8: '12.4.1' },
     ['--max-semi-space-size=16', '--expose-gc', '--no-concurrent-marking'],
   ],
   [
     'on one core it keeps the threads that were asked for',
     ['--concurrent-marking'],
-    { CORES: '1' },
+    { CORES: '1', V8: '12.4.1' },
     ['--concurrent-marking', '--max-semi-space-size=16', '--expose-gc'],
   ],
 ])('heap: %s', async (_, flags, env, expected) => {
@@ -92,9 +95,9 @@ test.skipIf(process.platform === 'win32')('heap: the environment stays, also whe
 });
 
 test.skipIf(process.platform === 'win32' || !process.versions.v8.startsWith('13.6.')).each([
-  { cores: 1, expected: ['--no-separate-gc-phases'] },
+  { cores: 1, expected: ['--no-concurrent-marking', '--no-separate-gc-phases'] },
   { cores: 2, expected: [] },
-])('heap: on $cores cores V8 takes $expected after the first collection', async ({ cores, expected }) => {
+])('heap: on $cores cores V8 takes $expected once the heap is large', async ({ cores, expected }) => {
   const started = join(directory, `started-${cores}.mjs`);
   writeFileSync(
     started,
@@ -102,49 +105,27 @@ test.skipIf(process.platform === 'win32' || !process.versions.v8.startsWith('13.
     import os from 'node:os';
     import v8 from 'node:v8';
     import { mock } from 'node:test';
+    import { setImmediate } from 'node:timers/promises';
     import { boundYoungGeneration, collectAfterStart } from ${JSON.stringify(begun)};
     os.availableParallelism = () => ${cores};
     boundYoungGeneration(() => process.argv[1]);
     mock.timers.enable({ apis: ['setTimeout'] });
     collectAfterStart(() => true);
     const spy = mock.method(v8, 'setFlagsFromString');
-    mock.timers.runAll();
-    console.log(JSON.stringify(spy.mock.calls.flatMap((call) => call.arguments)));
+    const taken = [];
+    for (const megabytes of [0, 120]) {
+      globalThis.kept = Array.from({ length: megabytes }, () => new Array(131_072).fill(0.5));
+      for (let round = 0; round < 4; round += 1) {
+        mock.timers.runAll();
+        gc();
+        await setImmediate();
+      }
+      taken.push(spy.mock.calls.flatMap((call) => call.arguments));
+    }
+    console.log(JSON.stringify(taken));
   `,
   );
   const child = spawn(process.execPath, ['--no-warnings', started]);
   const [output, complaints] = await Promise.all([text(child.stdout), text(child.stderr)]);
-  expect({ flags: JSON.parse(output) as unknown, complaints }).toEqual({ flags: expected, complaints: '' });
-});
-
-test.skipIf(process.platform === 'win32').each([
-  { cores: 1, expected: [70, 100, 70] },
-  { cores: 2, expected: [100, 100, 100] },
-])('heap: on $cores cores a small, a large and a small heap grow by $expected %', async ({ cores, expected }) => {
-  const growing = join(directory, `growing-${cores}.mjs`);
-  writeFileSync(
-    growing,
-    `
-    import os from 'node:os';
-    import v8 from 'node:v8';
-    import { setTimeout } from 'node:timers/promises';
-    import { boundYoungGeneration, collectAfterStart } from ${JSON.stringify(begun)};
-    os.availableParallelism = () => ${cores};
-    boundYoungGeneration(() => process.argv[1]);
-    const [percents, { setFlagsFromString }] = [[], v8];
-    let percent;
-    v8.setFlagsFromString = (text) => {
-      percent = /growing-percent=(\\d+)/.exec(text)?.[1] ?? percent;
-      setFlagsFromString(text);
-    };
-    collectAfterStart(() => true);
-    for (const arrays of [0, 200, 0]) {
-      globalThis.kept = Array.from({ length: arrays }, () => new Array(131_072).fill(0.5));
-      for (let round = 0; round < 3; round += 1) await setTimeout(1).then(() => gc());
-      percents.push(Number(percent));
-    }
-    console.log(JSON.stringify(percents));
-  `,
-  );
-  expect(JSON.parse(await text(spawn(process.execPath, [growing]).stdout))).toEqual(expected);
+  expect({ flags: JSON.parse(output) as unknown, complaints }).toEqual({ flags: [[], expected], complaints: '' });
 });
