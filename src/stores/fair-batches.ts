@@ -133,8 +133,8 @@ function takeItem<Item>(entry: Entry<Item>): Item {
   return item;
 }
 
-/** Unlinks the first entries of a line as far as they are in a batch. Another line's turn may have taken them there, and
- *  under overload they would pile up until this line's own. */
+/** Unlinks the first entries of a line as far as they are in a batch. Another line's turn may have taken them there,
+ *  and under overload they would pile up until this line's own. */
 function dropMoved<Item>(line: Line<Item>): void {
   for (let entry = line.first; entry !== undefined && entry.behind === undefined; entry = line.first) {
     line.first = entry.next;
