@@ -4,7 +4,8 @@
 import { Element, parse } from 'ltx';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { isPortable, mayBeUnportable, portableCopyOf } from '../../../machines/stanzas/portable.ts';
-import type { OfflineMessage, OfflinePage } from '../store/store.ts';
+import type { LastItem } from '../store/node-operations.ts';
+import type { OfflinePage } from '../store/store.ts';
 import { serialize } from './writer.ts';
 
 const changed = new WeakSet<Element>();
@@ -53,15 +54,28 @@ const XML_FIELDS: ReadonlySet<string> = new Set(['xml', 'request', 'vcard', 'def
 export function withPortableXml<T>(data: T, isXml = false): T {
   if (typeof data === 'string') return isXml ? (portableXml(data) as T) : data;
   if (typeof data !== 'object' || data === null || ArrayBuffer.isView(data)) return data;
-  const isList = Array.isArray(data);
-  let copy: T | undefined;
-  for (const key in data) {
-    const value = withPortableXml(data[key], isList ? isXml : XML_FIELDS.has(key));
-    if (Object.is(value, data[key])) continue;
-    copy ??= isList ? ([...data] as T) : { ...data };
-    copy[key] = value;
+  return Array.isArray(data) ? (withPortableItems(data, isXml) as T) : withPortableFields(data);
+}
+
+/** `for…in` would make a string of each index, and a login reads hundreds of items. */
+function withPortableItems(items: readonly unknown[], isXml: boolean): readonly unknown[] {
+  let copy: unknown[] | undefined;
+  for (let index = 0; index < items.length; index += 1) {
+    const item = withPortableXml(items[index], isXml);
+    if (!Object.is(item, items[index])) (copy ??= [...items])[index] = item;
   }
-  return copy ?? data;
+  return copy ?? items;
+}
+
+function withPortableFields<T extends object>(record: T): T {
+  let copy: T | undefined;
+  for (const key in record) {
+    const [field, isXml] = [record[key], XML_FIELDS.has(key)];
+    if (!isXml && typeof field !== 'object') continue;
+    const value = withPortableXml(field, isXml);
+    if (!Object.is(value, field)) (copy ??= { ...record })[key] = value;
+  }
+  return copy ?? record;
 }
 
 /** The operations of a store whose replies have XML that users have written. */
@@ -74,12 +88,14 @@ const READS: ReadonlySet<string> = new Set([
   'roster.read',
 ]);
 
-const isPlain = ({ xml }: OfflineMessage): boolean => !mayBeUnportable(xml);
+const isPlain = ({ xml }: { readonly xml: string }): boolean => !mayBeUnportable(xml);
 
 /** The reply of a store to an operation, made portable. A document of which nothing is left is missing. */
 export function portableReply<T>(op: string | undefined, reply: T): T | null {
   if (op === 'document.read' && typeof reply === 'string' && reply !== '') return (portableXml(reply) as T) || null;
-  // A page of stored messages has many small records, and nearly never one to change.
+  // These replies have many small records, and nearly never one to change.
+  if (op === 'item.last' && (reply as readonly LastItem[] | null)?.every(({ item }) => isPlain(item)) === true)
+    return reply;
   if (op === 'offline.read' && (reply as OfflinePage | null)?.messages?.every(isPlain) === true) return reply;
   return op !== undefined && READS.has(op) ? withPortableXml(reply) : reply;
 }
