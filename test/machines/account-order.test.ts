@@ -336,6 +336,15 @@ test.each([
   expect(readInTime('phone')).toBe('1');
 });
 
+test('a copy that was held behind the store goes before what is stored once that is read', () => {
+  const moves = [
+    ...[chat(), logIn('desk'), chat(), logIn('phone', 'enables resumption'), logIn('script')],
+    ...[act('phone', 'loses its stream'), act('script', 'is available'), rest, chat(), logIn('desk')],
+    ...[act('script', 'stops reading'), ack('desk'), act('script', 'logs out'), act('phone', 'resumes'), rest],
+  ];
+  expect(play(moves, { hasSockets: true, settings: { window: 1 } }).read('phone')).toBe('123');
+});
+
 describe('the limits', () => {
   const first = [logIn('desk', 'enables acks', 'raises its priority'), logIn('phone', 'is available'), rest, chat()];
 

@@ -68,6 +68,9 @@ function sendPage(host: Host, session: Session, page: Page, { version, mark }: R
   if (more) return advanceDelivery(host, session, { type: hasAny ? 'page.sent' : 'page.outdated' });
   cursor.noteRead(version);
   const isOutdated = version !== account.inbox.storedVersion;
+  // A full socket may keep the held stanzas waiting, and they are older than what is stored from now on.
+  if (!isOutdated)
+    cursor.heldAhead = Math.max(cursor.heldAhead, account.inbox.waiting.lastBefore(session, Infinity)?.position ?? 0);
   advanceDelivery(host, session, { type: isOutdated ? 'page.outdated' : 'reading.ended' });
 }
 
