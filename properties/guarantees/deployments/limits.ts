@@ -26,17 +26,19 @@ const isEventFor = (step: Step, user: string): boolean =>
 function mostWaiting(user: string, { rounds, traits }: History): number {
   const clients = CLIENTS.filter((each) => bareOf(each) === user);
   const givesReceipts = clients.every((jid) => !traits[jid]?.some((each) => ['withholds', 'miscounts'].includes(each)));
-  let [waiting, most] = [0, 1];
+  let [waiting, most, hasEvent] = [0, 1, false];
   for (const [index, round] of rounds.entries()) {
     const events = round.filter((step) => isEventFor(step, user)).length;
     waiting += events + sum(round.map((step) => storedBy(step, user)));
-    // A room's event is stored only while less than half of the limit waits.
-    most = Math.max(most, events > 0 ? 2 * waiting : waiting);
+    hasEvent ||= events > 0;
+    // A room's event is stored only while less than half of the limit waits. A session may hold it for some rounds.
+    most = Math.max(most, hasEvent ? 2 * waiting : waiting);
     const sessions = clients.map((each) => stepsBySession(rounds.slice(0, index + 1).flat(), each).at(-1) ?? []);
     const takes = sessions.some(
       (steps) => stateAfter(steps) === 'connected' && !(steps.at(-1) ?? AT_LOGIN).hasOptedOut,
     );
-    if (givesReceipts && takes && sessions.every((steps) => stateAfter(steps) !== 'detached')) waiting = 0;
+    const isEmptied = givesReceipts && takes && sessions.every((steps) => stateAfter(steps) !== 'detached');
+    if (isEmptied) [waiting, hasEvent] = [0, false];
   }
   return most;
 }

@@ -164,3 +164,12 @@ test('sessions end in each way, and nearly each way meets each state of presence
     ),
   ).toEqual([]);
 });
+
+test("the lowest offline limit has room for a room's events that reach the store behind a later chat", () => {
+  const [phone, desk, romeo] = ['juliet@verona.test/phone', 'juliet@verona.test/desk', 'romeo@verona.test/phone'];
+  const speak = { by: romeo, does: 'speak', room: 'garden@rooms.verona.test' } as const;
+  const chat = { by: romeo, does: 'message', to: 'juliet@verona.test', type: 'chat', content: 'text' } as const;
+  const away = [phone, desk].map((by) => ({ by, does: 'disconnect' }) as const);
+  const history = { traits: { [phone]: ['resumes'], [desk]: ['resumes'] }, rounds: [away, [speak], [speak], [chat]] };
+  expect(lowestLimits['offline.limit'](history as never)).toBe(6);
+});
