@@ -304,13 +304,13 @@ test('messages are set aside in their order, although the last client has read t
 
 test("a failed login's message goes to the client that it names, and the next login is not owed its row", () => {
   const expire = (kind: string, resource: string): Move => ({ do: 'expire', kind, resource });
-  const { read } = play([
+  const { read, allowances } = play([
     ...[logIn('phone'), logIn('script', 'is available'), expire('offlineWait', 'phone'), answer],
     ...[act('script', 'is unavailable'), chat(), chat({ to: 'phone' })],
     ...[{ do: 'log in', resource: 'script', bindsByIq: true } as const, expire('loginWait', 'script')],
     ...[logIn('phone'), act('script', 'enables acks'), logIn('script'), rest],
   ]);
-  expect([read('phone#2'), read('script#3')]).toEqual(['2', '']);
+  expect([read('phone#2'), read('script#3'), allowances.has('requeued')]).toEqual(['2', '', true]);
 });
 
 test('a name goes on with the message of its failed login, also if a desk that opted out still holds that', () => {

@@ -320,8 +320,9 @@ export class Judge {
     const isKept = ({ message }: (typeof rows)[number]): boolean =>
       !isRequeued(this.#world, message)
       || this.#receiversOf(message).every((client) => client.resource !== this.#message(message).to);
+    const hasHadLast = (some: typeof rows): boolean => some.slice(-1).every(hasHad);
     if (rows.slice(0, -1).some(({ message }) => settled.includes(message) && !isRequeued(this.#world, message)))
-      this.#verdict('T3 a name goes on', rows.filter(isKept).slice(-1).every(hasHad));
+      this.#verdict('T3 a name goes on', hasHadLast(rows) || (hasHadLast(rows.filter(isKept)) && 'requeued'));
   }
 
   /** Whether a message needs no further client. The sessions of one resource are one device. */
