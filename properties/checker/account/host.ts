@@ -169,16 +169,18 @@ export class Host {
     else if (ends || type === 'stream.lost') this.#endSession(client, type === 'stream.lost');
     else if (type === 'session.resumed') client.phase = 'open';
     this.#take({ ...event, session });
-    if (type === 'session.resumed' && this.#stillHoldsCopy(client)) client.awayUpTo = this.world.accepted;
+    if (type === 'session.resumed' && isEligible(client))
+      client.awayUpTo = Math.max(
+        client.awayUpTo,
+        upTo(this.world.accepted).findLast((each) => this.#isHeld(each)) ?? 0,
+      );
   }
 
-  /** Whether a session that has resumed is still behind: the newest message is neither written nor in the store. */
-  #stillHoldsCopy(client: Client): boolean {
-    const { accepted, clients, requests, store } = this.world;
-    if (accepted === 0) return false;
-    const isStored = [...store.rows, ...requests].some((each) => 'message' in each && each.message === accepted);
-    const isWritten = clients.some(({ written }) => written.includes(accepted));
-    return isEligible(client) && !isStored && !isWritten && this.judge.isOwed(accepted);
+  /** Whether a message is owed, and neither written nor in the store. */
+  #isHeld(number: number): boolean {
+    const { clients, requests, store } = this.world;
+    const isStored = [...store.rows, ...requests].some((each) => 'message' in each && each.message === number);
+    return !isStored && !clients.some(({ written }) => written.includes(number)) && this.judge.isOwed(number);
   }
 
   #endSession(client: Client, isCutOff = false): void {

@@ -321,7 +321,8 @@ export class Judge {
       !isRequeued(this.#world, message)
       || this.#receiversOf(message).every((client) => client.resource !== this.#message(message).to);
     const hasHadLast = (some: typeof rows): boolean => some.slice(-1).every(hasHad);
-    if (rows.slice(0, -1).some(({ message }) => settled.includes(message) && !isRequeued(this.#world, message)))
+    const isFromEarlier = (row: (typeof rows)[number]): boolean => settled.includes(row.message) && hasHad(row);
+    if (rows.slice(0, -1).some((row) => isFromEarlier(row) && !isRequeued(this.#world, row.message)))
       this.#verdict('T3 a name goes on', hasHadLast(rows) || (hasHadLast(rows.filter(isKept)) && 'requeued'));
   }
 

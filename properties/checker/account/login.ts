@@ -33,7 +33,13 @@ export function noteYetToRead({ clients, taken }: World, client: Client, receive
   const early = received.filter((number) => isEarly(number) && !taken.includes(number));
   if (early.length > 0) client.yetToRead = [...(client.yetToRead ?? []), ...early];
   const isLeft = (number: number): boolean => isEarly(number) || !received.includes(number);
-  for (const other of clients) if (other.yetToRead !== undefined) other.yetToRead = other.yetToRead.filter(isLeft);
+  const found = clients.flatMap(({ yetToRead = [] }) => yetToRead.filter((number) => !isLeft(number)));
+  for (const other of clients) {
+    if (other.yetToRead !== undefined) other.yetToRead = other.yetToRead.filter(isLeft);
+    // This receipt is the first that deletes the row, and a client that is here already may be reading that too.
+    const isBeside = found.length > 0 && other !== client && isLive(other);
+    if (isBeside) other.settled = other.settled.filter((number) => !found.includes(number));
+  }
 }
 
 function loseWritten(client: Client): void {
