@@ -5,7 +5,7 @@ import { settleCopy } from '../messages/routing/copies.ts';
 import { advanceLogin } from '../messages/sessions/early.ts';
 import { advanceEntry } from '../messages/routing/entries.ts';
 import type { Parcel } from '../messages/entry.ts';
-import { schedule, takeHeld } from '../messages/order/held.ts';
+import { schedule, scheduleAllPostponed, takeHeld } from '../messages/order/held.ts';
 import type { Account, Copy, Entry, Host, Removal, Session, StoredCopy } from '../messages/host.ts';
 import { releasePage } from '../messages/offline/pages.ts';
 import { awaitStored, settleStored, takeReceipt } from '../messages/offline/removals.ts';
@@ -93,6 +93,7 @@ export function takeSessionEvent(host: DeliveryHost, session: BoundSession, even
 
 function loseHeld(host: Host, session: Session, isLost: (parcel: Parcel) => boolean): void {
   for (const { receipt } of takeHeld(host, session, isLost)) receipt?.(false);
+  scheduleAllPostponed(host, session.account);
 }
 
 export type AccountDeliveryEvent =

@@ -2,7 +2,7 @@
  *  has a full socket. A message is also held behind earlier ones from its sender, even if they go to different
  *  sessions. Spec: RFC 6120 §10.1, THEOREMS T4. Not here: the queues (backlog.ts), the turns (turns.ts). @module */
 import type { Parcel } from '../entry.ts';
-import type { Account, Entry, HeldMessage, HeldStanza, Host, Session } from '../host.ts';
+import type { Account, Copy, Entry, HeldMessage, HeldStanza, Host, Session } from '../host.ts';
 
 /** Writes a stanza to a session, or holds it while the session is held back or has earlier stanzas waiting. */
 export function put(host: Host, session: Session, parcel: Parcel): void {
@@ -98,6 +98,19 @@ export function placeAmongHeld({ account: { inbox, resources }, position }: Entr
 export function writeHeld(host: Host, { session, parcel }: HeldStanza): void {
   if (session.isDraining && (parcel.receipt !== undefined || session.isHeldBack)) parcel.receipt?.(false);
   else host.ports.write(session, parcel);
+  const { entry } = parcel as Partial<Copy>;
+  if (entry !== undefined && session.account.inbox.hasOrphans) schedulePostponed(host, entry);
+}
+
+/** Has the oldest message of a sender set aside before this step ends, if that has only waited for earlier ones. */
+export function schedulePostponed({ inboxes }: Host, { account, senders: [sender = ''] }: Entry): void {
+  const [oldest] = account.inbox.awaitedFrom(sender);
+  if (oldest?.isPostponed === true) (inboxes.dueIn(account).toSetAside ??= new Set()).add(sender);
+}
+
+/** The same for each sender of an account. */
+export function scheduleAllPostponed(host: Host, { inbox }: Account): void {
+  for (const [entry] of inbox.orphans) if (entry.isPostponed) schedulePostponed(host, entry);
 }
 
 /** Takes some of the stanzas that are held for a session out of the backlog. */

@@ -4,7 +4,7 @@
 import type { AnyInboxEvent } from '../inbox.ts';
 import { stepInbox } from '../inbox.ts';
 import type { InboxStep } from '../entry.ts';
-import { hold, placeAmongHeld, schedule, scheduleNext } from '../order/held.ts';
+import { hold, placeAmongHeld, schedule, scheduleNext, schedulePostponed } from '../order/held.ts';
 import type { Copy, Entry, Host } from '../host.ts';
 import { mayComeBack } from '../order/orphaned-entries.ts';
 import { memoized } from '../../engine/memoized-step.ts';
@@ -33,12 +33,6 @@ export function advanceEntry(host: Host, entry: Entry, event: AnyInboxEvent, cop
   if (wasAwaited || mayRelease || entry.isPostponed) schedulePostponed(host, entry);
   if (entry.isSettled) host.ports.left(entry);
   return step.effects;
-}
-
-/** Has the oldest message of a sender set aside before this step ends, if that has only waited for earlier ones. */
-export function schedulePostponed({ inboxes }: Host, { account, senders: [sender = ''] }: Entry): void {
-  const [oldest] = account.inbox.awaitedFrom(sender);
-  if (oldest?.isPostponed === true) (inboxes.dueIn(account).toSetAside ??= new Set()).add(sender);
 }
 
 function requeue(host: Host, entry: Entry): void {

@@ -3,8 +3,8 @@
  *  of the last copy (decide.ts). @module */
 import { additionalRecipientsOf } from './choose.ts';
 import { addCopy, isForAside, sendCopies } from './copies.ts';
-import { advanceEntry, schedulePostponed } from './entries.ts';
-import { schedule } from '../order/held.ts';
+import { advanceEntry } from './entries.ts';
+import { schedule, scheduleAllPostponed } from '../order/held.ts';
 import type { Account, Entry, Host, Session } from '../host.ts';
 import { advanceReceiver, hasJoined } from '../sessions/joining.ts';
 import { endWait, startOfflineDelivery } from '../stored.ts';
@@ -30,7 +30,7 @@ export function offerUnreceived(host: Host, account: Account): void {
   inbox.isOfferDue = false;
   // A single session has every copy, unless one is still in the socket of a session that has ended.
   if (resources.size > 1 || inbox.hasOrphans) for (const entry of inbox.entries()) requeueForOffer(host, entry);
-  for (const [entry] of inbox.orphans) if (entry.isPostponed) schedulePostponed(host, entry);
+  scheduleAllPostponed(host, account);
   schedule(host, account);
 }
 
