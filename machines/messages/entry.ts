@@ -202,9 +202,9 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
     return this.#receivers;
   }
 
-  /** Takes back a receipt that has proved doubtful. The last one stays, since the machine has counted it. */
+  /** Takes back a receipt that has proved doubtful. After the last one, the machine must get `receipt.withdrawn`. */
   forgetReceiver(resourcepart: string): void {
-    if (this.#receivers.length > 1) this.#receivers = this.#receivers.filter((name) => name !== resourcepart);
+    this.#receivers = this.#receivers.filter((name) => name !== resourcepart);
   }
 
   /** Whether a session has no copy of the message, and has received none. */

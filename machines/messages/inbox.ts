@@ -36,7 +36,9 @@ export type InboxEvent =
 export type AnyInboxEvent =
   | InboxEvent
   /** A copy is in the transport of a client that doesn't acknowledge. */
-  | { readonly type: 'copy.written' };
+  | { readonly type: 'copy.written' }
+  /** The only client that has seen the message has ended during its login, so it may have missed it. */
+  | { readonly type: 'receipt.withdrawn' };
 
 /** The count of the message's copies. */
 export interface InboxContext {
@@ -51,6 +53,7 @@ const receipt = { spec: ['XEP-0198 §4', 'DESIGN D11'] } as const;
 const loss = { spec: ['XEP-0198 §5', 'DESIGN D11'] } as const;
 const choice = { spec: ['RFC 6121 §8.5.2.1.1', 'XEP-0198 §5'] } as const;
 const aside = { spec: 'DESIGN D10' } as const;
+const login = { spec: 'DESIGN D22' } as const;
 
 /** The outcomes of a decision. */
 const decided = {
@@ -161,6 +164,7 @@ export const inboxMachine = setup({
       on: {
         ...whileSent,
         'client.available': { target: 'received', meta: aside },
+        'receipt.withdrawn': { target: 'sent', meta: login, actions: 'requeue' },
         'copy.seen': [
           { target: 'aside', guard: 'isLast', meta: aside, actions: ['noteSettled', 'setAside'] },
           { meta: aside, actions: 'noteSettled' },

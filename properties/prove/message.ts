@@ -57,6 +57,7 @@ const happenings: readonly Happening[] = [
   ['another session would be chosen', 'sessions.changed', isSent, {}],
   ['it has moved with a receipt', 'receipt.restored', `(and ${isSent} (not seen) (not written))`, { seen: 'true' }],
   ['a client that has seen it becomes available', 'client.available', 'seen', { received: 'true' }],
+  ['the only client that has seen it fails its login', 'receipt.withdrawn', 'seen', { seen: 'false' }],
 ];
 
 /** What the core does about an effect. For `offer` it sends copies or none, which may happen anyway. */

@@ -323,6 +323,17 @@ test('a name goes on with the message of its failed login, also if a desk that o
   expect(read('script#3')).toBe('2');
 });
 
+test("a failed login's message is unreceived again if it is still in memory, and has one row", () => {
+  const { read } = play([
+    ...[logIn('script', 'enables acks'), chat(), chat(), logIn('desk', 'enables acks'), answer, ack('script', 1)],
+    ...[act('desk', 'opts out'), { do: 'log in', resource: 'script', bindsByIq: true } as const],
+    ...[{ do: 'expire', kind: 'offlineWait', resource: 'script' } as const, logIn('phone')],
+    ...[{ do: 'expire', kind: 'loginWait', resource: 'script' } as const, act('script', 'enables acks')],
+    ...[logIn('script'), rest],
+  ]);
+  expect([read('script#3'), read('tablet')]).toEqual(['2', '12']);
+});
+
 test.each([
   { when: 'as a fallback', wait: [] },
   { when: 'beside a detached script', wait: [{ do: 'expire', kind: 'offlineWait', resource: 'phone' } as const] },
@@ -343,6 +354,26 @@ test('a copy that was held behind the store goes before what is stored once that
     ...[act('script', 'stops reading'), ack('desk'), act('script', 'logs out'), act('phone', 'resumes'), rest],
   ];
   expect(play(moves, { hasSockets: true, settings: { window: 1 } }).read('phone')).toBe('123');
+});
+
+test.each<Partial<Message>>([{}, { to: 'phone' }, { type: 'headline' }])(
+  'a copy that is held behind the store goes before what is set aside during that read: %j',
+  (held) => {
+    const moves = [
+      ...[chat(), chat(), logIn('script'), logIn('phone', 'enables resumption', 'loses its stream'), chat(held)],
+      ...[act('script', 'is available'), rest, chat(), logIn('desk'), act('script', 'stops reading'), ack('desk')],
+      ...[act('script', 'logs out'), act('phone', 'resumes'), rest],
+    ];
+    expect(play(moves, { hasSockets: true, settings: { window: 1 } }).read('phone')).toBe('134');
+  },
+);
+
+test('a chat is not set aside while a dead socket gives back an earlier message for the same name', () => {
+  const moves = [
+    ...[logIn('script'), chat(), rest, chat({ type: 'normal', to: 'script' }), chat({ to: 'script' })],
+    ...[logIn('desk'), logIn('script'), rest],
+  ];
+  expect(play(moves, { hasSockets: true }).read('script#2')).toBe('23');
 });
 
 describe('the limits', () => {
@@ -383,6 +414,16 @@ describe('the limits', () => {
     const [gone, stays] = [[], [rest]].map((pause) => play([...early, pause, act('phone', 'opts out')]));
     expect([gone?.read('tablet'), gone?.allowances.has('left-aside')]).toEqual(['1', true]);
     expect([stays?.read('tablet'), stays?.allowances.has('left-aside')]).toEqual(['', false]);
+  });
+
+  test('left-aside: also to two clients that read the store together', () => {
+    const { read, allowances } = play([
+      { do: 'log in', resource: 'phone', bindsByIq: true },
+      ...['offlineWait', 'loginWait'].map((kind) => ({ do: 'expire', kind, resource: 'phone' }) as Move),
+      ...[answer, chat(), act('phone', 'asks for a session', 'enables acks', 'is available'), ack('phone')],
+      ...[act('phone', 'logs out'), logIn('script', 'is available'), logIn('tab', 'is available'), rest],
+    ]);
+    expect([read('script'), read('tab'), allowances.has('left-aside')]).toEqual(['1', '1', true]);
   });
 
   test('left-aside: also if a script without presence has had the message too', () => {

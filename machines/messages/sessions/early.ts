@@ -118,16 +118,26 @@ function* loginsBeside({ account, resourcepart }: Session): Generator<EarlyMessa
   for (const [name, { early }] of account.resources) if (early !== undefined && name !== resourcepart) yield early;
 }
 
-function requeue({ ports }: Host, session: Session, { messages }: EarlyMessages): void {
+function requeue(host: Host, session: Session, { messages }: EarlyMessages): void {
   // This client may have missed its early messages, so remove it from their receivers.
   const withoutOwn = (each: EarlyMessage): EarlyMessage =>
     each.receivers ? { ...each, receivers: each.receivers.filter((name) => name !== session.resourcepart) } : each;
   for (const other of loginsBeside(session)) other.messages = other.messages.map(withoutOwn);
-  // A first entry that is set aside behind its second one would have the next login of this name skip both.
   const origins = new Set(messages.flatMap(({ origin }) => origin ?? []));
+  const unreceived = new Set<number | undefined>();
   for (const entry of origins.size > 0 ? session.account.inbox.entries() : [])
-    if (origins.has(entry.position)) entry.forgetReceiver(session.resourcepart);
-  for (const each of messages) ports.requeueEarly(session, withoutOwn(each));
+    if (origins.has(entry.position) && withdrawReceipt(host, entry, session)) unreceived.add(entry.position);
+  for (const each of messages) if (!unreceived.has(each.origin)) host.ports.requeueEarly(session, withoutOwn(each));
+}
+
+/** Takes a failed login's receipt from a message that is still in memory, or the next login of its name would skip it.
+ *  @returns whether the message is now unreceived, so that it need not enter the inbox a second time */
+function withdrawReceipt(host: Host, entry: Entry, { resourcepart }: Session): boolean {
+  entry.forgetReceiver(resourcepart);
+  if (entry.receivers.length > 0 || !entry.state.hasTag('seen')) return false;
+  advanceEntry(host, entry, { type: 'receipt.withdrawn' });
+  if (entry.isPostponed) advanceEntry(host, entry, { type: 'copy.lost' });
+  return true;
 }
 
 function writeAgain({ ports }: Host, session: Session, early: EarlyMessages): void {

@@ -65,6 +65,7 @@ export const inboxCheck = checkAlone<Field, keyof typeof statements>({
     occurs('another session would be chosen', 'sessions.changed', isSent),
     occurs('it has moved with a receipt', 'receipt.restored', (of) => isSent(of) && of.isSeen + of.isWritten === 0),
     occurs('a client that has seen it becomes available', 'client.available', ({ isSeen }) => isSeen === 1),
+    occurs('the only client that has seen it fails its login', 'receipt.withdrawn', ({ isSeen }) => isSeen === 1),
   ],
   remember(memory, { event: { type } }, orders) {
     memory.isNew = Number(type === 'store.refused' || orders.includes('decideAgain'));
@@ -74,6 +75,7 @@ export const inboxCheck = checkAlone<Field, keyof typeof statements>({
     if (type === 'copy.written') memory.isWritten = 1;
     else if (type.startsWith('copy.')) memory.copies = Math.max(0, memory.copies + (type === 'copy.sent' ? 1 : -1));
     if (type === 'copy.seen' || type === 'receipt.restored') memory.isSeen = 1;
+    if (type === 'receipt.withdrawn') memory.isSeen = 0;
     memory.end = ends.indexOf(endOf(type, memory));
     if (memory.end !== 0) Object.assign(memory, { isDue: 0, copies: 0, isSeen: 0 });
     if (memory.copies === 0 || memory.isSeen === 1) memory.isWritten = 0;
@@ -82,7 +84,8 @@ export const inboxCheck = checkAlone<Field, keyof typeof statements>({
     const isLast = (type === 'copy.lost' || type === 'copy.seen') && copies <= 1;
     if (isLast && (isSeen === 1 || type === 'copy.seen')) return { statement: 'T3.aside', oneOf: [['setAside']] };
     if (isLast) return { statement: 'T3 never nowhere', oneOf: [['requeue']] };
-    if (type === 'sessions.changed') return { statement: 'follows the sessions', oneOf: [['requeue']] };
+    if (type === 'sessions.changed' || type === 'receipt.withdrawn')
+      return { statement: 'follows the sessions', oneOf: [['requeue']] };
     if (type !== 'turn.begun') return { statement: 'T3 never nowhere', oneOf: nothing };
     return copies > 0
       ? { statement: 'follows the sessions', oneOf: [['offer']] }
