@@ -132,7 +132,9 @@ export function abandonAccount(kernel: Kernel, { messages, backlog }: MovedAccou
   const held = backlog.flatMap((each) => ('to' in each ? { at, ...each } : []));
   for (const owed of [...messages, ...held]) {
     const [stanza, to] = [parse(owed.xml), unpackJid(owed.to)];
-    if (stanza.name === 'message' && idIn(stanza, to.bare) === undefined) admitLost(kernel, stanza, to, owed.at);
+    const event = { hasEnded: owed.hasEnded === true };
+    if (stanza.name === 'message' && idIn(stanza, to.bare) === undefined)
+      admitLost(kernel, stanza, to, owed.at, { event });
   }
 }
 

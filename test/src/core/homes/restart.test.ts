@@ -19,12 +19,18 @@ let store: Store;
 /** The operations that fail. */
 let failing: Pick<RegExp, 'test'> | undefined;
 let world: InProcess;
+/** What the running core has asked of the store. */
+let requests: { op: string; xml?: string }[];
 
 /** Starts the next core a minute later. The former one ends as in a crash, unless it was stopped. */
 async function start(epoch: number, observer?: Observer, isTolerant = false): Promise<void> {
-  const perform = (request: { op: string }) =>
-    failing?.test(request.op) === true ? Promise.reject(new Error('the disk fails')) : store.perform(request as never);
-  const config = { archive: {}, recovery: { epoch, acrossRestarts: true } };
+  requests = [];
+  const perform = (request: { op: string }) => {
+    requests.push(request);
+    if (failing?.test(request.op) === true) return Promise.reject(new Error('the disk fails'));
+    return store.perform(request as never);
+  };
+  const config = { archive: {}, sharesEvents: true, recovery: { epoch, acrossRestarts: true } };
   world = new InProcess({ config, store: { ...store, perform } as Store });
   world.tolerant = isTolerant;
   if (observer !== undefined) world.core.observe(observer);
@@ -36,6 +42,16 @@ async function start(epoch: number, observer?: Observer, isTolerant = false): Pr
 async function order(type: 'server.starting' | 'server.stopping' | 'server.stopped'): Promise<void> {
   world.feed({ type });
   await world.settle();
+}
+
+/** Stops the core, and leaves its notes as one of two workers would. */
+async function stopWithTwoWorkers(): Promise<void> {
+  await order('server.stopping');
+  await order('server.stopped');
+  for (const note of (await store.perform({ op: 'note.list', shard: 0 } as never)) as unknown as readonly Note[]) {
+    const text = note.text.replace('"shards":1', '"shards":2');
+    await store.perform({ op: 'note.write', shard: 0, ...note, text } as never);
+  }
 }
 
 async function retry(): Promise<void> {
@@ -156,12 +172,7 @@ describe('messages of a detached session', () => {
   });
 
   test.each([undefined, /archive.read/])('outlast another number of workers, where %s fails', async (operations) => {
-    await order('server.stopping');
-    await order('server.stopped');
-    for (const note of (await store.perform({ op: 'note.list', shard: 0 } as never)) as unknown as readonly Note[]) {
-      const text = note.text.replace('"shards":1', '"shards":2');
-      await store.perform({ op: 'note.write', shard: 0, ...note, text } as never);
-    }
+    await stopWithTwoWorkers();
     failing = operations;
     await start(2, undefined, true);
     failing = undefined;
@@ -211,10 +222,28 @@ test('a message that is set aside after a restart has the time of its arrival', 
   expect(page.messages.map(({ at }) => at)).toEqual([arrivedAt]);
 });
 
+test("a login that fails after a restart doesn't store a message twice that a detached desk still has", async () => {
+  const enable = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
+  const desk = await send(await world.connect('juliet', 'desk'), enable);
+  const bind = '<bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"><resource>script</resource></bind>';
+  const script = await send(await world.logIn('juliet'), `<iq type="set" id="bind">${bind}</iq>`);
+  await send(script, '<iq type="get" id="ping"><ping xmlns="urn:xmpp:ping"/></iq>');
+  await logIn('romeo', chat('early'));
+  await send(script, enable);
+  expect(written().filter((xml) => xml.includes('<body>early</body>'))).toHaveLength(2);
+  for (const client of [desk, script]) client.drop();
+  await order('server.stopping');
+  await order('server.stopped');
+  await start(2);
+  for (const name of ['script', 'desk']) await send(await world.connect('juliet', name), '</stream:stream>');
+  const page = await store.perform({ op: 'offline.read', account, after: 0, maxBytes: 100_000 });
+  expect(page.messages).toHaveLength(1);
+});
+
 test.each([
   { state: 'undecided', hasDesk: false },
   { state: 'held', hasDesk: true },
-])("a subscriber in the room reads a line that is $state across a restart and her opt-out", async ({ hasDesk }) => {
+])('a subscriber in the room reads a line that is $state across a restart and her opt-out', async ({ hasDesk }) => {
   const inRoom = (xml: string) => xml.replace(room, 'tomb@rooms.localhost');
   const romeo = await logIn('romeo', enter('Romeo') + inRoom(configure({ persistentroom: 1 })));
   await send(await logIn('juliet', inRoom(subscribe('Juliet'))), '</stream:stream>');
@@ -235,6 +264,22 @@ test.each([
   const count = () => written().filter((xml) => /^<(message|presence|iq)/.test(xml)).length;
   for (let page = 0; page < 2; page += 1) await send(resumed, `<a xmlns="urn:xmpp:sm:3" h="${count()}"/>`);
   expect(await heard(resumed)).toContain('line');
+});
+
+test("an event of a former room stays apart from its successor's after another number of workers", async () => {
+  const inRoom = (xml: string) => xml.replace(room, 'tomb@rooms.localhost');
+  const create = enter('Romeo') + inRoom(configure({ persistentroom: 1 }));
+  const romeo = await logIn('romeo', create);
+  const enable = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
+  (await logIn('juliet', `${enable}<presence/>${inRoom(subscribe('Juliet'))}`)).drop();
+  await send(romeo, inRoom(groupchat('<body>line</body>', 'line')));
+  const destroy = '<query xmlns="http://jabber.org/protocol/muc#owner"><destroy/></query>';
+  await send(romeo, `<iq type="set" id="end" to="tomb@rooms.localhost">${destroy}</iq>`);
+  await send(romeo, create);
+  await stopWithTwoWorkers();
+  await start(2, undefined, true);
+  const shared = requests.filter(({ op, xml }) => op === 'offline.share' && xml?.includes('<body>line</body>'));
+  expect(shared).toMatchObject([{ hasEnded: true }]);
 });
 
 test('an attempt that fails at a roster has sent no goodbye that the next would repeat', async () => {
