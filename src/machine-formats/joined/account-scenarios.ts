@@ -124,6 +124,15 @@ const loginStages: readonly (readonly [string, readonly Action[], Action])[] = [
   ['listening', [...silent, 'phone sends an element'], 'loginTimeout ends'],
   ['listening without a message', [...bound, 'phone sends an element'], answer],
 ];
+const besideDesk: Action[] = [
+  'desk binds',
+  'desk enables acks',
+  'phone binds by iq',
+  'phone sends an element',
+  'chat',
+  answer,
+  answer,
+];
 const duringLogin = ['sends <session/>', 'sends an element', 'is available', 'enables acks', 'is lost'] as const;
 
 /** Those with a binding by iq: each stage of a login, and each way out of it. */
@@ -138,6 +147,10 @@ export const loginScenarios: Readonly<Record<string, readonly Action[]>> = Objec
     `unacknowledged: ${next}`,
     [...silent, 'phone enables acks', next],
   ]),
+  [
+    'unacknowledged: phone is lost, while a desk has a copy',
+    [...besideDesk, 'phone enables acks', 'phone is lost', 'desk acks'],
+  ],
 ]);
 
 const unacknowledged: Action[] = [...stored(3), ...phoneOnline, 'chat', 'phone reads'];
