@@ -165,9 +165,10 @@ function isProtected(member: ts.ClassElement): boolean {
 
 /** Types that programs make and hand over, and nothing hands back: these may take more than they did. */
 const made: readonly string[] = [
-  // The releases of these two said that later ones may add events.
+  // The releases of these three said that later ones may add events.
   'AccountEvent',
   'AnyDeliveryEvent',
+  'AnyInboxEvent',
   'AccountsEvent',
   'AnyAcknowledgedEvent',
   'BoshEvent',
