@@ -1,7 +1,7 @@
 /** Sets the messages of one sender aside in their order. The store returns messages in the order in which it got them,
- *  so one that is to be set aside is *postponed* while an earlier one may still come back from another session, and
- *  until it has been offered to the sessions that get the earlier ones. It stays in the inbox meanwhile, which counts a
- *  copy of its own. An unreceived message waits in the backlog instead (decide.ts).
+ *  so one that is to be set aside is *postponed* while an earlier one may still come back from another session or is
+ *  held behind the store, and until it has been offered to the sessions that get the earlier ones. It stays in the
+ *  inbox meanwhile, which counts a copy of its own. An unreceived message waits in the backlog instead (decide.ts).
  *  Spec: RFC 6120 §10.1, DESIGN D10, D28. Not here: which are awaited (orphaned-entries.ts).
  *  @module */
 import type { Account, Copy, Entry, Host, Session } from '../host.ts';

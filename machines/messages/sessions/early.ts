@@ -1,7 +1,7 @@
 /** Runs a session's login machine, and records its *early* messages: those written while the client's library may still
  *  be deaf. They are settled like any others, since a client may stay silent for ever. If the login later shows that
- *  they were missed, they enter the inbox again, so another client may get one twice. Spec: DESIGN D16, D22. Not here:
- *  the states (login.ts). @module */
+ *  they were missed, their receipts are withdrawn or they enter the inbox again, so another client may get one twice.
+ *  Spec: DESIGN D16, D22. Not here: the states (login.ts). @module */
 import { delaysIn, runsIn } from '../../engine/delays.ts';
 import type { TimerEvent } from '../../engine/step.ts';
 import { releaseBeforeStored, schedule } from '../order/held.ts';
