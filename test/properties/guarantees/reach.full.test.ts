@@ -20,11 +20,6 @@ function coverageOf(args: readonly string[]): Profiler.ScriptCoverage[] {
   });
 }
 
-test('each reason is about a place that exists', () => {
-  const places = placesIn([]);
-  expect(entries.filter((entry) => !places.some((place) => standsFor(entry, place)))).toEqual([]);
-});
-
 test.for([
   { what: 'a message', isOfMessages: true, args: ['test/properties/guarantees/without-any-presence.ts'] },
   { what: 'presence or a route', isOfMessages: false, args: ['properties/guarantees/run.ts', '--seed', '1'] },

@@ -129,12 +129,14 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'messages/accept.ts: isFirst ?',
     'messages/deliver.ts: isSuperfluous',
   ],
+  'Only logins that are still silent may be reading, beside a session that is away. The random walks draw that.': [
+    'routing/choose.ts: !chosen.includes(each)',
+  ],
   'A history can lead there, but so seldom that the run of this seed has none.': [
     'streams/receive.ts: kernel.dismiss',
     'homes/request-handlers.ts: account.expel',
     'offline/removals.ts: seenAvailable',
     'messages/stored.ts: startOfflineDelivery',
-    'order/storing.ts: isTaken',
     'routing/copies.ts: isDraining && !session.isDraining',
     'routing/decide.ts: return wait(',
     'account/host.ts: an error gets no error',
