@@ -11,6 +11,7 @@ export abstract class DefaultPorts implements Partial<Ports<undefined>> {
   throttle(): void {}
   decided(): void {}
   left(_entry: Entry): void {}
+  receiptWithdrawn(): void {}
   presumed(): void {}
   run(): void {}
   onHeld(): undefined {}

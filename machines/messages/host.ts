@@ -235,6 +235,8 @@ export interface Routing<Work> {
   awaitInitialPresence(account: Account): boolean;
   /** Puts an early message back into the inbox at its recorded position, with the event `copy.lost`. */
   requeueEarly(session: Session, early: EarlyMessage): void;
+  /** A message is unreceived again, since the only receipt was that of this session's failed login. */
+  receiptWithdrawn(session: Session, entry: Entry): void;
 }
 
 /** Writes to a session. Each call may settle a receipt before it returns, and so advance an entry. */

@@ -132,11 +132,12 @@ function requeue(host: Host, session: Session, { messages }: EarlyMessages): voi
 
 /** Takes a failed login's receipt from a message that is still in memory, or the next login of its name would skip it.
  *  @returns whether the message is now unreceived, so that it need not enter the inbox a second time */
-function withdrawReceipt(host: Host, entry: Entry, { resourcepart }: Session): boolean {
-  entry.forgetReceiver(resourcepart);
+function withdrawReceipt(host: Host, entry: Entry, session: Session): boolean {
+  entry.forgetReceiver(session.resourcepart);
   if (entry.receivers.length > 0 || !entry.state.hasTag('seen')) return false;
   advanceEntry(host, entry, { type: 'receipt.withdrawn' });
   if (entry.isPostponed) advanceEntry(host, entry, { type: 'copy.lost' });
+  host.ports.receiptWithdrawn(session, entry);
   return true;
 }
 

@@ -338,3 +338,17 @@ test('an error in the socket of a session that a stop ends may come to another s
   const devices = { [JULIET]: { asksForSession: true, bindPauseMs: 150 }, [JULIET_DESK]: { bindPauseMs: 150 } };
   expect(await faultOf(settings, devices, acts)).toBeUndefined();
 });
+
+test('a message whose receipt is withdrawn waits without a fate (DESIGN D7, D22)', async () => {
+  const acts: Act[] = [
+    { do: 'burst', by: NURSE, to: NURSE, isFull: true, count: 8, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: NURSE, to: JULIET_DESK, isFull: false, count: 20, then: 'rest' },
+    { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+  ];
+  const slow = { bindPauseMs: 150 };
+  const desk = { ...slow, management: 'acks', asksForSession: true };
+  const devices = { [JULIET]: slow, [JULIET_DESK]: desk, [NURSE]: slow };
+  const settings: Changes = { seed: 305_533_381, config: { 'resumption.queueBytes': 10_000 }, bufferBytes: 16_384 };
+  expect(await faultOf(settings, devices, acts)).toBeUndefined();
+});

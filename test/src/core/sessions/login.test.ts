@@ -226,6 +226,28 @@ describe('a message that a broken login puts back', () => {
     expect(reports).toEqual(['delivered', true, 'delivered']);
   });
 
+  test('has a new fate also if it is still in memory for another session', async () => {
+    await nextLogin();
+    const desk = await world.connect('juliet', 'desk');
+    await answers(desk, ENABLE);
+    world.isLoginHeld = true;
+    const phone = await world.connect('juliet', 'phone');
+    expire('loginWait');
+    const reports: unknown[] = [];
+    world.core.observe({
+      onFollowUp: ({ id, event }) => id === 'order' && event.code === 'returned' && reports.push(event.isFateWithdrawn),
+      onFate: ({ id, fate }) => id === 'order' && reports.push(fate),
+    });
+    say('order');
+    for (const each of [phone, desk]) expect(await answers(each)).toContain('order');
+    await answers(phone, SESSION);
+    phone.drop();
+    await world.settle();
+    expect(reports).toEqual(['delivered', true]);
+    expect(await answers(desk, `<a ${sm} h="1"/>`)).not.toContain('order');
+    expect(reports).toEqual(['delivered', true, 'delivered']);
+  });
+
   test('reaches a later session of that name if its login breaks too', async () => {
     const [phone, desk] = await both();
     for (const each of [phone, desk]) await answers(each, SESSION);
