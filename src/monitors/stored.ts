@@ -25,6 +25,8 @@ export class StoredArrive implements Watch {
   readonly #waiting = new Set<string>();
   /** The accounts for which the store was asked how many messages it has, by request. */
   readonly #counting = new Map<number, string>();
+  /** By account, its newest such request. A later read outdates it, since that takes what it has counted. */
+  readonly #newestCount = new Map<string, number>();
   /** The accounts to judge when the core is at rest. */
   readonly #due = new Set<string>();
   /** By account, whether the store has got a message since it was last read. */
@@ -50,6 +52,7 @@ export class StoredArrive implements Watch {
   paused(): void {
     this.#isUnread = new Newest(MOST_MESSAGES);
     this.#counting.clear();
+    this.#newestCount.clear();
     this.#due.clear();
   }
 
@@ -94,12 +97,14 @@ export class StoredArrive implements Watch {
   }
 
   #noteRequest({ operation, request }: Extract<Effect, { type: 'store' }>): void {
-    if (operation.op === 'offline.read' || operation.op === 'account.remove')
+    if (operation.op === 'offline.read' || operation.op === 'account.remove') {
       this.#isUnread.set(operation.account, false);
-    // While the account has sessions, the count includes the messages that are on their way to one.
-    else if (operation.op === 'account.read' && this.#sessions.of(operation.account).length === 0)
+      this.#newestCount.delete(operation.account);
+    } else if (operation.op === 'account.read' && this.#sessions.of(operation.account).length === 0) {
+      // While the account has sessions, the count includes the messages that are on their way to one.
       this.#counting.set(request, operation.account);
-    else if (!('aside' in operation) || operation.aside === undefined) {
+      this.#newestCount.set(operation.account, request);
+    } else if (!('aside' in operation) || operation.aside === undefined) {
       for (const account of storedFor(operation)) {
         this.#isUnread.set(account, true);
         this.#due.add(account);
@@ -111,6 +116,8 @@ export class StoredArrive implements Watch {
     const account = this.#counting.get(request);
     if (account === undefined) return;
     this.#counting.delete(request);
+    if (this.#newestCount.get(account) !== request) return;
+    this.#newestCount.delete(account);
     this.#isUnread.set(account, (reply as StoreReply<'account.read'>).offline > 0);
   }
 }

@@ -347,8 +347,21 @@ test('a message whose receipt is withdrawn waits without a fate (DESIGN D7, D22)
     { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
   ];
   const slow = { bindPauseMs: 150 };
-  const desk = { ...slow, management: 'acks', asksForSession: true };
+  const desk = { ...slow, management: 'acks', asksForSession: true } as const;
   const devices = { [JULIET]: slow, [JULIET_DESK]: desk, [NURSE]: slow };
   const settings: Changes = { seed: 305_533_381, config: { 'resumption.queueBytes': 10_000 }, bufferBytes: 16_384 };
+  expect(await faultOf(settings, devices, acts)).toBeUndefined();
+});
+
+test('a count of stored messages that a later read has outdated raises no alarm (DESIGN D14)', async () => {
+  const acts: Act[] = [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'close', by: JULIET, how: 'tag', then: 'moment' },
+    { do: 'read', by: JULIET, speed: 'brisk', then: 'rest' },
+  ];
+  const sizes = { releaseBatch: 2, clientWindow: 2, requestAccounts: 1 };
+  const settings: Changes = { seed: 865_109_501, store: 'sqlite', sizes };
+  const devices = { [JULIET]: { login: 'token', management: 'acks', presence: 0 } } as const;
   expect(await faultOf(settings, devices, acts)).toBeUndefined();
 });
