@@ -187,6 +187,11 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
     return this.traits.isForTheMoment && this.resourcepart !== undefined && !this.isRedirected;
   }
 
+  /** Whether neither the store nor the archive takes the message. It then has no stanza id. */
+  get isNeverStored(): boolean {
+    return !this.traits.isStorable && !this.isArchived;
+  }
+
   get isSettled(): boolean {
     return this.#state.status === 'done';
   }
@@ -196,8 +201,8 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
     return this.#copies;
   }
 
-  /** The resourceparts that have received the message without available presence. For a shared message, all that have
-   *  received it. */
+  /** The resourceparts that have received the message without available presence. For a shared message, and for one
+   *  that stays for a login (routing/copies.ts), all that have received it. */
   get receivers(): readonly string[] {
     return this.#receivers;
   }

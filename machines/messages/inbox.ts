@@ -21,7 +21,8 @@ export type InboxEvent =
   | { readonly type: 'copy.sent' }
   /** The client has acknowledged its copy; if it doesn't acknowledge, its transport has confirmed the copy. */
   | { readonly type: 'copy.received' }
-  /** A client without available presence has received its copy. An available client will still get the message. */
+  /** A client without available presence has received its copy. An available client will still get the message. For a
+   *  message that is never stored, it is any receipt while a recipient's login may still fail. */
   | { readonly type: 'copy.seen' }
   /** A session has ended without acknowledging its copy, or its connection has died without confirming it. */
   | { readonly type: 'copy.lost' }

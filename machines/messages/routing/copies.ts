@@ -45,17 +45,26 @@ export function settleCopy(host: Host, copy: Copy, isReceived: boolean): void {
   const { entry, session } = copy;
   if (isReceived && session.account.resources.size > 1) recordReceiver(session, entry);
   if (!entry.copies.includes(copy)) return;
-  const type = !isReceived ? 'copy.lost' : isWithoutPresence(copy) ? 'copy.seen' : 'copy.received';
+  const isProvisional = isWithoutPresence(copy) || staysForLogin(entry);
+  const type = !isReceived ? 'copy.lost' : isProvisional ? 'copy.seen' : 'copy.received';
   const { inbox } = entry.account;
   // Another session may have got an earlier message late, and still owe its receipt.
   const mayBeEarly = entry.previous !== undefined && session.account.resources.size > 1;
   if (inbox.hasOrphans || !inbox.waiting.isEmpty || mayBeEarly) {
     if (type === 'copy.seen') loseFormerCopies(host, copy);
     const isSeen = type === 'copy.seen' || (type === 'copy.lost' && entry.state.hasTag('seen'));
-    if (isSeen && entry.state.context.copies === 1) postponeIfEarly(host, entry);
+    if (isSeen && !entry.isNeverStored && entry.state.context.copies === 1) postponeIfEarly(host, entry);
   }
   advanceEntry(host, entry, { type }, copy);
 }
+
+/** Whether a message that is never stored stays in the inbox until its last copy is settled, because a login may still
+ *  fail. A second entry would not know the other copies, and their clients could not tell a repetition, since the
+ *  message has no stanza id (THEOREMS T13). Its receipts then count as `copy.seen`, but nothing is set aside. */
+const staysForLogin = ({ isNeverStored, copies, state }: Entry): boolean =>
+  isNeverStored
+  && copies.length > 1
+  && (state.hasTag('seen') || copies.some(({ session }) => session.early !== undefined));
 
 /** Gives up the copies in the sockets of a client's former sessions, whose receipts would only repeat its own. */
 function loseFormerCopies(host: Host, { entry, session }: Copy): void {

@@ -25,7 +25,7 @@ export function advanceEntry(host: Host, entry: Entry, event: AnyInboxEvent, cop
   inbox.apply(entry, event, step, copy);
   for (const { type } of step.effects) {
     if (type === 'requeue') requeue(host, entry);
-    else if (type === 'setAside') setAside(host, entry);
+    else if (type === 'setAside' && !entry.isNeverStored) setAside(host, entry);
   }
   if (event.type === 'store.asked') placeAmongHeld(entry);
   if (wasAwaited) scheduleNext(host, entry);

@@ -124,18 +124,22 @@ function requeue(host: Host, session: Session, { messages }: EarlyMessages): voi
     each.receivers ? { ...each, receivers: each.receivers.filter((name) => name !== session.resourcepart) } : each;
   for (const other of loginsBeside(session)) other.messages = other.messages.map(withoutOwn);
   const origins = new Set(messages.flatMap(({ origin }) => origin ?? []));
-  const unreceived = new Set<number | undefined>();
+  const kept = new Set<number | undefined>();
   for (const entry of origins.size > 0 ? session.account.inbox.entries() : [])
-    if (origins.has(entry.position) && withdrawReceipt(host, entry, session)) unreceived.add(entry.position);
-  for (const each of messages) if (!unreceived.has(each.origin)) host.ports.requeueEarly(session, withoutOwn(each));
+    if (origins.has(entry.position) && withdrawReceipt(host, entry, session)) kept.add(entry.position);
+  for (const each of messages) if (!kept.has(each.origin)) host.ports.requeueEarly(session, withoutOwn(each));
 }
 
 /** Takes a failed login's receipt from a message that is still in memory, or the next login of its name would skip it.
- *  @returns whether the message is now unreceived, so that it need not enter the inbox a second time */
+ *  @returns whether this entry takes care of the message, so that it need not enter the inbox a second time */
 function withdrawReceipt(host: Host, entry: Entry, session: Session): boolean {
+  const { copies, isNeverStored } = entry;
   entry.forgetReceiver(session.resourcepart);
-  if (entry.receivers.length > 0 || !entry.state.hasTag('seen')) return false;
-  advanceEntry(host, entry, { type: 'receipt.withdrawn' });
+  const unconfirmed = isNeverStored && copies.length > 1 ? copies.find((copy) => copy.session === session) : undefined;
+  if (unconfirmed !== undefined) advanceEntry(host, entry, { type: 'copy.lost' }, unconfirmed);
+  else if (!entry.state.hasTag('seen')) return false;
+  else if (entry.receivers.length > 0) return isNeverStored;
+  else advanceEntry(host, entry, { type: 'receipt.withdrawn' });
   if (entry.isPostponed) advanceEntry(host, entry, { type: 'copy.lost' });
   host.ports.receiptWithdrawn(session, entry);
   return true;

@@ -1,5 +1,6 @@
 /** Reduced histories of the core alone that once broke a theorem. @module */
 import { describe, expect, test } from 'vitest';
+import { everyDevice } from '../../../properties/archive.property.ts';
 import { blocksCommute } from '../../../properties/blocking.property.ts';
 import { inOrder, inOrderArchived, oneFateArchived } from '../../../properties/message.property.ts';
 import { noGhosts } from '../../../properties/presence.property.ts';
@@ -124,4 +125,18 @@ test('a message that a login gives back has one fate: its new one', () => {
   const { fault, run } = judge(oneFateArchived, history as Parameters<typeof judge>[1], undefined);
   expect(fault).toBeUndefined();
   expect(run?.fates.filter(({ id }) => id === '2').map(({ fate }) => fate)).toEqual(['dropped']);
+});
+
+test('a chat state does not come again to a client because the login of another has failed', () => {
+  const [desk, phone] = [clientOf('juliet', 'a'), clientOf('juliet', 'b')];
+  const history = [
+    { by: desk, deed: { do: 'enable' } },
+    { by: phone, deed: { do: 'message', to: 'juliet@localhost', type: 'chat' } },
+    { by: desk, deed: { do: 'hold' } },
+    { by: phone, deed: { do: 'read' } },
+    { by: desk, deed: { do: 'message', to: 'juliet@localhost', type: 'chat', isTyping: true } },
+    { by: phone, deed: { do: 'enable' } },
+    { by: phone, deed: { do: 'cut' } },
+  ];
+  expect(judge(everyDevice, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
 });

@@ -213,6 +213,41 @@ describe('a message that a broken login puts back', () => {
     expect(await answers(desk)).toEqual([]);
   });
 
+  describe.each([
+    { kind: 'chat state', type: 'chat', content: '<composing xmlns="http://jabber.org/protocol/chatstates"/>' },
+    { kind: 'headline', type: 'headline', content: '<body>news</body>' },
+  ])('a $kind has no stanza id, and so comes once to a session', ({ type, content }) => {
+    async function beside(): Promise<[phone: Client, desk: Client]> {
+      await nextLogin();
+      const desk = await world.connect('juliet', 'desk');
+      await answers(desk, ENABLE);
+      world.isLoginHeld = true;
+      const phone = await world.connect('juliet', 'phone');
+      romeo.send(`<message to="juliet@localhost" type="${type}" id="once">${content}</message>`);
+      expect(await answers(desk)).toContain('once');
+      return [phone, desk];
+    }
+    async function breakLogin(phone: Client): Promise<void> {
+      expire('loginWait');
+      expect(await answers(phone, SESSION)).toContain('once');
+      phone.drop();
+      await world.settle();
+    }
+
+    test('that has not acknowledged it yet', async () => {
+      const [phone, desk] = await beside();
+      await breakLogin(phone);
+      expect(await answers(desk)).not.toContain('once');
+    });
+
+    test('that had acknowledged it before it was written to the login', async () => {
+      const [phone, desk] = await beside();
+      await answers(desk, `<a ${sm} h="1"/>`);
+      await breakLogin(phone);
+      expect(await answers(desk)).not.toContain('once');
+    });
+  });
+
   test('has one fate again, though it is written to nobody', async () => {
     const reports: unknown[] = [];
     world.core.observe({
