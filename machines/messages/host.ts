@@ -235,7 +235,7 @@ export interface Routing<Work> {
   awaitInitialPresence(account: Account): boolean;
   /** Puts an early message back into the inbox at its recorded position, with the event `copy.lost`. */
   requeueEarly(session: Session, early: EarlyMessage): void;
-  /** A message is unreceived again, since the only receipt was that of this session's failed login. */
+  /** This session's failed login has lost its receipt or its unconfirmed copy of a message that is still in memory. */
   receiptWithdrawn(session: Session, entry: Entry): void;
 }
 
