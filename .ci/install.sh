@@ -31,17 +31,14 @@ debian() (
 
 # Installs Python's packages into a folder, which the variable $1 then names.
 python_packages() {
-  debian python3-pip
-  /usr/bin/python3 -m pip install --quiet --root-user-action ignore --target "$tools/$1" "${@:2}"
+  python3 -m pip install --quiet --root-user-action ignore --target "$tools/$1" "${@:2}"
   provide "$1" "$tools/$1"
 }
 
 # Copies the libraries of the Maven project $2 into a folder, which the variable $1 then names.
 jars() {
-  command -v javac >/dev/null || debian default-jdk-headless
-  command -v mvn >/dev/null || debian maven
   MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" mvn -q -B -f "$2/pom.xml" -DoutputDirectory="$tools/$1" \
-    "${@:3}" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies
+    "${@:3}" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies
   provide "$1" "$tools/$1"
 }
 
@@ -57,15 +54,12 @@ npm_files() (
   tar -xzf "$(npm pack --silent "$2")" --strip-components=1 "package/$3"
 )
 
-install_dependencies() {
-  command -v npm >/dev/null || debian nodejs npm
-  npm ci
-}
+install_dependencies() { npm ci; }
 
-install_spin() { debian spin gcc tcc libc6-dev; }
+install_spin() { debian spin tcc libc6-dev; }
 install_peers() { debian prosody lua-unbound ejabberd libnss-wrapper; }
 install_browser() { debian chromium-headless-shell; }
-install_attw() { npm_programs @arethetypeswrong/cli@0.18.5; }
+install_attw() { npm_programs @arethetypeswrong/cli@0.18.6; }
 install_desktop() { debian gajim gajim-omemo dino-im xvfb dbus; }
 install_proxies() { debian nginx haproxy fail2ban; }
 
@@ -76,10 +70,10 @@ install_services() {
 
 install_clients() {
   debian python3-slixmpp python3-aiohttp libxml2 profanity tmux go-sendxmpp sendxmpp
-  debian libgloox-dev libqxmpp-dev g++ pkg-config
+  debian libgloox-dev libqxmpp-dev pkg-config
   python_packages WAYSTATE_PYTHON_PACKAGES xmpppy==0.7.4
   # Debian's slixmpp loses what it had sent when it resumes a session.
-  python_packages WAYSTATE_SLIXMPP slixmpp==1.17.0
+  python_packages WAYSTATE_SLIXMPP slixmpp==1.18.0
   jars WAYSTATE_SMACK test/system/clients/programs/smack
   # Converse.js has 40 MB, and so is no dependency of this project.
   npm_files converse converse.js@14.0.0 dist
@@ -88,23 +82,21 @@ install_clients() {
 
 install_gateways() {
   debian biboumi ngircd libmagic1
-  # Slidge needs Python 3.13, and Debian 12 has 3.11.
-  command -v micromamba >/dev/null || { echo 'The tests of Slidge need micromamba, to install Python.' >&2; return 1; }
-  micromamba create -qy -p "$tools/slidge" -c conda-forge python=3.13 pip >/dev/null
-  "$tools/slidge/bin/python" -m pip install --quiet --root-user-action ignore slidge==0.5.3 slixmpp==1.17.0
+  python3 -m venv "$tools/slidge"
+  "$tools/slidge/bin/python" -m pip install --quiet --root-user-action ignore slidge==0.5.3 slixmpp==1.18.0
   provide WAYSTATE_SLIDGE "$tools/slidge/bin/python"
 }
 
 # What the examples in Python and Java use.
 install_examples() {
-  python_packages WAYSTATE_PYTHON_PACKAGES pyjwt==2.15.1 standardwebhooks==1.4.2
+  python_packages WAYSTATE_PYTHON_PACKAGES pyjwt==2.16.0 standardwebhooks==1.4.2
   # The two goals only fetch the example's plugins.
   jars WAYSTATE_JVM docs/examples/jvm -Dout="$tools/target" compiler:help exec:help
 }
 
-# Deno, Bun, Cloudflare's workerd, and the oldest Nodes that are promised.
+# Deno, Bun, Cloudflare's workerd, and the oldest Nodes on which earlier releases ran.
 install_runtimes() {
-  npm_programs deno@2.9.6 bun@1.4.5 workerd@1.20261117.1
+  npm_programs deno@2.9.10 bun@1.5.0 workerd@1.20270101.1
   local -A versions=([node20]=20.20.2 [node22]=22.15.0 [node22-newest]=22.23.3)
   local name
   for name in "${!versions[@]}"; do

@@ -30,10 +30,12 @@ jobs:
           persist-credentials: false
       # The checkout belongs to the runner's user, and the tests run as root.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      # Slidge needs a newer Python than Debian has.
+      # Debian's compilers and runtimes are too old.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run $JOB
+          environment-name: ci
+          create-args: -c conda-forge nodejs=26 python=3.15 pip openjdk=25 maven=3.10 gcc=16 gxx=16
+      - run: micromamba run --name ci .ci/run $JOB
         env:
           JOB: ${{ inputs.job }}

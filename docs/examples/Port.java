@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.*;
 
 /**
- * Runs Waystate's exported resource in Java 17, with the JDK alone. It checks itself against the exported vectors, and
+ * Runs Waystate's exported resource in Java 25, with the JDK alone. It checks itself against the exported vectors, and
  * then plays the cases of the article about Openfire.
  *
  * <pre>

@@ -26,7 +26,10 @@ export interface Row {
 /** The program that plays Juliet. */
 export const referenceProgram = [process.execPath, fileURLToPath(new URL('programs/xmpp-client.ts', import.meta.url))];
 export const strophe = [process.execPath, fileURLToPath(new URL('programs/strophe.ts', import.meta.url))];
-export const slixmpp = ['/usr/bin/python3', fileURLToPath(new URL('programs/slixmpp_client.py', import.meta.url))];
+const slixmppProgram = fileURLToPath(new URL('programs/slixmpp_client.py', import.meta.url));
+/** Debian's slixmpp is installed for Debian's Python alone. */
+export const slixmpp = ['/usr/bin/python3', slixmppProgram];
+export const newestSlixmpp = ['python3', slixmppProgram];
 
 export const transports = {
   starttls: 'TCP with STARTTLS', tls: 'TCP with direct TLS', ws: 'WebSocket', wss: 'WebSocket over TLS', bosh: 'BOSH',

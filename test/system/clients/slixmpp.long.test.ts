@@ -4,15 +4,15 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { bursts } from './burst.ts';
 import type { Returning } from './burst.ts';
-import { accountsOf, slixmpp } from './claims.ts';
+import { accountsOf, newestSlixmpp } from './claims.ts';
 import { startServer } from './server.ts';
 import type { TestServer } from './server.ts';
 
 const folder = process.env['WAYSTATE_SLIXMPP'];
-const lacks = folder === undefined ? 'slixmpp 1.9.1 from PyPI' : undefined;
+const lacks = folder === undefined ? 'slixmpp from PyPI' : undefined;
 const row: Returning = {
   client: 'slixmpp',
-  command: slixmpp,
+  command: newestSlixmpp,
   over: 'starttls',
   after: [0, 9_000],
   lacks,

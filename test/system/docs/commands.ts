@@ -35,7 +35,6 @@ const others: Readonly<Record<string, string>> = {
   mktemp: 'makes a folder for old data',
   curl: 'calls the HTTP API',
   mvn: 'fetches Smack for the table of libraries, and runs the example for the JVM',
-  '/usr/bin/python3': 'installs slixmpp for the Python with which that table runs',
   'venv/bin/pip': 'installs the packages of the Python example',
   'venv/bin/python': 'runs a copy of that example',
   echo: 'writes a secret into a file',
@@ -88,7 +87,7 @@ export function faultOf([program = '', ...words]: readonly string[]): string | u
     case 'vitest':
       if (words[0] !== 'run') return `vitest ${words[0] ?? ''} is not known here`;
       return faultOfFile(words[words[1] === '--mode' ? 3 : 1]);
-    case 'python3': return words.join(' ') === '-m venv venv' ? undefined : faultOfFile(words[0]);
+    case 'python3': return /^-m (venv venv$|pip install )/.test(words.join(' ')) ? undefined : faultOfFile(words[0]);
     case 'java': return faultOfFile(words[0]);
     case 'runuser': return faultOf(words.slice(words.indexOf('--') + 1));
     case 'node': case 'node_modules/.bin/node': return faultOfNode(words.filter((word) => !nodeFlags.includes(word)));

@@ -17,8 +17,8 @@ import { freePorts } from '../../support/free-port.ts';
 import { withPostgres } from '../../src/stores/postgres/suite.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const [python, script] = ['/usr/bin/python3', join(root, 'docs/examples/shop.py')];
-const packages = { PYTHONPATH: process.env['WAYSTATE_PYTHON_PACKAGES'] ?? '' };
+const [python, script] = ['python3', join(root, 'docs/examples/shop.py')];
+const packages = { PATH: process.env['PATH'], PYTHONPATH: process.env['WAYSTATE_PYTHON_PACKAGES'] ?? '' };
 const hasAll = isInstalled && spawnSync(python, ['-c', 'import jwt, standardwebhooks'], { env: packages }).status === 0;
 const skipped = hasAll ? '' : ' (skipped: it needs chromium, and pyjwt and standardwebhooks for Python)';
 const eventually = <T>(look: () => T) => expect.poll(look, { timeout: 60_000 });

@@ -29,7 +29,7 @@ export function compiled(source: string, packages: readonly string[]): Compiled 
     const { stdout: flags } = await run('pkg-config', ['--cflags', '--libs', ...packages]);
     // Another run must not find a program that is half written.
     const draft = `${program}.${process.pid}`;
-    await run('g++', ['-std=c++17', '-fPIC', '-o', draft, source, ...flags.trim().split(/\s+/)]);
+    await run('g++', ['-std=c++23', '-fPIC', '-o', draft, source, ...flags.trim().split(/\s+/)]);
     await rename(draft, program);
   };
   return { command: [program], build };

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { installed } from '../../../bench/server.ts';
-import { referenceProgram, slixmpp, strophe } from '../claims.ts';
+import { newestSlixmpp, referenceProgram, strophe } from '../claims.ts';
 import { startClient } from '../client.ts';
 import type { Client } from '../client.ts';
 import type { Services, TestServer } from '../server.ts';
@@ -28,7 +28,7 @@ const programAt = (path: string): string => fileURLToPath(new URL(`../programs/$
 const { WAYSTATE_SLIXMPP: packages, WAYSTATE_PYTHON_PACKAGES: others = '', WAYSTATE_SMACK: jars } = process.env;
 
 const python = {
-  command: slixmpp,
+  command: newestSlixmpp,
   env: { PYTHONPATH: packages ?? '' },
   lacks: packages === undefined ? 'slixmpp from PyPI (WAYSTATE_SLIXMPP)' : undefined,
 };
@@ -44,15 +44,15 @@ export const smack: Library = {
 };
 
 export const libraries: readonly Library[] = [
-  { name: 'slixmpp 1.17', ...python, transports: ['starttls', 'tls'] },
-  { name: 'slixmpp 1.17 with `xep_0198`', ...python, transports: ['starttls'], acknowledges: true },
+  { name: 'slixmpp 1.18', ...python, transports: ['starttls', 'tls'] },
+  { name: 'slixmpp 1.18 with `xep_0198`', ...python, transports: ['starttls'], acknowledges: true },
   { name: '`@xmpp/client` 0.14', command: referenceProgram, transports: ['starttls', 'tls', 'ws', 'wss'] },
   { name: 'StanzaJS 12', command: [process.execPath, programAt('stanza.ts')], transports: ['wss', 'ws', 'bosh'] },
   smack,
   { name: 'Strophe.js 5', command: strophe, transports: ['wss', 'ws', 'bosh'] },
   {
     name: 'xmpppy 0.7',
-    command: ['/usr/bin/python3', programAt('xmpppy_client.py')],
+    command: ['python3', programAt('xmpppy_client.py')],
     transports: ['starttls'],
     env: { PYTHONPATH: others },
     lacks: existsSync(`${others}/xmpp`) ? undefined : 'xmpppy (WAYSTATE_PYTHON_PACKAGES)',
