@@ -1,6 +1,6 @@
 # The server in a container: docs/guides/run.md#in-a-container
 
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /opt/waystate
 COPY . .
 # npm ci also builds the package into dist.
@@ -9,7 +9,7 @@ RUN npm ci --no-audit --no-fund \
  && chmod -R a+rX package.json LICENSE node_modules dist \
  && chmod a+x dist/src/cli/main.js
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 COPY --from=build /opt/waystate/package.json /opt/waystate/LICENSE /opt/waystate/
 COPY --from=build /opt/waystate/node_modules /opt/waystate/node_modules
 COPY --from=build /opt/waystate/dist /opt/waystate/dist

@@ -1,6 +1,6 @@
 /** The types under which arbitraries pass between the package and a program, whose fast-check may be 4 or 5. Each
- *  version runs the other's arbitraries, but declares its own classes. The package stays on 4, since 5 needs Node 22
- *  and has no synchronous `check`. @module */
+ *  version runs the other's arbitraries, but declares its own classes. The package stays on 4, since 5 has no
+ *  synchronous `check`. @module */
 import type { Arbitrary, Stream, Value } from 'fast-check';
 
 /** An arbitrary of fast-check 4 or 5. */

@@ -18,6 +18,6 @@ if (
 } else if (process.features.typescript) {
   (await import('./build.ts')).build();
 } else {
-  console.error(`The package is built by Node 22.18 or later; this is ${process.versions.node}.`);
+  console.error(`The package is built by Node 26 or later; this is ${process.versions.node}.`);
   process.exitCode = 1;
 }

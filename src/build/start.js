@@ -11,7 +11,7 @@ const isBuilt =
     .catch(() => false));
 if (!isBuilt && !process.features.typescript) {
   console.error(`waystate: This Node (${process.versions.node}) can't run the TypeScript sources.`);
-  console.error('Run "npm ci --ignore-scripts=false", which installs Node 24 here, or use Node 22.18 or later.');
+  console.error('Run "npm ci --ignore-scripts=false", which installs Node 26 here.');
   process.exit(1);
 }
 if (!isBuilt) await import('./load-machines.ts');

@@ -2,8 +2,7 @@
  *  coloured. @module */
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, posix, relative, sep } from 'node:path';
-import MarkdownIt from 'markdown-it';
-import type Token from 'markdown-it/lib/token.mjs';
+import MarkdownIt, { type Env as RendererEnv, type Token } from 'markdown-it';
 import { narrowOf, pictureOf } from '../overviews.ts';
 import { escape, highlight } from './highlight.ts';
 import { addressOf, root } from './sources.ts';
@@ -32,6 +31,8 @@ export interface Rendered {
 
 /** The title that marks an image which has a second file for phones. */
 const TWO_WIDTHS = 'two widths';
+
+const sourceOf = (image: Token): string => String(image.attrGet('src') ?? '');
 
 const markdown = new MarkdownIt({ html: false, linkify: false });
 markdown.validateLink = () => true;
@@ -66,10 +67,10 @@ export function render({ path, address, text }: Source, exported: ReadonlyMap<st
       if (heading !== undefined && tokens[at - 1]?.type !== 'heading_open') heading.text += ` ${textOf(token)}`;
     }
     for (const child of token.children ?? []) {
-      if (child.attrGet('title') === TWO_WIDTHS) addressed(path, address, narrowOf(child.attrGet('src') ?? ''), files);
+      if (child.attrGet('title') === TWO_WIDTHS) addressed(path, address, narrowOf(sourceOf(child)), files);
       for (const name of ['href', 'src']) {
         const target = child.attrGet(name);
-        if (target !== null) child.attrSet(name, addressed(path, address, target, files));
+        if (target !== null) child.attrSet(name, addressed(path, address, String(target), files));
       }
     }
   });
@@ -85,7 +86,7 @@ function textOf({ type, info, content, children }: Token): string {
 }
 
 /** What a rule of the renderer is told of the page. */
-interface Env {
+interface Env extends RendererEnv {
   readonly pageOf: (name: string) => string | undefined;
 }
 
@@ -127,12 +128,13 @@ markdown.renderer.rules['fence'] = (tokens, at) => {
 const plainImage = markdown.renderer.rules.image;
 markdown.renderer.rules.image = (tokens, at, ...rest) => {
   const token = tokens[at];
-  if (token?.attrGet('title') === TWO_WIDTHS) return pictureOf(token.attrGet('src') ?? '', token.content);
+  if (token?.attrGet('title') === TWO_WIDTHS) return pictureOf(sourceOf(token), token.content);
   return plainImage?.(tokens, at, ...rest) ?? '';
 };
 
 // What is within a link leads where that does.
-markdown.renderer.rules['code_inline'] = (tokens, at, _options, { pageOf: find }: Env) => {
+markdown.renderer.rules['code_inline'] = (tokens, at, _options, env) => {
+  const { pageOf: find } = env as Env;
   const { content = '' } = tokens[at] ?? {};
   const code = `<code>${escape(content)}</code>`;
   const isLinked = tokens.slice(0, at).filter(({ type }) => type === 'link_open').length > tokens.slice(0, at).filter(({ type }) => type === 'link_close').length;

@@ -1,7 +1,6 @@
 /** The HTTP of BOSH: its path, the methods, what browsers may do from other origins (CORS), and how an answer
  *  begins and ends. Spec: XEP-0124 §5. Not here: what a request says (endpoint.ts). @module */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
 import type { Clock } from '../clock.ts';
 import type { Limits } from '../limits.ts';
 
@@ -59,9 +58,9 @@ export function writeHead(response: ServerResponse, length: number): ServerRespo
 /** Keeps the connection for at least so many milliseconds after this answer, since libpurple repeats no request that
  *  crosses the server's close. The time is set on the socket, because the HTTP server may be a program's own. */
 export function keepAlive(response: ServerResponse, ms: number): void {
-  const socket: Socket & { readonly server?: Server } = response.req.socket;
-  const { server } = socket;
-  if (server === undefined || server.keepAliveTimeout === 0 || server.keepAliveTimeout >= ms) return;
+  const { socket } = response.req;
+  const server = socket.server as Server | null;
+  if (!server || server.keepAliveTimeout === 0 || server.keepAliveTimeout >= ms) return;
   // A client that obeys this header closes first.
   response.setHeader('Keep-Alive', `timeout=${Math.floor(ms / 1_000) - 1}`);
   // By then Node has set its own time, unless a request is pipelined. A server that closes would wait for the socket.

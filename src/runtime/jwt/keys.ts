@@ -1,7 +1,7 @@
 /** The keys that verify JWTs, read from the forms in which people have them. Spec: RFC 7517, RFC 7518 §3, RFC 7468.
  *  An error's message follows the name of the source, and never shows a key. @module */
 import { createPublicKey, createSecretKey, hash, X509Certificate } from 'node:crypto';
-import type { JsonWebKey, KeyObject } from 'node:crypto';
+import type { KeyObject, webcrypto } from 'node:crypto';
 import { savedText } from '../saved-text.ts';
 
 export interface VerificationKey {
@@ -25,6 +25,9 @@ const algorithmsByKind: Readonly<Record<string, readonly string[]>> = {
   secp521r1: ['ES512'],
   ed25519: ['EdDSA', 'Ed25519'],
 };
+
+/** A JWK may have further members (RFC 7517 §4). */
+type JsonWebKey = webcrypto.JsonWebKey & Readonly<Record<string, unknown>>;
 
 function describe(key: KeyObject, { kid, alg }: JsonWebKey = {}): VerificationKey {
   const { namedCurve, modulusLength = Infinity } = key.asymmetricKeyDetails ?? {};

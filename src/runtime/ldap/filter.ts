@@ -1,41 +1,29 @@
 /** Parses an LDAP filter, in whose values each `\XX` is one byte. Spec: RFC 4515 §3. @module */
 import { isUtf8 } from 'node:buffer';
-import {
-  AndFilter,
-  EqualityFilter,
-  ExtensibleFilter,
-  FilterParser,
-  NotFilter,
-  OrFilter,
-  SubstringFilter,
-} from 'ldapts';
+import { AndFilter, EqualityFilter, FilterParser, NotFilter, OrFilter, SubstringFilter } from 'ldapts';
 import type { Filter } from 'ldapts';
 
-/** An attribute at the start of an item: a name or an OID, and its options (RFC 4512 §2.5). */
-const attributes = /(?<=^|\()(?:\d+(?:\.\d+)+|[\w-]+)(?:;[\w-]+)*/g;
-
-/** ldapts refuses `.` and `;` in an attribute, so they pass its parser as `_` and their code. */
-const masked = (attribute: string): string =>
-  attribute.replace(/[.;_]/g, (character) => `_${character.charCodeAt(0).toString(16)}`);
-const unmasked = (attribute: string): string =>
-  attribute.replace(/_(2e|3b|5f)/g, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
+/** An item, and what ldapts takes for its attribute. */
+const items = /(?<=^|\()([\w.;-]+)[^)]*/g;
+/** A name or an OID, and its options (RFC 4512 §2.5). */
+const attributeDescription = /^(?:\d+(?:\.\d+)+|[\w-]+)(?:;[\w-]+)*$/;
 
 /** @throws Error when the filter is malformed */
 export function parseFilter(text: string): Filter {
-  // ldapts takes each escape for a Latin-1 character. Once all else is escaped too, each character is one byte.
-  const escaped = text.replace(/\P{ASCII}+/gu, (run) => Buffer.from(run).toString('hex').replace(/../g, '\\$&'));
-  let filter: Filter;
+  for (const [item, attribute = ''] of text.matchAll(items))
+    if (!attributeDescription.test(attribute)) throw new Error(`Invalid attribute name: ${item}`);
+  // ldapts decodes a value's escapes all as UTF-8, or none. So each byte passes its parser as one Latin-1 character.
+  const latin1 = Buffer.from(text)
+    .toString('latin1')
+    .replace(/\\([89a-f][\da-f])/gi, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
   try {
-    filter = FilterParser.parseString(escaped.replace(attributes, masked));
+    return decoded(FilterParser.parseString(latin1));
   } catch (error) {
-    throw new Error(unmasked((error as Error).message), { cause: error });
+    throw new Error(textOf((error as Error).message), { cause: error });
   }
-  return decoded(filter);
 }
 
 function decoded(filter: Filter): Filter {
-  if (filter instanceof ExtensibleFilter) filter.matchType = unmasked(filter.matchType);
-  else if ('attribute' in filter) filter.attribute = unmasked(String(filter.attribute));
   if (filter instanceof EqualityFilter) return equalityOf(filter.attribute, String(filter.value));
   if (filter instanceof AndFilter || filter instanceof OrFilter) filter.filters = filter.filters.map(decoded);
   else if (filter instanceof NotFilter) filter.filter = decoded(filter.filter);

@@ -86,7 +86,7 @@ export class StreamClient extends RawClient {
     super();
     this.socket = socket;
     const decoder = new TextDecoder();
-    socket.on('data', (bytes) => this.take(decoder.decode(bytes, { stream: true })));
+    socket.on('data', (bytes: Buffer) => this.take(decoder.decode(bytes, { stream: true })));
     socket.on('error', () => {});
     socket.once('end', () => this.end());
     socket.once('close', () => this.end());

@@ -54,7 +54,7 @@ export class Line {
     let isWhole = true;
     const pass = (from: Socket, to: Socket): void => {
       from
-        .on('data', (data) => {
+        .on('data', (data: Buffer) => {
           if (!isWhole) return;
           isWhole = data.length <= this.#bytes;
           if (!to.write(isWhole ? data : data.subarray(0, this.#bytes))) from.pause();

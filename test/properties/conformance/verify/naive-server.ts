@@ -54,7 +54,7 @@ export async function startNaiveServer(): Promise<{ readonly address: string; st
       for (const message of offline.splice(0)) deliver(message);
     };
     sockets.add(socket.on('error', () => {}).on('close', () => void (sockets.delete(socket), routes.delete(jid))));
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       for (const event of reader.push(bytes)) {
         if (event.type === 'header')
           socket.write(`${header}<stream:features>${user === '' ? mechanisms : bind}</stream:features>`);

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { FairQueue } from '../../../../src/runtime/driver/fair-queue.ts';
 
-const turn = (): Promise<void> => new Promise(setImmediate);
+const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, n) => n);
 
 /** A queue whose tasks note their beginning and end when they are told to. */

@@ -37,11 +37,11 @@ async function tapped(port: number): Promise<Line> {
   };
   const carry = (client: Socket, target: Socket): void => {
     const pass = (work: () => void): void => void (line.isHeld ? waiting.push(work) : work());
-    target.on('data', (bytes) => {
+    target.on('data', (bytes: Buffer) => {
       line.fromServer = Buffer.concat([line.fromServer, bytes]);
       client.write(bytes);
     }).on('end', () => client.end());
-    client.on('data', (bytes) => {
+    client.on('data', (bytes: Buffer) => {
       line.fromClient = Buffer.concat([line.fromClient, bytes]);
       pass(() => target.write(bytes));
     }).on('end', () => pass(() => target.end())).on('close', () => pass(() => target.end()));
