@@ -33,13 +33,17 @@ process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => {
 });
 process.stderr.on('error', () => {});
 
+/** Commander's message, without the surplus arguments that it lists: one of them may be a password. */
+const complaintOf = (text: string): string =>
+  text.replace(/^error: /, '').replace(/^(too many arguments.*? but got \d+): .*/s, '$1.\n');
+
 const program = new Command('waystate')
   .description('Waystate, an XMPP server whose lifecycles are explicit state machines.')
   .version(version, '--version', 'Show the version.')
   .helpOption('-h, --help', 'Show this help.')
   .helpCommand(false)
   .exitOverride()
-  .configureOutput({ outputError: (text, write) => write(`waystate: ${text.replace(/^error: /, '')}`) })
+  .configureOutput({ outputError: (text, write) => write(`waystate: ${complaintOf(text)}`) })
   .configureHelp({ helpWidth: 100 })
   .addHelpText('after', programText)
   .addHelpText('afterAll', exitCodesText);
