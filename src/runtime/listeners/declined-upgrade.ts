@@ -1,29 +1,49 @@
 /** A request that offers another protocol than WebSocket, as `curl --http2` does, is answered as if it hadn't
- *  (RFC 9110 §7.8). Node's HTTP server stops parsing at such an offer and hands out the socket with the body unread,
- *  so the request is parsed once more, without the offer. @module */
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+ *  (RFC 9110 §7.8). Node's HTTP server makes no response for such a request, and hands out its connection. @module */
+import type { IncomingMessage, Server } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { createServer } from '../../support/node-http.ts';
+import { createServer, ServerResponse } from '../../support/node-http.ts';
 
 /** Answers a request.
  *  @param proceed tells a client that waits for it to send the body; without it, the body is on its way */
 export type Answer = (request: IncomingMessage, response: ServerResponse, proceed?: () => void) => boolean;
 
+/** Answers the only request of a connection, with 404 if `answer` doesn't take it. */
+function answerOnce(answer: Answer, request: IncomingMessage, response: ServerResponse, isWaiting: boolean): void {
+  response.shouldKeepAlive = false;
+  // What is refused needn't be sent (RFC 9110 §10.1.1).
+  const proceed = isWaiting ? () => response.writeContinue() : undefined;
+  if (!answer(request, response, proceed)) response.writeHead(404).end();
+}
+
 /** Has a server answer one request on each connection, with 404 if `answer` doesn't take it. */
 export function answerRequests(server: Server, answer: Answer): Server {
-  const answerOnce = (request: IncomingMessage, response: ServerResponse, proceed?: () => void): void => {
-    response.shouldKeepAlive = false;
-    if (!answer(request, response, proceed)) response.writeHead(404).end();
-  };
-  server.on('request', (request, response) => answerOnce(request, response));
-  // What is refused needn't be sent (RFC 9110 §10.1.1).
-  server.on('checkContinue', (request, response) => answerOnce(request, response, () => response.writeContinue()));
+  server.on('request', (request, response) => answerOnce(answer, request, response, false));
+  server.on('checkContinue', (request, response) => answerOnce(answer, request, response, true));
   return server;
 }
 
 /** Answers the request of an `upgrade` event as an ordinary one.
  *  @param head the bytes that came after the header */
-export function declineUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer, answer: Answer): void {
+export function declineUpgrade(request: IncomingMessage, stream: Duplex, head: Buffer, answer: Answer): void {
+  if (parseInt(process.versions.node) < 26) return parseAgain(request, stream, head, answer);
+  // The stream stands in for the socket while the request's body is still coming.
+  const { socket } = request;
+  const response = new ServerResponse(request);
+  response.assignSocket(socket);
+  // These listeners do what Node's server does for the connection of an ordinary request.
+  stream.on('error', () => socket.destroy()).on('end', () => socket.end());
+  socket.on('drain', () => response.emit('drain'));
+  socket.on('close', () => request.destroy(request.complete ? undefined : abortedError()));
+  request.on('end', () => stream.resume());
+  response.on('finish', () => socket.destroySoon());
+  answerOnce(answer, request, response, /\b100-continue\b/i.test(request.headers.expect ?? ''));
+}
+
+const abortedError = (): Error => Object.assign(new Error('aborted'), { code: 'ECONNRESET' });
+
+/** Before Node 26 the body stays unread in the socket, so the request is parsed once more, without the offer. */
+function parseAgain(request: IncomingMessage, socket: Duplex, head: Buffer, answer: Answer): void {
   const { method, url, httpVersion, rawHeaders } = request;
   const fields = rawHeaders.flatMap((name, index) =>
     index % 2 === 0 && name.toLowerCase() !== 'upgrade' ? [`${name}: ${rawHeaders[index + 1]}\r\n`] : [],

@@ -144,6 +144,11 @@ export class HttpDoor {
       return true;
     }
     if (pathOf(request) !== (this.#options.webSocket.path ?? defaultPath)) return false;
+    // A handshake has no body. Until one has come, Node hands out a stream that is no socket.
+    if (duplex !== request.socket && hasBody(request)) {
+      refuse(duplex, 400);
+      return true;
+    }
     // A TLSSocket of https is a Socket as well; the types say no more than Duplex.
     const socket = duplex as Socket;
     const client = this.#proxies.clientOf(request);
@@ -260,6 +265,9 @@ function documentOf(path: string, links: readonly Link[]): { readonly type: stri
 }
 
 const isForWebSocket = ({ headers: { upgrade = '' } }: IncomingMessage): boolean => /(^|,)\s*websocket\s*(,|$)/i.test(upgrade);
+
+const hasBody = ({ headers }: IncomingMessage): boolean =>
+  Number(headers['content-length']) > 0 || headers['transfer-encoding'] !== undefined;
 
 /** The request may name its target as a path, or whole (RFC 9112 §3.2.2). */
 function pathOf(request: IncomingMessage): string | undefined {

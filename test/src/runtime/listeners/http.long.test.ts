@@ -113,6 +113,13 @@ describe('http: everything else', () => {
   it.each([
     ['a stream of XMPP', header, '400'],
     ['headers without end', `GET / HTTP/1.1\r\n${'X: y\r\n'.repeat(5_000)}`, '431'],
+    [
+      'a handshake whose body is still to come',
+      'GET /xmpp-websocket HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nContent-Length: 5\r\n'
+        + 'Sec-WebSocket-Protocol: xmpp\r\nSec-WebSocket-Version: 13\r\n'
+        + 'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n',
+      '400',
+    ],
     ['an upgrade to something else', 'GET /xmpp-websocket HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: h2c\r\nSec-WebSocket-Protocol: xmpp\r\n\r\n', '404'],
   ])('http: %s is refused, and no stream', async (_, bytes, status) => {
     const { port, core } = await running(undefined, {}, ['http']);
