@@ -58,6 +58,10 @@ export class ReleasedSources {
   constructor(commit: Commit) {
     extract(commit, ['package.json', 'src', 'machines', 'properties'], this.#folder);
     symlinkSync(join(root, 'node_modules'), join(this.#folder, 'node_modules'));
+    // The releases use internals of this version, which later ones lack.
+    const scope = join(this.#folder, 'src/node_modules/@noble');
+    mkdirSync(scope, { recursive: true });
+    symlinkSync(join(root, 'node_modules/noble-hashes-2.4'), join(scope, 'hashes'));
     updateTypes(this.#folder);
   }
 
