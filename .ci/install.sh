@@ -94,10 +94,10 @@ install_examples() {
   jars WAYSTATE_JVM docs/examples/jvm -Dout="$tools/target" compiler:help exec:help
 }
 
-# Deno, Bun, Cloudflare's workerd, and the oldest Nodes on which earlier releases ran.
+# Deno, Bun, Cloudflare's workerd, and the Nodes on which earlier releases ran.
 install_runtimes() {
   npm_programs deno@2.9.10 bun@1.5.0 workerd@1.20270101.1
-  local -A versions=([node20]=20.20.2 [node22]=22.15.0 [node22-newest]=22.23.3)
+  local -A versions=([node20]=20.20.2 [node22]=22.15.0 [node22-newest]=22.23.3 [node24]=24.21.0)
   local name
   for name in "${!versions[@]}"; do
     npm_files "$name" "node-linux-$(node -p process.arch)@${versions[$name]}" bin/node

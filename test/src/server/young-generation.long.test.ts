@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { programNamed } from '../../system/package/installed.ts';
 
 const begun = new URL('../../../src/server/young-generation.ts', import.meta.url).href;
 
@@ -94,10 +95,13 @@ test.skipIf(process.platform === 'win32')('heap: the environment stays, also whe
   expect(await text(child.stdout)).toBe('2 a=b ü\n');
 });
 
-test.skipIf(process.platform === 'win32' || !process.versions.v8.startsWith('13.6.')).each([
+/** Only its V8 has these flags. `.ci/run full` installs it. */
+const node24 = programNamed('node24');
+
+test.skipIf(node24 === undefined).each([
   { cores: 1, expected: ['--no-concurrent-marking', '--no-separate-gc-phases'] },
   { cores: 2, expected: [] },
-])('heap: on $cores cores V8 takes $expected once the heap is large', async ({ cores, expected }) => {
+])('heap: on $cores cores Node 24 takes $expected once the heap is large', async ({ cores, expected }) => {
   const started = join(directory, `started-${cores}.mjs`);
   writeFileSync(
     started,
@@ -125,7 +129,7 @@ test.skipIf(process.platform === 'win32' || !process.versions.v8.startsWith('13.
     console.log(JSON.stringify(taken));
   `,
   );
-  const child = spawn(process.execPath, ['--no-warnings', started]);
+  const child = spawn(node24!, ['--no-warnings', started]);
   const [output, complaints] = await Promise.all([text(child.stdout), text(child.stderr)]);
   expect({ flags: JSON.parse(output) as unknown, complaints }).toEqual({ flags: [[], expected], complaints: '' });
 });
