@@ -164,8 +164,10 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
 
   test('an escape in Latin-1 means its letter too, and a negation of it never admits the entry', async () => {
     const whole = 'j\\fcrgen\\28it\\29\\2a,=+\\5cx';
+    // The settings write their files anew, so they must not be made while another check reads those.
+    const ldap = configWith(settingsWith()).ldap!;
     const verdictOf = async (filter: string) => {
-      const directory = await directoryOf(configWith(settingsWith({ filter })).ldap!);
+      const directory = await directoryOf({ ...ldap, filter });
       return directory.check(...people[3], AbortSignal.timeout(30_000));
     };
     const filters = ['(uid=j\\fcrgen*)', `(uid=${whole})`, '(!(uid=j\\fcrgen*))', `(!(uid=${whole}))`];
