@@ -98,7 +98,7 @@ async function collect(stream: AsyncIterable<Uint8Array>): Promise<Buffer> {
 
 function reasonOf({ cause, code, message }: NodeJS.ErrnoException): string {
   if (cause instanceof Error) return reasonOf(cause);
-  // `fetch` has the status of a refused tunnel nowhere but in its message.
-  const status = /^Proxy response \((\d+)\)/.exec(message)?.[1];
+  // `fetch` has the status of a proxy's refusal nowhere but in its message.
+  const status = /^Proxy [\w ]+ \((\d+)\)/.exec(message)?.[1];
   return status === undefined ? (code ?? message) : `HTTP status ${status} from the proxy`;
 }
