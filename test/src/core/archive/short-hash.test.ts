@@ -4,17 +4,13 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { shortHash } from '../../../../src/core/archive/short-hash.ts';
 
-test('is the beginning of SHA-256, for every length that fits into one block', () => {
+test('is the beginning of SHA-256, also beyond one block', () => {
   const key = fc.uint8Array({ minLength: 32, maxLength: 32 });
-  const text = fc.string({ maxLength: 23, size: 'max' });
+  const text = fc.string({ maxLength: 46, size: 'max' });
   const agrees = fc.property(key, text, (bytes, letters) => {
     expect(shortHash(bytes, letters)).toBe(
       createHash('sha256').update(bytes).update(letters).digest('hex').slice(0, 16),
     );
   });
   fc.assert(agrees, { seed: 1, numRuns: 500 });
-});
-
-test('refuses a text that would need a second block', () => {
-  expect(() => shortHash(new Uint8Array(32), 'x'.repeat(24))).toThrow('one block');
 });
