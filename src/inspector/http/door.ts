@@ -109,7 +109,12 @@ export class Door {
     response.shouldKeepAlive = false;
     socket.on('error', () => socket.destroy());
     response.once('finish', () => socket.end(() => socket.destroy()));
-    response.assignSocket(socket);
+    try {
+      response.assignSocket(socket);
+    } catch {
+      // The request is pipelined, and an earlier response has the socket.
+      return void socket.end(() => socket.destroy());
+    }
     this.#let(request, response);
   }
 

@@ -9,17 +9,18 @@ import { createServer, ServerResponse } from '../../support/node-http.ts';
 export type Answer = (request: IncomingMessage, response: ServerResponse, proceed?: () => void) => boolean;
 
 /** Answers the only request of a connection, with 404 if `answer` doesn't take it. */
-function answerOnce(answer: Answer, request: IncomingMessage, response: ServerResponse, isWaiting: boolean): void {
+function answerOnce(answer: Answer, request: IncomingMessage, response: ServerResponse): void {
   response.shouldKeepAlive = false;
   // What is refused needn't be sent (RFC 9110 §10.1.1).
+  const isWaiting = request.httpVersion === '1.1' && /\b100-continue\b/i.test(request.headers.expect ?? '');
   const proceed = isWaiting ? () => response.writeContinue() : undefined;
   if (!answer(request, response, proceed)) response.writeHead(404).end();
 }
 
 /** Has a server answer one request on each connection, with 404 if `answer` doesn't take it. */
 export function answerRequests(server: Server, answer: Answer): Server {
-  server.on('request', (request, response) => answerOnce(answer, request, response, false));
-  server.on('checkContinue', (request, response) => answerOnce(answer, request, response, true));
+  server.on('request', (request, response) => answerOnce(answer, request, response));
+  server.on('checkContinue', (request, response) => answerOnce(answer, request, response));
   return server;
 }
 
@@ -30,14 +31,20 @@ export function declineUpgrade(request: IncomingMessage, stream: Duplex, head: B
   // The stream stands in for the socket while the request's body is still coming.
   const { socket } = request;
   const response = new ServerResponse(request);
-  response.assignSocket(socket);
+  stream.on('error', () => socket.destroy());
+  try {
+    response.assignSocket(socket);
+  } catch {
+    // The request is pipelined, and an earlier response has the socket. The client may repeat it (RFC 9112 §9.3.2).
+    return socket.destroySoon();
+  }
   // These listeners do what Node's server does for the connection of an ordinary request.
-  stream.on('error', () => socket.destroy()).on('end', () => socket.end());
+  stream.on('end', () => socket.end());
   socket.on('drain', () => response.emit('drain'));
   socket.on('close', () => request.destroy(request.complete ? undefined : abortedError()));
   request.on('end', () => stream.resume());
   response.on('finish', () => socket.destroySoon());
-  answerOnce(answer, request, response, /\b100-continue\b/i.test(request.headers.expect ?? ''));
+  answerOnce(answer, request, response);
 }
 
 const abortedError = (): Error => Object.assign(new Error('aborted'), { code: 'ECONNRESET' });

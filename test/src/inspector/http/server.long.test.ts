@@ -9,6 +9,7 @@ import { Recorder } from '../../../../src/inspector/record/recorder.ts';
 import { startInspector } from '../../../../src/inspector/server.ts';
 import { loadConfig, parseConfig } from '../../../../src/config/config.ts';
 import { ask, cookieOf, Listening, lookedAt, password, person } from '../looking.ts';
+import { Peer } from '../../runtime/peer.ts';
 import type { KeptLog } from '../../runtime/running.ts';
 
 let server: RunningServer;
@@ -159,6 +160,15 @@ describe('inspector: by WebSocket', () => {
     expect(await ask(address, { path: '/machines.json', headers: offer })).toMatchObject({ status: 200, text: expect.stringMatching(/^\[/) });
     expect((await ask(address, { path: '/machines.json', headers: { ...offer, cookie: '' } })).status).toBe(401);
     expect((await ask(address, { path: `${base()}/machines.json`, headers: { cookie } })).status).toBe(200);
+  });
+
+  test('an offer that is pipelined behind a request ends only its connection', async () => {
+    const { host, port } = new URL(address);
+    const start = `GET / HTTP/1.1\r\nHost: ${host}\r\n`;
+    const offer = 'Connection: Upgrade\r\nUpgrade: h2c\r\n';
+    const peer = (await Peer.connect(Number(port))).send(`${start}\r\n${start}${offer}\r\n`);
+    await peer.ended;
+    expect(peer.text.match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 401']);
   });
 });
 

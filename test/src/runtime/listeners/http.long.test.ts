@@ -69,6 +69,14 @@ describe('http: however it is asked', () => {
     expect(peer.text.includes(`"rel":"${rel}"`)).toBe(status === '200 OK' && !request.startsWith('HEAD'));
   });
 
+  it('http: an offer that is pipelined behind a request ends only its connection', async () => {
+    const { port } = await running(undefined, {}, ['http']);
+    const start = `GET ${path} HTTP/1.1\r\nHost: localhost\r\n`;
+    const peer = (await Peer.connect(port('http'))).send(`${start}\r\n${start}${offer}\r\n`);
+    await peer.ended;
+    expect(peer.text.match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 200']);
+  });
+
   it('http: on an HTTP server of the program\'s own, too', async () => {
     const { server } = await running(undefined, {}, []);
     const http = createServer((request, response) => void (server.answer(request, response) || response.writeHead(404).end()));
