@@ -33,7 +33,7 @@ export function additionalRecipientsOf(host: Host, entry: Entry): readonly Sessi
   const isForLaterLogins = traits.isStorable || entry.isArchived || isOnlyHeld(entry);
   if (!isForLaterLogins && entry.fallbacks.length === 0) return [];
   const open = openFor(host, entry);
-  const chosen = isForLaterLogins ? chosenAgain(entry, open) : fallbacksOf(entry, open.filter(isConnected));
+  const chosen = isForLaterLogins ? chosenAgain(entry, open) : fallbacksOf(entry, open);
   return chosen.filter((session) => isConnected(session) && entry.isNewTo(session) && !skipsEntry(session, entry));
 }
 
@@ -95,7 +95,9 @@ function chosenAgain(entry: Entry, open: readonly Session[]): readonly Session[]
 function fallbacksOf(entry: Entry, open: readonly Session[]): readonly Session[] {
   const { copies, fallbacks, traits } = entry;
   if (!copies.every(({ session }) => session.isAway || session.isDraining)) return [];
-  const left = open.filter((session) => fallbacks.includes(session.resourcepart) && entry.isNewTo(session));
+  const isFallback = (session: Session): boolean => fallbacks.includes(session.resourcepart) && entry.isNewTo(session);
+  // Earlier messages wait until a chosen session whose socket has died drains, and this one must not pass them.
+  const left = open.filter((session) => isFallback(session) || session.isDisconnected);
   const attached = left.filter(({ isDetached }) => !isDetached);
   return includeAway(chosenFor(entry, whetherToBare(traits.routingType, attached)), left);
 }

@@ -86,3 +86,23 @@ test.each([
   await stage.leave(phone, 'cut');
   expect(stage.messages(display)).toEqual([]);
 });
+
+test.each([
+  ['a no-store chat', NO_STORE],
+  ['a chat state', STATE],
+])('%s follows the chat before it when a socket dies and a stalled desk has the carbons', async (_what, content) => {
+  const run = new ModelRun(1, { variations: {} });
+  onTestFinished(() => run.end());
+  const stage = await new Stage(run, 1_000).start({ bufferBytes: 4_096 });
+  const phone = await stage.logIn(`${JULIET}/phone`, { presence: 1, management: 'none' });
+  const desk = await stage.logIn(`${JULIET}/desk`, { presence: 0, management: 'none', carbons: true });
+  stage.stall(desk, 5_000);
+  const tablet = await stage.logIn(`${JULIET}/tablet`, { presence: 0, management: 'none' });
+  stage.stall(phone, 5_000);
+  const sent = ['<body>x</body>', content].map((each) => `${stage.write(JULIET, 'chat', each)} delayed`);
+  await stage.settle();
+  expect(stage.messages(tablet)).toEqual([]);
+  phone.stream.cut('reset');
+  await stage.settle();
+  expect(stage.messages(tablet)).toEqual(sent);
+});
