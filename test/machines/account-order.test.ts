@@ -221,14 +221,38 @@ describe('early messages of a login that has lost its line', () => {
   });
 });
 
-test('a message that a client has passed over stays behind one that was held during its login', () => {
+describe('a client that becomes available reads what it has passed over before the messages that are held', () => {
   const expire = (kind: string): Move => ({ do: 'expire', kind, resource: 'phone' });
-  const { read, allowances } = play([
-    ...[chat(), logIn('script'), rest, { do: 'log in', resource: 'phone', bindsByIq: true } as const],
-    ...[expire('loginWait'), expire('offlineWait'), answer, act('phone', 'asks for a session')],
-    ...[chat(), act('phone', 'is available')],
-  ]);
-  expect([read('phone'), allowances.has('passed-over')]).toEqual(['21', true]);
+  const passOver = [chat(), chat(), logIn('script'), rest];
+
+  test('during its login', () => {
+    const { read } = play([
+      ...[...passOver, { do: 'log in', resource: 'phone', bindsByIq: true } as const],
+      ...[expire('loginWait'), expire('offlineWait'), answer, act('phone', 'asks for a session')],
+      ...[chat(), act('phone', 'is available')],
+    ]);
+    expect(read('phone')).toBe('123');
+  });
+
+  test('behind a lost headline that waits for another client', () => {
+    const moves = [
+      ...[logIn('script', 'enables acks', 'is available'), chat(), logIn('phone', 'enables acks'), answer],
+      ...[chat({ type: 'headline' }), logIn('script'), logIn('desk', 'enables acks'), act('script', 'logs out')],
+      ...[chat(), chat(), ack('desk'), { do: 'log in', resource: 'script', bindsByIq: true } as const, chat()],
+      ...[logIn('phone'), act('desk', 'is available'), act('script', 'enables acks'), answer, answer, answer],
+      act('script', 'is available'),
+    ];
+    expect(play(moves, { settings: { window: 2 } }).read('script#3')).toBe('13245');
+  });
+
+  test.each([1, 100])('behind its full socket, and before those stored since (pages of %i)', (pageSize) => {
+    const moves = [
+      ...[...passOver, logIn('phone'), rest, act('phone', 'fills its socket'), logIn('script'), chat({ to: 'phone' })],
+      ...[act('script', 'opts out'), act('phone', 'opts out'), chat(), answer],
+      ...[act('phone', 'is available', 'drains its socket'), rest],
+    ];
+    expect(play(moves, { hasSockets: true, settings: { pageSize } }).readInTime('phone')).toBe('1234');
+  });
 });
 
 test('the first acknowledgement of a login does not use up what it has had since it became unavailable', () => {

@@ -22,6 +22,7 @@ export interface CursorState {
   readonly retryAt: number;
   readonly since?: number | undefined;
   readonly heldAhead?: number | undefined;
+  readonly rewoundFrom?: number | undefined;
   /** Absent where the session has had all up to `seen`. */
   readonly had?: Ranges | undefined;
   readonly lastHad?: number | undefined;
@@ -37,10 +38,12 @@ export class StoreCursor {
   /** When a resourcepart that had had no stored message got the first of several pages. Only the core's store has
    *  times to compare with it, so only the core saves it. */
   protected firstPageAt: number | undefined;
-  /** The stanzas that are held for the session up to this position go before the stored messages that it lacks. */
+  /** The stanzas that are held for the session up to this position go before the stored messages after
+   *  `rewoundFrom`. */
   heldAhead = 0;
   readonly #stored: Stored;
   #seen = 0;
+  #rewoundFrom = 0;
   #had = NO_RANGES;
   #lastHad = 0;
   #seenAvailable = 0;
@@ -59,6 +62,12 @@ export class StoreCursor {
   /** The number of the last stored message that was read for the session. */
   get seen(): number {
     return this.#seen;
+  }
+
+  /** How far the session had read when it went back for messages that it had passed over; 0 once it is there again.
+   *  Those messages are older than its held stanzas. */
+  get rewoundFrom(): number {
+    return this.#rewoundFrom;
   }
 
   /** The stored messages that were written to the session, or that it already has. A receipt covers only these. */
@@ -111,6 +120,7 @@ export class StoreCursor {
   /** Records a page: the store was read up to a sequence number, and the session now has the messages in `had`. */
   notePage(upTo: number, had: readonly SequenceRange[], wasAvailable: boolean): void {
     this.#seen = Math.max(this.#seen, upTo);
+    if (this.#seen >= this.#rewoundFrom) this.#rewoundFrom = 0;
     if (had.length > 0) this.#had = union([...this.#had, ...had]);
     if (wasAvailable) this.#seenAvailable = lastOf(this.#had);
   }
@@ -139,6 +149,7 @@ export class StoreCursor {
   rewind(): boolean {
     const end = prefixEndOf(this.#had);
     if (end >= this.#seen) return false;
+    this.#rewoundFrom = Math.max(this.#rewoundFrom, this.#seen);
     this.#seen = end;
     this.invalidate();
     return true;
@@ -147,6 +158,7 @@ export class StoreCursor {
   /** Records that the session has read the store to its end, as of a `storedVersion`. */
   noteRead(version: number): void {
     this.#upTo = version;
+    this.#rewoundFrom = 0;
   }
 
   /** Makes the session read the store again. */
@@ -180,6 +192,7 @@ export class StoreCursor {
       retryAt: this.#retryAt,
       since: this.#since,
       ...(this.heldAhead !== 0 && { heldAhead: this.heldAhead }),
+      ...(this.#rewoundFrom !== 0 && { rewoundFrom: this.#rewoundFrom }),
       ...((hasGap(had) || lastOf(had) !== this.#seen) && { had }),
       ...(this.#lastHad !== 0 && { lastHad: this.#lastHad }),
     };
@@ -189,6 +202,7 @@ export class StoreCursor {
     const { seen, seenAvailable, upTo, takeovers, retryAt, since = 0, heldAhead = 0, had, lastHad = 0 } = state;
     this.heldAhead = heldAhead;
     this.#seen = seen;
+    this.#rewoundFrom = state.rewoundFrom ?? 0;
     this.#had = had ?? prefix(seen);
     this.#lastHad = lastHad;
     this.#seenAvailable = seenAvailable;

@@ -48,13 +48,14 @@ const beginsLate = (session: Session, { after = 0 }: Read, { start = 0 }: Page):
 function sendPage(host: Host, session: Session, page: Page, { version, mark }: Read): void {
   const { account, cursor } = session;
   const { messages, more, start = readsBehindCursor(session) ? cursor.seen : 0 } = page;
-  if (messages.length > 0) releaseBeforeStored(host, session);
   if (skipsSetAside(session)) findLastHad(host, session, page);
   if (skipsSetAside(session) && cursor.lastHad === 0 && more) cursor.noteFirstPage(host.at);
+  if (start > cursor.seen) releaseBeforeStored(host, session, start);
   const had: SequenceRange[] = [];
   for (const [index, message] of messages.entries()) {
     // Sequence numbers can have gaps. Include the gap before each message, so that adjacent ranges merge.
     const range = { after: messages[index - 1]?.sequence ?? start, upTo: message.sequence };
+    releaseBeforeStored(host, session, message.sequence);
     if (send(host, session, message, mark)) had.push(range);
   }
   cursor.notePage(messages.at(-1)?.sequence ?? start, had, wasAvailable(session, mark));

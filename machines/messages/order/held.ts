@@ -70,12 +70,14 @@ export function scheduleNext(host: Host, { account, senders, position }: Entry):
   }
 }
 
-/** Writes the held stanzas that are older than the stored messages which the session is about to read. */
-export function releaseBeforeStored(host: Host, session: Session): void {
-  const { account } = session;
+/** Writes the held stanzas that are older than the stored messages which the session is about to read.
+ *  @param sequence the number of the next of those, if it is known */
+export function releaseBeforeStored(host: Host, session: Session, sequence = session.cursor.seen + 1): void {
+  const { account, cursor } = session;
+  if (sequence <= cursor.rewoundFrom) return;
   for (;;) {
     const held = account.inbox.waiting.first(session);
-    if (held?.type !== 'stanza' || held.position > session.cursor.heldAhead) return;
+    if (held?.type !== 'stanza' || held.position > cursor.heldAhead) return;
     unhold(host, account, held);
     writeHeld(host, held);
   }

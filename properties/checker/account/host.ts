@@ -153,12 +153,8 @@ export class Host {
     const ends = type === 'stream.ended' || type === 'resource.replaced';
     if (type.startsWith('presence.') || type === 'stream.lost' || (ends && owesAck(client)))
       this.world.isOrderly = false;
-    const isLoggingIn = client.login === 'silent' || client.login === 'speaking';
-    const mayHold = client.availableUpTo === 0 && (owesAck(client) || client.socket === 'full' || isLoggingIn);
     if (client.login !== undefined) followLogin(client, type);
     this.#goodbyes.act(client, event);
-    if (type === 'presence.available' && mayHold && this.#scope.open === undefined)
-      client.heldUpTo = this.world.accepted;
     if (type === 'presence.available') client.priority = event.priority;
     else if (type === 'presence.unavailable') client.priority = null;
     else if (type === 'presence.invisible') client.isHidden = true;

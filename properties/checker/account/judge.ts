@@ -201,7 +201,7 @@ export class Judge {
       followsOptOut: passesOptOut || (wasWithAnother && number <= withdrawnUpTo),
       followsFailedLogin: isRequeued(this.#world, laterNumber),
       followsFailedStore: failures > 0,
-      isPassedOver: isReceived && (!isAvailable(client) || laterNumber <= (client.heldUpTo ?? 0)),
+      isPassedOver: isReceived && !isAvailable(client),
       wasWithAnother,
     };
   }

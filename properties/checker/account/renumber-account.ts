@@ -95,6 +95,7 @@ class SessionNumbers {
     const ranges = [...this.#had, ...queue.flatMap((each) => ('removal' in each ? this.#coverOf(each.removal) : []))];
     const recalled = [
       cursor.seen,
+      cursor.rewoundFrom ?? 0,
       ...ranges.flatMap(({ after, upTo }) => [after, upTo]),
       ...queue.flatMap((each) => ('stored' in each ? each.stored.sequence : [])),
       ...requests.flatMap((each) => (each.type === 'load' && each.session === session ? (each.read.after ?? 0) : [])),
@@ -133,6 +134,7 @@ class SessionNumbers {
         retryAt: cursor.retryAt,
         since: position(cursor.since ?? 0),
         heldAhead: position(cursor.heldAhead ?? 0),
+        rewoundFrom: this.#sequence(cursor.rewoundFrom ?? 0),
         had: this.#ranges(this.#had),
         lastHad: lastHad && Math.max(1, countUpTo(this.#names.rows, lastHad) * ROW_DISTANCE),
       },

@@ -37,8 +37,6 @@ export interface Client {
   /** The same for the last moment at which it was eligible, and detached or behind a full socket beside another; or at
    *  which it resumed with copies still held for it. */
   awayUpTo: number;
-  /** The newest message before its first available presence, if it may have had that held since. */
-  heldUpTo?: number;
   /** The messages that are never stored, and have named it before its end. */
   unstored: readonly number[];
   /** Those that are never stored, and were for the user while it was eligible, as it has been since. */
