@@ -78,9 +78,12 @@ export function confirmEarly(host: Host, session: Session): void {
 /** Counts the messages in memory that a session has had without presence as delivered, since it has become available
  *  (DESIGN D10). Early ones have to be confirmed first, and by then it may have had later ones without presence. */
 export function claimSeen(host: Host, { account, resourcepart, login, cursor }: Session): void {
-  for (const entry of login.hasTag('awaitsAck') ? [] : account.inbox.entries())
-    if (entry.state.hasTag('seen') && entry.receivers.includes(resourcepart) && cursor.hasJoinedAfter(entry.position))
+  for (const entry of login.hasTag('awaitsAck') ? [] : account.inbox.entries()) {
+    // A message that is never stored waits for a login, and not for presence (routing/copies.ts).
+    if (!entry.state.hasTag('seen') || entry.isNeverStored) continue;
+    if (entry.receivers.includes(resourcepart) && cursor.hasJoinedAfter(entry.position))
       advanceEntry(host, entry, { type: 'client.available' });
+  }
 }
 
 /** Records a message that is written during a login, up to a size limit. It reserves a position, so that the message

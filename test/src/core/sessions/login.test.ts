@@ -246,6 +246,18 @@ describe('a message that a broken login puts back', () => {
       await breakLogin(phone);
       expect(await answers(desk)).not.toContain('once');
     });
+
+    test('that has not acknowledged it yet when a third has, and becomes available', async () => {
+      await nextLogin();
+      const tablet = await world.connect('juliet', 'tablet');
+      await answers(tablet, ENABLE);
+      const [phone, desk] = await beside();
+      expect(await answers(tablet)).toContain('once');
+      await answers(tablet, `<a ${sm} h="1"/><presence/><presence type="unavailable"/>`);
+      await breakLogin(phone);
+      expect(await answers(desk)).not.toContain('once');
+      expect(await answers(tablet)).not.toContain('once');
+    });
   });
 
   test('has one fate again, though it is written to nobody', async () => {
