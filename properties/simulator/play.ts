@@ -233,7 +233,9 @@ class Run {
       (!conditions.isWithinLimits && hasFailed(loop.now))
       || (conditions.incidents.some(({ until }) => until === Infinity) && hasFailed(0));
     await this.#settle();
-    if (mayDrain()) {
+    // Another login may expire during that wait, and its session has as long to drain.
+    for (let awaited = -1; mayDrain() && awaited < conditions.incidents.length;) {
+      awaited = conditions.incidents.length;
       await loop.pass(world.config.drainTimeoutMs);
       await this.#settle();
     }
