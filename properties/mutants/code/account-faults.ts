@@ -45,7 +45,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'chat states',
     harm: 'A message that is never stored waits for a detached session, while a client without presence is connected.',
     file: 'choose.ts',
-    old: 'fallbacksOf(entry, open.filter(isConnected));',
+    old: 'fallbacksOf(entry, open);',
     new: '[];',
   },
   {

@@ -56,5 +56,5 @@ export function pathOf({ name, file, old }: CodeFault): string {
   const places = paths.flatMap((path) => [...readFileSync(path, 'utf8').matchAll(patternOf(old))].map(() => path));
   const [path] = places;
   if (path !== undefined && places.length === 1) return path;
-  throw new Error(`the fault "${name}" applies ${places.length} times in the files ${file}; update it in faults.json`);
+  throw new Error(`the fault "${name}" applies ${places.length} times in the files ${file}; update its old text`);
 }

@@ -4,11 +4,15 @@ import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
+import { accountFaults } from '../../../properties/mutants/code/account-faults.ts';
+import { deploymentFaults } from '../../../properties/mutants/code/deployment-faults.ts';
 import { codeFaults, pathOf, withFault } from '../../../properties/mutants/code/fault.ts';
 import type { CodeFault } from '../../../properties/mutants/code/fault.ts';
 import { runWith } from '../../../properties/mutants/code/run-with.ts';
 
-test.each(codeFaults)('$name applies exactly once, and leaves a module that parses', (fault) => {
+const allFaults = [...codeFaults, ...accountFaults, ...deploymentFaults];
+
+test.each(allFaults)('$name applies exactly once, and leaves a module that parses', (fault) => {
   const source = readFileSync(pathOf(fault), 'utf8');
   const changed = withFault(source, fault);
   expect(changed).not.toBe(source);
