@@ -71,6 +71,13 @@ export interface Unreceived {
 
 type NoteName = Omit<Note, 'text'>;
 
+/** The latest write of a note that is still owed, until the store has confirmed it. */
+interface Write {
+  readonly request: NoteRequest & NoteName;
+  /** `needed`: something further depends on the note since it was asked for, so a refusal repeats it at once. */
+  state: 'asked' | 'needed' | 'refused';
+}
+
 interface Timers {
   startTimer(timer: string, delay: string, fired: () => void, delayMs: number): void;
   hasTimer(timer: string): boolean;
@@ -96,6 +103,8 @@ export class Notes {
   readonly #underWay = new Set<{ readonly notes: readonly NoteName[]; readonly behind: number }>();
   /** Settled notes that the store has refused to remove. */
   readonly #refused: NoteName[] = [];
+  /** By the key of their note. */
+  readonly #writes = new Map<string, Write>();
 
   constructor(runner: TaskRunner & Timers, config: HomeConfig, handsOver: boolean, home?: Home) {
     this.#runner = runner;
@@ -113,14 +122,21 @@ export class Notes {
     const notes = this.#owed.get(debtor) ?? new Map<string, Note>();
     const known = notes.get(name);
     const text = JSON.stringify(content);
-    if (known?.text === text) return;
+    if (known?.text === text) return this.ensure(debtor, name);
     const { shard } = this.config;
     const note = { owner, text, key: known?.key ?? this.nextKey() };
     this.#owed.set(debtor, notes.set(name, note));
     // The task of a message waits for its own note.
     const mayLag = !['shown', 'directed', 'occupant', 'anonymous'].includes(content.type);
-    // A failure is in the log, and changes nothing here: on a full disk people go on talking.
-    this.#ask({ op: 'note.write', shard, ...note, ...(mayLag && { mayLag }) }, ignore, ignore);
+    this.#write({ op: 'note.write', shard, ...note, ...(mayLag && { mayLag }) });
+  }
+
+  /** Has a debtor's note written again if the store refuses it or has refused it. Call this when more comes to depend
+   *  on the note, such as another message. */
+  ensure(debtor: object, name = ''): void {
+    const write = this.#writes.get(this.#owed.get(debtor)?.get(name)?.key ?? '');
+    if (write?.state === 'refused') this.#write(write.request);
+    else if (write !== undefined) write.state = 'needed';
   }
 
   /** No key comes twice, so the end of one session never removes a note of the next. */
@@ -154,6 +170,7 @@ export class Notes {
 
   /** Removes a note at the end of this step, or once other homes have answered all requests up to then. */
   settle(note: NoteName): void {
+    this.#writes.delete(note.key);
     this.#settled.push(note);
   }
 
@@ -172,7 +189,7 @@ export class Notes {
     }
   }
 
-  /** Tries refused removals again at once, for a stop. */
+  /** Tries refused writes and removals again at once, for a stop. */
   retry(): void {
     this.#runner.fire(TIMER);
   }
@@ -181,15 +198,42 @@ export class Notes {
   #remove({ owner, key }: NoteName, removed = ignore): void {
     this.#ask({ op: 'note.remove', shard: this.config.shard, owner, key }, removed, () => {
       if (this.#refused.length < MOST_REFUSED) this.#refused.push({ owner, key });
-      if (!this.#runner.hasTimer(TIMER))
-        this.#runner.startTimer(TIMER, '', () => this.#removeRefused(), STORE_RETRY_MS);
+      this.#retryLater();
     });
   }
 
+  /** Nothing waits for the answer, so that people go on talking on a full disk. */
+  #write(request: Write['request'], written = ignore): void {
+    const write: Write = { request, state: 'asked' };
+    const isLatest = (): boolean => this.#writes.get(request.key) === write;
+    const replied = (): void => {
+      if (isLatest()) this.#writes.delete(request.key);
+      written();
+    };
+    this.#writes.set(request.key, write);
+    this.#ask(request, replied, () => {
+      if (isLatest() && write.state === 'needed') this.#write(request);
+      else write.state = 'refused';
+      this.#retryLater();
+    });
+  }
+
+  #retryLater(): void {
+    if (!this.#runner.hasTimer(TIMER)) this.#runner.startTimer(TIMER, '', () => this.#retryFirst(), STORE_RETRY_MS);
+  }
+
   /** One request shows whether the store works again, so a full disk is not asked for all of them each time. */
-  #removeRefused(): void {
-    const first = this.#refused.shift();
-    if (first !== undefined) this.#remove(first, () => this.#refused.splice(0).forEach((note) => this.#remove(note)));
+  #retryFirst(): void {
+    const refusedWrites = (): Write[] => [...this.#writes.values()].filter(({ state }) => state === 'refused');
+    const retryRest = (): void => {
+      for (const note of this.#refused.splice(0)) this.#remove(note);
+      for (const { request } of refusedWrites()) this.#write(request);
+    };
+    // A removal goes first, since it may succeed on a disk that is still full.
+    const removal = this.#refused.shift();
+    if (removal !== undefined) return this.#remove(removal, retryRest);
+    const [write] = refusedWrites();
+    if (write !== undefined) this.#write(write.request, retryRest);
   }
 
   #ask(request: NoteRequest, replied: () => void, failed: () => void): void {

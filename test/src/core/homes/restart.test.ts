@@ -79,6 +79,64 @@ beforeEach(async () => {
   for (const name of ['juliet', 'romeo']) await world.account(name);
 });
 
+describe('a note that the store has refused', () => {
+  const noteWrites = () => requests.filter(({ op }) => op === 'note.write').length;
+  let juliet: Client;
+  let romeo: Client;
+
+  beforeEach(async () => {
+    juliet = await logIn('juliet', '<enable xmlns="urn:xmpp:sm:3"/>');
+    romeo = await world.connect('romeo', 'phone');
+    await world.settle();
+    failing = /note.write/;
+  });
+
+  async function heardAfterCrash(): Promise<unknown> {
+    await start(2);
+    return heard(await logIn('juliet'));
+  }
+
+  test('is written before the next message is acknowledged', async () => {
+    await send(romeo, chat('first'));
+    failing = undefined;
+    await send(romeo, chat('second'));
+    expect(await heardAfterCrash()).toEqual(['first', 'second']);
+  });
+
+  test('is written at once if another message has come before the refusal', async () => {
+    let writes = 0;
+    failing = { test: (op) => op === 'note.write' && (writes += 1) === 1 };
+    const nurse = await world.connect('romeo', 'desk');
+    romeo.send(chat('first'));
+    await send(nurse, chat('second'));
+    expect(await heardAfterCrash()).toEqual(['first', 'second']);
+  });
+
+  test('is tried again after each pause, until the store takes it', async () => {
+    await send(romeo, chat('first'));
+    const before = noteWrites();
+    world.fire('notes');
+    await world.settle();
+    expect(noteWrites()).toBe(before + 1);
+    failing = undefined;
+    world.fire('notes');
+    await world.settle();
+    expect(world.timers.has('notes')).toBe(false);
+    expect(await heardAfterCrash()).toEqual(['first']);
+  });
+
+  test('is not written once its message is received', async () => {
+    await send(romeo, chat('first'));
+    failing = undefined;
+    await send(juliet, '<presence/><a xmlns="urn:xmpp:sm:3" h="1"/>');
+    for (const timer of ['unreceived', 'notes']) {
+      world.fire(timer);
+      await world.settle();
+    }
+    expect(await heardAfterCrash()).toEqual([]);
+  });
+});
+
 describe('messages of a detached session', () => {
   beforeEach(async () => {
     (await logIn('juliet', '<enable xmlns="urn:xmpp:sm:3" resume="true"/><presence/>')).drop();

@@ -33,7 +33,7 @@ export class UnreceivedEvents {
   entered({ account: { jid }, event, traits }: Entry): void {
     if (event?.number === undefined || !traits.isStorable || this.#kernel.notes === undefined) return;
     const noted = this.#noted.get(jid) ?? new Map<BareJid, number>();
-    if ((noted.get(event.room) ?? Infinity) <= event.number) return;
+    if ((noted.get(event.room) ?? Infinity) <= event.number) return this.#kernel.notes.ensure(noted, event.room);
     this.#noted.set(jid, noted);
     this.#note(jid, noted, event.room, event.number);
     this.#updateLater(jid);
