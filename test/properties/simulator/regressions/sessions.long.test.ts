@@ -693,16 +693,16 @@ test('a login with resumption that ends during a stop is suspended at once (THEO
 test('a rest waits for a session whose login expires while another drains (THEOREMS T6)', async () => {
   const devices = {
     [JULIET]: { presence: 0 },
-    [ROMEO]: { jwtSeconds: 100 },
-    [JULIET_DESK]: { presence: 0, jwtSeconds: 100 },
+    [ROMEO]: { jwtSeconds: 154 },
+    [JULIET_DESK]: { presence: 0, jwtSeconds: 154 },
   };
   const fault = await faultOf({ seed: 1, servers: 2, hasJwt: true }, devices, [
     { do: 'login', by: JULIET, then: 'rest' },
     { do: 'login', by: ROMEO, then: 'rest' },
     { do: 'login', by: JULIET_DESK, then: 'rest' },
-    { do: 'join', by: JULIET_DESK, room: 1, nick: 'own', then: 'rest' },
+    { do: 'join', by: JULIET_DESK, room: 1, nick: 'own', then: 130 },
     { do: 'link', how: 'silence', forMs: 120_000, step: 0, isAtStore: false, server: 0, then: 'rest' },
-    { do: 'request', by: JULIET, to: ROMEO, what: 'ping', then: 87 },
+    { do: 'request', by: JULIET, to: ROMEO, what: 'ping', then: 10 },
   ]);
   expect(fault).toBeUndefined();
 });
