@@ -96,7 +96,7 @@ describe('a note that the store has refused', () => {
     return heard(await logIn('juliet'));
   }
 
-  test('is written before the next message is acknowledged', async () => {
+  test('is written again when the next message comes', async () => {
     await send(romeo, chat('first'));
     failing = undefined;
     await send(romeo, chat('second'));
