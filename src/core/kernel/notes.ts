@@ -233,7 +233,10 @@ export class Notes {
     const removal = this.#refused.shift();
     if (removal !== undefined) return this.#remove(removal, retryRest);
     const [write] = refusedWrites();
-    if (write !== undefined) this.#write(write.request, retryRest);
+    if (write === undefined) return;
+    // The write goes to the end of the map, so that a note which the store always refuses doesn't block the others.
+    this.#writes.delete(write.request.key);
+    this.#write(write.request, retryRest);
   }
 
   #ask(request: NoteRequest, replied: () => void, failed: () => void): void {

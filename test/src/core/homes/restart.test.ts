@@ -17,7 +17,7 @@ const account = 'juliet@localhost' as BareJid;
 
 let store: Store;
 /** The operations that fail. */
-let failing: Pick<RegExp, 'test'> | undefined;
+let failing: { test(op: string, request: { op: string; owner?: string }): boolean } | undefined;
 let world: InProcess;
 /** What the running core has asked of the store. */
 let requests: { op: string; xml?: string }[];
@@ -27,7 +27,7 @@ async function start(epoch: number, observer?: Observer, isTolerant = false): Pr
   requests = [];
   const perform = (request: { op: string }) => {
     requests.push(request);
-    if (failing?.test(request.op) === true) return Promise.reject(new Error('the disk fails'));
+    if (failing?.test(request.op, request) === true) return Promise.reject(new Error('the disk fails'));
     return store.perform(request as never);
   };
   const config = { archive: {}, sharesEvents: true, recovery: { epoch, acrossRestarts: true } };
@@ -123,6 +123,33 @@ describe('a note that the store has refused', () => {
     await world.settle();
     expect(world.timers.has('notes')).toBe(false);
     expect(await heardAfterCrash()).toEqual(['first']);
+  });
+
+  test("is written although the store goes on refusing another user's", async () => {
+    await send(romeo, '<enable xmlns="urn:xmpp:sm:3"/>');
+    await send(juliet, chat('back').replace('juliet', 'romeo'));
+    await send(romeo, chat('first'));
+    failing = { test: (op, { owner }) => op === 'note.write' && owner === 'romeo@localhost' };
+    for (let pauses = 0; pauses < 2; pauses += 1) {
+      world.fire('notes');
+      await world.settle();
+    }
+    failing = undefined;
+    expect(await heardAfterCrash()).toEqual(['first']);
+  });
+
+  test("is written with a subscriber's next event of a room", async () => {
+    const inRoom = (xml: string) => xml.replace(room, 'tomb@rooms.localhost');
+    failing = undefined;
+    await send(romeo, enter('Romeo') + inRoom(configure({ persistentroom: 1 })));
+    await send(juliet, inRoom(subscribe('Juliet', '', ['messages'])));
+    failing = /note.write/;
+    await send(romeo, inRoom(groupchat('<body>first</body>', 'first')));
+    failing = undefined;
+    await send(romeo, inRoom(groupchat('<body>second</body>', 'second')));
+    await start(2);
+    await logIn('juliet');
+    expect(written().join('').match(/(?<=<body>)\w+/g)).toEqual(['first', 'second']);
   });
 
   test('is not written once its message is received', async () => {
