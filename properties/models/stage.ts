@@ -15,7 +15,7 @@ import { ping } from '../simulator/client/stanzas.ts';
 import type { Iq } from '../simulator/client/stanzas.ts';
 import type { ClientStream, Heard } from '../simulator/client/stream.ts';
 import type { Server } from '../simulator/environment/server.ts';
-import type { Site } from '../simulator/environment/site.ts';
+import { Site } from '../simulator/environment/site.ts';
 import { plainProfile } from '../simulator/generator/settings.ts';
 import type { Profile, Settings } from '../simulator/generator/settings.ts';
 import { close } from '../simulator/perform/clients.ts';
@@ -122,7 +122,7 @@ export class Stage {
   async restartSite(signal: 'SIGTERM' | 'SIGKILL', whileDown = async (): Promise<void> => {}): Promise<void> {
     this.run.say(`the server ${signal === 'SIGTERM' ? 'stops' : 'is killed'}`);
     this.gateway = undefined;
-    if (this.#node === undefined) this.site.restart(signal, () => {}, whileDown);
+    if (this.#node === undefined) Site.restartWithCommand([this.site], signal, () => {}, whileDown);
     else await this.#node.restart(this.world, signal === 'SIGTERM', whileDown);
     await this.settle();
   }

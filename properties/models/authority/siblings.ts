@@ -7,7 +7,7 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Random } from '../../random/world/random.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { roomCommands } from '../../simulator/client/stanzas.ts';
-import type { Site } from '../../simulator/environment/site.ts';
+import { Site } from '../../simulator/environment/site.ts';
 import { SharedProcess } from '../../simulator/siblings.ts';
 import { DOMAINS } from '../../simulator/world.ts';
 import { JULIET, ROOM } from '../cast.ts';
@@ -97,7 +97,8 @@ class Scene extends Stage {
   /** Ends the process of both domains, and starts another. */
   async restart(signal: 'SIGTERM' | 'SIGKILL', whileDown?: () => Promise<void>): Promise<void> {
     this.run.say(`the server ${signal === 'SIGTERM' ? 'stops' : 'is killed'}`);
-    for (const site of this.world.sites) site.restart(signal, () => {}, site === this.far ? whileDown : undefined);
+    if (whileDown !== undefined) Site.restartWithCommand(this.world.sites, signal, () => {}, whileDown);
+    else for (const site of this.world.sites) site.restart(signal, () => {});
     await this.settle();
   }
 }

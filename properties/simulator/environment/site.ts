@@ -125,21 +125,49 @@ export class Site {
   }
 
   /** Ends the process, and starts another. SIGKILL also hits one that is starting or stopping.
-   *  @param onSignal called first, unless the signal finds no process to end
-   *  @param whileDown work on the store, which takes no simulated time */
-  restart(signal: Signal, onSignal: () => void, whileDown?: () => Promise<void>): void {
+   *  @param onSignal called first, unless the signal finds no process to end */
+  restart(signal: Signal, onSignal: () => void): void {
+    this.#end(signal, onSignal, () => this.#startLater());
+  }
+
+  /** Restarts the domains of one process, with an operator's command in between. The command locks each store that it
+   *  opens, so it runs only when the last domain has ended.
+   *  @param command work on the stores, which takes no simulated time */
+  static restartWithCommand(
+    sites: readonly Site[],
+    signal: Signal,
+    onSignal: (site: Site) => void,
+    command: () => Promise<void>,
+  ): void {
+    let running = sites.length;
+    const ended = (loop: EventLoop): void => {
+      if ((running -= 1) > 0) return;
+      loop.io(RESTART_MS / 2, () => void loop.thread(command()));
+      for (const site of sites) site.#startLater();
+    };
+    for (const site of sites)
+      site.#end(
+        signal,
+        () => onSignal(site),
+        () => ended(site.#parts.loop),
+      );
+  }
+
+  #end(signal: Signal, onSignal: () => void, onEnded: () => void): void {
     const { server } = this;
     if (!this.heeds(signal)) return;
     onSignal();
-    const start = (): void => {
+    const exit = (): void => {
       this.#parts.onExit();
-      const { loop } = this.#parts;
-      if (whileDown !== undefined) loop.io(RESTART_MS / 2, () => void loop.thread(whileDown()));
-      loop.io(RESTART_MS, () => (this.server = new Server({ ...this.#parts, config: this.config })));
+      onEnded();
     };
-    if (signal === 'SIGTERM') return void server.stop().then((hasStopped) => hasStopped && start());
+    if (signal === 'SIGTERM') return void server.stop().then((hasStopped) => hasStopped && exit());
     server.kill();
-    start();
+    exit();
+  }
+
+  #startLater(): void {
+    this.#parts.loop.io(RESTART_MS, () => (this.server = new Server({ ...this.#parts, config: this.config })));
   }
 
   /** Does something before a step of a core, counted from now, or after `AIM_MS` if there are fewer.

@@ -1,6 +1,6 @@
 /** The acts that make something fail: a client's connection, a link, a store, a clock, a server. @module */
 import { bounds } from '../bounds.ts';
-import type { Signal, Site } from '../environment/site.ts';
+import { Site, type Signal } from '../environment/site.ts';
 import type { World } from '../world.ts';
 import { deviceOf, serverOf } from './cast.ts';
 import type { Performers } from './cast.ts';
@@ -21,19 +21,18 @@ const inProcessOf = ({ settings, sites }: World, site: Site): readonly Site[] =>
 export function restart(world: World, site: Site, signal: Signal, whileDown?: () => Promise<void>): void {
   const all = inProcessOf(world, site);
   if (!all.every((each) => each.heeds(signal))) return;
-  for (const each of all) restartOne(world, each, signal, each === site ? whileDown : undefined);
+  const onSignal = (each: Site): void => noteSignal(world, each, signal);
+  if (whileDown !== undefined) Site.restartWithCommand(all, signal, onSignal, whileDown);
+  else for (const each of all) each.restart(signal, () => onSignal(each));
 }
 
-function restartOne(world: World, site: Site, signal: Signal, whileDown?: () => Promise<void>): void {
-  const onSignal = (): void => {
-    const online = world.sessions.filter((session) => !world.hasEnded(session));
-    const kind = signal === 'SIGKILL' ? 'crash' : 'stop';
-    world.failures.add({ kind, at: site.domain, from: world.loop.now, until: Infinity });
-    world.unconfirmed?.signal(site.domain, kind);
-    for (const session of online)
-      if (kind === 'stop' && world.siteOf(session.jid) === site) session.noteRead('system-shutdown');
-  };
-  site.restart(signal, onSignal, whileDown);
+function noteSignal(world: World, site: Site, signal: Signal): void {
+  const online = world.sessions.filter((session) => !world.hasEnded(session));
+  const kind = signal === 'SIGKILL' ? 'crash' : 'stop';
+  world.failures.add({ kind, at: site.domain, from: world.loop.now, until: Infinity });
+  world.unconfirmed?.signal(site.domain, kind);
+  for (const session of online)
+    if (kind === 'stop' && world.siteOf(session.jid) === site) session.noteRead('system-shutdown');
 }
 
 export const injected: Performers<'cut' | 'cutComponent' | 'abort' | 'link' | 'deny' | 'disk' | 'clock' | 'restart'> = {

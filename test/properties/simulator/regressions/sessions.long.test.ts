@@ -706,3 +706,13 @@ test('a rest waits for a session whose login expires while another drains (THEOR
   ]);
   expect(fault).toBeUndefined();
 });
+
+test("a removal between two processes waits for a sibling's slow stop (THEOREMS T7)", async () => {
+  const settings = { seed: 2, servers: 2, areSiblings: true, contacts: 'both' } as const;
+  const config = { 'resumption.acrossRestarts': true };
+  const fault = await faultOf({ ...settings, config }, { [JULIET]: { management: 'resumption', roster: true } }, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'remove', by: NURSE, who: 'operator', isStopped: true, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
