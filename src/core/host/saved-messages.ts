@@ -13,12 +13,13 @@ import type { Parcel } from '../state/parcel.ts';
 import type { Copy, Entry, Resource } from '../state/resources.ts';
 
 /** A parcel, with what is saved of it if it is a copy. */
-export type SavedParcel = Parcel & Pick<Copy, 'ignoresOptOut'>;
+export type SavedParcel = Parcel & Pick<Copy, 'ignoresOptOut'> & { readonly isForAside?: boolean };
 
-/** All that is saved of the marks of a message's copies: whether a receipt would leave it to an available client. */
+/** Whether the receipt of any copy of a message would leave it to an available client. */
 export const isAnyForAside = (copies: readonly Copy[]): boolean => copies.some(isWithoutPresence);
 
 /** Gives a message its copies and its earlier receipts.
+ *  @param isForAside stands in for the copies' own flags, which an earlier release has not saved
  *  @returns each parcel with the copy that takes its place */
 export function restoreCopies(
   kernel: Kernel,
@@ -29,7 +30,9 @@ export function restoreCopies(
   const copies = [...parcels].map(([session, parcel]) => {
     const copy = createCopy(kernel, entry, session, parcel);
     if (parcel.ignoresOptOut === true) copy.ignoresOptOut = true;
-    addCopy(kernel, copy, isForAside);
+    // The present presence doesn't tell this: it may have changed since the copy was sent.
+    if (parcel.isForAside === true) copy.mark = markAvailability(session);
+    addCopy(kernel, copy, isForAside && parcel.isForAside === undefined);
     return [parcel, copy] as const;
   });
   if (entry.receivers.length > 0) advanceEntry(kernel, entry, { type: 'receipt.restored' });

@@ -149,7 +149,11 @@ describe('a note that the store has refused', () => {
     await send(romeo, inRoom(groupchat('<body>second</body>', 'second')));
     await start(2);
     await logIn('juliet');
-    expect(written().join('').match(/(?<=<body>)\w+/g)).toEqual(['first', 'second']);
+    expect(
+      written()
+        .join('')
+        .match(/(?<=<body>)\w+/g),
+    ).toEqual(['first', 'second']);
   });
 
   test('is not written once its message is received', async () => {
@@ -161,6 +165,63 @@ describe('a note that the store has refused', () => {
       await world.settle();
     }
     expect(await heardAfterCrash()).toEqual([]);
+  });
+});
+
+describe.each([false, true])('a receipt after a change of presence; with a restart between: %s', (restarts) => {
+  /** Logs in with resumption, and gives the id for it. */
+  async function resumable(name: string, first: string): Promise<{ client: Client; id: string | undefined }> {
+    const enable = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
+    const client = await send(await world.connect('juliet', name), enable + first);
+    return {
+      client,
+      id: [
+        ...written()
+          .join('')
+          .matchAll(/<enabled[^>]* id="([^"]*)"/g),
+      ].at(-1)?.[1],
+    };
+  }
+
+  async function interrupt(...clients: Client[]): Promise<void> {
+    for (const client of clients) client.drop();
+    await world.settle();
+    if (!restarts) return;
+    await order('server.stopping');
+    await order('server.stopped');
+    await start(2);
+  }
+
+  /** Resumes a session, and acknowledges all that it is sent. */
+  async function acknowledge(id: string | undefined): Promise<string[]> {
+    const client = await world.logIn('juliet');
+    const before = written().length;
+    await send(client, `<resume xmlns="urn:xmpp:sm:3" previd="${id}" h="0"/>`);
+    const stanzas = written()
+      .slice(before)
+      .filter((xml) => /^<(message|presence|iq)/.test(xml));
+    await send(client, `<a xmlns="urn:xmpp:sm:3" h="${stanzas.length}"/>`);
+    return heard(client);
+  }
+
+  const heardAtDesk = async () => heard(await send(await world.connect('juliet', 'desk'), '<presence/>'));
+
+  test('leaves the message to the next client, if the priority has become negative', async () => {
+    const phone = await resumable('phone', '');
+    await logIn('romeo', chat('first'));
+    await send(phone.client, '<presence><priority>-1</priority></presence>');
+    await interrupt(phone.client);
+    expect(await acknowledge(phone.id)).toEqual(['first']);
+    expect(await heardAtDesk()).toEqual(['first']);
+  });
+
+  test('ends the message, if the client was available before it acknowledged', async () => {
+    const [phone, watch] = [await resumable('phone', ''), await resumable('watch', '')];
+    await logIn('romeo', chat('first'));
+    await send(phone.client, '<presence/><presence type="unavailable"/>');
+    await interrupt(phone.client, watch.client);
+    expect([await acknowledge(phone.id), await acknowledge(watch.id)]).toEqual([['first'], ['first']]);
+    expect(await heardAtDesk()).toEqual([]);
   });
 });
 
