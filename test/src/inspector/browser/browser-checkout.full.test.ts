@@ -2,7 +2,7 @@
  *  (test/bench/save.ts). @module */
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { scopesOf } from '../../../../src/cli/checkout/exploration.ts';
 import { equalLoginState } from '../../../machines/harmless-edits.ts';
 import { inspectCopy } from '../checkout.ts';
@@ -43,6 +43,16 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     return (await ask(copy.address, { path, headers: { cookie: await cookieOf(copy.address) } })).text;
   }
 
+  /** Undoes the edits of a file, and waits until that has loaded. Otherwise the page of the next test would be shown
+   *  anew at some moment, and lose a click or a request. */
+  async function restore(file: string): Promise<void> {
+    const revision = async (): Promise<number> =>
+      (JSON.parse(await served('/checkout.json')) as { revision: number }).revision;
+    const before = await revision();
+    copy.save(file);
+    await vi.waitUntil(async () => (await revision()) > before, { timeout: 120_000, interval: 200 });
+  }
+
   test(
     'the exercise of docs/guides/inspect.md: the bug gives short stories, and without it both guarantees hold',
     slowly,
@@ -53,7 +63,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
       await page.locator('.tie', { hasText: 'no influence' }).waitFor();
 
       copy.save(WIRES, [anchor, anchor + bug]);
-      onTestFinished(() => copy.save(WIRES));
+      onTestFinished(() => restore(WIRES));
       await page.getByRole('region', { name: 'Waystate' }).getByText('going unavailable closes the route').waitFor();
       await page.locator('.story-ending').waitFor(slowly);
       const stories = statusOf(page).getByRole('link', { name: 'See the story' });
@@ -127,7 +137,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     const green = 'rgb(10, 107, 75)';
     await expect.poll(colourOfKept, { timeout: 120_000 }).toBe(green);
     copy.save(file, ["['cancelLimit', 'deliverUnreceived']", "'cancelLimit'"]);
-    onTestFinished(() => copy.save(file));
+    onTestFinished(() => restore(file));
     await page.locator('.story-claim', { hasText: /Refuted: .*T1\.e/ }).waitFor();
     await page.getByRole('button', { name: 'Back' }).click();
     await page.getByRole('img', { name: 'delivery: postponed' }).waitFor();
@@ -152,7 +162,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     const page = await open(`${copy.address}#/guarantees`);
     // No run that is tried has so many rooms.
     copy.save(ROUTE, ['context.owed + 1', 'Math.min(300, context.owed + 1)']);
-    onTestFinished(() => copy.save(ROUTE));
+    onTestFinished(() => restore(ROUTE));
     const verdict = statusOf(page).locator('[data-tone="open"]');
     await verdict.waitFor(slowly);
     expect(await verdict.innerText()).toMatch(/^Not proved: T2\.c, in route\.[^]*route\.owed = 300[^]*What to do: /);
@@ -170,7 +180,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
       const page = await open(`${copy.address}#/guarantees`);
       const delay = "after: { 1800000: { target: 'availableNegative', meta: { spec: 'RFC 6121 §4.4.2' } } },";
       copy.save(PRESENCE, ['    available: {\n', `    available: { ${delay}\n`]);
-      onTestFinished(() => copy.save(PRESENCE));
+      onTestFinished(() => restore(PRESENCE));
       await statusOf(page)
         .getByText(/^proofs \(\d+ of \d+\)$/)
         .waitFor(slowly);
@@ -187,7 +197,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
   test('a dropped tag is refuted with its state, and fails a scenario', slowly, async () => {
     const page = await open(`${copy.address}#/machines/route`, { viewport: { width: 1440, height: 900 } });
     copy.save(PRESENCE, ["['available', 'getsPresence', 'getsRequests']", "['available', 'getsPresence']"]);
-    onTestFinished(() => copy.save(PRESENCE));
+    onTestFinished(() => restore(PRESENCE));
     await statusOf(page).getByText('The state available must have the tag getsRequests here.').waitFor();
     await statusOf(page).getByRole('link', { name: 'presence: connected, presence.available' }).click();
     await page
@@ -204,7 +214,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     const file = 'machines/messages/login.ts';
     const page = await open(`${copy.address}#/machines/route`);
     copy.save(file, ...equalLoginState);
-    onTestFinished(() => copy.save(file));
+    onTestFinished(() => restore(file));
     await statusOf(page).getByText('the states listening and relistening have the same tags').waitFor();
     expect(await statusOf(page).locator('[data-tone="bad"], a').count()).toBe(0);
     await check(page, 'hint');
@@ -220,7 +230,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
       await page.locator('.play-events').getByRole('button', { name }).click();
     await page.locator('.play-state code', { hasText: 'draining' }).waitFor();
     copy.save(ROUTE, ['{ assign,', '{ assign, not,'], ["guard: 'isOwed'", "guard: not('isOwed')"]);
-    onTestFinished(() => copy.save(ROUTE));
+    onTestFinished(() => restore(ROUTE));
     await page.locator('.play-state code', { hasText: 'closed' }).waitFor();
     await page.locator('.diagram text', { hasText: '[not(isOwed)]' }).waitFor();
     expect(await page.locator('.play-step').count()).toBe(2);
@@ -252,7 +262,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
 
   test('nested states, a delay and `always` are drawn on the first screen and under Machines, and played', async () => {
     copy.save(PRESENCE, ...presenceEdits);
-    onTestFinished(() => copy.save(PRESENCE));
+    onTestFinished(() => restore(PRESENCE));
     const viewport = { width: 1440, height: 1000 };
     const page = await open(`${copy.address}#/machines/presence`, { viewport });
     const arrow = (from: string, to: string) => page.locator(`.automatic[data-from="${from}"][data-to="${to}"]`);
