@@ -36,6 +36,12 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
   async function open(...args: Parameters<typeof openPage>): Promise<Page> {
     const page = await openPage(...args);
     page.setDefaultTimeout(120_000);
+    // A save removes the counterexamples while the page may be asking for one. The page expects that (failing-run.js),
+    // but the browser logs the 404.
+    page.on('console', (message) => {
+      const isRemovedTrace = message.location().url.includes('/traces/guarantee%3A') && message.text().includes('404');
+      if (isRemovedTrace && complaints.at(-1) === message.text()) complaints.pop();
+    });
     return page;
   }
 
