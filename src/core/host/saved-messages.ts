@@ -30,7 +30,7 @@ export function restoreCopies(
   const copies = [...parcels].map(([session, parcel]) => {
     const copy = createCopy(kernel, entry, session, parcel);
     if (parcel.ignoresOptOut === true) copy.ignoresOptOut = true;
-    // The present presence doesn't tell this: it may have changed since the copy was sent.
+    // The saved flag decides, because the session's presence may have changed since the copy was sent.
     if (parcel.isForAside === true) copy.mark = markAvailability(session);
     addCopy(kernel, copy, isForAside && parcel.isForAside === undefined);
     return [parcel, copy] as const;
