@@ -49,7 +49,8 @@ export interface Contact {
 
 /** One thing that a client is told without having asked. */
 export interface Sight {
-  readonly kind: 'message' | 'presence' | 'push' | 'event';
+  /** `uncounted` is a stanza that `@xmpp/client` has read with `<enabled/>`, and so leaves out of its count. */
+  readonly kind: 'message' | 'presence' | 'push' | 'event' | 'uncounted';
   readonly from?: string;
   /** Of a presence: `available`, or the value of its attribute. */
   readonly type?: string;

@@ -18,7 +18,7 @@ import {
   titleOf,
   withoutPresence,
 } from './libraries/table.ts';
-import type { Column, Row, Target } from './libraries/table.ts';
+import type { Cell, Column, Row, Target } from './libraries/table.ts';
 
 const effort = { logins: 3, patienceMs: 90_000 };
 const firstRows = allRows.filter(
@@ -32,17 +32,21 @@ const mayRepeat = (row: Row, { title }: Column): boolean =>
     ? title === 'Logins with roster' || title === 'Slow logins'
     : ['StanzaJS 12 over BOSH', 'Smack 4.4 over BOSH'].includes(titleOf(row)) && title === 'Slow logins';
 
-function expectedOf(row: Row, column: Column): object | undefined {
+/** In the other cells, each repetition needs a stanza that the library is seen to have left out of its count. */
+function expectedOf(row: Row, column: Column, cell: Cell): object | undefined {
   if (!canRun(row, column)) return undefined;
+  const uncounted = cell instanceof Error ? 0 : (cell?.uncounted ?? 0);
+  const most = mayRepeat(row, column) ? Infinity : uncounted;
   const received: unknown = expect.toSatisfy((count: number) => count >= effort.logins);
-  return { received, lost: 0, repeated: mayRepeat(row, column) ? (expect.any(Number) as unknown) : 0 };
+  const repeated: unknown = expect.toSatisfy((count: number) => count <= most);
+  return { received, lost: 0, repeated, uncounted };
 }
 
 /** Declares the tests of a server. */
 function table(rows: readonly Row[], columns: readonly Column[], start: (accounts: string[]) => Promise<Target>): void {
   let server: Target;
   let manager: Client;
-  const results = new Map<Row, Promise<unknown>>();
+  const results = new Map<Row, Promise<Cell[] | string>>();
 
   // eslint-disable-next-line no-empty-pattern -- Vitest reads the fixtures from this pattern.
   beforeAll(async ({}, { tasks }) => {
@@ -60,7 +64,8 @@ function table(rows: readonly Row[], columns: readonly Column[], start: (account
   for (const row of rows) {
     const { lacks } = row.library;
     test.skipIf(lacks)(`${titleOf(row)}${reasonOf(lacks)}`, { timeout: 400_000 }, async () => {
-      expect(await results.get(row)).toEqual(columns.map((column) => expectedOf(row, column)));
+      const cells = await results.get(row);
+      expect(cells).toEqual(columns.map((column, index) => expectedOf(row, column, cells?.[index] as Cell)));
     });
   }
 }

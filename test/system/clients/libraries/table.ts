@@ -25,8 +25,13 @@ export interface Column {
   readonly program: Program;
 }
 
+export interface Outcome extends Counts {
+  /** How many stanzas the library has left out of its count because they came in one read with `<enabled/>`. */
+  readonly uncounted: number;
+}
+
 /** What a program has counted, or why it broke off; undefined where the library can't run the program. */
-export type Cell = Counts | Error | undefined;
+export type Cell = Outcome | Error | undefined;
 
 export interface Plan extends Effort {
   readonly server: Target;
@@ -81,7 +86,7 @@ export async function playRow(plan: Plan, row: Row): Promise<Cell[]> {
   let bot = startLibrary(row.library, plan.server);
   for (const column of plan.columns) {
     try {
-      cells.push(canRun(row, column) ? await column.program(partiesOf(plan, row, column, bot)) : undefined);
+      cells.push(canRun(row, column) ? await play(column.program, partiesOf(plan, row, column, bot)) : undefined);
     } catch (error) {
       cells.push(error as Error);
       await bot.end();
@@ -90,6 +95,12 @@ export async function playRow(plan: Plan, row: Row): Promise<Cell[]> {
   }
   await bot.end();
   return cells;
+}
+
+async function play(program: Program, parties: Parties): Promise<Outcome> {
+  const uncounted = (): number => parties.bot.count({ kind: 'uncounted' });
+  const before = uncounted();
+  return { ...(await program(parties)), uncounted: uncounted() - before };
 }
 
 function partiesOf({ server, manager, logins, patienceMs }: Plan, row: Row, column: Column, bot: Client): Parties {

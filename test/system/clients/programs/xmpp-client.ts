@@ -33,6 +33,15 @@ function countStanzas(counted: XmppClient): void {
   Object.defineProperty(counted.streamManagement, 'inbound', { get: () => handled, set() {} });
 }
 
+/** Reports each stanza between `<enabled/>` and the library's late reset of its count, and changes nothing. */
+function reportUncounted(watched: XmppClient): void {
+  let hasReadEnabled = false;
+  watched.on('nonza', (nonza: Element) => (hasReadEnabled ||= nonza.is('enabled')));
+  watched.on('stanza', () => {
+    if (hasReadEnabled && !Reflect.get(watched.streamManagement, 'enabled')) saw({ kind: 'uncounted' });
+  });
+}
+
 const commands: Commands & HistoryCommands = {
   async connect({ service, domain = 'localhost', username, password, resource, resumes, defaults }) {
     // PLAIN needs fewer bytes, and a line that breaks has few.
@@ -45,6 +54,7 @@ const commands: Commands & HistoryCommands = {
     entity.on('send', (sent: Element) => (mechanism = sent.attrs['mechanism'] ?? mechanism));
     entity.on('stanza', tell);
     if (defaults === undefined) countStanzas(entity);
+    else reportUncounted(entity);
     entity.iqCallee.set(rosterNs, 'query', ({ element }) => {
       for (const { attrs } of element.getChildElements()) saw({ kind: 'push', ...attrs });
       return true;
