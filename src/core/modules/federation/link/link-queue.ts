@@ -16,17 +16,20 @@ const byNumber = (a: OutboundStanza, b: OutboundStanza): number => a.number - b.
 export class LinkQueue implements Sender {
   readonly #kernel: Kernel;
   readonly #limit: number;
+  readonly #isToSibling: boolean;
   readonly #answers: Answers;
   readonly proceed: () => void;
   #waiting: OutboundStanza[] = [];
   /** What was on its way over a stream that is gone. */
   #returned: OutboundStanza[] = [];
 
-  constructor(kernel: Kernel, limit: number, answers: Answers, proceed: () => void) {
+  /** @param limit how many stanzas may wait, unless they are for a sibling */
+  constructor(kernel: Kernel, limit: number, isToSibling: boolean, answers: Answers, proceed: () => void) {
     this.proceed = proceed;
     this.#kernel = kernel;
     this.#answers = answers;
-    this.#limit = limit;
+    this.#limit = isToSibling ? Infinity : limit;
+    this.#isToSibling = isToSibling;
   }
 
   /** How much waits. */
@@ -58,7 +61,7 @@ export class LinkQueue implements Sender {
   /** Puts what was taken back in front of what waits; what does not go out once more goes back to who has sent it.
    *  @param isRefused the other server has ended the stream because of something that it has read */
   restore(isRefused = false): void {
-    const { again, failed } = sortLost(this.#returned.sort(byNumber), isRefused);
+    const { again, failed } = sortLost(this.#returned.sort(byNumber), isRefused, this.#isToSibling);
     this.#returned = [];
     this.#waiting = [...again, ...this.#waiting];
     for (const outbound of failed) this.giveUp(outbound);

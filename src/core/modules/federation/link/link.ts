@@ -100,8 +100,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.from = from;
     this.to = to;
     this.#isToSibling = isSibling(host.federation, to);
-    const limit = this.#isToSibling ? Infinity : host.federation.queueLimit;
-    this.#queue = new LinkQueue(kernel, limit, host.answers, () => this.#drain());
+    const { queueLimit } = host.federation;
+    this.#queue = new LinkQueue(kernel, queueLimit, this.#isToSibling, host.answers, () => this.#drain());
   }
 
   get name(): string {

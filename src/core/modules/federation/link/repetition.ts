@@ -25,6 +25,10 @@ const refusals: ReadonlySet<string> = new Set([
 /** Two among others, one alone, and then its substitute's is one too many. */
 const MOST_REFUSALS = 3;
 
+/** How often a message for a sibling is sent again after a lost stream. Each move of a cluster's home ends a stream,
+ *  and several can happen while one message waits for a dead node. A sibling recognizes the repetitions. */
+const SIBLING_REPETITIONS = 5;
+
 /** Whether a stream error blames something that its sender has read. It doesn't say what. */
 export const isRefusal = (error: Element): boolean => childElements(error).some(({ name }) => refusals.has(name));
 
@@ -42,12 +46,13 @@ export const mayFollow = (oldest: OutboundStanza | undefined, next: OutboundStan
 
 /** Divides the unacknowledged stanzas of a lost stream.
  *  @param isRefused the stream has ended with a refusal. That counts only against a repetition that was alone on it.
- *  @returns `again`: to be sent once more; `failed`: what goes back to its sender, because it is lost for the second
- *  time or asks for an answer that nobody can say whether it will come. Presence that newer presence makes void is in
+ *  @returns `again`: to be sent once more; `failed`: what goes back to its sender, because it is lost too
+ *  often or asks for an answer that nobody can say whether it will come. Presence that newer presence makes void is in
  *  neither; a goodbye is never void, since the newer presence may fail. */
 export function sortLost(
   unacknowledged: readonly OutboundStanza[],
   isRefused: boolean,
+  isToSibling: boolean,
 ): {
   readonly again: readonly OutboundStanza[];
   readonly failed: readonly OutboundStanza[];
@@ -58,8 +63,9 @@ export function sortLost(
     const isBlamed = losses > 0 && unacknowledged.length === 1;
     return { ...outbound, losses: losses + 1, refusals: refusals + 1, ...(isBlamed && { isRefused }) };
   });
+  const repetitionsOf = ({ name }: Element): number => (isToSibling && name === 'message' ? SIBLING_REPETITIONS : 1);
   const isFailed = ({ stanza, losses = 0, refusals = 0 }: OutboundStanza): boolean =>
-    losses - refusals > 1 || refusals > MOST_REFUSALS || isRequest(stanza);
+    losses - refusals > repetitionsOf(stanza) || refusals > MOST_REFUSALS || isRequest(stanza);
   const newer = new Set<string>();
   const again = lost
     .filter((outbound) => !isFailed(outbound))

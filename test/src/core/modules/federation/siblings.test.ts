@@ -98,6 +98,17 @@ test('only the server marks a message as sent before, and does so when a stream 
   expect(establish().read.join('')).toMatch(/first-sent="(?!1")\d+"/);
 });
 
+test('a message is sent again after five lost streams, and returned after the sixth', async () => {
+  const juliet = await write();
+  for (let losses = 0; losses < 6; losses += 1) {
+    expect(await heard(juliet)).toEqual([]);
+    const link = establish();
+    expect(link.read.join('')).toContain('hark');
+    verona.lose(link.stream);
+  }
+  expect(String(await juliet.next())).toContain('remote-server-timeout');
+});
+
 test('a repetition is recognized many pages back in the archive', async () => {
   const ids = Array.from({ length: 40 }, (_, index) => `m${index}`);
   const from = 'from="ann@club.test/desk" to="juliet@verona.test" type="chat"';
