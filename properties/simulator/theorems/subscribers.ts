@@ -44,9 +44,13 @@ function isSilenced({ conditions }: World, user: string, at: number): boolean {
   return doneAt <= at && !hasEnded && conditions.happened(['removal'], user, sentAt) === undefined;
 }
 
-/** Whether a session has ended between `<enabled/>` and its first count, which gives back what it was sent before. */
-const hasFailedLogin = ({ sessions }: Context, session: Session): boolean =>
-  sessions.all.some((each) => each.name === session.name && endsUncounted(each));
+/** Whether a login has given back a message that it was sent (DESIGN D22). Its session has ended between `<enabled/>`
+ *  and its first count, or between `<session/>` and the message's second write.
+ *  @param awaitsRewrite the client has read the message before the answer to `<session/>`, and not since */
+function hasFailedLogin({ sessions }: Context, session: Session, awaitsRewrite: boolean): boolean {
+  const named = sessions.all.filter(({ name }) => name === session.name);
+  return named.some((each) => endsUncounted(each) || (awaitsRewrite && each.latest.route !== 'connected'));
+}
 
 export const subscribers: Theorem = {
   number: 'T1',
@@ -118,8 +122,9 @@ export const subscribers: Theorem = {
         if (session.isEstablishing) early.add(`${name} ${id}`);
         const isRepeated = sent.some((copy) => copy.session === session);
         const uncounted = sent.filter((copy) => !copy.isCounted && copy.session.account === account);
-        if (isRepeated && uncounted.some((copy) => hasFailedLogin(specified, copy.session)))
-          return ledger.allow('requeued');
+        const isRequeued = (other: Session): boolean =>
+          hasFailedLogin(specified, other, early.has(`${other.name} ${id}`));
+        if (isRepeated && uncounted.some((copy) => isRequeued(copy.session))) return ledger.allow('requeued');
         ledger.check(isRepeated && `${name} reads ${id} twice`, () =>
           citing('repeated', failures.find([...DISTURBING, 'connection'], [account, post.from, MARKET], post.sentAt)),
         );

@@ -365,3 +365,20 @@ test('a count of stored messages that a later read has outdated raises no alarm 
   const devices = { [JULIET]: { login: 'token', management: 'acks', presence: 0 } } as const;
   expect(await faultOf(settings, devices, acts)).toBeUndefined();
 });
+
+test("a login that ends right behind its request for a session gives a room's event back (DESIGN D22)", async () => {
+  const acts: Act[] = [
+    ...follows,
+    { do: 'restart', server: 0, signal: 'SIGTERM', step: 0, isAtStore: false, then: 'rest', cue: 'store' },
+    { do: 'login', by: JULIET_DESK, then: 'moment' },
+    { do: 'post', by: ROMEO, then: 'moment' },
+    { do: 'close', by: JULIET, how: 'half-close', then: 'rest' },
+  ];
+  const devices = {
+    [JULIET]: { bindPauseMs: 150, asksForSession: true },
+    [JULIET_DESK]: { bindPauseMs: 150 },
+    [ROMEO]: { bindPauseMs: 1, asksForSession: true },
+  };
+  const settings = { seed: 367_951_056, storeLatencyMs: 2, hasMarket: true };
+  expect(await faultOf(settings, devices, acts)).toBeUndefined();
+});
