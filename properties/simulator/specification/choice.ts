@@ -56,14 +56,13 @@ function hindranceOf({ sessions }: Context, { message }: Tracked, session: Sessi
   });
 }
 
-/** Whether a session was chosen without presence, and has opted out with its first one. A copy that the server had
- *  held for its login then goes to the other sessions. */
+/** Whether a chosen session has opted out before it had to read a message. A copy that the server had held for it,
+ *  as during its login or while its socket was full, then goes to the other sessions. */
 function hasOptedOut({ sessions }: Context, { message, account }: Tracked, session: Session, last: Knowledge): boolean {
   const priorities = sessions
     .knowledgeOf(account, last.step, sessions.deadlineOf(session, last))
     .map(({ routes }) => routes.find((each) => each.session === session)?.priority);
-  const first = priorities.find((priority) => priority !== undefined) ?? 0;
-  return message.to !== session.jid && first < 0;
+  return message.to !== session.jid && priorities.some((priority = 0) => priority < 0);
 }
 
 const mayPart = ({ premises }: Context, { message: { from, sentAt }, account }: Tracked): boolean =>

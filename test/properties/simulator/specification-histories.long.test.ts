@@ -1,5 +1,6 @@
 /** Reduced histories in which the server is right, and which the specification must allow. @module */
 import { expect, test } from 'vitest';
+import type { Act } from '../../../properties/simulator/generator/acts.ts';
 import { faultOf, JULIET, JULIET_DESK, NURSE, NURSE_DESK, ROMEO, ROMEO_DESK } from './written-history.ts';
 
 test('a client may say with Bind 2 that it is inactive', async () => {
@@ -485,4 +486,16 @@ test('a session that opts out with its first presence does not read what was hel
     ],
   );
   expect(fault).toBeUndefined();
+});
+
+test('a session that opts out does not read what was held for its full socket', async () => {
+  const acts: Act[] = [
+    { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'login', by: JULIET_DESK, then: 'rest' },
+    { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'presence', by: JULIET, priority: -1, then: 'rest' },
+  ];
+  expect(await faultOf({ seed: 979_312_687 }, {}, acts)).toBeUndefined();
 });
