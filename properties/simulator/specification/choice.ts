@@ -56,13 +56,15 @@ function hindranceOf({ sessions }: Context, { message }: Tracked, session: Sessi
   });
 }
 
-/** Whether a chosen session has opted out before it had to read a message. A copy that the server had held for it,
- *  as during its login or while its socket was full, then goes to the other sessions. */
+/** Whether a chosen session has opted out with its first presence, or while its socket was full. A copy that the
+ *  server had held for it then goes to the other sessions. */
 function hasOptedOut({ sessions }: Context, { message, account }: Tracked, session: Session, last: Knowledge): boolean {
-  const priorities = sessions
-    .knowledgeOf(account, last.step, sessions.deadlineOf(session, last))
-    .map(({ routes }) => routes.find((each) => each.session === session)?.priority);
-  return message.to !== session.jid && priorities.some((priority = 0) => priority < 0);
+  const known = sessions.knowledgeOf(account, last.step, sessions.deadlineOf(session, last));
+  const priorities = known.map(({ routes }) => routes.find((each) => each.session === session)?.priority);
+  const first = priorities.find((priority) => priority !== undefined) ?? 0;
+  const optOut = known[priorities.findIndex((priority = 0) => priority < 0)];
+  if (optOut === undefined || message.to === session.jid) return false;
+  return first < 0 || session.blocks.some(({ from, until }) => from <= optOut.step && optOut.step <= until);
 }
 
 const mayPart = ({ premises }: Context, { message: { from, sentAt }, account }: Tracked): boolean =>

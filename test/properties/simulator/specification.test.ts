@@ -139,6 +139,8 @@ describe('what an account knows', () => {
   const carbon = told(desk, { ...chat.item, form: 'carbon' });
   const [first, withCarbons] = [knows({ priority: 1 }), knows({ priority: 1 }, { hasCarbons: true })];
   const optedOut = knows({ priority: -1 });
+  const full: Event = { type: 'congested', connection: phone };
+  const relieved: Event = { type: 'relieved', connection: phone };
 
   test.each<[keyof typeof statements, string, (Event | Event[])[], string]>([
     ['causes', 'a presence that has come', [consumed(phone, presence(1)), first], 'judged'],
@@ -161,6 +163,8 @@ describe('what an account knows', () => {
     ['choice', 'an opt-out after the next rest', [decided, toDesk, rest(), optedOut], 'violated'],
     ['choice', 'an opt-out by a second presence', [decided, toDesk, first, optedOut], 'violated'],
     ['choice', 'an opt-out of a session that was chosen by its presence', [first, decided, optedOut], 'violated'],
+    ['choice', 'the same while its socket is full', [first, full, decided, optedOut, relieved], 'opt-out'],
+    ['choice', 'the same when its socket has room again', [first, full, decided, relieved, idle, optedOut], 'violated'],
     ['carbons', 'one copy', [withCarbons, decided, toPhone, carbon], 'judged'],
     ['carbons', 'none', [withCarbons, decided, first, toPhone], 'violated'],
     ['carbons', 'two', [withCarbons, decided, toPhone, carbon, carbon], 'violated'],
