@@ -3,6 +3,7 @@ import { filterKeepsOut } from './authority/filtered.ts';
 import { wordsPassTheGate } from './authority/gate.ts';
 import { tokensEnd } from './authority/logins.ts';
 import { privilegesAsGranted } from './authority/privileges.ts';
+import { namesAreKept } from './authority/names.ts';
 import { nothingInherited } from './authority/removal.ts';
 import { rightsOfHolders } from './authority/rights.ts';
 import { siblingsForget } from './authority/siblings.ts';
@@ -105,6 +106,7 @@ export const models: readonly Model[] = [
   rightsOfHolders,
   nothingInherited,
   siblingsForget,
+  namesAreKept,
   guestsLeaveNothing,
   tokensEnd,
   privilegesAsGranted,

@@ -191,13 +191,15 @@ export function storeClosed(): Error {
   return new Error('the store is closed');
 }
 
-/** What a node says of its people, but for one who is gone.
+/** What a node says of its people, but for one who is gone. Her ban stays (D32).
  *  @internal */
 export function withoutPerson(record: NodeRecord, account: BareJid): NodeRecord {
   const { affiliations, subscriptions } = record;
+  const stays = ({ jid, affiliation }: { jid: BareJid; affiliation: string }): boolean =>
+    jid !== account || affiliation === 'outcast';
   return {
     ...record,
-    ...(affiliations && { affiliations: affiliations.filter(({ jid }) => jid !== account) }),
+    ...(affiliations && { affiliations: affiliations.filter(stays) }),
     ...(subscriptions && { subscriptions: subscriptions.filter((address) => address.split('/', 1)[0] !== account) }),
   };
 }

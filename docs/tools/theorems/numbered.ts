@@ -152,7 +152,7 @@ export const numbered: readonly Numbered[] = [
       "Nobody acts in another's name. What a client reads in somebody's name, or changes by somebody's right, "
       + 'comes from a stream or a call that [has proved that name](access.md#names). A right '
       + '[ends](access.md#when-a-right-ends) with its account, login or token, also across restarts. A new account '
-      + 'of the same name inherits none.',
+      + 'of the same name inherits none, and [nobody can register](access.md#who-can-take-a-name) a name that would.',
     bounds: 'six users; two servers; a component; three homes',
   },
 ];

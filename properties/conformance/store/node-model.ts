@@ -67,10 +67,11 @@ export function nodesAfter(all: readonly KeptNode[], request: AnyRequest): reado
 
 /** Whoever takes the name of an account that is gone is a stranger. */
 function forgetting({ affiliations, subscriptions, ...record }: NodeRecord, gone: BareJid): NodeRecord {
+  const isBan = ({ affiliation }: { affiliation: string }): boolean => affiliation === 'outcast';
   const isOthers = (address: string): boolean => address !== gone && !address.startsWith(`${gone}/`);
   return {
     ...record,
-    ...(affiliations && { affiliations: affiliations.filter(({ jid }) => isOthers(jid)) }),
+    ...(affiliations && { affiliations: affiliations.filter((each) => isOthers(each.jid) || isBan(each)) }),
     ...(subscriptions && { subscriptions: subscriptions.filter(isOthers) }),
   };
 }

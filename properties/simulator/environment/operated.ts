@@ -67,5 +67,8 @@ export function operatedOf(process: Process): OperatedServer {
   // The time keeps the ids of a process apart from those before a restart.
   const newId = (): string => `${now()}-${(lastId += 1)}`;
   const calls = new Calls(parts);
-  return { ...parts, config: () => config, now, newId, calls, askNodes, lastLogins, audit, groups, log, secret };
+  const mentionsOf: OperatedServer['mentionsOf'] = (account) =>
+    calls.make({ type: 'name.find', address: config.domain, account });
+  const means = { calls, mentionsOf, askNodes, lastLogins, audit, groups, log, secret };
+  return { ...parts, config: () => config, now, newId, ...means };
 }

@@ -120,7 +120,7 @@ async function withAccount(text: string, then: (account: BareJid) => Outcome | P
 type Credentials = Awaited<ReturnType<typeof deriveCredentials>>;
 
 async function withPassword(
-  { config, sources }: AccountContext, account: BareJid, options: PasswordOptions,
+  { config, sources, siblings }: AccountContext, account: BareJid, options: PasswordOptions,
   write: (accounts: Accounts, credentials: Credentials) => Promise<Outcome>,
 ): Promise<Outcome> {
   const chosen = await choosePassword(options, sources, account);
@@ -132,7 +132,7 @@ async function withPassword(
     if (error instanceof RangeError) return failed(`The password can't be used. ${error.message}`);
     throw error;
   }
-  const outcome = await within(config, (accounts) => write(accounts, credentials));
+  const outcome = await within(config, (accounts) => write(accounts, credentials), siblings);
   if (chosen.warning !== undefined) {
     return { ...outcome, complaint: [outcome.complaint, chosen.warning].filter(Boolean).join('\n') };
   }

@@ -3,7 +3,9 @@
 import { encode } from 'uqr';
 import { landingUrlOf, tokenIn, uriOf } from '../../core/modules/features/invitations/link.ts';
 import { idOf } from '../../core/modules/features/invitations/records.ts';
+import type { Accounts } from '../../server/changes/accounts.ts';
 import { draftInvitation } from '../../server/changes/invitations.ts';
+import type { StoppedSiblings } from '../../server/control/offline-removal.ts';
 import { pagesOriginOf } from '../../server/network/pages-origin.ts';
 import { ownerOf } from '../../stores/sqlite/owner.ts';
 import type { Config } from '../../config/config.ts';
@@ -21,6 +23,7 @@ export interface InviteOptions {
   readonly colours: boolean;
   /** Whether the command line or a file names the domain; otherwise it is that of the running server. */
   readonly hasDomain: boolean;
+  readonly siblings?: StoppedSiblings;
 }
 
 /** Runs the command.
@@ -39,20 +42,21 @@ export async function invite(config: Config, wanted: string | undefined, options
   const { name, expires } = invitation;
   // A running server may have been started with other ports than this command's configuration has.
   const origin = owner?.control === undefined ? pagesOriginOf(config) : owner.pages;
-  return within(config, async (accounts) => {
-    await accounts.invite(domain, invitation);
+  const issue = async (accounts: Accounts): Promise<Outcome> => {
+    const { warning } = await accounts.invite(domain, invitation);
     const uri = uriOf(domain, token, invitation);
     const url = landingUrlOf({ ...config.invitations, origin }, token, uri);
     const until = new Date(expires).toISOString().slice(0, 16).replace('T', ' ');
     const invitee = name === undefined ? domain : `${name}@${domain}`;
-    const note = `The invitation to ${invitee} works once, until ${until} UTC.`;
+    const note = `The invitation to ${invitee} works once, until ${until} UTC.${warning ? ` ${warning}` : ''}`;
     // Scripts take the output for the link, and expect a second one only with the key invitations.landingPage.
     const isInOutput = url !== undefined && config.invitations?.landingPage !== undefined;
     return done(
       [uri, ...(isInOutput ? [url] : []), ...(options.qr ? ['', qrCode(uri, options.colours)] : [])].join('\n'),
       url === undefined || isInOutput ? note : `${note} For a person without a client: ${url}`,
     );
-  });
+  };
+  return within(config, issue, options.siblings);
 }
 
 async function revoke(config: Config, domain: string, link: string): Promise<Outcome> {

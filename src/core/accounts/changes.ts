@@ -8,9 +8,10 @@ import type { AuditedChange } from '../kernel/audit.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { parseOwnBare } from '../stanzas/jid.ts';
 import type { Credentials } from '../store/store.ts';
-import { ask, type Task } from '../store/task.ts';
+import { ask, unlessFailed, type Task } from '../store/task.ts';
 import { writeDisabled } from './disabled.ts';
 import { writeLockout, type Lockout } from './lockout.ts';
+import { mostMentions, type Mentions } from './mentions.ts';
 import { revokeStored } from './push-services.ts';
 import { beingRemoved } from './removal-fence.ts';
 import { readRemoval } from './stored-removal.ts';
@@ -30,6 +31,9 @@ export interface ChangeHost {
   hasEntry?(account: BareJid): Task<boolean | undefined>;
   /** Waits for the `tryPassword` of the policy. */
   awaitTrial?(trial: Promise<StanzaError | null>): Task<StanzaError | null>;
+  /** What names an address in all our domains.
+   *  @throws StoreFailure */
+  mentionsOf(account: BareJid): Task<Mentions>;
   /** Puts a new account into its shared groups. */
   regroup(added: BareJid): Task | undefined;
   /** Ends the sessions and push notifications of an account, but those of the session that asks. */
@@ -104,17 +108,58 @@ export function spellingRefusal(host: ChangeHost, account: BareJid): StanzaError
   return new StanzaError('not-acceptable', `With the key nodeprep, ${account} means ${spelling}. Add that instead.`);
 }
 
-/** @param hasPassword whether the credentials are of a password that somebody has chosen */
+interface NewAccount extends ChosenPassword {
+  /** Whether the credentials are of a password that somebody has chosen. */
+  readonly hasPassword?: boolean;
+}
+
+const alreadyExists = (account: BareJid): StanzaError =>
+  new StanzaError('conflict', `The account ${account} already exists.`);
+
+/** The answer to a registration of a name that is kept for somebody else. */
+export const reserved = new StanzaError('conflict', 'The name is reserved.');
+
+/** Creates an account under a name that its user has chosen, unless she would inherit something (D32). */
+export function* registerAccount(host: ChangeHost, account: BareJid, credentials: Credentials, chosen: string): Change {
+  // A removal is recorded before its account goes, so these two reads in this order miss none.
+  if ((yield* ask({ op: 'account.read', account })).exists) return alreadyExists(account);
+  if ((yield* host.mentionsOf(account)).length > 0) return reserved;
+  return yield* createAccount(host, account, credentials, { chosen });
+}
+
+/** Creates an account for an operator, who may give any name away, and is told what goes with it (D32). */
 export function* addAccount(
   host: ChangeHost,
   account: BareJid,
   credentials: Credentials,
-  { hasPassword = true, chosen }: { readonly hasPassword?: boolean } & ChosenPassword = {},
+  options?: NewAccount,
+): Change {
+  const inheritance = yield* inheritanceOf(host, account);
+  const outcome = yield* createAccount(host, account, credentials, options);
+  if (outcome instanceof StanzaError || inheritance.warning === undefined) return outcome;
+  return { warning: [inheritance.warning, outcome.warning].filter(Boolean).join(' ') };
+}
+
+/** What an operator is told who gives a name away. She can do so while a sibling or a node is down. */
+export function* inheritanceOf(host: Pick<ChangeHost, 'mentionsOf'>, account: BareJid): Task<Changed> {
+  const mentions = yield* unlessFailed(host.mentionsOf(account));
+  if (mentions === undefined)
+    return { warning: `What ${account} inherits is not known, since a store, a node or a domain has not answered.` };
+  if (mentions.length === 0) return {};
+  const shown = [...mentions.slice(0, mostMentions), ...(mentions.length >= mostMentions ? ['perhaps more'] : [])];
+  return { warning: `${account} inherits ${shown.join('; ')}.` };
+}
+
+/** Creates an account whose name has been given away: by an invitation for it, a directory or an application. */
+export function* createAccount(
+  host: ChangeHost,
+  account: BareJid,
+  credentials: Credentials,
+  { hasPassword = true, chosen }: NewAccount = {},
 ): Change {
   const misspelt = spellingRefusal(host, account);
   if (misspelt !== undefined && !(yield* ask({ op: 'account.read', account })).exists) return misspelt;
-  if (!(yield* ask({ op: 'account.create', account, credentials })))
-    return new StanzaError('conflict', `The account ${account} already exists.`);
+  if (!(yield* ask({ op: 'account.create', account, credentials }))) return alreadyExists(account);
   const refusal = yield* trialRefusal(host, account, chosen);
   if (refusal !== undefined) {
     // Nobody has been told of the account, and a whole removal would end what owners have granted to its name.

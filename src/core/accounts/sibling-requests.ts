@@ -2,13 +2,14 @@
  *  THEOREMS T18. Not here: what they do (../sessions/sibling-accounts.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { SiblingReply, SiblingStep, SiblingSteps } from '../application/sibling-call.ts';
+import type { SiblingReply, SiblingSteps } from '../application/sibling-call.ts';
 import type { CoreConfig } from '../config/config.ts';
 import { isSiblingService } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { answerTo } from '../kernel/question.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';
+import type { SiblingPass } from '../state/removal.ts';
 import type { StoreRequest } from '../store/store.ts';
 import { StoreFailure, type Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -34,7 +35,7 @@ export function* askSibling<S extends keyof SiblingSteps>(
   account: BareJid,
   step: { readonly step: S } & SiblingSteps[S]['request'],
 ): Task<SiblingSteps[S]['reply']> {
-  const call = { type: 'account.ending', address, account, ...step };
+  const call = { type: 'sibling.step', address, account, ...step };
   const reply = (yield { op: 'sibling.ask', call } as unknown as StoreRequest) as unknown as SiblingReply;
   if (reply === null) throw new StoreFailure();
   return reply.value as SiblingSteps[S]['reply'];
@@ -51,21 +52,38 @@ export function releaseAtSiblings(kernel: Kernel, account: BareJid): void {
   for (const sibling of siblingsOf(kernel)) kernel.run(askSibling(sibling, account, { step: 'release' }));
 }
 
-/** Has siblings forget a user whose sessions have ended. Her last stanzas arrive first, or one of them could still
- *  give her a right.
- *  @param stepOf called when they have arrived */
-export function* leaveSiblings(
-  kernel: Kernel,
-  account: BareJid,
-  stepOf: () => SiblingStep<'forget'>,
-  siblings = siblingsOf(kernel),
-): Task {
+/** Waits until the last stanzas of a user have arrived at siblings, or one of them could still give her a right. */
+export function* flushSiblings(kernel: Kernel, account: BareJid, siblings = siblingsOf(kernel)): Task {
   function* flush(sibling: string): Task {
     const names = yield* askSibling(sibling, account, { step: 'list' });
     yield* kernel.all(names.flatMap((name) => parseJid(name) ?? []).map((to) => awaitArrival(kernel, to)));
   }
   yield* kernel.all(siblings.map(flush));
-  yield* kernel.all(siblings.map((sibling) => askSibling<'forget'>(sibling, account, stepOf())));
+}
+
+interface SiblingBatch {
+  /** How many rosters one batch has. */
+  readonly size: number;
+  /** In milliseconds since the epoch. */
+  readonly removedAt: number;
+}
+
+/** Has a sibling do the next batch of a removal: rosters, then rooms, and last the nodes that are not loaded.
+ *  @returns whether that was the last batch */
+export function* leaveSibling(
+  sibling: string,
+  account: BareJid,
+  pass: SiblingPass,
+  batch: SiblingBatch,
+): Task<boolean> {
+  pass.holders ??= [...(yield* askSibling(sibling, account, { step: 'holders' }))];
+  const holders = pass.holders.splice(-batch.size);
+  if (holders.length > 0) yield* askSibling(sibling, account, { step: 'disown', holders });
+  if (pass.holders.length > 0) return false;
+  pass.cursors = yield* askSibling(sibling, account, { step: 'leave', cursors: pass.cursors ?? null });
+  if (pass.cursors.length > 0) return false;
+  yield* askSibling(sibling, account, { step: 'forget', removedAt: batch.removedAt });
+  return true;
 }
 
 /** A ping follows the user's stanzas over their link. An error of the link has been theirs too. */
@@ -87,7 +105,8 @@ export function noteSiblingService({ config }: Kernel, user: object, { domain }:
 }
 
 /** Has the siblings that she has addressed forget an anonymous user; all of them after a restart. */
-export function leaveSiblingServices(kernel: Kernel, account: BareJid, user: object): Task {
+export function* leaveSiblingServices(kernel: Kernel, account: BareJid, user: object): Task {
   const siblings = [...(addressed.get(user) ?? siblingsOf(kernel))];
-  return leaveSiblings(kernel, account, () => ({ step: 'forget', isAnonymous: true }), siblings);
+  yield* flushSiblings(kernel, account, siblings);
+  yield* kernel.all(siblings.map((sibling) => askSibling(sibling, account, { step: 'forget', isAnonymous: true })));
 }

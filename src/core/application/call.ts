@@ -114,7 +114,14 @@ export interface WaitingVersion {
   readonly stanzaId?: string;
 }
 
-export type AnyCall = Call | Submission | ReadPosition | RoomsCall | WaitingCall | SiblingCall;
+/** The value lists what a new account of this name would inherit. `address` is the server's domain. */
+export interface NameCall {
+  readonly type: 'name.find';
+  readonly address: string;
+  readonly account: BareJid;
+}
+
+export type AnyCall = Call | Submission | ReadPosition | RoomsCall | WaitingCall | NameCall | SiblingCall;
 
 /** What has come of a {@link Call}: its value, or why it was refused. */
 export type CallResult =

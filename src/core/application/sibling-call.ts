@@ -1,17 +1,30 @@
-/** What one domain asks of a sibling when an account ends. It goes through the process and not over a link, so that no
- *  denial or block keeps it out, and no peer can forge it. Spec: DESIGN D27. Not here: who asks
+/** What one domain asks of a sibling when an account begins or ends. It goes through the process and not over a link,
+ *  so that no denial or block keeps it out, and no peer can forge it. Spec: DESIGN D27. Not here: who asks
  *  (../accounts/sibling-requests.ts), who answers (../sessions/sibling-accounts.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 
-/** For each step, what it takes and what it answers. Each may be repeated. */
+/** Where the next batch of rooms begins: at a service of a home, by its domain, or at another home, by its shard. */
+export type RoomCursor = readonly [place: string | number, after: string];
+
+/** For each step, what it takes and what it answers. Each may be repeated, and is short, since it has a deadline. */
 export interface SiblingSteps {
+  /** What a new account of the name would inherit there. */
+  find: { request: object; reply: readonly string[] };
   /** The names at which the account's stanzas may give it a right. Each of them answers a ping. */
   list: { request: object; reply: readonly string[] };
   /** The account gains no right from now on; true if a home didn't know that yet. */
   fence: { request: object; reply: boolean };
-  /** Rosters, nodes, services and rooms forget the account. `removedAt` is in milliseconds since the epoch. */
+  /** The accounts whose rosters have it. */
+  holders: { request: object; reply: readonly BareJid[] };
+  /** These rosters keep nothing that would hold for a successor. */
+  disown: { request: { readonly holders: readonly BareJid[] }; reply: null };
+  /** One batch of rooms at each home forgets the account, and with the first batch the services do. The reply has the
+   *  `cursors` of the next batch, and is empty after the last. */
+  leave: { request: { readonly cursors: readonly RoomCursor[] | null }; reply: readonly RoomCursor[] };
+  /** The nodes of accounts forget it, and its removal is recorded. `removedAt` is in milliseconds since the epoch. An
+   *  anonymous user has only this step, in which services and rooms forget her. */
   forget: { request: { readonly isAnonymous: true } | { readonly removedAt: number }; reply: null };
-  /** Its name is free. */
+  /** The removal has ended. */
   release: { request: object; reply: null };
   /** Asks the account's own domain whether its removal goes on. */
   check: { request: object; reply: boolean };
@@ -23,7 +36,7 @@ export type SiblingStep<S extends keyof SiblingSteps = keyof SiblingSteps> = {
 
 /** A call for the core of the domain `address`. */
 export type SiblingCall = SiblingStep & {
-  readonly type: 'account.ending';
+  readonly type: 'sibling.step';
   readonly address: string;
   readonly account: BareJid;
 };

@@ -195,6 +195,8 @@ interface AccountRequests {
     };
     reply: RoomBatch | null;
   };
+  /** What the home has in memory that a new account of this address would inherit. */
+  'name.find': { request: { readonly account: BareJid }; reply: readonly string[] };
   /** The account has been removed from the store. */
   'account.gone': { request: { readonly account: BareJid }; reply: null };
   /** The account has been removed from the store: its own home ends its sessions. */

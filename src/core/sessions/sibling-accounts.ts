@@ -1,6 +1,7 @@
 /** What a domain does when an account of a sibling ends: the same as for one of its own. Spec: DESIGN D27, THEOREMS
  *  T18. Not here: the removal, which asks for each step (removal-work.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { mentionsInDomain } from '../accounts/mentions.ts';
 import { recordRemoval } from '../accounts/predecessors.ts';
 import { fence, isBeingRemoved } from '../accounts/removal-fence.ts';
 import { domainOfAccount } from '../accounts/sibling-requests.ts';
@@ -10,13 +11,15 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { ShardRequest } from '../kernel/shard-request.ts';
 import { disown } from '../presence/subscriptions.ts';
 import { ask, type Task } from '../store/task.ts';
-import { forgetNeighbour, forgetRemovedNeighbour } from './removal-work.ts';
+import { forgetExceptRooms, forgetNeighbour, forgetRemovedNeighbour, leaveRoomBatches } from './removal-work.ts';
 
 /** Carries out one step, at all homes of this domain. */
 export function* answerSibling(kernel: Kernel, call: SiblingCall): Task<SiblingSteps[keyof SiblingSteps]['reply']> {
   const { config, home } = kernel;
   const { account } = call;
   switch (call.step) {
+    case 'find':
+      return yield* mentionsInDomain(kernel, account);
     case 'list':
       // No link of a domain that is denied or blocked would carry the ping.
       if (!mayFederate(kernel, domainOfAccount(account))) return [];
@@ -26,6 +29,14 @@ export function* answerSibling(kernel: Kernel, call: SiblingCall): Task<SiblingS
       const others = home && (yield* home.askOthers<'account.fence'>({ type: 'account.fence', account }));
       return isNew || others?.includes(true) === true;
     }
+    case 'holders':
+      return yield* ask({ op: 'account.list', domain: config.domain, contact: account });
+    case 'disown':
+      for (const holder of call.holders) yield* disown(kernel, holder, account);
+      return null;
+    case 'leave':
+      if (call.cursors === null) yield* forgetExceptRooms(kernel, account);
+      return (yield* leaveRoomBatches(kernel, account, call.cursors ?? undefined)).cursors;
     case 'forget':
       if ('removedAt' in call) yield* forgetAccount(kernel, account, call.removedAt);
       else yield* forgetAtHomes(kernel, { type: 'account.forget', account, isAnonymous: true });
@@ -46,13 +57,9 @@ function* forgetAtHomes(kernel: Kernel, request: ShardRequest<'account.forget'>)
   yield* kernel.all([forgetNeighbour(kernel, request.account, request), ...others]);
 }
 
-/** @param removedAt in milliseconds since the epoch */
+/** The last step, when the loaded nodes have forgotten the account, or a later write of one would store it again.
+ *  @param removedAt in milliseconds since the epoch */
 function* forgetAccount(kernel: Kernel, account: BareJid, removedAt: number): Task {
-  const { domain, recordsRemovals } = kernel.config;
-  for (const holder of yield* ask({ op: 'account.list', domain, contact: account }))
-    yield* disown(kernel, holder, account);
-  // The loaded nodes first, or a later write of one would store the name again.
-  yield* forgetAtHomes(kernel, { type: 'account.forget', account });
   yield* ask({ op: 'account.remove', account, onlyFromNodes: true });
-  if (recordsRemovals === true) yield* recordRemoval(kernel, account, removedAt);
+  if (kernel.config.recordsRemovals === true) yield* recordRemoval(kernel, account, removedAt);
 }

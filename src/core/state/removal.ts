@@ -1,6 +1,7 @@
 /** What a core keeps of an account's removal. Not here: its steps (../sessions/removal.ts). @module */
 import { stepRemoval } from '../../../machines/account/removal.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { RoomCursor } from '../application/sibling-call.ts';
 import type { Note } from '../store/shards.ts';
 
 /** What the store has of a removal. */
@@ -29,12 +30,19 @@ export interface RoomBatch {
   readonly after?: string | undefined;
 }
 
+/** What is left of a removal at a sibling. Each member is absent until its work has begun. */
+export interface SiblingPass {
+  holders?: BareJid[];
+  cursors?: readonly RoomCursor[];
+}
+
 /** How far one visit of all contacts and rooms has come. */
 export interface RemovalPass {
   /** The accounts that have the removed one in their rosters, and are still to be visited. */
   holders?: BareJid[];
-  /** Where the next batch begins, for each service of this home by its domain, and each other home by its shard. */
-  cursors?: Map<string | number, string>;
+  cursors?: readonly RoomCursor[];
+  /** The siblings that have not forgotten the account yet. */
+  siblings?: Map<string, SiblingPass>;
 }
 
 /** A request that waits until a removal has ended, or only until it is stored. */

@@ -57,13 +57,14 @@ export interface ItemPage {
 }
 
 /** Every request, and the reply that belongs to it. `owner` is an account, or the domain of a service. With an account
- *  go its nodes, and what nodes of others say of it; with a node go its items.
+ *  go its nodes, and what nodes of others say of it, except a ban; with a node go its items.
  *  To write a node of an account that doesn't exist, or an item of a node that doesn't, is refused: the promise
  *  rejects. */
 export interface NodeOperations {
-  /** The nodes of one owner, in the order of their names, as the store sorts texts. */
+  /** The nodes of one owner, in the order of their names, as the store sorts texts. With `person`, only those are
+   *  wanted where this address has an affiliation or a subscription; a store may give others too. */
   'node.list': {
-    request: { readonly owner: BareJid };
+    request: { readonly owner: BareJid; readonly person?: BareJid };
     reply: readonly { readonly node: string; readonly record: NodeRecord }[];
   };
   /** Keeps a node, in the place of what is kept under its name. Its items stay; but of those only the newest `most`. */

@@ -165,12 +165,14 @@ export interface RoomListing {
  *  address, also when its account was removed and made anew (RFC 6121 §2.6): remember the highest, or count for all accounts together. */
 export interface StoreOperations {
   /** The accounts of a domain. With `contact` those alone are wanted whose rosters have it, listed or not; others may be there as well.
-   *  The same holds with `beyondAscii` for those whose addresses have a character beyond ASCII, and with `among` for
-   *  those that it names. */
+   *  The same holds with `beyondAscii` for those whose addresses have a character beyond ASCII, with `among` for
+   *  those that it names, and with `naming` for those that have this address in their rosters, at their nodes, or in
+   *  privacy lists that allow something. */
   'account.list': {
     request: {
       readonly domain: string;
       readonly contact?: BareJid;
+      readonly naming?: BareJid;
       readonly beyondAscii?: true;
       readonly among?: readonly string[];
     };

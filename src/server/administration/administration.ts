@@ -9,6 +9,7 @@ import type { ServerOptions } from '../../runtime/server.ts';
 import type { Siblings } from '../../runtime/siblings/siblings.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
 import { Calls } from '../calls/calls.ts';
+import { inTime } from '../calls/deadline.ts';
 import { BlockedDomains, BlockList } from '../network/blocked-domains.ts';
 import type { Certificates } from '../network/certificates.ts';
 import { AuditTrail } from '../changes/audit.ts';
@@ -116,12 +117,14 @@ export class Administration {
       machine: this.#machine,
     });
     const { log, isEmbedded, plugins } = this.#parts;
+    const calls = new Calls(own);
     return {
       ...own,
       config: () => this.#config,
       now: () => Date.now(),
       newId: randomUUID,
-      calls: new Calls(own),
+      calls,
+      mentionsOf: (account) => inTime(calls.make({ type: 'name.find', address: this.#config.domain, account })),
       askNodes,
       lastLogins: this.#lastLogins,
       audit: this.#audit,

@@ -4,7 +4,8 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { passwordPolicyOf } from '../../config/config-logins.ts';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
-import { addAccount, type Change, type Changed, type ChangeHost } from '../../core/accounts/changes.ts';
+import { createAccount, type Change, type Changed, type ChangeHost } from '../../core/accounts/changes.ts';
+import type { Mentions } from '../../core/accounts/mentions.ts';
 import { readRemoval } from '../../core/accounts/stored-removal.ts';
 import { StanzaError } from '../../core/stanzas/error.ts';
 import { credentialsFrom } from '../../core/store/keys.ts';
@@ -29,6 +30,8 @@ export interface ChangedServer {
   readonly audit: Pick<AuditTrail, 'record'>;
   readonly ldap?: { hasEntry(account: BareJid): Promise<boolean | undefined> } | undefined;
   config(): Config;
+  /** What a new account of this address would inherit. */
+  mentionsOf(account: BareJid): Promise<Mentions>;
 }
 
 const removalMs = 60_000;
@@ -51,6 +54,7 @@ export function changeHostOf(server: ChangedServer, caller: Caller | undefined):
     // What the server adds by itself, the directory has just let in.
     ...(ldap && caller && { hasEntry: (account: BareJid) => awaiting(ldap.hasEntry(account)) }),
     awaitTrial: awaiting,
+    mentionsOf: (account) => awaiting(server.mentionsOf(account)),
     *regroup(added) {
       if (homes !== undefined) yield* awaiting(homes.regroup(added));
       else if (feed !== undefined) feed({ type: 'groups.changed', edit: { added } });
@@ -86,7 +90,7 @@ export async function makeChange<Arguments extends readonly unknown[]>(
  *  no password opens it once that authority is taken out of the configuration. */
 export async function ensureAccount(server: ChangedServer, account: BareJid): Promise<void> {
   if ((await server.store.perform({ op: 'account.read', account })).exists) return;
-  await succeeds(makeChange(server, undefined, addAccount, account, credentialsFrom({})), 'conflict');
+  await succeeds(makeChange(server, undefined, createAccount, account, credentialsFrom({})), 'conflict');
 }
 
 /** A shard request waits for a home however long that takes; an operator gets an error once a removal has made no

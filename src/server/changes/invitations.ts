@@ -3,37 +3,48 @@
 import { randomBytes } from 'node:crypto';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
-import { creationOf, idOf, issue, shortIdOf, spend } from '../../core/modules/features/invitations/records.ts';
+import { inheritanceOf, type Changed } from '../../core/accounts/changes.ts';
+import {
+  accountAt,
+  creationOf,
+  idOf,
+  issue,
+  shortIdOf,
+  spend,
+} from '../../core/modules/features/invitations/records.ts';
 import type { Invitation } from '../../core/modules/features/invitations/records.ts';
 import { parseOwnBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { StoredGroups } from '../shared-groups/stored.ts';
 import { storedSpellingOf } from '../engine/start-nodeprep.ts';
-import { backendErrorOf, type ChangedServer } from './change-host.ts';
+import { backendErrorOf, changeHostOf, type ChangedServer } from './change-host.ts';
 
 /** The invitations of a data directory. */
 export interface Invitations {
-  /** @throws (rejects) with one sentence when the invitation is refused */
-  invite(domain: string, invitation: Invitation): Promise<null>;
+  /** @returns a warning if the invitation is for a name that inherits something
+   *  @throws (rejects) with one sentence when the invitation is refused */
+  invite(domain: string, invitation: Invitation): Promise<Changed>;
   /** @returns false when there is no such invitation */
   revoke(domain: string, id: string): Promise<boolean>;
 }
 
 const invitationsOff = 'The running server accepts no invitations: see its keys invitations.enabled, jwt and ldap.';
 
-export function invitationsOf({ store, audit, config }: ChangedServer, caller: Caller): Invitations {
+export function invitationsOf(server: ChangedServer, caller: Caller): Invitations {
+  const { store, audit, config } = server;
   return {
     async invite(domain, invitation) {
       // The command that has drafted it may have read another configuration than the server's.
       if (config().invitations?.enabled !== true) throw new BackendError('not-allowed', invitationsOff);
-      const { group } = invitation;
+      const { group, name } = invitation;
       if (group !== undefined && (await StoredGroups.of(store, domain)?.readGroup(group)) === undefined)
         throw new BackendError('item-not-found', `There is no group ${group} that an administrator has created.`);
       const refusal = await runTask(store, issue(domain, invitation));
       if (refusal !== undefined) throw backendErrorOf(refusal);
       audit.record(caller, creationOf(invitation));
-      return null;
+      if (name === undefined) return {};
+      return runTask(store, inheritanceOf(changeHostOf(server, caller), accountAt(domain, name)));
     },
     async revoke(domain, id) {
       const wasOpen = await runTask(store, spend(domain, id));

@@ -19,7 +19,7 @@ const stepMs = 200;
 
 /** Runs some work on the accounts of a data directory.
  *  @param patienceMs how long a server that is just starting or stopping is waited for
- *  @param siblings the domains that a removal concerns too
+ *  @param siblings the domains that a removal or a new name concerns too
  *  @throws (rejects) with one sentence when the accounts can't be reached */
 export async function withAccounts<T>(
   config: Config,
@@ -83,15 +83,21 @@ function alone(store: Store, config: Config, log: Log, siblings: StoppedSiblings
     hasEntry: async (account) =>
       (await (await import('../logins/start-ldap.ts')).entriesOf(settings, [account])).get(account),
   };
+  // Loaded only here: no other change needs the configuration of a core.
+  const mentionsOf: ChangedServer['mentionsOf'] = async (account) =>
+    (await import('./offline-mentions.ts')).mentionsOffline(account, store, config, log, siblings);
   const accounts = accountsOf(
-    { store, runtime, engine: {}, audit: { record }, ldap, config: () => withNotedLogins(config) },
+    { store, runtime, engine: {}, audit: { record }, ldap, mentionsOf, config: () => withNotedLogins(config) },
     { by: 'command line' },
   );
   const warning = ldapNoteWarning(config);
   if (warning === undefined) return accounts;
   return {
     ...accounts,
-    add: async (account, credentials) => (await accounts.add(account, credentials)) && { warning },
+    async add(account, credentials) {
+      const added = await accounts.add(account, credentials);
+      return added && { warning: added === true ? warning : `${added.warning} ${warning}` };
+    },
   };
 }
 

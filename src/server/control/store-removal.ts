@@ -1,7 +1,9 @@
 /** The part of an offline removal (offline-removal.ts) that needs no data directory, and loads no SQLite. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { writeDisabled } from '../../core/accounts/disabled.ts';
+import { leaveSibling } from '../../core/accounts/sibling-requests.ts';
 import { ensureRemoval, newRemoval, removingNoteOf } from '../../core/accounts/stored-removal.ts';
+import type { SiblingRequest } from '../../core/application/sibling-call.ts';
 import { defaultConfig } from '../../core/config/config.ts';
 import { noteRemoval, noteSiblingRemoval } from '../../core/homes/removed-while-stopped.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
@@ -79,8 +81,12 @@ export async function forgetInStore(account: BareJid, domain: string, store: Sto
   if (keepsNotes(store)) await runTask(store, noteSiblingRemoval(account));
   const { core, driver } = startPortless(domain, store, means);
   const calls = new Calls({ engine: { driven: { core } }, feed: (input) => driver.feed(input) });
+  const sibling = {
+    perform: async (request: object) => ({ value: await calls.make((request as SiblingRequest).call) }),
+  };
   try {
-    await calls.make({ type: 'account.ending', address: domain, account, step: 'forget', removedAt: clock() });
+    const [pass, batch] = [{}, { size: Infinity, removedAt: clock() }];
+    while (!(await runTask(sibling, leaveSibling(domain, account, pass, batch))));
   } finally {
     await driver.stop(graceMs);
   }

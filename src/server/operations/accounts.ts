@@ -83,7 +83,7 @@ export const accountOperations = {
     title: 'Add an account',
     description: 'Creates an account.',
     input: object({ account: accountName }, { password: newPassword }),
-    output: object({ account: address }, { warning: text("Why the account can't log in, or no password opens it.") }),
+    output: object({ account: address }, { warning: text("What the account inherits, or why it can't log in.") }),
     ...sameAs('add-user'),
     async run(context, { account: name, password }) {
       const account = accountIn(context, name);
@@ -91,7 +91,8 @@ export const accountOperations = {
       const hasPassword = password !== undefined;
       const added = await makeChange(context, context, addAccount, account, credentials, { hasPassword });
       const needsPassword = !hasPassword && needsPasswords(context);
-      return { account, ...added, ...(needsPassword && { warning: 'The account has no password yet.' }) };
+      const warning = [added.warning, needsPassword && 'The account has no password yet.'].filter(Boolean).join(' ');
+      return { account, ...(warning !== '' && { warning }) };
     },
   }),
   remove: operation({

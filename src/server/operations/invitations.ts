@@ -40,7 +40,10 @@ export const invitationOperations = {
     ),
     output: object(
       { id, uri: text('The xmpp: link, for an app.'), expires },
-      { url: text('The landing page, for a person without an app. It is missing if browsers can reach none.') },
+      {
+        url: text('The landing page, for a person without an app. It is missing if browsers can reach none.'),
+        warning: text('What the account of this name will inherit.'),
+      },
     ),
     node: `${NS.invite}#create-account`,
     audit: { action: 'create-account' },
@@ -50,7 +53,7 @@ export const invitationOperations = {
       if (typeof draft === 'string')
         throw new BackendError(config.invitations?.enabled === true ? 'bad-request' : 'not-allowed', draft);
       const { token, invitation } = draft;
-      await invitationsOf(server, server).invite(config.domain, {
+      const invited = await invitationsOf(server, server).invite(config.domain, {
         ...invitation,
         issuer: await issuerOf(server),
       });
@@ -62,6 +65,7 @@ export const invitationOperations = {
         uri,
         ...(url !== undefined && { url }),
         expires: new Date(invitation.expires).toISOString(),
+        ...invited,
       };
     },
   }),

@@ -42,7 +42,7 @@ export const addMany = operation({
       created: listOf('The accounts that this call has created.', text('An address.')),
       existing: listOf('The accounts that existed already.', text('An address.')),
     },
-    { warnings: listOf("Why accounts can't log in, or no password opens them.", text('A warning.')) },
+    { warnings: listOf("What accounts inherit, or why they can't log in.", text('A warning.')) },
   ),
   audit: { action },
   async run(context, { accounts }) {
@@ -56,8 +56,7 @@ export const addMany = operation({
     const warnings = new Set<string>();
     try {
       await inTurn(context, entries, 'The entries before it are done; repeat the call.', async (entry) => {
-        const warning = await create(context, host, entry);
-        if (warning !== undefined) warnings.add(warning);
+        for (const warning of await create(context, host, entry)) warnings.add(warning);
       });
     } finally {
       if (created.length > 0) context.audit.record(context, { action, targets: created });
@@ -95,15 +94,16 @@ async function prepare(
   });
 }
 
-/** @returns a warning about a new account */
-async function create(context: Context, host: ChangeHost, entry: Entry): Promise<string | undefined> {
+/** @returns the warnings about a new account */
+async function create(context: Context, host: ChangeHost, entry: Entry): Promise<readonly string[]> {
   const { account, name, credentials, hasPassword } = entry;
   const added = credentials && (await runTask(context.store, addAccount(host, account, credentials, { hasPassword })));
   if (added instanceof StanzaError && added.condition !== 'conflict') throw backendErrorOf(added);
   if (name !== '' && (await context.groups.readName(account)) === undefined)
     await publish(context, { account }, setDisplayName(context, account, name));
-  if (added === undefined || added instanceof StanzaError) return undefined;
-  return !hasPassword && needsPasswords(context) ? 'Some accounts have no password yet.' : added.warning;
+  if (added === undefined || added instanceof StanzaError) return [];
+  const lacksPassword = !hasPassword && needsPasswords(context);
+  return [added.warning ?? [], lacksPassword ? 'Some accounts have no password yet.' : []].flat();
 }
 
 /** Works on one entry after the other, until the server stops.

@@ -1,10 +1,12 @@
 /** What an operation is: one thing that an administrator can ask of a server, defined once for the backend API, the
  *  command line, ad-hoc commands and HTTP. Not here: which there are (all.ts), how one is called (perform.ts).
  *  @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { AskAll } from '../../cluster/node/admin-queries.ts';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
 import { allScopes, type Scope } from '../../console/scopes.ts';
+import type { Mentions } from '../../core/accounts/mentions.ts';
 import type { AuditedChange } from '../../core/kernel/audit.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { Calls } from '../calls/calls.ts';
@@ -27,6 +29,8 @@ export interface OperatedServer extends ServerParts {
   /** An `id` for a message that has none; likewise. */
   newId(): string;
   readonly calls: Calls;
+  /** What a new account of this address would inherit. */
+  mentionsOf(account: BareJid): Promise<Mentions>;
   /** Asks every worker or node about its memory; a server of one process asks itself. */
   readonly askNodes: AskAll<NodeQueries>;
   readonly lastLogins: LastLogins;

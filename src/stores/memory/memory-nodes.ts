@@ -14,8 +14,10 @@ interface Node {
 export class Nodes {
   readonly #byOwner = new Map<BareJid, Map<string, Node>>();
 
-  list(owner: BareJid): NodeOperations['node.list']['reply'] {
-    const nodes = [...(this.#byOwner.get(owner) ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
+  list(owner: BareJid, person?: BareJid): NodeOperations['node.list']['reply'] {
+    const nodes = [...(this.#byOwner.get(owner) ?? [])]
+      .filter(([, { record }]) => person === undefined || hasPerson(record, person))
+      .sort(([a], [b]) => (a < b ? -1 : 1));
     return nodes.map(([node, { record }]) => ({ node, record }));
   }
 
@@ -95,3 +97,6 @@ function trim({ items }: Node, most: number): void {
     items.delete(id);
   }
 }
+
+const hasPerson = ({ affiliations = [], subscriptions = [] }: NodeRecord, person: BareJid): boolean =>
+  affiliations.some(({ jid }) => jid === person) || subscriptions.some((each) => each.split('/', 1)[0] === person);

@@ -101,8 +101,16 @@ function existing(memory: Memory, jid: BareJid): Account {
 function accountOperations(memory: Memory): OperationsOf<'account' | 'credentials'> {
   const { accounts } = memory;
   return {
-    'account.list': ({ domain, contact }) =>
-      [...accounts].flatMap(([jid, { roster }]) => (jid.slice(jid.indexOf('@') + 1) === domain && (contact === undefined || roster.has(contact)) ? [jid] : [])),
+    'account.list': ({ domain, contact, naming }) => {
+      const names = ({ jid, roster, privacy }: Account, named: BareJid): boolean =>
+        roster.has(named)
+        || (privacy?.includes('action="allow"') === true && privacy.includes(named))
+        || memory.nodes.list(jid, named).length > 0;
+      const isWanted = (account: Account): boolean =>
+        naming === undefined ? contact === undefined || account.roster.has(contact) : names(account, naming);
+      const found = [...accounts.values()].filter((each) => each.jid.endsWith(`@${domain}`) && isWanted(each));
+      return found.map(({ jid }) => jid);
+    },
     'account.page': (range) => {
       const wanted = [...accounts].filter(([, { offline, aside }]) => !range.hasOffline || offline.length > aside);
       return accountPageOf(wanted.map(([jid]) => jid).filter((jid) => jid.endsWith(`@${range.domain}`)), range);
@@ -225,7 +233,7 @@ function archiveOperations(memory: Memory, outbox: EventOutbox): OperationsOf<'a
 function nodeOperations(memory: Memory): OperationsOf<'node' | 'item'> {
   const { accounts, nodes } = memory;
   return {
-    'node.list': ({ owner }) => nodes.list(owner),
+    'node.list': ({ owner, person }) => nodes.list(owner, person),
     'node.write': ({ owner, node, record, most }) => {
       if (!accounts.has(owner) && isAccount(owner)) throw noAccount(owner);
       nodes.write(owner, node, record, most);

@@ -3,6 +3,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { noAccount } from '../operations.ts';
+import { nodeOfPerson } from './nodes.ts';
 import { accountId, all, found, ifBeyondAscii, one, parsed, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
 
@@ -53,6 +54,16 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
         IF r ? 'contact' THEN RETURN to_jsonb(ARRAY(
           SELECT holder FROM roster, LATERAL (SELECT jid FROM account WHERE id = roster.account LIMIT 1) AS own (holder)
           WHERE roster.jid = r->>'contact' AND substr(holder, strpos(holder, '@') + 1) = r->>'domain' ORDER BY holder));
+        END IF;
+        IF r ? 'naming' THEN RETURN to_jsonb(ARRAY(
+          SELECT holder FROM (
+            SELECT holder FROM (
+              SELECT account FROM roster WHERE jid = r->>'naming'
+              UNION SELECT account FROM privacy
+              WHERE sign(strpos(lists, 'action="allow"')) = 1 AND strpos(lists, r->>'naming') > 0
+            ) AS listing, LATERAL (SELECT jid FROM account WHERE id = listing.account LIMIT 1) AS own (holder)
+            UNION SELECT owner FROM node_person, ${nodeOfPerson} WHERE jid = r->>'naming' AND strpos(owner, '@') > 0
+          ) AS holders WHERE substr(holder, strpos(holder, '@') + 1) = r->>'domain' ORDER BY holder));
         END IF;
         IF r ? 'among' THEN RETURN to_jsonb(ARRAY(
           SELECT member FROM (SELECT DISTINCT jsonb_array_elements_text(r->'among')) AS named (wanted),

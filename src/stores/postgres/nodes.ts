@@ -51,7 +51,8 @@ export const nodeFunctions = [
     `
     BEGIN
       RETURN (SELECT json_object_agg(key, CASE key
-        WHEN 'affiliations' THEN to_json(ARRAY(SELECT person FROM json_array_elements(part.value) AS person WHERE person->>'jid' <> _jid))
+        WHEN 'affiliations' THEN to_json(ARRAY(SELECT person FROM json_array_elements(part.value) AS person
+          WHERE person->>'jid' <> _jid OR person->>'affiliation' = 'outcast'))
         WHEN 'subscriptions' THEN to_json(ARRAY(SELECT address FROM json_array_elements_text(part.value) AS address WHERE split_part(address, '/', 1) <> _jid))
         ELSE part.value END) FROM json_each(_record) AS part)::text;
     END`,
@@ -76,10 +77,22 @@ export const nodeFunctions = [
   ),
 ];
 
+/** The node of a row of `node_person`. The limit keeps the planner from reading all nodes of an owner instead.
+ *  @internal */
+export const nodeOfPerson = 'LATERAL (SELECT owner, name, record FROM node WHERE id = node_person.node LIMIT 1) AS own';
+
 /** @internal */
 export const nodeProcedures: ProceduresOf<'node' | 'item'> = {
   'node.list': {
-    sql: all("SELECT jsonb_build_array(name, record) FROM node WHERE owner = r->>'owner' ORDER BY name"),
+    sql: `
+      BEGIN
+        IF r ? 'person' THEN RETURN to_jsonb(ARRAY(
+          SELECT jsonb_build_array(name, record) FROM node_person, ${nodeOfPerson}
+          WHERE jid = r->>'person' AND owner = r->>'owner' ORDER BY name));
+        END IF;
+        RETURN to_jsonb(ARRAY(
+          SELECT jsonb_build_array(name, record) FROM node WHERE owner = r->>'owner' ORDER BY name));
+      END`,
     reply: (rows: [string, string][]) => rows.map(([node, record]) => ({ node, record: parsed<NodeRecord>(record) })),
   },
   'node.write': {

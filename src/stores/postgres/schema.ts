@@ -207,6 +207,8 @@ export const migrations: readonly string[] = [
   conversationRows,
   offlineRooms,
   offlineTexts,
+  // Most privacy lists only block, and a registration reads only those that allow something.
+  `CREATE INDEX privacy_allowing ON privacy (sign(strpos(lists, 'action="allow"')));`,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

@@ -238,6 +238,8 @@ export const migrations: readonly string[] = [
   conversationRows,
   offlineRooms,
   offlineTexts,
+  // Most privacy lists only block, and a registration reads only those that allow something.
+  `CREATE INDEX privacy_allowing ON privacy (sign(instr(lists, 'action="allow"')));`,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

@@ -21,16 +21,20 @@ export function nodeOperations(database: DatabaseSync, stale: StaleRows): Operat
 
 function ofNodes(database: DatabaseSync): OperationsOf<'node'> {
   const list = database.prepare('SELECT name, record FROM node WHERE owner = ? ORDER BY name');
+  const listNaming = database.prepare(
+    'SELECT name, record FROM node_person CROSS JOIN node ON id = node WHERE jid = ? AND owner = ? ORDER BY name',
+  );
   const write = database.prepare(`
     INSERT INTO node (owner, name, record, people) SELECT :owner, :name, :record, :people WHERE :isService OR EXISTS (SELECT 1 FROM account WHERE jid = :owner)
     ON CONFLICT (owner, name) DO UPDATE SET record = excluded.record, people = excluded.people RETURNING id`);
   const remove = database.prepare('DELETE FROM node WHERE owner = ? AND name = ?');
   const trim = trimming(database);
   return {
-    'node.list': ({ owner }) =>
-      list
-        .all(owner)
-        .map(({ name, record }) => ({ node: name as string, record: JSON.parse(record as string) as NodeRecord })),
+    'node.list': ({ owner, person }) =>
+      (person === undefined ? list.all(owner) : listNaming.all(person, owner)).map(({ name, record }) => ({
+        node: name as string,
+        record: JSON.parse(record as string) as NodeRecord,
+      })),
     'node.write': ({ owner, node, record, most }) => {
       const written = write.get({
         owner,

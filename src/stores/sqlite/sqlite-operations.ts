@@ -77,6 +77,13 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
     ORDER BY jid`);
   const listHolders = database.prepare(`
     SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? AND id IN (SELECT account FROM roster WHERE jid = ?) ORDER BY jid`);
+  const listNaming = database.prepare(`
+    SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = :domain AND id IN (
+      SELECT account FROM roster WHERE jid = :naming
+      UNION SELECT account FROM privacy WHERE sign(instr(lists, 'action="allow"')) = 1 AND instr(lists, :naming) > 0
+      UNION SELECT account.id FROM node_person CROSS JOIN node ON node.id = node
+      CROSS JOIN account ON account.jid = owner WHERE node_person.jid = :naming)
+    ORDER BY jid`);
   const matching = `FROM account WHERE substr(jid, -length(:suffix)) = :suffix AND offline_waiting >= :waiting
     AND instr(jid, :search) BETWEEN 1 AND length(jid) - length(:suffix) - length(:search) + 1`;
   const page = database.prepare(`SELECT jid ${matching} AND jid > :after ORDER BY jid LIMIT :limit + 0`);
@@ -101,7 +108,8 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
       offline_shared + ${exemptSql('account.id')} AS exempt
     FROM account WHERE jid = ?`);
   return {
-    'account.list': ({ domain, contact, beyondAscii, among }) => {
+    'account.list': ({ domain, contact, naming, beyondAscii, among }) => {
+      if (naming !== undefined) return listNaming.all({ domain, naming }).map((row) => row['jid'] as BareJid);
       if (among !== undefined) return listAmong.all(JSON.stringify(among), domain).map((row) => row['jid'] as BareJid);
       const ofDomain = beyondAscii ? listBeyondAscii : list;
       const rows = contact === undefined ? ofDomain.all(domain) : listHolders.all(domain, contact);

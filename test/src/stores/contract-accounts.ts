@@ -64,6 +64,20 @@ export function accountContract(perform: Perform): void {
     expect(await perform({ op: 'account.list', domain: 'capulet.example', contact: juliet })).toEqual([]);
   });
 
+  test('account: the list has those whose rosters, nodes or allowing privacy lists name an address', async () => {
+    const [a, b, c, d, e] = ['a', 'b', 'c', 'd', 'e'].map((name) => jid(`${name}@capulet.example`));
+    for (const account of [a!, b!, c!, d!, e!]) await create(perform, account);
+    const listOf = (action: string) =>
+      `<query><list><item type="jid" value="${romeo}/x" action="${action}"/></list></query>`;
+    const node = { node: 'diary', record: { options: {}, subscriptions: [`${romeo}/x`] }, most: 1 };
+    await perform({ op: 'roster.write', account: a!, record: record(romeo) });
+    await perform({ op: 'privacy.write', account: b!, xml: listOf('allow') });
+    await perform({ op: 'privacy.write', account: c!, xml: listOf('deny') });
+    for (const owner of [d!, jid('capulet.example')]) await perform({ op: 'node.write', owner, ...node });
+    expect(await perform({ op: 'account.list', domain: 'capulet.example', naming: romeo })).toEqual([a, b, d]);
+    expect(await perform({ op: 'account.list', domain: 'capulet.example', naming: juliet })).toEqual([]);
+  });
+
   test('account: with it goes all that was kept for it, and nothing of another', async () => {
     await fill(perform, juliet);
     await fill(perform, romeo);

@@ -118,6 +118,17 @@ export function nodeContract(perform: Perform): void {
     ]);
   });
 
+  test('nodes: those that name a person are found, and her ban outlives her account', async () => {
+    await create(perform);
+    const banned: NodeRecord = { ...record(), affiliations: [{ jid: juliet, affiliation: 'outcast' }] };
+    await write(service, 'motto', { record: banned });
+    await write(service, 'other', { record: { ...record(), subscriptions: [romeo] } });
+    await perform({ op: 'account.remove', account: juliet });
+    expect(await perform({ op: 'node.list', owner: service, person: juliet })).toEqual([
+      { node: 'motto', record: banned },
+    ]);
+  });
+
   test('nodes: nothing is written for an account or into a node that is not there', async () => {
     await expect(write(juliet)).rejects.toThrow(/has no account/);
     await expect(publish('1')).rejects.toThrow(/has no node/);

@@ -3,6 +3,7 @@
 import { parse } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
+import { mentionsOf } from '../../accounts/mentions.ts';
 import type { AnyCall, Call, CallResult, RoomsCall } from '../../application/call.ts';
 import { eraseWaiting, findWaiting } from '../erasure/chat.ts';
 import { searchEvents } from '../rooms/subscriptions/search.ts';
@@ -103,7 +104,9 @@ function valueOf(kernel: Kernel, call: AnyCall): Task<unknown> {
     case 'rooms.page':
     case 'rooms.count':
       return askRooms(kernel, call);
-    case 'account.ending':
+    case 'name.find':
+      return mentionsOf(kernel, call.account);
+    case 'sibling.step':
       return answerSibling(kernel, call);
     case 'accounts.online':
       return online(kernel);

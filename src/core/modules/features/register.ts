@@ -1,8 +1,8 @@
 /** In-band registration: a new account before authentication; a new password, or the end of the
  *  account, after it. Off unless it is among the features. Spec: XEP-0077. @module */
 import { Element } from 'ltx';
-import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { addAccount, deleteAccount, ignoredPassword, setPassword, type Changed } from '../../accounts/changes.ts';
+import { deleteAccount, ignoredPassword, registerAccount, reserved, setPassword } from '../../accounts/changes.ts';
+import type { Changed } from '../../accounts/changes.ts';
 import { credentialsOf } from '../../accounts/passwords.ts';
 import { Kernel } from '../../kernel/kernel.ts';
 import { CoreChangeHost } from '../../sessions/change-host.ts';
@@ -102,24 +102,16 @@ function* answerStranger(host: Host, type: string | undefined, query: Element, m
   if (wanted instanceof StanzaError) return wanted;
   const account = parseBare(`${wanted.username}@${config.domain}`);
   if (account === undefined) return new StanzaError('not-acceptable');
-  if (yield* isNameReserved(host, account)) return reserved;
+  // XEP-0445 §5
+  if (config.invitations !== undefined && (yield* isReserved(config.domain, wanted.username, host.at))) return reserved;
   if (!(yield* mayRegister())) return new StanzaError('resource-constraint'); // XEP-0077 §3.1.2: one can ask too often
   const credentials = yield* credentialsOf(wanted.password);
   if (credentials instanceof StanzaError) return credentials;
   const changes = new CoreChangeHost(kernelOf(host));
-  const outcome = yield* addAccount(changes, account, credentials, { chosen: wanted.password });
+  const outcome = yield* registerAccount(changes, account, credentials, wanted.password);
   if (!(outcome instanceof StanzaError)) return null;
-  return outcome === ignoredPassword ? outcome : new StanzaError(outcome.condition); // XEP-0077 §3.1.1
-}
-
-/** The answer to a registration of a reserved name. */
-export const reserved = new StanzaError('conflict', 'The name is reserved.');
-
-/** Whether a name is kept for an invitee (XEP-0445 §5), or is an administrator's: whoever had it would be one. */
-export function* isNameReserved({ config, at }: Pick<Host, 'config' | 'at'>, account: BareJid): Task<boolean> {
-  if (config.admins?.includes(account) === true) return true;
-  const name = account.slice(0, account.indexOf('@'));
-  return config.invitations !== undefined && (yield* isReserved(config.domain, name, at));
+  if (outcome === ignoredPassword || outcome === reserved) return outcome;
+  return new StanzaError(outcome.condition); // XEP-0077 §3.1.1
 }
 
 /** A member is told who it is, may change its password (§3.3), which ends its other sessions, and may leave (§3.2). */

@@ -131,7 +131,7 @@ export function* affiliate(asked: Asked): Task<IqAnswer> {
     if (jid === undefined || (affiliation !== 'none' && !affiliations.has(affiliation)))
       return new StanzaError('bad-request');
     if (jid.bare === owner) return new StanzaError('not-acceptable', 'The owner of all nodes stays what he is.');
-    const refusal = affiliation === 'none' ? undefined : asked.grantRefusal([jid.bare]);
+    const refusal = affiliation === 'none' || affiliation === 'outcast' ? undefined : asked.grantRefusal([jid.bare]);
     if (refusal !== undefined) return refusal;
     changes.set(jid.bare, affiliation);
   }

@@ -17,11 +17,12 @@ const MOST_CHARACTERS = 1_023;
 const MOST_NODES = 20_000;
 
 /** Removes the affiliation and subscriptions of a deleted account, so that a new account of that name inherits none.
- *  @returns whether the node had anything of it */
+ *  A ban stays (D32).
+ *  @returns whether the node has changed */
 export function forgetPerson({ affiliations, subscriptions }: Node, account: BareJid): boolean {
   const left = [...subscriptions].filter((address) => address === account || address.startsWith(`${account}/`));
   for (const address of left) subscriptions.delete(address);
-  return affiliations.delete(account) || left.length > 0;
+  return (affiliations.get(account) !== 'outcast' && affiliations.delete(account)) || left.length > 0;
 }
 
 /** Reads the nodes of an owner. */

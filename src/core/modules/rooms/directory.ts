@@ -2,13 +2,13 @@
  *  of rooms is read once, and its list stays in memory. Spec: XEP-0045 §4.2, §6.3. Not here: when a room leaves
  *  memory (residences.ts), writing (saving.ts), counts and pages (survey.ts), waiting stanzas (inbox.ts). @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { mentionsInRecord } from '../../accounts/mentions.ts';
 import { invariant } from '../../support/invariant.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { askRoomStore } from '../../store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../store/store.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
-import { isKnownTo } from './forget.ts';
 import { Residences, type Hold } from './residences.ts';
 import { Saving, type Saved } from './saving.ts';
 import { isUnarchivedId } from './state/identifiers.ts';
@@ -129,7 +129,7 @@ export class RoomDirectory {
 
   *#visit(bare: BareJid, user: BareJid, visit: (room: Room) => void): Task {
     const kept = this.isIndexed || this.loaded.has(bare) ? undefined : yield* ask({ op: 'room.read', room: bare });
-    if (kept === undefined || (kept !== null && isKnownTo(kept, user))) yield* this.load(bare, kept);
+    if (kept === undefined || (kept !== null && mentionsInRecord(kept, user).length > 0)) yield* this.load(bare, kept);
     const room = this.loaded.get(bare);
     if (room !== undefined) visit(room);
   }

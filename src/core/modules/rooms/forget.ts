@@ -1,21 +1,17 @@
-/** Removes a deleted account from a room: a new account of that name inherits nothing, and a room without an owner gets
- *  a new one. The room of an anonymous user ends instead. Spec: XEP-0077 §3.2, XEP-0045 §5.2, §10.4, XEP-0175 §3. Not
- *  here: which rooms there are (service.ts). @module */
+/** Removes a deleted account from a room: only its ban stays, and a room without an owner gets a new one. The room of
+ *  an anonymous user ends instead. Spec: XEP-0077 §3.2, XEP-0045 §5.2, §10.4, XEP-0175 §3. Not here: which
+ *  rooms there are (service.ts). @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { mentionsInRecord, type Mentions } from '../../accounts/mentions.ts';
 import type { Jid } from '../../stanzas/jid.ts';
-import type { RoomRecord } from '../../store/store.ts';
 import { advanceRoom, noteChange } from './state/lifecycle.ts';
 import { changeAffiliation, isAppointed, needsOwner, withAffiliation } from './state/members.ts';
 import { advanceOccupant } from './state/occupants.ts';
+import { recordOf } from './state/record.ts';
 import { sessionsOf, type Room, type Sent } from './state/room.ts';
 import { cancelSubscription, reviewSubscribers } from './state/subscribers.ts';
 
-/** Whether a room's stored record mentions a user. */
-export function isKnownTo({ creator, affiliations, subject }: RoomRecord, user: BareJid): boolean {
-  return creator === user || subject?.by === user || affiliations.some(({ jid }) => jid === user);
-}
-
-/** The same for a room in memory. */
+/** Whether a room mentions a user. */
 export const knows = ({ creator, affiliations, subscribers, subject }: Room, user: BareJid): boolean =>
   creator === user || subject?.by === user || affiliations.has(user) || subscribers.has(user);
 
@@ -28,8 +24,13 @@ export const endVisits = (room: Room, user: BareJid): readonly Sent[] =>
     ),
   );
 
-/** Forgets a user, who has left. */
-export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
+/** What a new account of a user's name would inherit in a room. */
+export const mentionsIn = (room: Room, user: BareJid): Mentions =>
+  knows(room, user) ? mentionsInRecord(recordOf(room, [user]), user) : [];
+
+/** Forgets a user, who has left.
+ *  @param keepsBan only an admin or an owner lifts a ban (XEP-0045 §9.2), unless the address can never come again */
+export function forgetUser(room: Room, user: BareJid, keepsBan = true): readonly Sent[] {
   // A hashed key doesn't show whose it is; such entries are short-lived, so all are dropped.
   const isTheirs = (key: string, { bare }: Jid): boolean =>
     bare === user || key.startsWith(`${user} `) || !key.includes(' ');
@@ -37,10 +38,10 @@ export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
   if (!knows(room, user)) return [];
   // The account is gone, so its notice is not sent.
   cancelSubscription(room, user);
-  const isOwner = room.affiliations.get(user)?.affiliation === 'owner';
+  const affiliation = room.affiliations.get(user)?.affiliation;
   const sent = [
-    ...changeAffiliation(room, user, { affiliation: 'none' }, {}),
-    ...(isOwner ? transferOwnership(room) : []),
+    ...(affiliation === 'outcast' && keepsBan ? [] : changeAffiliation(room, user, { affiliation: 'none' }, {})),
+    ...(affiliation === 'owner' ? transferOwnership(room) : []),
   ];
   // All that the account keeps of the room is deleted with it.
   room.formerMembers?.delete(user);
@@ -66,7 +67,7 @@ export function forgetAnonymous(room: Room, user: BareJid): readonly Sent[] {
     }
     noteChange(room);
   }
-  return [...sent, ...forgetUser(room, user)];
+  return [...sent, ...forgetUser(room, user, false)];
 }
 
 /** Gives a room without an owner a new one (XEP-0045 §10.4): its first admin, or else the first member who was

@@ -27,7 +27,7 @@ import { tellEnded, tellFormerMembers } from './account-updates.ts';
 import { Archiving } from './archiving.ts';
 import { creatorRefusal, isCounted, limitRefusal, nameRefusal } from './creation.ts';
 import { RoomDirectory } from './directory.ts';
-import { endVisits, forgetAnonymous, forgetUser, knows } from './forget.ts';
+import { endVisits, forgetAnonymous, forgetUser, knows, mentionsIn } from './forget.ts';
 import { packRoom, type MovedRoom } from './moved-room.ts';
 import { noteOccupants } from './occupant-notes.ts';
 import { RoomInbox } from './inbox.ts';
@@ -237,6 +237,10 @@ class Rooms implements Service {
     if (after === undefined) for (const room of [...this.loaded.values()]) forget(room);
     yield* directory.saving.flush(this.loaded);
     return { count, after };
+  }
+
+  mentionsOf(account: BareJid): readonly string[] {
+    return [...this.loaded.values()].flatMap((room) => mentionsIn(room, account));
   }
 
   /** Forgets an account that was removed while the rooms in memory were saved for a restart. */

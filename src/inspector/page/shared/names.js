@@ -56,6 +56,7 @@ export const ruleNames = {
   D29: 'checks draw from the lists of the product',
   D30: 'only what the receiver can read',
   D31: 'a centre and modules',
+  D32: 'a name is never inherited',
 };
 
 /** The number of the theorem that a statement is a part of: `T3` for `T3 queue`.

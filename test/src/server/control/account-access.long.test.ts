@@ -181,7 +181,7 @@ describe('control', () => {
     setDisabled: async () => false,
     listDisabled: async () => [],
     lacking: async () => [],
-    invite: async () => null,
+    invite: async () => ({}),
     revoke: async () => false,
     remove: async () => false,
   };

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { find, idOf, isReserved, issue } from '../../../../src/core/modules/features/invitations/records.ts';
+import { storedMentions } from '../../../../src/core/accounts/mentions.ts';
 import { signUp } from '../../../../src/core/modules/features/invitations/sign-up.ts';
 import type { Store, StoreRequest } from '../../../../src/core/store/store.ts';
 import { type Derivation, type Task } from '../../../../src/core/store/task.ts';
@@ -32,6 +33,7 @@ function attempt(username: string, at = 0) {
   const changes = {
     policy: {},
     now: () => at,
+    mentionsOf: (account: Parameters<typeof storedMentions>[1]) => storedMentions(config, account),
     regroup: () => undefined,
     audit() {},
     reportCreation() {},

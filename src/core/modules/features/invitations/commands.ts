@@ -3,12 +3,14 @@
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { inheritanceOf } from '../../../accounts/changes.ts';
 import { grantFor } from '../../../accounts/grant.ts';
 import { registerAdmin, type Issuer } from '../../../accounts/issuer.ts';
 import type { CoreConfig } from '../../../config/config.ts';
 import { audit } from '../../../kernel/audit.ts';
 import { isAdmin, isLocalUser } from '../../../kernel/authority.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../../kernel/feature.ts';
+import { CoreChangeHost } from '../../../sessions/change-host.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
 import { booleanOf } from '../../../stanzas/forms.ts';
 import { prepareLocalpart } from '../../../stanzas/jid.ts';
@@ -17,7 +19,7 @@ import { NS } from '../../../xml/namespaces.ts';
 import { onlyAdmins } from '../commands/commands.ts';
 import { kernelOf } from '../kernel-of.ts';
 import { landingUrlOf, uriOf } from './link.ts';
-import { creationOf, idOf, invitationLimits, issue } from './records.ts';
+import { accountAt, creationOf, idOf, invitationLimits, issue } from './records.ts';
 import type { Invitation } from './records.ts';
 
 const formType = `${NS.invite}#invitation`;
@@ -51,7 +53,13 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
       ...(url === undefined ? [] : [{ var: 'landing-url', label: 'Web page', values: [url] }]),
       { var: 'expire', label: 'Valid until', values: [new Date(invitation.expires).toISOString()] },
     ];
-    return { fields: fields.map((field) => ({ ...field, type: 'text-single' })) };
+    const { name } = terms;
+    const changes = new CoreChangeHost(kernelOf(host));
+    const { warning } = name === undefined ? {} : yield* inheritanceOf(changes, accountAt(config.domain, name));
+    return {
+      fields: fields.map((field) => ({ ...field, type: 'text-single' })),
+      ...(warning !== undefined && { note: warning, isWarning: true }),
+    };
   }
 
   return [

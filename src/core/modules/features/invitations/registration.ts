@@ -2,6 +2,7 @@
  *  (../register.ts), the rules that the landing page shares (sign-up.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
+import { reserved } from '../../../accounts/changes.ts';
 import type { Feature, Host, IqAnswer } from '../../../kernel/feature.ts';
 import { CoreChangeHost } from '../../../sessions/change-host.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
@@ -10,7 +11,7 @@ import { StoreFailure } from '../../../store/task.ts';
 import type { Task } from '../../../store/task.ts';
 import { NS } from '../../../xml/namespaces.ts';
 import { kernelOf } from '../kernel-of.ts';
-import { formOf, reserved, wantedBy } from '../register.ts';
+import { formOf, wantedBy } from '../register.ts';
 import { befriend } from './contacts.ts';
 import { accountAt, find } from './records.ts';
 import type { Invitation } from './records.ts';

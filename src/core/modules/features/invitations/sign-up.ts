@@ -2,8 +2,10 @@
  *  invitation creates one account, however many processes try at once, and wherever one of them stops. Spec: XEP-0445
  *  §4, §5. @module */
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import { addAccount, ignoredPassword, type ChangeHost } from '../../../accounts/changes.ts';
+import { createAccount, ignoredPassword, registerAccount, reserved } from '../../../accounts/changes.ts';
+import type { ChangeHost } from '../../../accounts/changes.ts';
 import { credentialsOf } from '../../../accounts/passwords.ts';
+import { isSameAccount, removalsOf } from '../../../accounts/predecessors.ts';
 import type { AuditedChange } from '../../../kernel/audit.ts';
 import type { Host } from '../../../kernel/feature.ts';
 import { unanswered } from '../../../kernel/hooks.ts';
@@ -11,11 +13,10 @@ import { StanzaError } from '../../../stanzas/error.ts';
 import type { Credentials } from '../../../store/store.ts';
 import { ask, unlessFailed } from '../../../store/task.ts';
 import type { Task } from '../../../store/task.ts';
-import { isNameReserved } from '../register.ts';
 import { claimsOn, isFulfilled, withdraw, writeClaim } from './claims.ts';
 import type { Claim } from './claims.ts';
 import { joinGroup } from './group.ts';
-import { accountAt, isAuthorized, isStored, shortIdOf, spend } from './records.ts';
+import { accountAt, isAuthorized, isReserved, isStored, shortIdOf, spend } from './records.ts';
 import type { Invitation } from './records.ts';
 
 /** Why no account was created. `in-use`: a registration of another name is under way, or has just failed.
@@ -46,11 +47,14 @@ export function* signUp(
   const { domain } = config;
   const account = accountAt(domain, name);
   if (invitation.name !== undefined && invitation.name !== name) return 'other-name';
-  const isReserved = invitation.name === undefined && (yield* isNameReserved({ config, at: changes.now() }, account));
+  const isAnothers = invitation.name === undefined && (yield* isReserved(domain, name, changes.now()));
   const earlier = yield* claimsOn(domain, invitation);
   // The claim of an attempt that has failed reserves the name for this very invitation.
-  if (isReserved && !earlier.some((claim) => claim.name === name)) return 'reserved';
+  if (isAnothers && !earlier.some((claim) => claim.name === name)) return 'reserved';
   if ((yield* ask({ op: 'account.read', account })).exists) return 'taken';
+  // The operator has given the name away as it was then, and not with the rights of an account that came later.
+  if (invitation.name !== undefined && !isSameAccount(yield* removalsOf(config, account), invitation.at))
+    return 'spent';
   if (rivalsAmong(earlier, { name, at: changes.now() }).length > 0) return 'in-use';
   const credentials = yield* credentialsOf(password);
   if (credentials instanceof StanzaError) return 'unusable-password';
@@ -75,7 +79,10 @@ function* create(
   credentials: Credentials,
   chosen: string,
 ): Task<SignUpRefusal | undefined> {
-  const outcome = yield* addAccount(host.changes, account, credentials, { chosen });
+  const outcome = yield* invitation.name === undefined
+    ? registerAccount(host.changes, account, credentials, chosen)
+    : createAccount(host.changes, account, credentials, { chosen });
+  if (outcome === reserved) return 'reserved';
   if (outcome instanceof StanzaError)
     return outcome === ignoredPassword || outcome === unanswered ? 'unconfirmed-password' : 'taken';
   const { group, issuer } = invitation;

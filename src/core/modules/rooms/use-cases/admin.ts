@@ -95,7 +95,8 @@ function affiliationChange(
   if (affiliation === 'outcast' && isHimself && isAdministrator(own)) return new StanzaError('conflict'); // §9.1
   const permission = mayChangeAffiliation(own, before?.affiliation ?? 'none', affiliation);
   if (permission !== 'permitted') return new StanzaError(permission);
-  const refusal = affiliation === 'none' ? undefined : room.surroundings.grantRefusal?.([user]);
+  const isRight = affiliation !== 'none' && affiliation !== 'outcast';
+  const refusal = isRight ? room.surroundings.grantRefusal?.([user]) : undefined;
   if (refusal !== undefined) return refusal;
   const kept = reason === undefined ? { affiliation } : { affiliation, reason: detached(reason.slice(0, room.surroundings.limits.fieldCharacters)) };
   if (nick === undefined) return { user, to: before?.nick === undefined ? kept : { ...kept, nick: before.nick } };

@@ -524,7 +524,8 @@ describe('a new password ends the notifications of a lost phone (§9)', () => {
     const stopped = { endSessions() {}, setGroups() {}, removeAccount: async () => false };
     const credentials = await world.store.perform({ op: 'credentials.read', account });
     const config = () => parseConfig('{}', 'waystate.json');
-    const server = { store: world.store, runtime: stopped, engine: {}, audit: { record() {} }, config };
+    const mentionsOf = async () => [];
+    const server = { store: world.store, runtime: stopped, engine: {}, audit: { record() {} }, config, mentionsOf };
     await accountsOf(server, { by: 'command line' }).changePassword(account, credentials!, true);
     expect(await world.store.perform({ op: 'document.read', account, space: NS.push, key: '' })).not.toContain('n1');
   });

@@ -65,23 +65,28 @@ describe.each([
   ['in memory', async () => {}],
   ['only in the store', restart],
 ])('a room that is %s', (_where, before) => {
-  test.each(['member', 'admin', 'owner', 'outcast'])(
-    'knows no %s whose account is removed, nor the nick',
-    async (affiliation) => {
-      tybalt.send(grant('romeo', affiliation, ' nick="Romeo"'));
-      await world.settle();
-      expect(await affiliations()).toContain(`romeo@localhost ${affiliation}`);
-      await before();
-      await remove('romeo');
-      expect(await kept()).toMatchObject({ affiliations: [{ jid: 'tybalt@localhost', affiliation: 'owner' }] });
-      await world.account('romeo');
-      const next = await world.connect('romeo', 'orchard');
-      next.send(`<presence to="${room}/Romeo">${muc}</presence>`);
-      let seen = await next.next();
-      while (seen !== 'closed' && seen.attrs.from !== `${room}/Romeo`) seen = await next.next();
-      expect(seen !== 'closed' && seen.getChild('x')?.getChild('item')?.attrs).toMatchObject({ affiliation: 'none' });
-    },
-  );
+  test('keeps the ban of a removed account (XEP-0045 §9.2)', async () => {
+    tybalt.send(grant('romeo', 'outcast'));
+    await world.settle();
+    await before();
+    await remove('romeo');
+    expect(await affiliations()).toContain('romeo@localhost outcast');
+  });
+
+  test.each(['member', 'admin', 'owner'])('knows no %s whose account is removed, nor the nick', async (affiliation) => {
+    tybalt.send(grant('romeo', affiliation, ' nick="Romeo"'));
+    await world.settle();
+    expect(await affiliations()).toContain(`romeo@localhost ${affiliation}`);
+    await before();
+    await remove('romeo');
+    expect(await kept()).toMatchObject({ affiliations: [{ jid: 'tybalt@localhost', affiliation: 'owner' }] });
+    await world.account('romeo');
+    const next = await world.connect('romeo', 'orchard');
+    next.send(`<presence to="${room}/Romeo">${muc}</presence>`);
+    let seen = await next.next();
+    while (seen !== 'closed' && seen.attrs.from !== `${room}/Romeo`) seen = await next.next();
+    expect(seen !== 'closed' && seen.getChild('x')?.getChild('item')?.attrs).toMatchObject({ affiliation: 'none' });
+  });
 
   test.each<[string, readonly (readonly [string, string])[], string]>([
     [

@@ -156,7 +156,7 @@ test('pages list stored and temporary rooms in one order, and load none', async 
 test('the removal of an account loads only the rooms that know it', async () => {
   const venue = new Venue({ sizes: { removalBatch: 1 } });
   await venue.send('juliet', ...founding('a'), ...founding('b'), ...founding('verona'));
-  await venue.send('juliet', ...inRoom('a', affiliate('romeo', 'admin')), affiliate('romeo', 'outcast'));
+  await venue.send('juliet', ...inRoom('a', affiliate('romeo', 'admin')), affiliate('romeo', 'member'));
   await expire(venue);
   (await venue.client('romeo')).send(`<iq id="x" type="set"><query xmlns="${NS.register}"><remove/></query></iq>`);
   await venue.world.settle();
