@@ -63,8 +63,6 @@ const missing = unformatted.filter((file) => !existsSync(new URL(file, import.me
 if (missing.length > 0) throw new Error(`Remove from .prettierignore what does not exist: ${missing.join(', ')}`);
 
 const generated = ['dist', 'dist-site', 'docs/reference/api', 'src/config/settings.ts', 'src/embedded/admin-type.ts'];
-/** Programs of the release, and its declarations: nobody changes them. */
-const released = ['test/released/programs', 'test/released/unnamed.d.ts'];
 const pages = ['docs/tools/site/**/*.js', 'src/inspector/page/**/*.js', 'src/console/page/**/*.js'];
 
 const message = 'Only machines/account/ steps the machines of a resource; call `kernel.advance` (DESIGN D18).';
@@ -83,7 +81,7 @@ const oneHost = {
 };
 
 export default defineConfig(
-  globalIgnores([...generated, ...released]),
+  globalIgnores(generated),
   js.configs.recommended,
   tseslint.configs.recommended,
   { files: ['**/*.js'], ignores: pages, languageOptions: { globals: globals.node } },

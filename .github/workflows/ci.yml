@@ -22,11 +22,10 @@ jobs:
       # The tests make namespaces for networks and mounts, and leave orphans that an init process must reap.
       options: --privileged --init
     steps:
-      # Without Git the next step would fetch an archive, and the tests of earlier releases read the history.
+      # Without Git the next step would fetch an archive, and a test installs the package from the repository.
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0
           persist-credentials: false
       # The checkout belongs to the runner's user, and the tests run as root.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"

@@ -7,7 +7,7 @@ import { runInNewContext } from 'node:vm';
 import { io } from 'socket.io-client';
 import { createHubClient } from '../../src/hub/client.ts';
 import { createHub } from '../../machines/index.ts';
-import { previous } from '../released/hub.ts';
+import { previous } from '../stored/hub.ts';
 import { start } from './hub/process.ts';
 import { startProxy } from './hub/proxy.ts';
 import { table } from './report.ts';

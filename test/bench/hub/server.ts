@@ -12,7 +12,7 @@ import { WebSocketServer } from 'ws';
 import { createHub } from '../../../machines/index.ts';
 import type { Hub } from '../../../machines/index.ts';
 import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
-import { previous } from '../../released/hub.ts';
+import { previous } from '../../stored/hub.ts';
 
 const userOf = ({ url = '' }: IncomingMessage) => new URLSearchParams(url.split('?')[1]).get('user') ?? '';
 

@@ -1,5 +1,5 @@
 /** What an edition sets and refuses, and what `wrapStore` keeps. Not here: delivery with an edition
- *  (docs/ways-to-embed.long.test.ts), and without one (released/editions.test.ts). @module */
+ *  (docs/ways-to-embed.long.test.ts). @module */
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { withEdition } from '../../../src/core/config/edition.ts';
 import { capabilitiesOf, optInCapabilities } from '../../../src/core/store/capabilities.ts';

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createHubClient } from '../../../src/hub/client.ts';
 import { createMemoryHubStore } from '../../../machines/index.ts';
-import { previous } from '../../released/hub.ts';
+import { previous } from '../../stored/hub.ts';
 import { codeOf, intercepted, Network } from './network.ts';
 import type { Tab } from './network.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { createHubClient } from '../../../src/hub/client.ts';
 import { createHub } from '../../../machines/index.ts';
-import { released } from '../../released/hub.ts';
+import { released } from '../../stored/hub.ts';
 import { codeOf, Network } from './network.ts';
 
 test('an upgrade: old pages resume at the new hub, and are reloaded with the new client', async () => {

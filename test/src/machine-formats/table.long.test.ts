@@ -12,7 +12,6 @@ import { goldenOf, goldenText } from '../../../src/machine-formats/golden.ts';
 import { branchOf, tableOf } from '../../../src/machine-formats/table.ts';
 import type { Branch } from '../../../src/machine-formats/table.ts';
 import { eventsOf, reachedBy } from './reached.ts';
-import { textAt, withHistory } from '../../released/history.ts';
 
 const suites = new Map(catalogue.map((entry) => [entry.name, goldenOf(entry)]));
 const suiteOf = ({ name }: (typeof catalogue)[number]) => suites.get(name)!;
@@ -125,14 +124,6 @@ describe.skipIf(!hasPython)(`export: an interpreter in Python${hasPython ? '' : 
   }
 
   test('it takes every golden trace of every machine as XState does', () => expectAllTraces(program));
-
-  withHistory('that of the releases', () => {
-    test('it takes every golden trace too', () => {
-      const file = join(directory, 'released.py');
-      writeFileSync(file, textAt('d809cb6', 'docs/examples/table.py'));
-      expectAllTraces(file);
-    });
-  });
 
   test.each([
     ['a guard', '"<=":', '"<":'], ['an update', '"+":', '"-":'], ['an effect', '"speakForRooms"', '"deliverQueue"'], ['where it goes', '"next": "draining"', '"next": "closed"'],

@@ -14,7 +14,7 @@ import { juliet, sendAndRead, shop, team } from './scenarios.ts';
 
 test('the archives of 0.3.0 are listed, and its accounts send with a key', async () => {
   const data = temporaryFolder();
-  cpSync(join(import.meta.dirname, '../../released/data-schema-9/sqlite/data'), data, { recursive: true });
+  cpSync(join(import.meta.dirname, '../../stored/data-schema-9/sqlite/data'), data, { recursive: true });
   const { lines, send } = await withBackend({ data, archive: { days: 36_500 } });
   const order = { from: 'romeo', to: 'shop', body: 'a rose', idempotencyKey: 'k' };
   expect([await send(order), await send(order)]).toMatchObject([{ isDuplicate: false }, { isDuplicate: true }]);

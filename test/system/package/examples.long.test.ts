@@ -1,5 +1,5 @@
 /** The examples of the guides run as a stranger would run them: in a project of their own that has the package
- *  installed. Those of the releases: test/released/suites.long.test.ts. @module */
+ *  installed. @module */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync } from 'node:fs';

@@ -6,7 +6,7 @@ import { createHub, createMemoryHubStore } from '../../../../machines/index.ts';
 import type { HubStore } from '../../../../machines/index.ts';
 import { checkChat } from '../../../../properties/index.ts';
 import type { ChatHost, TestedChat } from '../../../../properties/index.ts';
-import { released } from '../../../released/hub.ts';
+import { released } from '../../../stored/hub.ts';
 
 type Tested = Partial<example.Tested>;
 

@@ -11,7 +11,7 @@ import { deriveCredentials } from '../../../../src/runtime/sasl/credentials.ts';
 import { createServer } from '../../../../src/server.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { configIn, juliet as eastern, pair, romeo as western } from '../../../system/operators/pair.ts';
-import { Visitor } from '../../../released/visitor.ts';
+import { Visitor } from '../../../stored/visitor.ts';
 import { KeptLog } from '../../runtime/running.ts';
 import { closed, configWith, serve, stranger, verdict } from './served.ts';
 

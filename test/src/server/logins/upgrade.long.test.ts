@@ -9,7 +9,7 @@ import { replay } from '../../../../src/cli/commands/replay.ts';
 import { showStatus } from '../../../../src/cli/commands/status.ts';
 import { withAccounts } from '../../../../src/server/control/account-access.ts';
 import { credentialsFrom } from '../../../../src/core/store/keys.ts';
-import { Visitor } from '../../../released/visitor.ts';
+import { Visitor } from '../../../stored/visitor.ts';
 import { KeptLog } from '../../runtime/running.ts';
 import { decode, encode, scramClient } from '../../runtime/sasl/client.ts';
 import { ejabberdKeys, prosodyKeys } from '../../runtime/sasl/imported.ts';

@@ -6,7 +6,7 @@ import { credentialsFrom } from '../../../../src/core/store/keys.ts';
 import { waystate } from '../../cli/command-line.ts';
 import { patience, Served } from '../../cluster/workers/serving.ts';
 import { gists, submit } from '../pages/visiting.ts';
-import { Visitor } from '../../../released/visitor.ts';
+import { Visitor } from '../../../stored/visitor.ts';
 import { KeptLog } from '../../runtime/running.ts';
 import { prosodyKeys } from '../../runtime/sasl/imported.ts';
 import { withPostgres } from '../../stores/postgres/suite.ts';

@@ -7,7 +7,7 @@ import { replay } from '../../../../src/cli/commands/replay.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { configWith, stranger } from '../logins/served.ts';
 import { juliet as eastern, pair, romeo as western } from '../../../system/operators/pair.ts';
-import { Visitor } from '../../../released/visitor.ts';
+import { Visitor } from '../../../stored/visitor.ts';
 import { fieldIn, gistOf, gists, rosterOf, serve, settings, submit, temporaryFolder, visit } from './visiting.ts';
 
 const commandOptions = { qr: false, colours: false, hasDomain: true };

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import type { Element } from 'ltx';
 import { onTestFinished } from 'vitest';
 import { createServer } from '../../../../src/server.ts';
-import { Visitor } from '../../../released/visitor.ts';
+import { Visitor } from '../../../stored/visitor.ts';
 import { KeptLog } from '../../runtime/running.ts';
 
 /** Registration is closed, and wrong links delay nothing. */

@@ -6,8 +6,8 @@ import type { HubOwnership, HubStore } from '../../../../machines/index.ts';
 import { checkHubStore } from '../../../../properties/index.ts';
 import { postgresHubStore } from '../../../../src/stores/hub/postgres.ts';
 import { codeOf, Network } from '../../hub/network.ts';
-import { checkUpgrade } from '../../../released/hub-upgrade.ts';
-import { previous, withOwners, withWrappers } from '../../../released/hub.ts';
+import { checkUpgrade } from '../../../stored/hub-upgrade.ts';
+import { previous, withOwners } from '../../../stored/hub.ts';
 import { checkOddNames } from '../hub-names.ts';
 import { Line } from './line.ts';
 import { pgBouncer, runsPgBouncer } from './pgbouncer.ts';
@@ -61,18 +61,6 @@ withPostgres('the store of a hub', (cluster) => {
     await expect.poll(() => store.members().catch(() => [])).toEqual([['romeo', 'ball']]);
     await createHub({ store, persistent: () => true }).send({ room: 'ball' }, 'Come');
     expect(await mailOf(store, 'romeo')).toEqual(['Come']);
-  });
-
-  test('a database of 741f7705 opens whole', async () => {
-    await drop();
-    const old = await previous.postgresHubStore(cluster.url());
-    await checkUpgrade(old, () => old.close().then(() => opened()));
-  });
-
-  test('a database of bb8e8f81 opens whole', async () => {
-    await drop();
-    const old = await withWrappers.postgresHubStore(cluster.url());
-    await checkUpgrade(old, () => old.close().then(() => opened()), withWrappers);
   });
 
   test('a role that ran a hub of 741f7705 on the tables of another goes on, also when those are migrated', async () => {

@@ -9,7 +9,7 @@ import type { Store } from '../../../../src/core/store/store.ts';
 import { domainsIn } from '../../../../src/stores/sqlite/domains.ts';
 import { moveDomain } from '../../../../src/stores/sqlite/move.ts';
 import { sqliteStore } from '../../../../src/stores/sqlite/sqlite.ts';
-import { expectIndexedRooms } from '../../../released/indexed-rooms.ts';
+import { expectIndexedRooms } from '../../../stored/indexed-rooms.ts';
 import { credentials, temporaryDirectory } from '../fixtures.ts';
 
 let directory: string;
