@@ -192,8 +192,11 @@ export const steps: Readonly<Record<string, Step>> = {
   'rooms.configure': configure,
   async 'rooms.setMember'(state, name, random) {
     const affiliation = random.pick(['member', 'none', 'outcast']);
-    await state.operate(name, { room: ROOM, account, affiliation }, unless(state.room));
-    if (state.room !== undefined) state.room.affiliation = affiliation;
+    const confirm = random.chance(0.5);
+    const liftsBan = state.room?.affiliation === 'outcast' && affiliation !== 'outcast';
+    const refusal = unless(state.room) || (liftsBan && !confirm && 'unexpected-request');
+    if ((await state.operate(name, { room: ROOM, account, affiliation, confirm }, refusal)) && state.room !== undefined)
+      state.room.affiliation = affiliation;
   },
   async 'rooms.destroy'(state, name) {
     await state.operate(name, { room: ROOM }, unless(state.room));

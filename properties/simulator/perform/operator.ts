@@ -201,8 +201,8 @@ export const byOperator: Performers<OfOperator> = {
       create: ['rooms.create', { room }],
       'members only': ['rooms.configure', { room, membersOnly: true }],
       open: ['rooms.configure', { room, membersOnly: false, moderated: false }],
-      'make member': ['rooms.setMember', { room, account, affiliation: 'member' }],
-      ban: ['rooms.setMember', { room, account, affiliation: 'outcast' }],
+      'make member': ['rooms.setMember', { room, account, affiliation: 'member', confirm: true }],
+      ban: ['rooms.setMember', { room, account, affiliation: 'outcast', confirm: true }],
       destroy: ['rooms.destroy', { room }],
       announce: ['server.announce', { text: id }],
     } as const;

@@ -7,10 +7,10 @@ import { entriesOf, isEntryList, labelOf, membersOf, textOf, wordsOf } from '../
 import type { Member } from '../../server/operations/members.ts';
 import type { Operation } from '../../server/operations/operation.ts';
 import { complaintAbout } from '../../server/operations/perform.ts';
+import { confirm, withConsent } from '../terminal/consent.ts';
 import { readEntries } from '../terminal/entries.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { choosePassword, type PasswordOptions } from '../terminal/password.ts';
-import { ask } from '../terminal/prompt.ts';
 import { tableOf } from '../terminal/table.ts';
 import type { AccountContext } from './account.ts';
 import { withControl } from './running.ts';
@@ -50,12 +50,19 @@ export function runOperation(context: AccountContext, request: Request, options:
     const complaint = complaintAbout(input, operation);
     if (complaint !== undefined) return misused(complaint);
     if (operation.isDestructive === true && options.yes === undefined) {
-      const refusal = await confirm(context, `${operation.title}: ${printable(subject)}? [y/N] `);
+      const refusal = await confirm(context.sources, `${operation.title}: ${subject}?`);
       if (refusal !== undefined) return refusal;
     }
     try {
-      const output = { ...(await performAt(control, name, input)), ...(chosen?.generated === true && secrets) };
-      return done(json ? JSON.stringify(output, undefined, 2) : outputText(output, operation), chosen?.warning);
+      return await withConsent(
+        context.sources,
+        options.yes === true && takesConsent(operation),
+        async (isConfirmed) => {
+          const result = await performAt(control, name, { ...input, ...(isConfirmed && { confirm: true }) });
+          const output = { ...result, ...(chosen?.generated === true && secrets) };
+          return done(json ? JSON.stringify(output, undefined, 2) : outputText(output, operation), chosen?.warning);
+        },
+      );
     } catch (error) {
       if (!(error instanceof BackendError)) throw error;
       return (error.condition === 'bad-request' ? misused : failed)(printable(error.message));
@@ -63,12 +70,8 @@ export function runOperation(context: AccountContext, request: Request, options:
   });
 }
 
-/** @returns why the command ends; undefined when it is confirmed */
-async function confirm({ sources }: AccountContext, question: string): Promise<Outcome | undefined> {
-  if (sources.stdin.isTTY !== true) return misused("Can't ask for confirmation without a terminal: add --yes.");
-  const [answer = ''] = (await ask([question], sources.terminal, false)) ?? [];
-  return /^y(es)?$/i.test(answer) ? undefined : failed('Nothing was changed.');
-}
+/** Whether an operation has the input `confirm`, for which the command has `--yes`. */
+export const takesConsent = ({ input }: Operation): boolean => input.properties?.['confirm'] !== undefined;
 
 /** A table for each list of objects, and a line for each other member. */
 function outputText(output: object, { audit }: Operation): string {

@@ -6,7 +6,7 @@ import { addConfigOptions, addDomainOption, configArguments } from '../../config
 import { operations } from '../../server/operations/all.ts';
 import { isEntryList, membersOf, valueOf, type Member } from '../../server/operations/members.ts';
 import type { Operation } from '../../server/operations/operation.ts';
-import { runOperation, type AdminOptions } from '../commands/admin.ts';
+import { runOperation, takesConsent, type AdminOptions } from '../commands/admin.ts';
 import { chosenOrFirst, loadDomains } from '../domains.ts';
 import { report, warn } from '../terminal/output.ts';
 
@@ -32,14 +32,14 @@ export function addOperations(admin: Command): void {
 function addOperation(command: Command, name: string, operation: Operation): void {
   const { title, description, input, isDestructive, lastArgument } = operation;
   command.summary(title.replace(/^./, (letter) => letter.toLowerCase())).description(description);
-  const members = membersOf(input);
+  const members = membersOf(input).filter((member) => member.name !== 'confirm');
   const secret = members.find(({ schema }) => schema.writeOnly === true);
   const positional = members.filter((each) => (each.isRequired || each.name === lastArgument) && each !== secret);
   const optional = members.filter((member) => !positional.includes(member) && member !== secret);
   for (const member of positional) command.addArgument(argumentOf(member));
   for (const option of optional.flatMap(optionsOf)) command.addOption(option);
   if (secret !== undefined) addSources(command, secret);
-  if (isDestructive === true) command.option('--yes', "Don't ask for confirmation.");
+  if (isDestructive === true || takesConsent(operation)) command.option('--yes', "Don't ask for confirmation.");
   addConfigOptions(command.option('--json', 'Print the result as JSON.'), ['data']);
   addDomainOption(command, "that of the operation's address, or the first").action(() => {
     const options = command.opts<AdminOptions & Readonly<Record<string, unknown>>>();

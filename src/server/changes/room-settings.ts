@@ -17,7 +17,8 @@ export interface RoomSettings {
   readonly public?: boolean;
   /** Whether only members and those who are given voice may write; false at first. */
   readonly moderated?: boolean;
-  /** Whether the room stays when it is empty; true for a room of `create`. With false, an empty room ends. */
+  /** Whether the room stays when it is empty; true for a room of `create`. With false, its archive is deleted at
+   *  once, and an empty room ends with its members and bans. */
   readonly persistent?: boolean;
   /** Whether its messages are archived; true at first. */
   readonly archived?: boolean;

@@ -5,7 +5,9 @@ import { memberChangeOf } from '../changes/room-members.ts';
 import type { RoomSettings } from '../changes/room-settings.ts';
 import { Rooms, affiliations, noRoom, type RoomDescription, type RoomSummary } from '../changes/rooms.ts';
 import { addressIn } from './addresses.ts';
+import { confirmTo, refuseUnconfirmed } from './consent.ts';
 import { operation, type Context } from './operation.ts';
+import { consequenceOfAffiliation, consequenceOfTemporary } from './room-consequences.ts';
 import { cutPage, defaultPageLength, pageOf, paging } from '../calls/page.ts';
 import { boolean, integer, object, oneOf, text, type ValueOf } from '../calls/schema.ts';
 
@@ -22,17 +24,20 @@ export const roomSettings = {
   name: text('The name that clients show.'),
   description: text('What the room is for.'),
   language: text('A language tag, such as en.'),
-  membersOnly: boolean('Whether only members may join.'),
+  membersOnly: boolean('Whether only members may join. Whoever may join can read the whole archive.'),
   public: boolean('Whether users find it in the list of rooms.'),
   moderated: boolean('Whether only members and those who are given voice may write.'),
   archived: boolean('Whether its messages are archived.'),
-  whois: oneOf('Who sees the addresses of occupants. Encryption needs "anyone".', ['moderators', 'anyone']),
+  whois: oneOf('Who sees the addresses of occupants, also in the archive. Encryption needs "anyone".', [
+    'moderators',
+    'anyone',
+  ]),
   allowInvites: boolean('Whether members may invite others to a members-only room.'),
   changeSubject: boolean('Whether participants may change the subject.'),
   privateMessages: oneOf('Who may send private messages.', ['anyone', 'participants', 'moderators', 'none']),
   maxUsers: integer('The most occupants.', { minimum: 1 }),
 };
-const persistent = boolean('Whether the room stays when it is empty.');
+const persistent = boolean('Whether the room stays when it is empty. Only such a room has an archive.');
 const password = text('The password for joining. An empty one removes it.', { writeOnly: true });
 
 const changed = object({ room: address });
@@ -86,13 +91,24 @@ export const roomOperations = {
   configure: operation({
     title: 'Configure a room',
     description: 'Changes the given settings of a room, and tells its occupants. The others stay as they are.',
-    input: object({ room: roomName }, { ...roomSettings, persistent, password }),
-    output: changed,
+    input: object(
+      { room: roomName },
+      {
+        ...roomSettings,
+        persistent,
+        password,
+        confirm: confirmTo('make a persistent room temporary, which deletes its archive'),
+      },
+    ),
+    output: object({ room: address }, { isDestroyed: boolean('Set if the room was empty, and has therefore ended.') }),
     audit: { action: 'configure-room' },
-    async run(context, { room: name, ...given }) {
-      const room = roomIn(context, name);
-      await roomsOf(context).configure(room, given as RoomSettings);
-      return { room };
+    async run(context, { room: name, confirm = false, ...given }) {
+      const [rooms, room] = [roomsOf(context), roomIn(context, name)];
+      if (given.persistent === false && !confirm)
+        refuseUnconfirmed(await consequenceOfTemporary(rooms, await descriptionOf(context, room)));
+      await rooms.configure(room, given as RoomSettings);
+      const isDestroyed = given.persistent === false && (await rooms.describe(room)) === undefined;
+      return { room, ...(isDestroyed && { isDestroyed }) };
     },
   }),
   members: operation({
@@ -143,19 +159,20 @@ export const roomOperations = {
         }),
         affiliation: oneOf('"none" removes a member, and "outcast" bans the user.', affiliations),
       },
-      { allowMissing: boolean('Has no effect: a user without an account is always taken, with a warning.') },
+      {
+        allowMissing: boolean('Has no effect: a user without an account is always taken, with a warning.'),
+        confirm: confirmTo('lift a ban, to demote an owner or an admin, or to remove the last owner'),
+      },
     ),
     output: object({ room: address, account: user }, { warning: text('Why this may not be whom you meant.') }),
     audit: { action: 'set-room-member' },
-    async run(context, { room: name, account, affiliation }) {
+    async run(context, { room: name, account, affiliation, confirm = false }) {
       const room = roomIn(context, name);
       const change = addressIn(() => memberChangeOf(account, affiliation, context.config().domain));
       const rooms = roomsOf(context);
-      const [made] = await rooms.setMembers(
-        room,
-        [change],
-        await rooms.members(room, [change.jid, change.alternative ?? change.jid]),
-      );
+      const listed = await rooms.members(room, [change.jid, change.alternative ?? change.jid]);
+      if (!confirm) refuseUnconfirmed(await consequenceOfAffiliation(rooms, room, change, listed));
+      const [made] = await rooms.setMembers(room, [change], listed);
       return { room, account: made?.jid ?? change.jid, ...(made?.warning && { warning: made.warning }) };
     },
   }),

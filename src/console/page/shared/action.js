@@ -1,7 +1,7 @@
 /** Buttons that run an operation. Most open a dialog first, which asks for the input or for a confirmation, and may
  *  then show the result. @module */
 import { h } from '/inspector/shared/dom.js';
-import { call, inputSchemaOf } from './api.js';
+import { call, consequenceIn, inputSchemaOf } from './api.js';
 import { form, schemaField } from './form.js';
 import { callout } from './layout.js';
 import { messageOf, reload } from './loaded.js';
@@ -19,8 +19,9 @@ import { notify } from './notice.js';
  *  @property {boolean} [isPrimary] the main action of its view
  *  @property {Partial<Input<N>>} [given] the members of the input that the dialog does not ask for
  *  @property {Question<N>} [ask] without it, the operation runs at once
+ *  @property {(input: Input<N>) => Consent | Promise<Consent>} [consent] the question where the server wants `confirm`
  *  @property {(output: Output<N>, input: Input<N>) => string | Result} done a notice, or the dialog's next content
- *  @property {(output: Output<N>, input: Input<N>) => string} [next] the address to go to afterwards */
+ *  @property {(output: Output<N>, input: Input<N>) => string | undefined} [next] the address to go to afterwards */
 
 /** @template {Name} N
  *  @typedef {object} Question
@@ -31,6 +32,9 @@ import { notify } from './notice.js';
  *  @property {{ [K in keyof Input<N>]?: FieldOptions }} [fields]
  *  @property {readonly string[]} [only] the members to ask for; by default, all that are not given
  *  @property {Readonly<Record<string, unknown>>} [current] the values that the dialog edits; only changes are sent */
+
+/** The server gives the text of this question.
+ *  @typedef {{ title: string, submit: string }} Consent */
 
 /** @typedef {{ title: string, content: readonly Child[] }} Result */
 
@@ -60,17 +64,38 @@ export function actionButton(name, action) {
  *  @param {Action<N>} action
  *  @param {object} members
  *  @param {HTMLDialogElement} [question] */
-async function run(name, { done, next }, members, question) {
+async function run(name, { consent, done, next }, members, question) {
   const input = /** @type {Input<N>} */ (members);
-  const output = await call(name, input);
+  const output = await call(name, input).catch(async (error) => {
+    const consequence = consequenceIn(error);
+    if (consequence === undefined || consent === undefined) throw error;
+    const isConfirmed = await confirmed(await consent(input), consequence);
+    return isConfirmed ? call(name, /** @type {Input<N>} */ ({ ...members, confirm: true })) : undefined;
+  });
+  if (output === undefined) return;
   const result = withWarning(done(output, input), output);
   question?.close();
   if (typeof result === 'string') notify(result);
   const dialog = typeof result === 'string' ? undefined : openResult(result);
-  if (next === undefined) return reload();
+  const address = next?.(output, input);
+  if (address === undefined) return reload();
   // Another view would close the dialog before it is read.
   if (dialog !== undefined) await new Promise((resolve) => dialog.addEventListener('close', resolve));
-  location.hash = next(output, input);
+  location.hash = address;
+}
+
+/** Asks above the first dialog, which keeps what was entered if the answer is no.
+ *  @param {Consent} consent
+ *  @param {string} consequence
+ *  @returns {Promise<boolean>} */
+function confirmed({ title, submit }, consequence) {
+  const buttons = [
+    h('button', { type: 'button', class: 'primary destructive', click: () => dialog.close('yes') }, submit),
+    h('button', { type: 'button', autofocus: true, click: () => dialog.close() }, 'Cancel'),
+  ];
+  const content = [h('p', { id: 'consequence' }, consequence), h('footer', {}, h('p.buttons', {}, ...buttons))];
+  const dialog = openDialog(title, content, 'consequence');
+  return new Promise((resolve) => dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes')));
 }
 
 /** A notice disappears by itself, so the warning of an operation gets a dialog.
@@ -109,7 +134,7 @@ function fieldsOf({ properties = {}, required = [] }, { fields: options, only, c
   /** @type {Readonly<Record<string, FieldOptions | undefined>>} */
   const optionsOf = options ?? {};
   const fields = Object.entries(properties)
-    .filter(([name]) => !(name in given) && (only?.includes(name) ?? true))
+    .filter(([name]) => !(name in given) && name !== 'confirm' && (only?.includes(name) ?? true))
     .map(([name, schema]) =>
       schemaField(name, schema, required.includes(name), { value: current?.[name], ...optionsOf[name] }),
     );
@@ -131,14 +156,15 @@ function openResult({ title, content }) {
 
 /** The browser keeps the focus in a modal dialog, closes it on Escape, and then returns the focus.
  *  @param {string} title
- *  @param {readonly Child[]} content */
-function openDialog(title, content) {
+ *  @param {readonly Child[]} content
+ *  @param {string} textId the id of the element that describes it */
+function openDialog(title, content, textId = 'dialog-text') {
   function close() {
     dialog.remove();
     // The button that opened the dialog may have gone with its row.
     if (document.activeElement === document.body) document.querySelector('main')?.focus({ preventScroll: true });
   }
-  const props = { 'aria-label': title, 'aria-describedby': 'dialog-text', close };
+  const props = { 'aria-label': title, 'aria-describedby': textId, close };
   const dialog = h('dialog', props, h('h2', {}, title), ...content);
   document.body.append(dialog);
   dialog.showModal();

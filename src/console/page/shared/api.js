@@ -19,10 +19,12 @@ const apiRoot = '/api/v1';
 /** A request has failed. The message is a sentence for the administrator. */
 export class ApiError extends Error {
   /** @param {number} status that of HTTP; 0 without an answer
-   *  @param {string} message */
-  constructor(status, message) {
+   *  @param {string} message
+   *  @param {string} [condition] that of a refusal */
+  constructor(status, message, condition) {
     super(message);
     this.status = status;
+    this.condition = condition;
   }
 }
 
@@ -40,8 +42,14 @@ export async function request(method, path, body) {
   const answer = await response.json().catch(() => undefined);
   if (response.ok && (answer !== undefined || response.status === 204)) return answer;
   if (response.status === 401) dispatchEvent(new Event('unauthorized'));
-  throw new ApiError(response.status, answer?.message ?? `The answer is incomplete (HTTP ${response.status}).`);
+  const message = answer?.message ?? `The answer is incomplete (HTTP ${response.status}).`;
+  throw new ApiError(response.status, message, answer?.condition);
 }
+
+/** What the server wants confirmed before it makes a change (src/core/stanzas/consent.ts); undefined for other errors.
+ *  @param {unknown} error */
+export const consequenceIn = (error) =>
+  error instanceof ApiError && error.condition === 'unexpected-request' ? error.message.split('\n', 1)[0] : undefined;
 
 /** @template {Name} N
  *  @param {N} name

@@ -8,7 +8,7 @@ import { address, badge, fact, facts, heading, section } from '../shared/layout.
 import { paged, table } from '../shared/list.js';
 import { loaded, reloadButton } from '../shared/loaded.js';
 
-/** @import { Output } from '../shared/api.js' */
+/** @import { Input, Output } from '../shared/api.js' */
 /** @import { Column } from '../shared/list.js' */
 /** @typedef {Output<'rooms.describe'>} Room */
 
@@ -33,6 +33,7 @@ export const roomView = (room) => [
         only: ['account', 'affiliation'],
         fields: { affiliation: { value: 'member' } },
       },
+      consent: affiliationConsent,
       done: ({ account }) => `Set the affiliation of ${account}.`,
     }),
   ),
@@ -55,6 +56,12 @@ export const roomView = (room) => [
     }),
   ),
 ];
+
+/** @param {Input<'rooms.setMember'>} input */
+const affiliationConsent = ({ account, affiliation }) => ({
+  title: `Change the affiliation of ${account}?`,
+  submit: `Change it to ${affiliation}`,
+});
 
 /** @param {string} room
  *  @returns {readonly Column<Output<'rooms.subscribers'>['items'][number]>[]} */
@@ -114,7 +121,12 @@ const configureButton = (current) =>
         password: { label: 'New password', hint: 'The password for joining. Leave it empty to change nothing.' },
       },
     },
-    done: () => 'Saved the settings.',
+    consent: async ({ room }) =>
+      (await call('rooms.occupants', { room, limit: 1 })).total === 0
+        ? destruction(room)
+        : { title: `Delete the archive of ${room}?`, submit: 'Make the room temporary' },
+    done: ({ room, isDestroyed }) => (isDestroyed ? `Destroyed ${room}.` : 'Saved the settings.'),
+    next: ({ isDestroyed }) => (isDestroyed ? addressOf('rooms') : undefined),
   });
 
 /** @param {Room} room */
@@ -122,9 +134,18 @@ const removePasswordButton = ({ room }) =>
   actionButton('rooms.configure', {
     label: 'Remove the password',
     given: { room, password: '' },
-    ask: { title: `Remove the password of ${room}?`, submit: 'Remove', only: [], isDestructive: true },
+    ask: {
+      title: `Remove the password of ${room}?`,
+      text: 'Whoever may join can then read the whole archive without it.',
+      submit: 'Remove',
+      only: [],
+      isDestructive: true,
+    },
     done: () => 'Removed the password.',
   });
+
+/** @param {string} room */
+const destruction = (room) => ({ title: `Destroy ${room}?`, submit: 'Destroy the room' });
 
 /** @param {Room} room */
 const destroyButton = ({ room }) =>
@@ -132,9 +153,8 @@ const destroyButton = ({ room }) =>
     label: 'Destroy',
     given: { room },
     ask: {
-      title: `Destroy ${room}?`,
-      text: 'Its occupants are removed, and its archive is deleted. This can’t be undone.',
-      submit: 'Destroy the room',
+      ...destruction(room),
+      text: 'Its occupants are removed. Its archive, its members and its bans are deleted. This can’t be undone.',
       isDestructive: true,
     },
     done: () => `Destroyed ${room}.`,
@@ -160,6 +180,7 @@ const columnsOf = (room) => [
         of: account,
         given: { room, account: account.includes('@') ? account : `@${account}` },
         ask: { title: `${account} in this room`, submit: 'Save', only: ['affiliation'], current: { affiliation } },
+        consent: affiliationConsent,
         done: () => `Set the affiliation of ${account}.`,
       }),
   ],

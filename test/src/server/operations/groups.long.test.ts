@@ -122,7 +122,7 @@ test('an invitee joins the group and its room, from the page and from a client',
 test('who takes the address of a room that has ended gets no members, until an administrator says so', async () => {
   const { admin, server, online } = await administered();
   await admin.groups.create({ group, room });
-  await admin.rooms.configure({ room, persistent: false });
+  await admin.rooms.configure({ room, persistent: false, confirm: true });
   const tybalt = await online('tybalt');
   tybalt.send(joining('lab', 'tybalt'));
   const form = `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit"/></query>`;

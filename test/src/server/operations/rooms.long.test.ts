@@ -66,7 +66,7 @@ test('a name that may mean somebody else gets a warning', async () => {
   await admin.rooms.create({ room: 'hall' });
   const steps = [
     [{ account: 'ana', affiliation: 'admin' }, /^ana@localhost: There is no account/],
-    [{ account: 'ana', affiliation: 'member' }, /^ana@localhost: There is no account/],
+    [{ account: 'ana', affiliation: 'member', confirm: true }, /^ana@localhost: There is no account/],
     [{ account: 'ana', affiliation: 'owner', allowMissing: true }, /^ana@localhost: There is no account/],
     [{ account: 'anna', affiliation: 'none' }, /^anna@localhost: .* none of the room's lists/],
     [{ account: 'spam.test', affiliation: 'outcast' }, /^spam.test@localhost: .* write @spam.test.$/],

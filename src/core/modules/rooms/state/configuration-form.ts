@@ -112,7 +112,7 @@ const options: readonly Option[] = [
   text('muc#roomconfig_roomname', 'text-single', 'Natural-language room name', 'name'),
   text('muc#roomconfig_roomdesc', 'text-single', 'Short description of the room', 'description'),
   text('muc#roomconfig_lang', 'text-single', 'Natural language of the discussions', 'language'),
-  toggle('muc#roomconfig_persistentroom', 'Keep the room when everybody has left?', 'isPersistent'),
+  toggle('muc#roomconfig_persistentroom', 'Keep the room when everybody has left? If not, its archive is deleted now.', 'isPersistent'),
   toggle('muc#roomconfig_publicroom', 'List the room in public?', 'isPublic'),
   toggle('muc#roomconfig_moderatedroom', 'Is voice granted by moderators only?', 'isModerated'),
   toggle('muc#roomconfig_membersonly', 'May only members enter?', 'isMembersOnly'),
