@@ -3,7 +3,7 @@ import type { Element } from 'ltx';
 import type { StreamHeader } from '../input.ts';
 
 /** A language tag (RFC 5646 §2.1), no longer than the longest that there ought to be. */
-const languageTag = /^(?=.{1,35}$)[A-Za-z]{1,8}(-[A-Za-z0-9]{1,8})*$/;
+export const languageTag = /^(?=.{1,35}$)[A-Za-z]{1,8}(-[A-Za-z0-9]{1,8})*$/;
 
 /** The language of a stream, where its header names one; it is written on what the peer sends, so it had better be one. */
 export const languageOf = ({ lang }: StreamHeader): string | undefined => (lang !== undefined && languageTag.test(lang) ? lang : undefined);

@@ -75,6 +75,14 @@ export function formOf(settings: RoomSettings): Element {
   return form;
 }
 
+/** A room's refusal, with the name of a setting in the place of its field's.
+ *  @internal */
+export const withSettingNames = (refusal: string): string =>
+  Object.entries(fields).reduce(
+    (text, [key, [name]]) => text.replace(new RegExp(`${prefix}${name}\\b`), `"${key}"`),
+    refusal,
+  );
+
 /** The settings in a room's form.
  *  @internal */
 export function settingsIn(form: Element | undefined): Required<RoomSettings> {

@@ -15,7 +15,7 @@ import { succeeds, type Calls } from '../calls/calls.ts';
 import { localOf } from '../calls/addresses.ts';
 import type { ChangedServer } from './change-host.ts';
 import { resolved, warningOf, type MemberChange } from './room-members.ts';
-import { formOf, settingsIn, type RoomSettings } from './room-settings.ts';
+import { formOf, settingsIn, withSettingNames, type RoomSettings } from './room-settings.ts';
 
 /** A room as it is now.
  *  @public */
@@ -260,8 +260,9 @@ export class Rooms {
     try {
       return await this.#server.calls.make({ type: 'room.request', address, xml: serialize(iq) });
     } catch (error) {
-      const isMissing = error instanceof BackendError && ['item-not-found', 'gone'].includes(error.condition);
-      throw isMissing ? noRoom(address) : error;
+      if (!(error instanceof BackendError)) throw error;
+      if (['item-not-found', 'gone'].includes(error.condition)) throw noRoom(address);
+      throw new BackendError(error.condition, withSettingNames(error.message));
     }
   }
 }

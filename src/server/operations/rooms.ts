@@ -35,7 +35,7 @@ export const roomSettings = {
   allowInvites: boolean('Whether members may invite others to a members-only room.'),
   changeSubject: boolean('Whether participants may change the subject.'),
   privateMessages: oneOf('Who may send private messages.', ['anyone', 'participants', 'moderators', 'none']),
-  maxUsers: integer('The most occupants.', { minimum: 1 }),
+  maxUsers: integer('The most occupants, from 1 to rooms.limits.occupants.', { minimum: 1 }),
 };
 const persistent = boolean('Whether the room stays when it is empty. Only such a room has an archive.');
 const password = text('The password for joining. An empty one removes it.', { writeOnly: true });
@@ -46,6 +46,7 @@ const described = object({
   ...roomSettings,
   persistent,
   hasPassword: boolean('Whether joining needs a password.'),
+  maxUsersLimit: integer('The highest value that maxUsers can have: rooms.limits.occupants.'),
 });
 
 export const roomOperations = {
@@ -85,7 +86,12 @@ export const roomOperations = {
     async run(context, { room }): Promise<ValueOf<typeof described>> {
       const { jid, settings: all } = await descriptionOf(context, room);
       const { password: secret, ...shown } = all;
-      return { room: jid, ...shown, hasPassword: secret !== '' };
+      return {
+        room: jid,
+        ...shown,
+        hasPassword: secret !== '',
+        maxUsersLimit: context.config().rooms.limits.occupants,
+      };
     },
   }),
   configure: operation({

@@ -113,7 +113,7 @@ function withWarning(result, output) {
  *  @param {Question<N>} question */
 async function openQuestion(name, action, question) {
   const { title, submit, text, isDestructive } = question;
-  const { elements, entered } = fieldsOf(await inputSchemaOf(name), question, action.given ?? {});
+  const { elements, entered, check } = fieldsOf(await inputSchemaOf(name), question, action.given ?? {});
   // Without fields, a second press of Enter must not confirm.
   const autofocus = isDestructive && elements.length === 0;
   const buttons = [
@@ -122,7 +122,10 @@ async function openQuestion(name, action, question) {
   ];
   /** @param {unknown} error */
   const report = (error) => (dialog.open ? Promise.reject(error) : notify(messageOf(error), 'bad'));
-  const send = () => run(name, action, { ...entered(), ...action.given }, dialog).catch(report);
+  async function send() {
+    check();
+    await run(name, action, { ...entered(), ...action.given }, dialog).catch(report);
+  }
   const dialog = openDialog(title, [text && h('p', { id: 'dialog-text' }, text), form(elements, buttons, send)]);
 }
 
@@ -144,7 +147,8 @@ function fieldsOf({ properties = {}, required = [] }, { fields: options, only, c
   const entered = () => Object.fromEntries(fields.filter(isSent).map(({ name, read }) => [name, read()]));
   for (const { element } of fields)
     element.addEventListener('change', () => fields.forEach(({ follow }) => follow(entered())));
-  return { elements: fields.map(({ element }) => element), entered };
+  const check = () => fields.forEach((field) => field.check());
+  return { elements: fields.map(({ element }) => element), entered, check };
 }
 
 /** @param {Result} result */

@@ -52,6 +52,7 @@ export function form(fields, buttons, send) {
  *  @property {unknown} [value]
  *  @property {boolean} [isLong]
  *  @property {number} [minLength]
+ *  @property {number} [maximum] of a number whose limit the configuration sets
  *  @property {(entered: Readonly<Record<string, unknown>>) => string} [propose] the value that goes with those of the
  *    other fields; the field follows it until the user changes the field */
 
@@ -59,6 +60,7 @@ export function form(fields, buttons, send) {
 export const passwordOptions = { minLength: 8, hint: 'At least 8 characters.' };
 
 /** The field for one member of an input. `read` gives its value, which is undefined for an empty number.
+ *  `check` throws an error that names the field and its range.
  *  @param {string} name
  *  @param {Schema<unknown>} schema
  *  @param {boolean} isRequired
@@ -74,7 +76,17 @@ export function schemaField(name, schema, isRequired, options) {
   function follow(entered) {
     if (propose !== undefined) control.value = propose(entered);
   }
-  return { name, read: () => valueOf(control, schema), follow, element: field(label, control, { hint, isOptional }) };
+  const read = () => valueOf(control, schema);
+  function check() {
+    const { minimum = 0, maximum = Infinity } = { ...schema, ...options };
+    const number = read();
+    const isInRange = Number.isInteger(number) && Number(number) >= minimum && Number(number) <= maximum;
+    // An emptied field would be left out of the request, and its former value would stay.
+    if (schema.type !== 'integer' || isInRange || (number === undefined && isOptional)) return;
+    control.focus();
+    throw new RangeError(`${label} must be an integer from ${minimum}${maximum === Infinity ? '' : ` to ${maximum}`}.`);
+  }
+  return { name, read, check, follow, element: field(label, control, { hint, isOptional }) };
 }
 
 /** `isMembersOnly` becomes `Members only`.
@@ -91,10 +103,10 @@ const hintOf = ({ description = '' }) => sentenceCase(description.replace(/^Whet
  *  @param {unknown} value
  *  @param {boolean} isLong
  *  @returns {Control} */
-function controlOf({ type, enum: choices, minimum: min, maximum: max, writeOnly }, required, value, isLong) {
+function controlOf({ type, enum: choices, writeOnly }, required, value, isLong) {
   const text = String(value ?? '');
   if (type === 'boolean') return h('input', { type: 'checkbox', checked: value === true });
-  if (type === 'integer') return h('input', { type: 'number', required, min, max, value: text });
+  if (type === 'integer') return h('input', { type: 'number', required, step: 'any', value: text });
   if (choices !== undefined) {
     const options = choices.map(String).map((each) => h('option', { value: each, selected: each === text }, each));
     return h('select', { required }, value === undefined && h('option', { value: '' }), ...options);

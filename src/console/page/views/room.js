@@ -117,7 +117,11 @@ const configureButton = (current) =>
       current,
       fields: {
         whois: { label: 'Show addresses to' },
-        maxUsers: { label: 'Occupant limit' },
+        maxUsers: {
+          label: 'Occupant limit',
+          hint: `From 1 to ${current.maxUsersLimit}.`,
+          maximum: current.maxUsersLimit,
+        },
         password: { label: 'New password', hint: 'The password for joining. Leave it empty to change nothing.' },
       },
     },

@@ -6,6 +6,7 @@ import { allowsSubscription, presentRoles, sizesOf } from './configuration.ts';
 import type { Configuration } from './configuration.ts';
 import { booleanOf } from '../../../stanzas/forms.ts';
 import type { FormField, Submitted } from '../../../stanzas/forms.ts';
+import { languageTag } from '../../../stanzas/language.ts';
 
 /** One option: how it is shown, and what becomes of the configuration when it is submitted; undefined when the values
  *  make no sense. */
@@ -13,12 +14,14 @@ interface Option {
   readonly var: string;
   readonly type: string;
   readonly label: string;
+  /** The values that it takes, as the words after "must be". */
+  allowed(limits: RoomLimits): string;
   options?(configuration: Configuration, limits: RoomLimits): readonly (readonly [value: string, label: string])[];
   /** What is stored; undefined while nobody has chosen. */
   values(configuration: Configuration): readonly string[] | undefined;
   /** What the form shows, if that may differ. */
   shown?(configuration: Configuration, limits: RoomLimits): readonly string[];
-  set(configuration: Configuration, values: readonly string[], limits: RoomLimits): Configuration | undefined;
+  readonly set: (configuration: Configuration, values: readonly string[], limits: RoomLimits) => Configuration | undefined;
   /** Takes a stored value back, if that differs from submitting it. */
   restore?: Option['set'];
 }
@@ -29,7 +32,7 @@ type KeyOf<T> = {
 
 function toggle(name: string, label: string, key: KeyOf<boolean>): Option {
   return {
-    var: name, type: 'boolean', label,
+    var: name, type: 'boolean', label, allowed: () => 'true or false',
     values: (configuration) => [configuration[key] ? '1' : '0'],
     set(configuration, [value]) {
       const is = booleanOf(value);
@@ -40,7 +43,7 @@ function toggle(name: string, label: string, key: KeyOf<boolean>): Option {
 
 function text(name: string, type: string, label: string, key: KeyOf<string>): Option {
   return {
-    var: name, type, label,
+    var: name, type, label, allowed: () => 'one text',
     values: (configuration) => (configuration[key] === '' ? [] : [configuration[key]]),
     set: (configuration, values) => (values.length > 1 ? undefined : { ...configuration, [key]: values[0] ?? '' }),
   };
@@ -50,6 +53,7 @@ function choice(name: string, label: string, key: 'privateMessages' | 'whois', o
   return {
     var: name, type: 'list-single', label,
     options: () => options,
+    allowed: () => `one of: ${options.map(([value]) => value).join(', ')}`,
     values: (configuration) => [configuration[key]],
     set: (configuration, values) => (values.length === 1 && options.some(([value]) => value === values[0]) ? { ...configuration, [key]: values[0] } : undefined),
   };
@@ -59,6 +63,7 @@ function roles(name: string, label: string, key: 'memberList' | 'presenceBroadca
   return {
     var: name, type: 'list-multi', label,
     options: () => presentRoles.map((role) => [role, role]),
+    allowed: () => `a list of: ${presentRoles.join(', ')}`,
     values: (configuration) => configuration[key],
     set: (configuration, values) => (values.every((value) => (presentRoles as readonly string[]).includes(value)) ? { ...configuration, [key]: presentRoles.filter((role) => values.includes(role)) } : undefined),
   };
@@ -78,6 +83,7 @@ function count(name: string, type: string, label: string, key: 'maxUsers' | 'max
       .map((size) => [String(size), String(size)]);
   return {
     var: name, type, label, restore,
+    allowed: (limits) => `an integer from ${least} to ${mostOf(limits)}`,
     ...(type === 'list-single' && { options }),
     values: (configuration) => (configuration[key] === Infinity ? undefined : [String(configuration[key])]),
     shown: (configuration, limits) => [String(sizesOf(configuration, limits)[key])],
@@ -96,9 +102,22 @@ const protection = toggle(
 );
 const secret = text('muc#roomconfig_roomsecret', 'text-private', 'The password', 'password');
 
+const anyLanguage = text('muc#roomconfig_lang', 'text-single', 'Natural language of the discussions', 'language');
+/** An imported room may have any text here. Clients submit every field, so the present value is always taken. */
+const language: Option = {
+  ...anyLanguage,
+  allowed: () => 'empty, or a language tag such as en or pt-BR',
+  restore: anyLanguage.set,
+  set(configuration, values, limits) {
+    const isValid = values.every((value) => ['', configuration.language].includes(value) || languageTag.test(value));
+    return isValid ? anyLanguage.set(configuration, values, limits) : undefined;
+  },
+};
+
 /** The field has ejabberd's name. It is stored only once it is set. */
 const subscribing: Option = {
   var: 'allow_subscription', type: 'boolean', label: 'May users subscribe, and read without entering?',
+  allowed: () => 'true or false',
   values: ({ maySubscribe }) => (maySubscribe === undefined ? undefined : [maySubscribe ? '1' : '0']),
   shown: (configuration) => [allowsSubscription(configuration) ? '1' : '0'],
   set(configuration, [value]) {
@@ -111,7 +130,7 @@ const subscribing: Option = {
 const options: readonly Option[] = [
   text('muc#roomconfig_roomname', 'text-single', 'Natural-language room name', 'name'),
   text('muc#roomconfig_roomdesc', 'text-single', 'Short description of the room', 'description'),
-  text('muc#roomconfig_lang', 'text-single', 'Natural language of the discussions', 'language'),
+  language,
   toggle('muc#roomconfig_persistentroom', 'Keep the room when everybody has left? If not, its archive is deleted now.', 'isPersistent'),
   toggle('muc#roomconfig_publicroom', 'List the room in public?', 'isPublic'),
   toggle('muc#roomconfig_moderatedroom', 'Is voice granted by moderators only?', 'isModerated'),
@@ -161,7 +180,7 @@ export function configured(before: Configuration, submitted: Submitted, limits: 
   for (const option of options) {
     const values = submitted.get(option.var);
     const next = values === undefined ? configuration : option.set(configuration, values, limits);
-    if (next === undefined) return new StanzaError('not-acceptable', `The value of ${option.var} makes no sense.`);
+    if (next === undefined) return new StanzaError('not-acceptable', `${option.var} must be ${option.allowed(limits)}.`);
     configuration = next;
   }
   if (configuration.isPasswordProtected && configuration.password === '') return new StanzaError('not-acceptable', 'A password is needed.');
