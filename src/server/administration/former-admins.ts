@@ -1,6 +1,6 @@
 /** Revokes the tokens and links of accounts that have left `admins`. They are refused in any case, but would work again
  *  if the account returned. Not here: their console sessions (start-console.ts). @module */
-import { ApiTokens } from '../../console/api-tokens.ts';
+import { ApiTokens, type ApiToken } from '../../console/api-tokens.ts';
 import { grantFor } from '../../core/accounts/grant.ts';
 import { revokeAdminsExcept } from '../../core/accounts/issuer.ts';
 import { runTask } from '../../core/store/run-task.ts';
@@ -12,19 +12,19 @@ export async function revokeFormerAdmins({ store, config, audit }: OperatedServe
   const { domain, admins = [], ldap } = config();
   const tokens = ApiTokens.of(store, domain);
   if (tokens === undefined) return;
-  const revoke = async (id: string): Promise<void> => {
-    if (await tokens.revoke(id)) audit.record({ by }, { action: 'revoke-token', targets: [id] });
+  const revoke = async ({ id, name }: ApiToken): Promise<void> => {
+    if (await tokens.revoke(id)) audit.record({ by }, { action: 'revoke-token', targets: [name], details: { id } });
   };
   await runTask(store, revokeAdminsExcept(domain, admins));
   for (const token of await tokens.list()) {
-    const { id, grant } = token;
+    const { grant } = token;
     if (grant === undefined) continue;
-    if (!admins.includes(grant.account)) await revoke(id);
+    if (!admins.includes(grant.account)) await revoke(token);
     else if (grant.password === '' && grant.generation === undefined) {
       // A token of an earlier release lacks the generation, and so would outlast the removal of its account.
       const { generation } = await runTask(store, grantFor(grant.account, Date.now()));
       if (generation !== undefined) await tokens.write({ ...token, grant: { ...grant, generation } });
-      else if (ldap !== undefined) await revoke(id);
+      else if (ldap !== undefined) await revoke(token);
     }
   }
 }

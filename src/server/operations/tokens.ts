@@ -104,10 +104,12 @@ export const tokenOperations = {
     title: 'Revoke an API token',
     description: 'Revokes a token with its invitations and password links, at once and on every node.',
     input: object({ id }),
-    output: object({}),
-    audit: { action: 'revoke-token', targets: (input) => [input.id] },
+    output: object({ name }),
+    audit: { action: 'revoke-token', targets: (_input, revoked) => [revoked.name], details: (input) => input },
     async run(context, input) {
-      if (/^[\da-f]+$/.test(input.id) && (await tokensOf(context).revoke(input.id))) return {};
+      const tokens = tokensOf(context);
+      const token = (await tokens.list()).find((each) => each.id === input.id);
+      if (token !== undefined && (await tokens.revoke(token.id))) return { name: token.name };
       throw new BackendError('item-not-found', 'There is no token with this ID.');
     },
   }),

@@ -184,7 +184,7 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
 
     const log: Record<string, unknown>[] = JSON.parse(server.logged());
     expect(log.filter(({ msg }) => msg === 'administrative action')).toMatchObject([
-      { by: 'command line', action: 'create-account' },
+      { by: 'command line', action: 'create-invitation' },
       { by: 'romeo@example.org', action: 'accept-invitation' },
       { address: '127.0.0.2', action: 'delete-motd', by: expect.stringContaining('juliet@example.org/') },
       { by: 'command line', action: 'disable-user', targets: ['juliet@example.org'] },

@@ -92,14 +92,14 @@ export const rows: readonly Row[] = [
   },
   {
     change: ['invitations.create', { name: 'no-NAME' }],
-    record: 'create-account ID no-NAME expires=TIME',
+    record: 'create-invitation ID no-NAME expires=TIME',
     shows: ['invitations.list', {}, 'has', 'no-NAME'],
   },
   { change: ['invitations.create', { name: 'NAME' }] },
   {
     before: [['invitations.create', { name: 'no-NAME' }]],
     change: ['invitations.revoke', { id: 'ID' }],
-    record: 'revoke-invitation ID',
+    record: 'revoke-invitation ID no-NAME',
     shows: ['invitations.list', {}, 'lacks', 'no-NAME'],
   },
   {
@@ -199,7 +199,7 @@ export const rows: readonly Row[] = [
   {
     before: [['tokens.create', { name: 'NAME' }]],
     change: ['tokens.revoke', { id: 'ID' }],
-    record: 'revoke-token ID',
+    record: 'revoke-token NAME id=ID',
     shows: ['tokens.list', {}, 'lacks', 'NAME'],
   },
 ];

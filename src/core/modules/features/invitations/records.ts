@@ -56,10 +56,16 @@ export const idOf = (token: string): string => `invitation-${bytesToHex(sha256(u
 /** What lists and audit records call an invitation: the beginning of its token's hash. */
 export const shortIdOf = (id: string): string => id.replace('invitation-', '').slice(0, 16);
 
+const targetsOf = ({ id, name }: Invitation): readonly string[] => [
+  shortIdOf(id),
+  ...(name === undefined ? [] : [name]),
+];
+
 /** The audit record of a new invitation. */
-export function creationOf({ id, name, contact, group, expires }: Invitation): AuditedChange {
+export function creationOf(invitation: Invitation): AuditedChange {
+  const { contact, group, expires } = invitation;
   const details = { ...(contact && { contact }), ...(group && { group }), expires: new Date(expires).toISOString() };
-  return { action: 'create-account', targets: [shortIdOf(id), ...(name === undefined ? [] : [name])], details };
+  return { action: 'create-invitation', targets: targetsOf(invitation), details };
 }
 
 /** The account of a localpart. */
@@ -147,6 +153,14 @@ export function* isStored(domain: string, id: string): Task<boolean> {
 /** Removes an invitation; false if somebody else has done so first. */
 export function* spend(domain: string, id: string): Task<boolean> {
   return (yield* ask({ op: 'item.remove', owner: domain as BareJid, node, ids: [id] })) > 0;
+}
+
+/** Removes an invitation for an administrator.
+ *  @returns the audit record; undefined if there is no such invitation */
+export function* revoke(domain: string, id: string): Task<AuditedChange | undefined> {
+  const [invitation] = yield* read(domain, id);
+  if (invitation === undefined || !(yield* spend(domain, id))) return undefined;
+  return { action: 'revoke-invitation', targets: targetsOf(invitation) };
 }
 
 function* keep(domain: string, { id, at, expires, mayRegister, name, contact, group, issuer }: Invitation): Task {
