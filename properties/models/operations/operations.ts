@@ -63,8 +63,10 @@ const remove: Step = async (state, name) => {
 
 const create: Step = async (state, name, random) => {
   const [ids, chosen] = [name === 'tokens.create' ? state.tokens : state.invitations, random.pick(NAMES)];
-  // An invitation replaces the former one with its name.
-  const made = await state.operate(name, { name: chosen }, ids === state.tokens && ids.has(chosen) && 'conflict');
+  // An invitation replaces the former one with its name, if that is confirmed.
+  const confirm = ids === state.invitations && random.chance(0.5);
+  const refusal = ids.has(chosen) && !confirm && (ids === state.tokens ? 'conflict' : 'unexpected-request');
+  const made = await state.operate(name, { name: chosen, ...(confirm && { confirm }) }, refusal);
   if (made !== undefined) ids.set(chosen, made['id'] as string);
 };
 

@@ -108,7 +108,7 @@ const passwordLinkButton = (account) =>
     given: { account },
     ask: {
       title: `Make a password link for ${account}`,
-      text: 'With it, the user sets a new password. The old one works until then.',
+      text: 'With it, the user sets a new password. The old one works until then. An earlier link stops working.',
       submit: 'Create the link',
       fields: { hours: { label: 'Hours valid' } },
     },

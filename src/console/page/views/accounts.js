@@ -42,6 +42,7 @@ const addButton = (domain) =>
     label: 'Add an account',
     ask: {
       title: 'Add an account',
+      text: 'An open invitation for this name stops working.',
       submit: 'Add',
       fields: {
         account: { label: 'Name', hint: `The name juliet gives the address juliet@${domain}.` },

@@ -4,7 +4,7 @@ import { actionButton } from '../shared/action.js';
 import { call } from '../shared/api.js';
 import { dateOf, when } from '../shared/format.js';
 import { copyField, qrCode, shareButton } from '../shared/handover.js';
-import { address, heading, linkTo, section } from '../shared/layout.js';
+import { address, badge, heading, linkTo, section } from '../shared/layout.js';
 import { paged, table } from '../shared/list.js';
 import { passwordLinkList } from './password-links.js';
 
@@ -14,7 +14,7 @@ import { passwordLinkList } from './password-links.js';
 
 /** @type {readonly Column<Invitation>[]} */
 const columns = [
-  ['Invitation', (each) => [inviteeOf(each), h('small', {}, each.id)]],
+  ['Invitation', (each) => [inviteeOf(each), each.isSuspended && badge('suspended', 'warn'), h('small', {}, each.id)]],
   ['Contact', ({ contact }) => contact && linkTo('accounts', contact)],
   ['Group', ({ group }) => group && h('bdi', {}, group)],
   ['Created', ({ created }) => when(created)],
@@ -51,6 +51,7 @@ export const inviteButton = (group) =>
       submit: 'Create the link',
       fields: { days: { label: 'Days valid', hint: 'Without it, the server’s default applies.' } },
     },
+    consent: ({ name }) => ({ title: `Replace the invitation for ${name}?`, submit: 'Replace the link' }),
     done: ({ id, url, uri, expires }, { name }) => ({
       title: name === undefined ? 'The invitation is ready' : `The invitation for ${name} is ready`,
       content: [

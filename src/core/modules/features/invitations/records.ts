@@ -6,8 +6,10 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../../accounts/disabled.ts';
 import { hasAuthority, isRevoked, issuerIn, withIssuer, type Issuer } from '../../../accounts/issuer.ts';
+import { readRemovals } from '../../../accounts/predecessors.ts';
 import type { CoreConfig } from '../../../config/config.ts';
 import type { AuditedChange } from '../../../kernel/audit.ts';
+import { needsConsent } from '../../../stanzas/consent.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
 import type { ItemRecord } from '../../../store/node-operations.ts';
 import { ask } from '../../../store/task.ts';
@@ -33,6 +35,8 @@ export interface Invitation {
   readonly group?: string | undefined;
   /** Who has made it, unless the operator has. */
   readonly issuer?: Issuer | undefined;
+  /** Its maker has confirmed that it replaces an open one for the same name. This is not stored. */
+  readonly mayReplace?: boolean | undefined;
 }
 
 /** The part of the configuration that says who may invite. */
@@ -71,7 +75,7 @@ export function creationOf(invitation: Invitation): AuditedChange {
 /** The account of a localpart. */
 export const accountAt = (domain: string, name: string): BareJid => `${name}@${domain}` as BareJid;
 
-/** Stores an invitation. It replaces one for the same name, and expired ones are deleted. Revoked ones are deleted
+/** Stores an invitation. With consent it replaces one for the same name. Expired ones are deleted, and revoked ones
  *  only at a limit, since it takes several requests to recognize them.
  *  @param limit how many open invitations may name its contact */
 export function* issue(domain: string, invitation: Invitation, limit = Infinity): Task<StanzaError | undefined> {
@@ -83,6 +87,9 @@ export function* issue(domain: string, invitation: Invitation, limit = Infinity)
     return new StanzaError('item-not-found', `There is no account ${contact}@${domain}.`);
   const isOver = (other: Invitation): boolean => other.expires <= at || (name !== undefined && other.name === name);
   const all = yield* read(domain);
+  const rivals = all.filter((other) => other.expires > at && isOver(other));
+  if (invitation.mayReplace !== true && (yield* revokedAmong(domain, rivals)).length < rivals.length)
+    return needsConsent(`${name}@${domain} has an open invitation. Its link stops working when a new one is made.`);
   const current = all.filter((other) => !isOver(other));
   const own = current.filter((other) => other.contact === contact);
   const atLimit = current.length >= invitationLimits.total ? current : own.length >= limit ? own : [];
@@ -111,32 +118,41 @@ export function* find(policy: Policy, token: string, at: number): Task<Invitatio
   return (yield* isAuthorized(policy, invitation)) ? invitation : undefined;
 }
 
-/** Whether the issuer could still make this invitation, and its contact is neither removed nor disabled. */
-export function* isAuthorized(policy: Policy, { issuer, mayRegister, contact, at }: Invitation): Task<boolean> {
+/** Whether the issuer could still make this invitation, it is not obsolete, and its contact is not disabled. */
+export function* isAuthorized(policy: Policy, invitation: Invitation): Task<boolean> {
+  const { issuer, mayRegister, contact } = invitation;
   const users = policy.invitations?.users;
   const isOpenToUsers = users === 'accounts' || (users === 'contacts' && !mayRegister);
   if ((issuer?.type === 'user' && !isOpenToUsers) || !(yield* hasAuthority(policy, issuer))) return false;
-  if (contact === undefined) return true;
-  const account = accountAt(policy.domain, contact);
-  const isSame = ((yield* inviterSince(account)) ?? Infinity) <= at;
-  return isSame && !isDisabledMark(yield* ask(readDisabled(account)));
+  if (yield* isObsolete(policy.domain, invitation)) return false;
+  return contact === undefined || !isDisabledMark(yield* ask(readDisabled(accountAt(policy.domain, contact))));
 }
 
-/** The invitations that have neither expired at this time nor been revoked with their issuer. */
+/** Whether its contact has been removed since it was made, or its name has got an account in another way. The link
+ *  must not work again when that account is removed. */
+function* isObsolete(domain: string, { name, contact, at }: Invitation): Task<boolean> {
+  if (contact !== undefined && ((yield* inviterSince(accountAt(domain, contact))) ?? Infinity) > at) return true;
+  if (name === undefined) return false;
+  const account = accountAt(domain, name);
+  if ((yield* ask({ op: 'account.read', account })).exists) return true;
+  return (yield* readRemovals(account)).some((removedAt) => removedAt > at);
+}
+
+/** The invitations that have not expired at this time, and are neither revoked with their issuer nor obsolete. */
 export function* listOpen(domain: string, at: number): Task<readonly Invitation[]> {
   const current = yield* unexpired(domain, at);
   const revoked = new Set(yield* revokedAmong(domain, current));
   return current.filter((invitation) => !revoked.has(invitation));
 }
 
-/** The invitations whose issuers are revoked. The store is asked once for each issuer. */
+/** The invitations that are obsolete, or whose issuers are revoked. The store is asked once for each issuer. */
 function* revokedAmong(domain: string, invitations: readonly Invitation[]): Task<readonly Invitation[]> {
   const revoked: Invitation[] = [];
   const verdicts = new Map<string, boolean>();
   for (const invitation of invitations) {
     const key = JSON.stringify(invitation.issuer);
     if (!verdicts.has(key)) verdicts.set(key, yield* isRevoked(domain, invitation.issuer));
-    if (verdicts.get(key) === true) revoked.push(invitation);
+    if (verdicts.get(key) === true || (yield* isObsolete(domain, invitation))) revoked.push(invitation);
   }
   return revoked;
 }
