@@ -76,7 +76,7 @@ Examples:
 export const inviteText = `
 The invitee opens the xmpp: link, or scans the code, with an XMPP client and chooses a password.
 The web link is for a person who has no client yet.
-A new invitation for a name replaces the old one.
+A new invitation for a name replaces the old one, after a question.
 
 Examples:
   waystate invite

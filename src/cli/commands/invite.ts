@@ -3,12 +3,12 @@
 import { encode } from 'uqr';
 import { landingUrlOf, tokenIn, uriOf } from '../../core/modules/features/invitations/link.ts';
 import { idOf } from '../../core/modules/features/invitations/records.ts';
-import type { Accounts } from '../../server/changes/accounts.ts';
-import { draftInvitation } from '../../server/changes/invitations.ts';
+import { draftInvitation, type Invitations } from '../../server/changes/invitations.ts';
 import type { StoppedSiblings } from '../../server/control/offline-removal.ts';
 import { pagesOriginOf } from '../../server/network/pages-origin.ts';
 import { ownerOf } from '../../stores/sqlite/owner.ts';
 import type { Config } from '../../config/config.ts';
+import { withConsent } from '../terminal/consent.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { existing, within } from './account.ts';
 
@@ -18,6 +18,7 @@ export interface InviteOptions {
   readonly group?: string;
   readonly days?: number;
   readonly revoke?: string;
+  readonly yes?: true;
   readonly qr: boolean;
   /** Whether the output goes to a terminal that shows colours. */
   readonly colours: boolean;
@@ -42,8 +43,9 @@ export async function invite(config: Config, wanted: string | undefined, options
   const { name, expires } = invitation;
   // A running server may have been started with other ports than this command's configuration has.
   const origin = owner?.control === undefined ? pagesOriginOf(config) : owner.pages;
-  const issue = async (accounts: Accounts): Promise<Outcome> => {
-    const { warning } = await accounts.invite(domain, invitation);
+  const sources = { stdin: process.stdin, terminal: { input: process.stdin, output: process.stderr } };
+  const make = async (accounts: Invitations, mayReplace: boolean): Promise<Outcome> => {
+    const { warning } = await accounts.invite(domain, { ...invitation, mayReplace });
     const uri = uriOf(domain, token, invitation);
     const url = landingUrlOf({ ...config.invitations, origin }, token, uri);
     const until = new Date(expires).toISOString().slice(0, 16).replace('T', ' ');
@@ -56,7 +58,9 @@ export async function invite(config: Config, wanted: string | undefined, options
       url === undefined || isInOutput ? note : `${note} For a person without a client: ${url}`,
     );
   };
-  return within(config, issue, options.siblings);
+  const ask = (accounts: Invitations): Promise<Outcome> =>
+    withConsent(sources, options.yes === true, (yes) => make(accounts, yes));
+  return within(config, ask, options.siblings);
 }
 
 async function revoke(config: Config, domain: string, link: string): Promise<Outcome> {

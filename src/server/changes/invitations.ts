@@ -4,14 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
 import { inheritanceOf, type Changed } from '../../core/accounts/changes.ts';
-import {
-  accountAt,
-  creationOf,
-  idOf,
-  issue,
-  shortIdOf,
-  spend,
-} from '../../core/modules/features/invitations/records.ts';
+import { accountAt, creationOf, idOf, issue, revoke } from '../../core/modules/features/invitations/records.ts';
 import type { Invitation } from '../../core/modules/features/invitations/records.ts';
 import { parseOwnBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { runTask } from '../../core/store/run-task.ts';
@@ -47,9 +40,9 @@ export function invitationsOf(server: ChangedServer, caller: Caller): Invitation
       return runTask(store, inheritanceOf(changeHostOf(server, caller), accountAt(domain, name)));
     },
     async revoke(domain, id) {
-      const wasOpen = await runTask(store, spend(domain, id));
-      if (wasOpen) audit.record(caller, { action: 'revoke-invitation', targets: [shortIdOf(id)] });
-      return wasOpen;
+      const revocation = await runTask(store, revoke(domain, id));
+      if (revocation !== undefined) audit.record(caller, revocation);
+      return revocation !== undefined;
     },
   };
 }

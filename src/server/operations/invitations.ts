@@ -1,12 +1,13 @@
 /** Operations on invitations. Not here: how they are stored (src/core/modules/features/invitations), the landing page
  *  (../pages). @module */
 import { landingUrlOf, uriOf } from '../../core/modules/features/invitations/link.ts';
-import { listOpen, shortIdOf, type Invitation } from '../../core/modules/features/invitations/records.ts';
+import { isAuthorized, listOpen, shortIdOf, type Invitation } from '../../core/modules/features/invitations/records.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { draftInvitation, invitationsOf } from '../changes/invitations.ts';
 import { pagesOriginOf } from '../network/pages-origin.ts';
+import { confirmTo } from './consent.ts';
 import { issuerOf } from './issuer.ts';
 import { operation, type OperatedServer } from './operation.ts';
 import { cutPage, pageOf, paging } from '../calls/page.ts';
@@ -36,6 +37,7 @@ export const invitationOperations = {
           minimum: 1,
           maximum: 365,
         }),
+        confirm: confirmTo('replace an open invitation for the same name'),
       },
     ),
     output: object(
@@ -46,7 +48,7 @@ export const invitationOperations = {
       },
     ),
     node: `${NS.invite}#create-account`,
-    audit: { action: 'create-account' },
+    audit: { action: 'create-invitation' },
     async run(server, terms) {
       const config = server.config();
       const draft = draftInvitation(config, terms);
@@ -56,6 +58,7 @@ export const invitationOperations = {
       const invited = await invitationsOf(server, server).invite(config.domain, {
         ...invitation,
         issuer: await issuerOf(server),
+        mayReplace: terms.confirm,
       });
       const uri = uriOf(config.domain, token, invitation);
       const origin = pagesOriginOf(config, server.runtime.addresses);
@@ -87,11 +90,14 @@ export const invitationOperations = {
           name: text('The name that is reserved for the invitee.'),
           contact: text("The invitee's first contact."),
           group: text('The group that the invitee joins.'),
+          isSuspended: boolean("Set while its link doesn't work, as when its contact is disabled."),
         },
       ),
     ),
     async run(server, page) {
-      const items = (await openInvitations(server)).map((each) => ({
+      const keyOf = (each: Invitation): string => `${new Date(each.at).toISOString()} ${shortIdOf(each.id)}`;
+      const open = cutPage(await openInvitations(server), keyOf, page);
+      const items = open.items.map(async (each) => ({
         id: shortIdOf(each.id),
         created: new Date(each.at).toISOString(),
         expires: new Date(each.expires).toISOString(),
@@ -99,8 +105,9 @@ export const invitationOperations = {
         ...(each.name !== undefined && { name: each.name }),
         ...(each.group !== undefined && { group: each.group }),
         ...(each.contact !== undefined && { contact: `${each.contact}@${server.config().domain}` }),
+        ...(!(await runTask(server.store, isAuthorized(server.config(), each))) && { isSuspended: true }),
       }));
-      return cutPage(items, (each) => `${each.created} ${each.id}`, page);
+      return { ...open, items: await Promise.all(items) };
     },
   }),
 

@@ -34,7 +34,7 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
   function* invite(
     host: Host,
     { from, source }: CommandCall,
-    terms: Pick<Invitation, 'mayRegister' | 'name' | 'contact'>,
+    terms: Pick<Invitation, 'mayRegister' | 'name' | 'contact' | 'mayReplace'>,
   ): Task<CommandResult | StanzaError> {
     const { config, at } = host;
     const unique = `invitation ${from.bare} ${at} ${(made += 1)}`;
@@ -82,6 +82,7 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
         fields: [
           { var: 'username', type: 'text-single', label: 'User name (leave it empty to let the user choose)' },
           { var: 'roster-subscription', type: 'boolean', label: 'Add the user to my contacts' },
+          { var: 'confirm', type: 'boolean', label: 'Confirm that an open invitation for this name stops working' },
         ],
       }),
       run(host, call) {
@@ -90,7 +91,8 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
         const name = written === '' ? undefined : prepareLocalpart(written);
         if (written !== '' && name === undefined) return new StanzaError('not-acceptable', "The name can't be used.");
         const contact = booleanOf(values.get('roster-subscription')?.[0]) === true ? from.local : undefined;
-        return invite(host, call, { name, contact, mayRegister: true });
+        const mayReplace = booleanOf(values.get('confirm')?.[0]);
+        return invite(host, call, { name, contact, mayRegister: true, mayReplace });
       },
     },
   ];
