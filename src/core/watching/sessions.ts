@@ -6,12 +6,15 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { childIn } from '../stanzas/stanza.ts';
 import type { Resource } from '../state/resources.ts';
 import { NS } from '../xml/namespaces.ts';
+import { priorityOf } from './standing.ts';
 
 /** One session, from resource binding until its route has closed. */
 export interface SessionStatus {
   readonly jid: FullJid;
   /** `sleeping`: the connection is lost, and the client may resume the session (XEP-0198 §5). */
   readonly state: 'available' | 'connected' | 'sleeping' | 'ending';
+  /** Undefined without presence. */
+  readonly priority: number | undefined;
   /** When the connection was opened or, while the session sleeps, lost; in milliseconds since the epoch. */
   readonly since: number;
   /** The present stream, or the last. */
@@ -35,6 +38,7 @@ function statusOf(resource: Resource, now: number): SessionStatus {
   return {
     jid,
     state: stateOf(resource),
+    priority: priorityOf(resource),
     since: (isDetached ? outbox?.detachedAt : stream.openedAt) ?? now,
     stream: stream.id,
     origin: stream.origin,

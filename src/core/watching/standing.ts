@@ -17,6 +17,8 @@ export interface Standing {
   readonly states: Readonly<Record<string, unknown>>;
   /** When the stream was opened, in milliseconds since the epoch, where that is known. */
   readonly openedAt?: number;
+  /** See {@link priorityOf}; left out where it is 0. */
+  readonly priority?: number;
 }
 
 /** A message that an account is owed. */
@@ -45,6 +47,11 @@ export const isInboxPlace = (place: Place): place is InboxPlace => place.machine
 /** So many machines of one account, session or room are told of: whoever watches shows no more of one of them. */
 const most = 32;
 
+/** The priority that is in force for a session: that of its presence, or the negative one by which it has opted out
+ *  (RFC 6121 §4.7.2.3). */
+export const priorityOf = ({ isAvailable, hasOptedOut, priority }: Resource): number | undefined =>
+  isAvailable || hasOptedOut ? priority : undefined;
+
 /** Where one stream stands. */
 export function standingOf({ id, state, resource, openedAt }: Stream): Standing {
   const { jid, session, presence, roster, route, delivery, outbox, socket, receiver, login } = resource ?? {};
@@ -56,7 +63,8 @@ export function standingOf({ id, state, resource, openedAt }: Stream): Standing 
     ...(socket !== undefined && !socket.stall.hasTag('reading') && { stall: socket.stall.value }),
   };
   const states = { stream: state.value, ...(resource !== undefined && ofResource) };
-  return { stream: id, jid, states, ...(openedAt !== undefined && { openedAt }) };
+  const priority = (resource && priorityOf(resource)) ?? 0;
+  return { stream: id, jid, states, ...(openedAt !== undefined && { openedAt }), ...(priority !== 0 && { priority }) };
 }
 
 /** Where the machines stand of which a session, an account or a room has one for each peer, and those of other servers.

@@ -35,6 +35,7 @@ export class HomeInspector {
     this.#holds.hold('looking', () => recorder.look(Date.now()));
     if (open !== undefined) this.#holds.hold(`open ${open}`, () => recorder.open(open));
     recorder.count();
+    if (query.joinsCopies === true) recorder.readStore();
     const { rows, messages, message, ...list } = listOf(recorder, { ...query, open });
     const opened = open === undefined ? undefined : openedOf(recorder, open, query.since);
     return {
@@ -53,9 +54,9 @@ export class HomeInspector {
 
   /** This home's rows of some messages of rooms. */
   stories(keys: readonly string[], words: readonly string[]): MessageRow[] {
-    const { messages, roll } = this.recorder;
+    const { shownMessages, roll } = this.recorder;
     const wanted = new Set<string | undefined>(keys);
-    const found = storiesIn(messages.entries.filter(({ story }) => wanted.has(story?.key)));
+    const found = storiesIn(shownMessages.filter(({ story }) => wanted.has(story?.key)));
     return [...found.values()].map((each) => this.#message(storyRowOf(each, roll, words)));
   }
 

@@ -107,6 +107,7 @@ export class Feed {
 
   #tick(): void {
     this.#options.recorder.count();
+    this.#options.recorder.readStore();
     for (const page of this.#pages) this.#tell(page);
   }
 

@@ -59,6 +59,11 @@ export class Fates {
     return this.#last;
   }
 
+  /** The number for an entry that is kept elsewhere. */
+  nextNumber(): number {
+    return (this.#last += 1);
+  }
+
   /** All that is kept, the oldest first. */
   get entries(): readonly MessageEntry[] {
     const settled = new Set([...this.failures.items, ...this.stored.items, ...this.ring.items]);

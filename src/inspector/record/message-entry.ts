@@ -55,6 +55,9 @@ interface Entry {
   story?: Story | undefined;
 }
 
+/** What the store says now of a message that was stored. */
+export type StoredState = 'waits' | 'account-disabled' | 'only-archived' | 'account-removed' | 'left-store';
+
 /** A message that has its fate, or a refused IQ request. */
 export interface FateEntry extends Entry {
   readonly fate: Fate;
@@ -64,8 +67,8 @@ export interface FateEntry extends Entry {
   readonly request?: { readonly type: string; readonly namespace: string | undefined };
   /** Its fate has turned out to be wrong, and another entry replaces it. */
   isWithdrawn?: true;
-  /** It was stored for an account that is disabled. */
-  isForDisabled?: true;
+  /** Only in what a page is shown (store-view.ts). Without a reason in `fate`, only the store knows the message. */
+  readonly stored?: StoredState | undefined;
   /** It exceeded the limit on a stanza's size, so that nothing of it was read. */
   readonly isTooLarge?: true;
 }

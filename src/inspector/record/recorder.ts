@@ -26,7 +26,10 @@ import { statePath } from '../data/sheets.ts';
 import type { Described, Source, Told } from './source.ts';
 import type { Subject } from './subject.ts';
 import { TOO_LARGE } from '../../core/xml/reader.ts';
-import { DisabledAccounts } from './disabled-accounts.ts';
+import type { Store } from '../../core/store/store.ts';
+import type { MessageEntry } from './message-entry.ts';
+import { StoreView } from './store-view.ts';
+import type { StoreConfig } from './stored-account.ts';
 
 /** How much is kept. */
 export interface RecorderLimits extends RollLimits, FateLimits, PaceLimits {
@@ -78,7 +81,9 @@ export class Recorder {
   /** Since when it has kept failures, and since when it has looked; in milliseconds since the epoch.
    *  @internal */
   readonly since = { made: Date.now(), looking: 0 };
-  #disabled: DisabledAccounts | undefined;
+  /** What the store has now, where it may be asked.
+   *  @internal */
+  store: StoreView | undefined;
   readonly #inner: Core;
   readonly #redaction: Redaction;
   readonly #limits: RecorderLimits;
@@ -166,10 +171,25 @@ export class Recorder {
     };
   }
 
-  /** Lets it find out, while somebody looks, which stored messages are for disabled accounts.
+  /** Lets it find out, while a page is open, what the store has.
+   *  @param owns whether an account's home is this core
    *  @internal */
-  askStore(isDisabled: (account: string) => Promise<boolean>): void {
-    this.#disabled = new DisabledAccounts(isDisabled);
+  askStore(store: Store, config: StoreConfig, owns: (account: string) => boolean = () => true): void {
+    this.store = new StoreView(store, config, owns, this.messages);
+  }
+
+  /** Has the view of the store brought up to date, in the background.
+   *  @internal */
+  readStore(): void {
+    const sessions = [...this.#opened.streams].flatMap((stream) => this.#inner.standing(stream)[0]?.jid ?? []);
+    const accounts = [...this.#opened.accounts, ...sessions.map((jid) => jid.slice(0, jid.indexOf('/')))];
+    this.store?.refresh(accounts, () => (this.version += 1));
+  }
+
+  /** The last messages as they stand now, and others that wait in the store; the oldest first.
+   *  @internal */
+  get shownMessages(): readonly MessageEntry[] {
+    return this.store?.appliedTo(this.messages.entries) ?? this.messages.entries;
   }
 
   /** Counts what waits, and for whom.
@@ -189,9 +209,12 @@ export class Recorder {
       const subject = this.roll.account(account, this.#entries.at);
       if (subject !== undefined) waiting.set(subject, undelivered);
     }
+    for (const [account, { count }] of this.store?.counts ?? []) {
+      const subject = count > 0 ? this.roll.account(account, this.#entries.at) : undefined;
+      if (subject !== undefined) waiting.set(subject, (waiting.get(subject) ?? 0) + count);
+    }
     this.waiting = waiting;
     this.waitingFor = waitingFor;
-    this.#disabled?.check(this.messages.stored.items, () => (this.version += 1));
     this.#safely(() => {
       if (this.messages.refresh(this.#inner.waitingMessages?.() ?? [], this.#at)) this.version += 1;
     });
@@ -206,6 +229,7 @@ export class Recorder {
     this.#askDecisions(false);
     this.roll = new Roll(this.#limits);
     this.messages.rest();
+    this.store?.rest();
     this.waiting = new Map();
     this.waitingFor = new Map();
     this.inboxes = new Map();
@@ -249,7 +273,8 @@ export class Recorder {
     this.#readAt = this.version;
     for (const subject of this.roll.subjects) {
       if (subject.kind !== 'account' || subject.states.size > 0 || this.inboxes.has(subject.name)) continue;
-      if (!this.#opened.accounts.has(subject.name)) this.roll.forget(subject);
+      const hasStored = (this.store?.counts.get(subject.name)?.count ?? 0) > 0;
+      if (!hasStored && !this.#opened.accounts.has(subject.name)) this.roll.forget(subject);
     }
   }
 

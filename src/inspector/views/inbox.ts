@@ -3,11 +3,14 @@
 import type { Core } from '../../core/server.ts';
 import { isInboxPlace } from '../../core/watching/standing.ts';
 import type { InboxMessage, InboxPlace } from '../../core/watching/standing.ts';
+import type { StoredCount } from '../record/store-view.ts';
 
 /** The part in memory of one account's inbox. */
 export interface Inbox extends Pick<InboxPlace, 'account' | 'size' | 'undelivered'> {
   /** The first messages, in order, each with the state of its machine. */
   readonly messages: (InboxMessage & { readonly state: string })[];
+  /** What waits in the store besides, once that is read. */
+  readonly stored?: StoredCount;
 }
 
 /** The inboxes that are not empty, by bare JID.

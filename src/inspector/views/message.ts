@@ -5,7 +5,8 @@ import { waitWording } from './reason-text.ts';
 import type { Reason } from './reason.ts';
 import type { Roll } from '../record/roll.ts';
 import type { Subject } from '../record/subject.ts';
-import { disabledStep, reasonsOf, wordingOf } from './why.ts';
+import { statusNow, unrecordedSummary, withState } from './stored-state.ts';
+import { reasonsOf, wordingOf } from './why.ts';
 
 /** What a list shows of a message, and what it can be searched by. */
 export interface MessageHead {
@@ -13,7 +14,8 @@ export interface MessageHead {
   readonly id: string;
   readonly from: string;
   readonly to: string;
-  /** Where it stands now: a fate or `waiting`. It is `bounced` whoever has answered with an error. */
+  /** Where it stands now: a fate, `waiting`, or `removed` from the store. It is `bounced` whoever has answered with an
+   *  error. */
   readonly fate: string;
   /** The code of its reason or of what it waits for, and the same in a few words; no words where all went well. */
   readonly reason: string;
@@ -96,17 +98,8 @@ type Status = Pick<MessageHead, 'fate' | 'reason' | 'summary' | 'condition'>;
 export const answeredBy = ({ condition = 'undefined-condition' }: Fate): Status =>
   ({ fate: 'bounced', reason: 'answered', summary: 'answered with an error', condition });
 
-const disabledStatus = { reason: 'account-disabled', summary: 'account is disabled' };
-
-/** The row of a message that was stored for an offline account, once that account is known to be disabled. */
-export const forDisabledAccount = (row: MessageRow): MessageRow => ({
-  ...row,
-  ...disabledStatus,
-  why: row.why.flatMap((reason) => (reason.step === 'fate' ? [disabledStep, reason] : [reason])),
-});
-
 function statusOf(entry: FateEntry): Status {
-  const { fate: { fate, reason, condition }, followUps, isForDisabled } = entry;
+  const { fate: { fate, reason, condition }, followUps, stored } = entry;
   const has = (code: string): boolean => followUps.some(({ event }) => event.code === code);
   if (fate === 'stored' && has('sent-from-store')) {
     return { fate: 'delivered', reason: 'sent-from-store', summary: 'from the store' };
@@ -114,7 +107,9 @@ function statusOf(entry: FateEntry): Status {
   if (fate === 'stored' && has('blocked-in-store')) {
     return { fate: 'dropped', reason: 'blocked-in-store', summary: 'blocked while stored' };
   }
-  if (isForDisabled) return { fate, ...disabledStatus };
+  const now = statusNow(stored);
+  if (now !== undefined) return now;
+  if (stored !== undefined && reason === undefined) return { fate, reason: 'offline', summary: unrecordedSummary };
   const summary = reason === undefined ? '' : wordingOf(entry, reason)[0];
   return { fate, reason: reason?.code ?? '', summary, ...(condition !== undefined && { condition }) };
 }
@@ -133,7 +128,8 @@ export function messageOf(entry: MessageEntry, roll: Roll): MessageRow {
   const receivers = sessions.length > 0 ? sessions.map((jid) => roll.sessionAt(jid)) : [routedTo(roll, from, to)];
   const stops = stopsOf(roll.sessionAt(from) ?? roll.get(`room ${bareOf(from)}`), receivers);
   const onlyError = 'fate' in entry && entry.fate.type === 'error' && { onlyError: entry.fate };
-  return { n: entry.n, at: entry.at, ...head, ...onlyError, why: reasonsOf(entry), stops };
+  const row = { n: entry.n, at: entry.at, ...head, ...onlyError, why: reasonsOf(entry), stops };
+  return 'fate' in entry && head.reason === entry.stored ? withState(row, entry.stored) : row;
 }
 
 /** The links to those of them who are listed. */

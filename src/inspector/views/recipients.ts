@@ -77,7 +77,7 @@ export function recipientsQueryOf(params: URLSearchParams): RecipientsQuery | st
 }
 
 export function recipientFactsOf(recorder: Recorder, { room, story: key, user }: RecipientsQuery): RecipientFacts {
-  const found = storiesIn(recorder.messages.entries.filter(({ story }) => story?.key === key)).get(key);
+  const found = storiesIn(recorder.shownMessages.filter(({ story }) => story?.key === key)).get(key);
   const isAsked = (address: string): boolean => user === '' || preparedBareOf(address) === user;
   const copies = [...(found?.copies ?? [])].filter(([address]) => isAsked(address));
   const addressees = found && addresseesOf(found.story);

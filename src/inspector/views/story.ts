@@ -19,7 +19,7 @@ export interface Gathered {
 }
 
 /** Those that an operator looks for come first. */
-const fates = ['bounced', 'dropped', 'waiting', 'stored', 'unknown', 'routed', 'delivered'];
+const fates = ['bounced', 'dropped', 'removed', 'waiting', 'stored', 'unknown', 'routed', 'delivered'];
 const MOST_NAMED = 3;
 
 export const byUrgency = (a: Pick<NamedCopy, 'to' | 'fate'>, b: Pick<NamedCopy, 'to' | 'fate'>): number =>

@@ -34,7 +34,7 @@ export interface Query {
   readonly open: string | undefined;
   /** Up to which entry of it the page has everything. */
   readonly since: number;
-  /** A room's message and its copies are one row, and not one each. */
+  /** As the inspector's pages have it: a room's message and its copies are one row, and the store's view applies. */
   readonly joinsCopies?: boolean;
 }
 
@@ -51,6 +51,8 @@ export interface Row {
   readonly isOver: boolean;
   /** How many stanzas wait for it. */
   readonly waiting: number;
+  /** Of a session whose priority is not 0. */
+  readonly priority?: number;
   /** What they wait for, as the words after "waiting". */
   readonly waitingFor?: string;
   /** In a cluster, its shard and node. */
@@ -119,7 +121,8 @@ export function queryOf(params: URLSearchParams): Query {
 /** The window on the list. */
 export function listOf(recorder: Recorder, query: Query): List {
   const { roll, messages: fates, since, faults } = recorder;
-  const entries = query.joinsCopies === true ? withStories(fates.entries) : fates.entries;
+  const isForPage = query.joinsCopies === true;
+  const entries = isForPage ? withStories(recorder.shownMessages) : fates.entries;
   const { kind, words, states, sort, offset, limit, open } = query;
   const counts = { session: 0, room: 0, link: 0, account: 0, actor: 0, message: entries.length };
   const facets = new Facets(kind);
@@ -152,7 +155,7 @@ export function listOf(recorder: Recorder, query: Query): List {
       stored: knownSince(fates.stored, since.made),
       others: knownSince(fates.ring, since.looking),
     },
-    hasMoreWaiting: fates.hasMoreWaiting,
+    hasMoreWaiting: fates.hasMoreWaiting || (isForPage && recorder.store?.hasMore === true),
     dropped: { messages: fates.ring.dropped, unlisted: roll.unlisted, faults },
   };
 }
@@ -179,10 +182,10 @@ const knownSince = (ring: Ring<FateEntry>, begun: number): number =>
   (ring.dropped === 0 ? begun : Math.max(begun, ring.find(() => true)?.at ?? begun));
 
 /** A message is opened as subjects are, by `message` and its number. A room's copy opens the whole message. */
-function messageOpen({ messages, roll }: Recorder, open = ''): Pick<List, 'message'> {
+function messageOpen(recorder: Recorder, open = ''): Pick<List, 'message'> {
   const number = /^message (\d{1,12})$/.exec(open)?.[1];
   if (number === undefined) return {};
-  const { entries } = messages;
+  const { shownMessages: entries, roll } = recorder;
   const entry = entries.find(({ n }) => n === Number(number));
   const listed = (entry?.story && storiesIn(entries).get(entry.story.key)) ?? entry;
   return { message: listed === undefined ? null : listedRowOf(listed, roll, []) };
@@ -203,16 +206,18 @@ export function openedOf(recorder: Recorder, key: string, since: number): Opened
 }
 
 /** The last messages that concern somebody, the newest first. */
-export function messagesOf({ roll, messages }: Recorder, subject: Pick<Subject, 'name' | 'kind'>): MessageRow[] {
-  const concerned = messages.entries.filter((entry) => concerns(subject, entry));
+export function messagesOf({ roll, shownMessages }: Recorder, subject: Pick<Subject, 'name' | 'kind'>): MessageRow[] {
+  const concerned = shownMessages.filter((entry) => concerns(subject, entry));
   return concerned.slice(-most.messages).reverse().map((entry) => messageOf(entry, roll));
 }
 
-function inboxOf({ inboxes }: Recorder, { kind, name }: Subject): Pick<Opened, 'inbox'> {
+function inboxOf({ inboxes, store }: Recorder, { kind, name }: Subject): Pick<Opened, 'inbox'> {
   const [account = ''] = name.split('/', 1);
   const inbox = inboxes.get(account);
-  if (kind === 'account') return { inbox: inbox ?? { account, size: 0, undelivered: 0, messages: [] } };
-  return kind === 'session' && inbox !== undefined ? { inbox } : {};
+  const { count, hasMore = false } = store?.counts.get(account) ?? {};
+  const isShown = kind === 'account' || (kind === 'session' && (inbox !== undefined || (count ?? 0) > 0));
+  const stored = count !== undefined && { stored: { count, hasMore } };
+  return isShown ? { inbox: { account, size: 0, undelivered: 0, messages: [], ...inbox, ...stored } } : {};
 }
 
 function described(recorder: Recorder, key: string): { readonly described?: Described } {
@@ -250,7 +255,9 @@ function rowOf(subject: Subject, recorder: Recorder): Row {
   const { key, name, states, since, last, transitions, messages, isOver } = subject;
   const waiting = recorder.waiting.get(subject) ?? 0;
   const why = waiting > 0 && { waitingFor: waitOf(subject, recorder.waitingFor.get(subject)) };
-  return { key, name, states: Object.fromEntries(states), since, last, transitions, messages, isOver, waiting, ...why };
+  const [{ priority } = {}] = subject.kind === 'session' ? recorder.core.standing(key.slice('session '.length)) : [];
+  const row = { key, name, states: Object.fromEntries(states), since, last, transitions, messages, isOver, waiting };
+  return { ...row, ...why, ...(priority !== undefined && { priority }) };
 }
 
 /** Whether a message is from a session or a room, to it, or for its account; or goes between the two domains of a link. */

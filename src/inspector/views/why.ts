@@ -9,6 +9,7 @@ import type { FateEntry, MessageEntry, TimedEvent, WaitingEntry } from '../recor
 import { eventWording, followUpWording, itemText, reasonWording, waitWording } from './reason-text.ts';
 import type { Wording } from './reason-text.ts';
 import type { Reason } from './reason.ts';
+import { unrecordedStep } from './stored-state.ts';
 
 /** The steps, in their order. */
 export function reasonsOf(entry: MessageEntry): readonly Reason[] {
@@ -18,6 +19,7 @@ export function reasonsOf(entry: MessageEntry): readonly Reason[] {
   }
   const { fate, followUps, error } = entry;
   if (entry.isTooLarge) return [{ step: 'reason', text: tooLarge, spec: 'RFC 6120 §13.12' }];
+  if (entry.stored !== undefined && fate.reason === undefined) return [unrecordedStep];
   if (fate.type === 'error') return [{ step: 'sent', text: unrecorded, spec: '' }, ...answerSteps(fate)];
   const earlier = followUps.filter(({ event }) => event.code === 'returned' && event.isFateWithdrawn);
   return [
@@ -26,7 +28,6 @@ export function reasonsOf(entry: MessageEntry): readonly Reason[] {
     ...decided(entry),
     ...pastWaitsOf(entry),
     ...reasonOf(entry),
-    ...(entry.isForDisabled ? [disabledStep] : []),
     outcome(entry),
     ...(error === undefined ? [] : fate.fate === 'bounced' ? [wayBack(error)] : answerSteps(error)),
     ...followUps.filter((each) => !earlier.includes(each)).map(followedOrRepeated),
@@ -37,11 +38,6 @@ export function reasonsOf(entry: MessageEntry): readonly Reason[] {
 const tooLarge =
   'The client has sent a stanza of more bytes than the key limits.maxStanzaBytes allows. The server has not read it, '
   + 'so its kind and its recipient are unknown, and has ended the stream with policy-violation.';
-export const disabledStep: Reason = {
-  step: 'reason',
-  text: 'The account is disabled: nobody can log in and fetch the message until it is enabled again.',
-  spec: '',
-};
 const unrecorded = 'Only the error that answers this message is known here, not the message itself.';
 
 const nameOf = (entry: MessageEntry) => ('waits' in entry ? entry.name : entry.fate);

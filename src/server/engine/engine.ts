@@ -6,6 +6,7 @@ import type { NodeState, Status } from '../../cluster/node/status.ts';
 import type { CoreConfig } from '../../core/config/config.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
 import type { Core } from '../../core/server.ts';
+import type { Store } from '../../core/store/store.ts';
 import type { Find } from '../../inspector/views/find.ts';
 import type { TraceSources } from '../../inspector/views/traces.ts';
 import type { Siblings } from '../../runtime/siblings/siblings.ts';
@@ -30,8 +31,8 @@ export interface EngineParts {
   readonly isCounted: boolean;
   readonly log: Log;
   readonly servesOperators: boolean;
-  /** Asks the store, for the inspector. */
-  readonly isDisabled: (account: string) => Promise<boolean>;
+  /** For the inspector. */
+  readonly store: Store;
   readonly loadTraces: LoadTraces | undefined;
   readonly chat?: Promise<Chat> | undefined;
   readonly siblings?: Siblings | undefined;

@@ -64,12 +64,12 @@ async function monitored(core: Core, log: Log): Promise<Monitors> {
 }
 
 /** The recorder, where the inspector or the console can ask it. */
-async function recorderOf(config: Config, core: Core, { isDisabled }: EngineParts): Promise<Recorder | undefined> {
+async function recorderOf(config: Config, core: Core, { store }: EngineParts): Promise<Recorder | undefined> {
   if (config.inspector.port === false && config.console === undefined) return undefined;
   // Loaded only here: a server that nobody can look at needs no recorder.
   const { Recorder } = await import('../../inspector/record/recorder.ts');
   const recorder = new Recorder(core, { keepBodies: config.inspector.bodies });
-  recorder.askStore(isDisabled);
+  recorder.askStore(store, config);
   return recorder;
 }
 

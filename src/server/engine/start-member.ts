@@ -25,7 +25,7 @@ const inspectorTimeoutMs = 3_000;
 const signalTimeoutMs = 1_000;
 
 export async function startMember(config: Config, cluster: Cluster, parts: EngineParts): Promise<Engine> {
-  const { coreConfig, features, isCounted, log, servesOperators, isDisabled, loadTraces, phase, atStop } = parts;
+  const { coreConfig, features, isCounted, log, servesOperators, store, loadTraces, phase, atStop } = parts;
   const { shards } = cluster;
   const monitors = isMonitored(config)
     ? new HomeMonitors(({ theorem, sentence, steps }, shard) =>
@@ -45,7 +45,7 @@ export async function startMember(config: Config, cluster: Cluster, parts: Engin
       shards,
       monitors === undefined || home.shard === PRE_AUTH ? core : monitors.watch(core, home.shard),
     );
-    recorder.askStore(isDisabled);
+    recorder.askStore(store, config, (account) => shardOf(account, home.shards) === home.shard);
     inspectors.set(recorder.core, new HomeInspector(recorder, home, nodeOf(member.node.snapshot().name)));
     return recorder.core;
   };

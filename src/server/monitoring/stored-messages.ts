@@ -1,17 +1,17 @@
 /** The messages that wait in the store, without their text. The recorder knows only those that this process has stored
- *  lately. Not here: the operation (../operations/messages.ts). @module */
-import { parse } from 'ltx';
+ *  lately, and not whether they are still there. Not here: the operation (../operations/messages.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { readAccountPage } from '../../core/store/account-pages.ts';
-import type { OfflineMessage, Store } from '../../core/store/store.ts';
+import type { Store } from '../../core/store/store.ts';
+import { preparedBareOf } from '../../inspector/record/message-entry.ts';
+import { compare, readStoredAccount } from '../../inspector/record/stored-account.ts';
+import type { StoreConfig, StoredMessage } from '../../inspector/record/stored-account.ts';
 import type { MessageRow } from '../../inspector/views/message.ts';
+import { unrecordedStep, unrecordedSummary, withState } from '../../inspector/views/stored-state.ts';
 
-/** What one search reads: so many accounts, and so many characters of their oldest messages together. */
+/** What one search reads: so many accounts beside those of recorded messages, and so many characters of their oldest
+ *  messages together. */
 const most = { accounts: 100, characters: 500_000 };
-
-const why = [
-  { step: 'fate', text: 'It waits in the store until a client of the account fetches it.', spec: 'XEP-0160 §2' },
-];
 
 /** Parts of addresses, in lower case. */
 export interface Search {
@@ -19,38 +19,44 @@ export interface Search {
   readonly to: string;
 }
 
-/** @param known the recorder's rows, which say more and are not repeated
- *  @returns `hasMore` if the store has messages that were not read */
-export async function storedMessages(store: Store, domain: string, { from, to }: Search, known: readonly MessageRow[]) {
+/** @param known the recorder's rows, the newest first
+ *  @returns these rows as they stand now, and those of messages that only the store has; `hasMore` if the store has
+ *    messages that were not read */
+export async function withStoredMessages(
+  store: Store,
+  config: StoreConfig,
+  { from, to }: Search,
+  known: readonly MessageRow[],
+) {
+  const { domain } = config;
   const [search = ''] = `@${domain}`.includes(to) ? [] : to.split('@');
-  const { accounts, total } = await readAccountPage(store, {
-    domain,
-    search,
-    after: '',
-    limit: most.accounts,
-    hasOffline: true,
-  });
-  const maxBytes = Math.floor(most.characters / accounts.length);
-  const pages = await Promise.all(
-    accounts.map(async (account) => ({ account, ...(await store.perform({ op: 'offline.read', account, maxBytes })) })),
-  );
-  const recorded = Map.groupBy(
-    known.filter(({ fate }) => fate === 'stored' || fate === 'waiting'),
-    keyOf,
-  );
-  const rows = pages
-    .flatMap(({ account, messages }) => messages.map((message) => rowOf(account, message)))
-    .filter((row) => row.from.toLowerCase().includes(from) && row.to.toLowerCase().includes(to))
-    // Of messages that look alike, the recorder has the newest.
-    .reverse()
-    .filter((row) => recorded.get(keyOf(row))?.pop() === undefined);
-  return { rows, hasMore: total > accounts.length || pages.some(({ more }) => more) };
+  const page = await readAccountPage(store, { domain, search, after: '', limit: most.accounts, hasOffline: true });
+  const isUnsettled = ({ fate }: MessageRow): boolean => fate === 'stored' || fate === 'waiting';
+  const recorded = Map.groupBy(known.filter(isUnsettled).reverse(), (row) => preparedBareOf(row.to) as BareJid);
+  const recipients = known.flatMap((row) => (row.fate === 'stored' ? (preparedBareOf(row.to) as BareJid) : []));
+  const accounts = new Set([...page.accounts, ...recipients]);
+  const maxBytes = Math.floor(most.characters / accounts.size);
+  const read = async (account: BareJid) => {
+    const stored = await readStoredAccount(store, config, account, maxBytes);
+    const own = recorded.get(account) ?? [];
+    const { states, unrecorded } = compare(stored, own);
+    const found = unrecorded
+      .map((message) => withState(rowOf(message), stored.ifPresent))
+      .filter((row) => row.from.toLowerCase().includes(from) && row.to.toLowerCase().includes(to));
+    return { states: own.map((row, index) => [row, states[index]] as const), found, hasMore: stored.hasMore };
+  };
+  const readings = await Promise.all([...accounts].map(read));
+  const states = new Map(readings.flatMap((reading) => reading.states));
+  return {
+    rows: [
+      ...known.map((row) => (row.fate === 'stored' ? withState(row, states.get(row)) : row)),
+      ...readings.flatMap(({ found }) => found),
+    ],
+    hasMore: page.total > page.accounts.length || readings.some(({ hasMore }) => hasMore),
+  };
 }
 
-const keyOf = ({ from, to, id }: MessageRow): string => JSON.stringify([from, to.split('/', 1)[0], id]);
-
-function rowOf(account: BareJid, { sequence, at, xml }: OfflineMessage): MessageRow {
-  const { from = '', to = '', id = '', type = 'normal' } = parse(xml).attrs;
-  const name = { type, id, from, to: to.startsWith(`${account}/`) ? to : account };
-  return { n: sequence, at, ...name, fate: 'stored', reason: 'offline', summary: 'waits in the store', why, stops: [] };
+function rowOf({ sequence, at, type, id = '', from = '', to }: StoredMessage): MessageRow {
+  const status = { fate: 'stored', reason: 'offline', summary: unrecordedSummary };
+  return { n: sequence, at, type, id, from, to, ...status, why: [unrecordedStep], stops: [] };
 }

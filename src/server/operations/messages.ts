@@ -2,11 +2,10 @@
  *  the id and the fate of a message, and never its text, and adds what waits in the store. Not here: the answers
  *  (src/inspector/views/why.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import type { MessageRow } from '../../inspector/views/message.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { unlessOutage } from '../monitoring/store-outage.ts';
-import { storedMessages, type Search } from '../monitoring/stored-messages.ts';
+import type { Search } from '../monitoring/stored-messages.ts';
 import { silentNodes, timeText } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
 import { cutPage, paging } from '../calls/page.ts';
@@ -33,7 +32,9 @@ const message = object(
     at: time('When the message had its fate, or began to wait.'),
     from: text('The sender; empty for the server itself.'),
     to: text('The recipient.'),
-    fate: text('delivered, routed (to a room or another server), stored, waiting, bounced or dropped.'),
+    fate: text(
+      'delivered, routed (to a room or another server), stored, removed (from the store), waiting, bounced or dropped.',
+    ),
     summary: text('The reason in a few words; empty where all went well.'),
     type: text('The type of the message, such as chat. That of a refused request begins with "iq".'),
     why: listOf('The steps that led to the fate, in their order.', step),
@@ -83,11 +84,11 @@ const explain = operation({
     const window = { sort: 'recent', offset: 0, limit: mostMessages, open: undefined, since: 0 } as const;
     const { list, silent } = await find({ kind: 'message', words, states, ...window });
     const stored = await fromStore(context, search, list.messages);
-    const all = cutPage([...list.messages, ...stored.rows], newestFirst, { limit: mostMessages });
+    const all = cutPage(stored.rows, newestFirst, { limit: mostMessages });
     const page = cutPage(all.items, newestFirst, wanted);
     return {
       ...page,
-      items: ('warning' in stored ? page.items : await withLockedAccounts(context, page.items)).map(messageOf),
+      items: ('warning' in stored ? page.items : await withLeavers(context, page.items)).map(messageOf),
       hasMore: list.matched > list.messages.length || list.hasMoreWaiting || stored.hasMore || all.next !== undefined,
       ...('warning' in stored && { warning: stored.warning }),
       failuresSince: timeText(list.knownSince.failures),
@@ -108,11 +109,13 @@ const newestFirst = ({ at, n, to }: MessageRow): string =>
 
 /** A store that fails is a likely cause of the question, and must not prevent the answer. */
 async function fromStore({ store, config }: Context, search: Search, known: readonly MessageRow[]) {
+  // Loaded only here: a server that nobody asks needs none of the inspector's code.
+  const { withStoredMessages } = await import('../monitoring/stored-messages.ts');
   try {
-    return await unlessOutage(store, storedMessages(store, config().domain, search, known));
+    return await unlessOutage(store, withStoredMessages(store, config(), search, known));
   } catch (error) {
     const cause = error instanceof BackendError ? error.message : "The store can't be read.";
-    return { rows: [], hasMore: true, warning: `${cause} Messages that wait there are missing.` };
+    return { rows: known, hasMore: true, warning: `${cause} Messages that wait there are missing.` };
   }
 }
 
@@ -122,27 +125,17 @@ const leaverStep = {
   spec: '',
 };
 
-/** Adds why nobody can log in to a recipient's account. The recorder knows nothing of the directory, and learns that an
- *  account is disabled only after its first answer. */
-async function withLockedAccounts(
-  { store, ldap }: Context,
-  rows: readonly MessageRow[],
-): Promise<readonly MessageRow[]> {
-  const { forDisabledAccount } = await import('../../inspector/views/message.ts');
+/** Adds where the directory lets nobody fetch a stored message. The recorder knows nothing of the directory. */
+async function withLeavers({ ldap }: Context, rows: readonly MessageRow[]): Promise<readonly MessageRow[]> {
   const waitsFor = ({ reason, to }: MessageRow) =>
     reason === 'offline' ? (to.split('/', 1)[0] as BareJid) : undefined;
   const accounts = [...new Set(rows.flatMap((row) => waitsFor(row) ?? []))];
-  const [marks, admitted] = await Promise.all([
-    Promise.all(accounts.map((account) => store.perform(readDisabled(account)).catch(() => null))),
-    ldap?.admits(accounts),
-  ]);
-  return rows.map((row) => {
-    const index = accounts.findIndex((account) => account === waitsFor(row));
-    if (isDisabledMark(marks[index] ?? null)) return forDisabledAccount(row);
-    return admitted?.[index] === false
+  const admitted = await ldap?.admits(accounts);
+  return rows.map((row) =>
+    admitted?.[accounts.findIndex((account) => account === waitsFor(row))] === false
       ? { ...row, summary: 'not in the directory', why: [...row.why, leaverStep] }
-      : row;
-  });
+      : row,
+  );
 }
 
 function messageOf({ at, from, to, fate, summary, type, why, id, condition, place }: MessageRow) {

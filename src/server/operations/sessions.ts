@@ -14,7 +14,7 @@ import { accountIn, accountName, addressIn } from './addresses.ts';
 import { gatheredPageOf, timeText } from './nodes.ts';
 import { operation, type OperatedServer } from './operation.ts';
 import { cutPage, paging, type Page } from '../calls/page.ts';
-import { object, oneOf, text, time, type ValueOf } from '../calls/schema.ts';
+import { integer, object, oneOf, text, time, type ValueOf } from '../calls/schema.ts';
 
 /** How long the home of an account may take to end a session. */
 export const endingMs = 10_000;
@@ -33,6 +33,9 @@ const sessionItem = object(
     ip: text("The client's IP address. Without a connection it is the last one, and of IPv6 only the network."),
   },
   {
+    priority: integer(
+      'That of its presence. With a negative one it gets no stored messages, and none to the bare address.',
+    ),
     client: text('What the client calls itself.'),
     device: text('The device, as devices.list names it.'),
     transport: oneOf('What carries the connection, if there is one.', ['tcp', 'websocket', 'bosh']),
@@ -61,12 +64,13 @@ export async function gatherSessions(
 }
 
 function itemOf(found: Found, connection: ConnectionStatus | null | undefined): ValueOf<typeof sessionItem> {
-  const { jid, state, since, origin, client, device } = found;
+  const { jid, state, priority, since, origin, client, device } = found;
   return {
     session: jid,
     state,
     since: timeText(since),
     ip: connection?.address || networkText(origin),
+    ...(priority !== undefined && { priority }),
     ...(client !== undefined && { client: client.slice(0, mostClientCharacters).toWellFormed() }),
     ...(device !== undefined && { device }),
     ...(connection?.transport !== undefined && { transport: connection.transport }),

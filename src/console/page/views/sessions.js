@@ -18,11 +18,16 @@ const transports = { tcp: 'TCP', websocket: 'WebSocket', bosh: 'BOSH' };
 const columns = [
   ['Session', ({ session, client }) => [linkTo('accounts', session), client && h('small', {}, client)]],
   ['State', ({ state }) => badge(state, tones[state])],
+  ['Priority', ({ priority }) => priority !== undefined && priorityCell(priority)],
   ['Since', ({ since }) => when(since)],
   ['IP address', ({ ip }) => address(ip)],
   ['Connection', ({ transport, tls }) => transport && [`${transports[transport]}, `, tls ?? badge('no TLS', 'warn')]],
   ['', endButton],
 ];
+
+/** @param {number} priority */
+const priorityCell = (priority) =>
+  priority < 0 ? [badge(String(priority), 'warn'), h('small', {}, 'Gets no waiting messages')] : String(priority);
 
 export const sessionsView = () => [
   heading(

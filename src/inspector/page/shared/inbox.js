@@ -13,7 +13,7 @@ export function inboxPart() {
     'section.inbox',
     { 'aria-label': 'Inbox', hidden: true },
     title,
-    h('p.hint', {}, about, ' Stored messages are not listed. ', diagram),
+    h('p.hint', {}, about, ' ', diagram),
     list,
   );
   return {
@@ -22,14 +22,21 @@ export function inboxPart() {
     show(inbox) {
       element.hidden = inbox === undefined;
       if (inbox === undefined) return;
-      const { account, size, messages } = inbox;
+      const { account, size, messages, stored } = inbox;
       setText(title, `Inbox of ${account}`);
       const count = size === 0 ? 'No message is' : size === 1 ? '1 message is' : `${size} messages are`;
-      setText(about, `${count} owed${size > messages.length ? `; these are the first ${messages.length}` : ''}.`);
+      const owed = `${count} owed${size > messages.length ? `; these are the first ${messages.length}` : ''}.`;
+      if (stored === undefined) setText(about, `${owed} Stored messages are not listed.`);
+      else
+        setText(about, stored.count === 0 ? owed : size === 0 ? storedText(stored) : `${owed} ${storedText(stored)}`);
       keyed(list, messages, (message) => JSON.stringify(message), messageItem);
     },
   };
 }
+
+/** @param {NonNullable<Inbox['stored']>} stored */
+const storedText = ({ count, hasMore }) =>
+  `${hasMore ? 'Over ' : ''}${count} ${count === 1 ? 'message waits' : 'messages wait'} in the store.`;
 
 /** @param {Inbox['messages'][number]} message */
 function messageItem({ position, at, from, id, state, copies }) {

@@ -6,7 +6,7 @@ import { horizonOf, messageItem, messageKey } from './live/messages.js';
 
 /** @import { List } from '../../views/view.ts' */
 
-const states = ['bounced', 'dropped', 'waiting', 'stored'].map((fate) => `fate:${fate}`);
+const states = ['bounced', 'dropped', 'removed', 'waiting', 'stored'].map((fate) => `fate:${fate}`);
 /** So many are shown. Live has the others. */
 const most = 100;
 
@@ -49,8 +49,8 @@ export function undeliveredSection() {
   /** @param {List} list
    *  @param {string} q */
   function show(list, q) {
-    const { messages, matched } = list;
-    const nothing = q === '' ? 'No message has failed or waits.' : 'No matches.';
+    const { messages, matched, hasMoreWaiting } = list;
+    const nothing = q === '' && !hasMoreWaiting ? 'No message has failed or waits.' : 'No matches.';
     keyed(rows, messages, messageKey, messageItem);
     setText(note, matched === 0 ? nothing : matched > most ? `The last ${most} of ${matched}.` : '');
     setText(horizon, horizonOf(list));

@@ -19,6 +19,8 @@ import { stepsView } from './steps.js';
 /** What is kept here of what the server may have forgotten. */
 const kept = 2000;
 
+const optedOut = ': it gets no stored messages, and none to the bare JID';
+
 /** Makes the panel. It is shown while something is open.
  *  @param {{ readonly close: () => void }} options */
 export function openedView({ close }) {
@@ -105,7 +107,8 @@ export function openedView({ close }) {
     setText(title, row.name);
     const status = described?.status ?? (row.isOver ? 'Ended.' : '');
     const seen = `${key.startsWith('session ') ? 'Open' : 'Seen'} for ${age(at - row.since)}, ${row.transitions} steps.`;
-    setText(about, `${status && `${status} `}${seen}${row.place === undefined ? '' : ` At ${row.place}.`}`);
+    const priority = row.priority === undefined ? '' : ` Priority ${row.priority}${row.priority < 0 ? optedOut : ''}.`;
+    setText(about, `${status && `${status} `}${seen}${priority}${row.place === undefined ? '' : ` At ${row.place}.`}`);
     closing.show(opened);
     inbox.show(opened.inbox);
     // Of an actor, the diagram is what one opens it for.

@@ -29,7 +29,8 @@ export function rowOf(item, now) {
   const states = h('span.chips', {});
   const facts = h('span.facts', {});
   const waiting = h('span.waiting', { hidden: true });
-  const row = h('li.row', { 'data-key': item.key }, name, h('span.aside', {}, waiting, facts), states, item.place !== undefined && h('small', {}, item.place));
+  const priority = h('span.facts', { hidden: true });
+  const row = h('li.row', { 'data-key': item.key }, name, h('span.aside', {}, waiting, priority, facts), states, item.place !== undefined && h('small', {}, item.place));
   let { since, transitions, messages } = item;
   const grow = () => setText(facts, [age(now() - since), plural(transitions, 'step'), ...(messages > 0 ? [plural(messages, 'message')] : [])].join(' · '));
   return Object.assign(row, {
@@ -37,6 +38,8 @@ export function rowOf(item, now) {
     update: (/** @type {Row} */ next) => {
       setText(name, next.name);
       row.classList.toggle('is-over', next.isOver);
+      priority.hidden = next.priority === undefined;
+      setText(priority, next.priority === undefined ? '' : `priority ${next.priority}`);
       waiting.hidden = next.waiting === 0;
       setText(waiting, `${next.waiting} waiting ${next.waitingFor ?? ''}`);
       keyed(states, Object.entries(next.states).filter(([slot]) => item.key.startsWith('actor ') || shown.has(machineOf(slot))).slice(0, most), ([slot, state]) => `${slot} ${state}`, ([slot, state]) => {
