@@ -10,6 +10,9 @@ export const auditNode = 'urn:waystate:audit';
 /** The node of the audit records of components with privileges. */
 export const componentAuditNode = 'urn:waystate:audit:components';
 
+/** The node of the audit records of API tokens and of the embedding program. */
+export const programAuditNode = 'urn:waystate:audit:programs';
+
 /** The node that lists the accounts with password links. */
 export const passwordLinkNode = 'urn:waystate:password-links';
 
