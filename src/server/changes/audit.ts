@@ -5,7 +5,7 @@ import type { Caller } from '../../console/host.ts';
 import type { AuditedChange } from '../../core/kernel/audit.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
 import type { ItemRecord } from '../../core/store/node-operations.ts';
-import { auditNode, componentAuditNode, ServerList } from '../../core/store/server-list.ts';
+import { auditNode, componentAuditNode, programAuditNode, ServerList } from '../../core/store/server-list.ts';
 import type { Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { isAbuseReport, logAudit, recordOf, type AuditRecord } from '../../runtime/audit-log.ts';
@@ -33,8 +33,10 @@ function merged(one: readonly ItemRecord[], other: readonly ItemRecord[]): reado
 
 export class AuditTrail {
   readonly #records: ServerList | undefined;
-  /** A list of their own, so that a busy gateway pushes no administrator's record out. */
+  /** Lists of their own, so that neither a busy gateway nor a busy program pushes an administrator's record out. */
   readonly #ofComponents: ServerList | undefined;
+  readonly #ofPrograms: ServerList | undefined;
+  readonly #writes = new Set<Promise<void>>();
   readonly #log: Log;
 
   /** Stores what a core reports. The runtime logs it. */
@@ -43,32 +45,43 @@ export class AuditTrail {
   constructor(store: Store, domain: string, log: Log) {
     this.#records = ServerList.of(store, domain, auditNode, mostRecords);
     this.#ofComponents = ServerList.of(store, domain, componentAuditNode, mostRecords);
+    this.#ofPrograms = ServerList.of(store, domain, programAuditNode, mostRecords);
     this.#log = log;
   }
 
-  record({ by, address }: Caller, change: AuditedChange): void {
+  record({ by, address, tokenId }: Caller, change: AuditedChange): void {
     const record = { ...(address !== undefined && { address }), by, ...change };
     logAudit(this.#log, record);
-    this.#store(record);
+    this.#store(record, tokenId !== undefined || by === 'program');
+  }
+
+  /** Resolves when the store has answered for each record so far. It never rejects. */
+  async written(): Promise<void> {
+    await Promise.all(this.#writes);
   }
 
   /** The records, the oldest first; undefined for a program's own store that keeps no nodes. */
   async read(): Promise<readonly StoredRecord[] | undefined> {
-    const [items, ofComponents = []] = await Promise.all([this.#records?.read(), this.#ofComponents?.read()]);
+    const lists = [this.#records, this.#ofComponents, this.#ofPrograms];
+    const [items, ofComponents = [], ofPrograms = []] = await Promise.all(lists.map(async (list) => list?.read()));
     if (items === undefined) return undefined;
-    return merged(items, ofComponents).map(({ id, at, xml }) => ({
+    return merged(merged(items, ofComponents), ofPrograms).map(({ id, at, xml }) => ({
       id,
       at,
       ...(JSON.parse(parse(xml).getText()) as AuditRecord),
     }));
   }
 
-  /** The change is made by now, so it neither waits for this write nor fails with it. */
-  #store(record: AuditRecord): void {
+  /** The change is made by now, so it doesn't fail with this write. */
+  #store(record: AuditRecord, isOfProgram = false): void {
     const xml = serialize(new Element('record', { xmlns: auditNode }).t(JSON.stringify(record)));
-    const list = record.action.startsWith('privileged-') ? this.#ofComponents : this.#records;
-    list
-      ?.write({ id: randomUUID(), at: Date.now(), xml })
-      .catch((error: unknown) => this.#log.warn({ err: error }, 'an audit record is only in the log'));
+    const isOfComponent = record.action.startsWith('privileged-');
+    const list = isOfComponent ? this.#ofComponents : isOfProgram ? this.#ofPrograms : this.#records;
+    if (list === undefined) return;
+    const write = list
+      .write({ id: randomUUID(), at: Date.now(), xml })
+      .catch((error: unknown) => this.#log.warn({ err: error }, 'an audit record is only in the log'))
+      .finally(() => this.#writes.delete(write));
+    this.#writes.add(write);
   }
 }

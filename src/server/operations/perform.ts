@@ -60,6 +60,8 @@ async function runAndAudit(
     const [targets, details] = [audit.targets(input as never, output), audit.details?.(input as never, output)];
     server.audit.record(caller, { action: audit.action, targets, ...(details && { details }) });
   }
+  // A crash must not lose the record of a change that is confirmed.
+  if (audit !== undefined && operation.worksWithoutStore !== true) await server.audit.written();
   return output;
 }
 

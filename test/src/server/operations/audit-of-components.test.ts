@@ -1,4 +1,4 @@
-/** The audit records of components with privileges. @module */
+/** The audit records of components with privileges, and of programs. @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { AuditTrail, mostRecords } from '../../../../src/server/changes/audit.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
@@ -23,3 +23,14 @@ test("a busy gateway displaces no administrator's record, and both are listed by
     'privileged-roster-set',
   ]);
 });
+
+test.each([{ by: 'program' }, { by: 'token billing', tokenId: '1f' }])(
+  "a busy program displaces no administrator's record: %o",
+  async (program) => {
+    const trail = new AuditTrail(memoryStore(), 'localhost', { debug() {}, info() {}, warn() {}, error() {} });
+    trail.record({ by: 'juliet@localhost' }, { action: 'delete-user', targets: [] });
+    for (let count = 0; count <= mostRecords; count += 1) trail.record(program, { action: 'add-user', targets: [] });
+    const records = (await trail.read()) ?? [];
+    expect([records.length, records[0]?.action]).toEqual([mostRecords + 1, 'delete-user']);
+  },
+);
