@@ -99,7 +99,10 @@ test('a name is reserved for its invitee, until the invitation is replaced, revo
   vi.useFakeTimers({ toFake: ['Date'] });
   onTestFinished(() => void vi.useRealTimers());
   const { config, address } = await serve(configWith({ registration: true, admins: ['boss@localhost'] }));
-  const [first, link] = [await linkOf(config, 'Romeo'), await linkOf(config, 'romeo@localhost', { days: 1 })];
+  const [first, link] = [
+    await linkOf(config, 'Romeo'),
+    await linkOf(config, 'romeo@localhost', { days: 1, yes: true }),
+  ];
   expect(link).toMatch(/^xmpp:romeo@localhost\?register;/);
   expect(await accept(address, first, 'romeo')).toBe('item-not-found');
   expect(await (await stranger(address)).register('romeo')).toBe('conflict');
