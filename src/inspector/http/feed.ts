@@ -61,6 +61,7 @@ export class Feed {
     };
     const page: Page = { line, query, leave, since: query.since, version: -1, quiet: 0, skipped: 0 };
     this.#pages.add(page);
+    recorder.readStore();
     line.whenLeft(() => this.#part(page));
     this.#timer ??= setInterval(() => this.#tick(), intervalMs).unref();
     this.#tell(page);

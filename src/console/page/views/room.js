@@ -96,7 +96,7 @@ const settingsOf = (room) => [
     fact('Name', room.name || 'None', room.description),
     fact('Who may join', room.membersOnly ? 'Members' : 'Anyone', room.hasPassword && 'With the password'),
     fact('Visibility', room.public ? 'Public' : 'Hidden', `For up to ${count(room.maxUsers)} occupants`),
-    fact('Messages', room.archived ? 'Archived' : 'Not archived', room.moderated && 'Moderated'),
+    fact('Messages', room.archived && room.persistent ? 'Archived' : 'Not archived', room.moderated && 'Moderated'),
     room.membersOnly && room.whois === 'anyone'
       ? fact('Encryption', 'Possible')
       : fact('Encryption', 'Not possible', 'Needs members only, and addresses shown to anyone'),
