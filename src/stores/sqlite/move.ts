@@ -76,7 +76,8 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   };
   for (const [name, change] of Object.entries(functions))
     database.function(name, { deterministic: true }, (text) => change(String(text)));
-  for (const node of [auditNode, componentAuditNode, programAuditNode, passwordLinkNode, removalNode, groupNodes.entries])
+  const auditNodes = [auditNode, componentAuditNode, programAuditNode];
+  for (const node of [...auditNodes, passwordLinkNode, removalNode, groupNodes.entries])
     mergeLists(database, node, from, to);
   refuseTaken(database);
   const change = (sql: string): number => Number(database.prepare(sql).run().changes);
