@@ -59,7 +59,7 @@ export const noticeOperations = {
   }),
   audit: operation({
     title: 'List audit records',
-    description: `Lists the last ${mostRecords} administrative actions of people, of programs and of gateways, newest first.`,
+    description: `Lists the last ${mostRecords} actions each of people, programs and gateways, newest first.`,
     input: object({}, { search: text('Lists only the records that contain this text.'), ...paging }),
     output: pageOf(
       object(
