@@ -13,8 +13,7 @@ export interface SessionStatus {
   readonly jid: FullJid;
   /** `sleeping`: the connection is lost, and the client may resume the session (XEP-0198 §5). */
   readonly state: 'available' | 'connected' | 'sleeping' | 'ending';
-  /** Undefined without presence. */
-  readonly priority: number | undefined;
+  readonly priority: number;
   /** When the connection was opened or, while the session sleeps, lost; in milliseconds since the epoch. */
   readonly since: number;
   /** The present stream, or the last. */

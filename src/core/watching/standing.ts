@@ -48,9 +48,9 @@ export const isInboxPlace = (place: Place): place is InboxPlace => place.machine
 const most = 32;
 
 /** The priority that is in force for a session: that of its presence, or the negative one by which it has opted out
- *  (RFC 6121 §4.7.2.3). */
-export const priorityOf = ({ isAvailable, hasOptedOut, priority }: Resource): number | undefined =>
-  isAvailable || hasOptedOut ? priority : undefined;
+ *  (RFC 6121 §4.7.2.3). It is 0 otherwise. */
+export const priorityOf = ({ isAvailable, hasOptedOut, priority }: Resource): number =>
+  isAvailable || hasOptedOut ? priority : 0;
 
 /** Where one stream stands. */
 export function standingOf({ id, state, resource, openedAt }: Stream): Standing {
@@ -63,7 +63,7 @@ export function standingOf({ id, state, resource, openedAt }: Stream): Standing 
     ...(socket !== undefined && !socket.stall.hasTag('reading') && { stall: socket.stall.value }),
   };
   const states = { stream: state.value, ...(resource !== undefined && ofResource) };
-  const priority = (resource && priorityOf(resource)) ?? 0;
+  const priority = resource === undefined ? 0 : priorityOf(resource);
   return { stream: id, jid, states, ...(openedAt !== undefined && { openedAt }), ...(priority !== 0 && { priority }) };
 }
 

@@ -33,9 +33,7 @@ const sessionItem = object(
     ip: text("The client's IP address. Without a connection it is the last one, and of IPv6 only the network."),
   },
   {
-    priority: integer(
-      'That of its presence. With a negative one it gets no stored messages, and none to the bare address.',
-    ),
+    priority: integer('Unless it is 0. With a negative one it gets no stored messages, and none to the bare address.'),
     client: text('What the client calls itself.'),
     device: text('The device, as devices.list names it.'),
     transport: oneOf('What carries the connection, if there is one.', ['tcp', 'websocket', 'bosh']),
@@ -70,7 +68,7 @@ function itemOf(found: Found, connection: ConnectionStatus | null | undefined): 
     state,
     since: timeText(since),
     ip: connection?.address || networkText(origin),
-    ...(priority !== undefined && { priority }),
+    ...(priority !== 0 && { priority }),
     ...(client !== undefined && { client: client.slice(0, mostClientCharacters).toWellFormed() }),
     ...(device !== undefined && { device }),
     ...(connection?.transport !== undefined && { transport: connection.transport }),

@@ -18,7 +18,7 @@ const transports = { tcp: 'TCP', websocket: 'WebSocket', bosh: 'BOSH' };
 const columns = [
   ['Session', ({ session, client }) => [linkTo('accounts', session), client && h('small', {}, client)]],
   ['State', ({ state }) => badge(state, tones[state])],
-  ['Priority', ({ priority }) => priority !== undefined && priorityCell(priority)],
+  ['Priority', ({ priority = 0 }) => priorityCell(priority)],
   ['Since', ({ since }) => when(since)],
   ['IP address', ({ ip }) => address(ip)],
   ['Connection', ({ transport, tls }) => transport && [`${transports[transport]}, `, tls ?? badge('no TLS', 'warn')]],
