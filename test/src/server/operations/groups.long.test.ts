@@ -112,7 +112,7 @@ test('an invitee joins the group and its room, from the page and from a client',
   }
   const records = async (search: string) =>
     (await admin.server.audit({ search })).items.map(({ by, action }) => `${by} ${action}`);
-  expect(await records(id)).toEqual(['paris@localhost accept-invitation', 'program create-account']);
+  expect(await records(id)).toEqual(['paris@localhost accept-invitation', 'program create-invitation']);
   expect(await records('romeo')).toContain('romeo@localhost accept-invitation');
   await server.stop();
   const file = join(directory, readdirSync(directory)[0] ?? '');

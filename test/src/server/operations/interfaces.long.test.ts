@@ -37,7 +37,7 @@ test('every operation is offered by all three, once, and to no ordinary user', a
     const group = program.commands.find((each) => each.name() === subject);
     const help = group?.commands.find((each) => each.name() === dashed(verb))?.helpInformation();
     for (const { name: member, schema, isRequired } of membersOf(operation.input)) {
-      const optional = { body: '[body]', data: '--message-data ' }[member] ?? `--${dashed(member)} `;
+      const optional = { body: '[body]', data: '--message-data ', confirm: '--yes' }[member] ?? `--${dashed(member)} `;
       const word = isRequired ? `<${dashed(member)}` : optional;
       expect(help?.includes(word), `${name} ${member}`).toBe(schema.writeOnly !== true);
       if (schema.writeOnly === true) expect(help, name).toContain('--password-stdin');
