@@ -1,9 +1,9 @@
 /** What holds now of a message that was stored, in words. Not here: how that is found (../record/stored-account.ts).
  *  @module */
 import type { StoredState } from '../record/message-entry.ts';
-import type { MessageHead, MessageRow } from './message.ts';
+import type { Reason } from './reason.ts';
 
-type Status = Pick<MessageHead, 'fate' | 'reason' | 'summary'>;
+type Status = Readonly<Record<'fate' | 'reason' | 'summary', string>>;
 
 const wordings: Readonly<
   Record<Exclude<StoredState, 'waits'>, readonly [fate: string, summary: string, text: string]>
@@ -43,7 +43,10 @@ export function statusNow(state: StoredState | undefined): Status | undefined {
 }
 
 /** The row of a stored message with its present state, which is its last step. */
-export function withState(row: MessageRow, state: StoredState | undefined): MessageRow {
+export function withState<Row extends Status & { readonly why: readonly Reason[] }>(
+  row: Row,
+  state: StoredState | undefined,
+): Row {
   if (state === undefined || state === 'waits') return row;
   return { ...row, ...statusNow(state), why: [...row.why, { step: 'now', text: wordings[state][2], spec: '' }] };
 }
