@@ -172,6 +172,30 @@ async function clearingDelay(server: LiveServer): Promise<void> {
   expect(await attempt(password)).toContain('<success');
 }
 
+async function askingAndExplaining(server: LiveServer): Promise<void> {
+  const { perform } = server;
+  const [room, sender, absent] = ['tent', await addAccount(server, 0, 'sender'), await addAccount(server, 1, 'absent')];
+  await perform('rooms.create', { room });
+  await perform('rooms.setMember', { room, account: absent, affiliation: 'outcast' });
+  await perform('invitations.create', { name: 'invitee' });
+  for (const [name, input] of [
+    ['rooms.setMember', { room, account: absent, affiliation: 'member' }],
+    ['rooms.configure', { room, persistent: false }],
+    ['invitations.create', { name: 'invitee' }],
+  ] as const) {
+    await expect(perform(name, input)).rejects.toMatchObject({ condition: 'unexpected-request' });
+    await perform(name, { ...input, confirm: true });
+  }
+  await perform('accounts.add', { account: 'invitee' });
+  expect((await perform('invitations.list')).items).toEqual([]);
+
+  await perform('messages.send', { from: sender, to: absent, body: 'Kept' });
+  const summaries = async () => (await perform('messages.explain', { to: absent })).items.map(({ summary }) => summary);
+  await expect.poll(summaries).toEqual(['recipient is offline']);
+  await perform('accounts.remove', { account: absent });
+  expect(await summaries()).toEqual(['account was removed']);
+}
+
 /** In this order, on one server. */
 export const scenarios = [
   ['sessions are listed in pages, with address, client and TLS, also those that sleep', listingSessions],
@@ -180,4 +204,5 @@ export const scenarios = [
   ['a block ends links, visits and presence in both directions, until it is removed', blocking],
   ['health has every process, the certificate and the storage', health],
   ['refused logins are among the warnings, and their delay can be cleared', clearingDelay],
+  ['a change that takes more away needs consent, and a stored message ends with its account', askingAndExplaining],
 ] as const;
