@@ -46,7 +46,7 @@ export function warningOf({ jid, affiliation, alternative }: MemberChange, facts
       && listed !== undefined
       && !isListed(jid, facts)
       && `${jid} was in none of the room's lists.`,
-    affiliation !== 'none' && isMissing && `There is no account ${jid}. Whoever gets that name has this affiliation.`,
+    affiliation !== 'none' && isMissing && `There is no account ${jid}. Nobody can register that name now.`,
     alternative !== undefined
       && (isMissing || isListed(alternative, facts))
       && `If you meant the domain, write @${alternative}.`,

@@ -4,7 +4,7 @@ import { actionButton } from '../shared/action.js';
 import { call } from '../shared/api.js';
 import { dateOf, when } from '../shared/format.js';
 import { copyField, qrCode, shareButton } from '../shared/handover.js';
-import { address, badge, heading, linkTo, section } from '../shared/layout.js';
+import { address, badge, callout, heading, linkTo, section } from '../shared/layout.js';
 import { paged, table } from '../shared/list.js';
 import { passwordLinkList } from './password-links.js';
 
@@ -52,10 +52,11 @@ export const inviteButton = (group) =>
       fields: { days: { label: 'Days valid', hint: 'Without it, the server’s default applies.' } },
     },
     consent: ({ name }) => ({ title: `Replace the invitation for ${name}?`, submit: 'Replace the link' }),
-    done: ({ id, url, uri, expires }, { name }) => ({
+    done: ({ id, url, uri, expires, warning }, { name }) => ({
       title: name === undefined ? 'The invitation is ready' : `The invitation for ${name} is ready`,
       content: [
         h('p', {}, `It works once, until ${dateOf(expires)}. You can’t see it again, so pass it on now.`),
+        warning !== undefined && callout(warning, 'warn'),
         qrCode(url ?? uri),
         shareButton(url ?? uri),
         url !== undefined && copyField('Link', url),

@@ -5,7 +5,6 @@ import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { createAccount, ignoredPassword, registerAccount, reserved } from '../../../accounts/changes.ts';
 import type { ChangeHost } from '../../../accounts/changes.ts';
 import { credentialsOf } from '../../../accounts/passwords.ts';
-import { isSameAccount, removalsOf } from '../../../accounts/predecessors.ts';
 import type { AuditedChange } from '../../../kernel/audit.ts';
 import type { Host } from '../../../kernel/feature.ts';
 import { unanswered } from '../../../kernel/hooks.ts';
@@ -52,9 +51,6 @@ export function* signUp(
   // The claim of an attempt that has failed reserves the name for this very invitation.
   if (isAnothers && !earlier.some((claim) => claim.name === name)) return 'reserved';
   if ((yield* ask({ op: 'account.read', account })).exists) return 'taken';
-  // The operator has given the name away as it was then, and not with the rights of an account that came later.
-  if (invitation.name !== undefined && !isSameAccount(yield* removalsOf(config, account), invitation.at))
-    return 'spent';
   if (rivalsAmong(earlier, { name, at: changes.now() }).length > 0) return 'in-use';
   const credentials = yield* credentialsOf(password);
   if (credentials instanceof StanzaError) return 'unusable-password';
