@@ -4,9 +4,11 @@ import { Element, parse } from 'ltx';
 import type { Role } from '../../../../../machines/vocabulary.ts';
 import { detached } from '../../../xml/detached.ts';
 import { NS } from '../../../xml/namespaces.ts';
+import { parseJid } from '../../../stanzas/jid.ts';
 import { childElements } from '../../../stanzas/stanza.ts';
 import { serialize } from '../../../xml/writer.ts';
 import { occupantIdElement } from './identifiers.ts';
+import { isOfTheRoom } from './reserved.ts';
 import { addressesOf, affiliationOf, occupantJid, roleOf, shownOf } from './room.ts';
 import type { Occupant, Room, Sent, Session } from './room.ts';
 
@@ -31,14 +33,12 @@ export interface Word {
   readonly destroy?: Element;
 }
 
-/** What only the room may say, and what is no business of others (XEP-0045 §17.3, XEP-0421 §4). */
-const ofTheRoom: ReadonlySet<string> = new Set([NS.muc, NS.mucUser, NS.mucAdmin, NS.mucOwner, NS.occupantIds]);
-
 /** What presence of a client says to the room, without what only the room may say; a copy that keeps nothing else
  *  alive. A status is in the language of its stanza, unless it says otherwise (RFC 6120 §8.1.5). */
 export function contentOf(presence: Element): readonly Element[] {
   const lang = presence.attrs['xml:lang'];
-  return childElements(presence).filter((child) => !ofTheRoom.has(child.attrs.xmlns ?? '')).map((child) => {
+  const room = parseJid(presence.attrs.to ?? '')?.bare;
+  return childElements(presence).filter((child) => !isOfTheRoom(room, child)).map((child) => {
     const copy = parse(detached(serialize(child)));
     if (lang !== undefined && copy.name === 'status' && copy.attrs.xmlns === undefined) copy.attrs['xml:lang'] ??= detached(lang);
     return copy;

@@ -2,9 +2,7 @@
  *  Not here: who may change the subject (subject.ts), private messages (private.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import { NS } from '../../../xml/namespaces.ts';
 import { isWorthwhile } from '../../features/push/push-summary.ts';
-import { parseJid } from '../../../stanzas/jid.ts';
 import { childElements } from '../../../stanzas/stanza.ts';
 import { refuse, rules } from '../state/answer.ts';
 import { isArchiving, isForArchive, isReplayed } from './archive.ts';
@@ -13,6 +11,7 @@ import { messageIdOf, occupantIdElement, stanzaIdElement } from '../state/identi
 import { hasWords, isPassing } from '../../../messages/content.ts';
 import { noteExit, offlineRecipients } from '../state/absence.ts';
 import { noteChange } from '../state/lifecycle.ts';
+import { isModeration, isOfTheRoom } from '../state/reserved.ts';
 import { everybody, occupantJid, roleOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 import { changeSubject, isSubjectChange } from '../state/subject.ts';
@@ -38,11 +37,7 @@ export function receiveGroupchat(room: Room, received: Received): readonly Sent[
 }
 
 /** Whether a message has a moderation or a tombstone, which only the room may send (XEP-0425 §5). */
-export function claimsModeration(message: Element): boolean {
-  const isClaim = ({ name, attrs: { xmlns } }: Element): boolean =>
-    xmlns === NS.moderation || xmlns === NS.moderation0 || (xmlns === NS.retraction && name === 'retracted');
-  return childElements(message).some((child) => isClaim(child) || childElements(child).some(isClaim));
-}
+export const claimsModeration = (message: Element): boolean => childElements(message).some(isModeration);
 
 /** Sends a message to all occupants and subscribers: through the archive, or with an id of the room's own. */
 export function broadcast(room: Room, message: Element, author: BareJid, at: number): Sent {
@@ -73,15 +68,7 @@ export function reflected(room: Room, occupant: Occupant, stanza: Element, id: s
   const message = new Element('message', {
     from: occupantJid(room, occupant.nick), id: stanza.attrs.id ?? id, ...(type === undefined ? {} : { type }), ...(lang === undefined ? {} : { 'xml:lang': lang }),
   });
-  message.children = childElements(stanza).filter((child) => !isOfTheRoom(room, child));
+  message.children = childElements(stanza).filter((child) => !isOfTheRoom(room.jid.bare, child));
   message.children.push(occupantIdElement(occupant.id));
   return message;
-}
-
-/** What a client may not say in the room's name (XEP-0421 §4, XEP-0359 §5, XEP-0203 §6). */
-function isOfTheRoom(room: Room, { name, attrs }: Element): boolean {
-  const { xmlns = '' } = attrs;
-  if (xmlns === NS.mucUser || xmlns === NS.muc || xmlns === NS.occupantIds) return true;
-  const claimed = xmlns === NS.stanzaIds && name === 'stanza-id' ? attrs.by : xmlns === NS.delay ? attrs.from : undefined;
-  return claimed !== undefined && parseJid(claimed)?.bare === room.jid.bare;
 }
