@@ -23,14 +23,20 @@ export const pushFeature = (notifier: Notifier): Feature => ({
   name: 'push',
   accountFeatures: [NS.push],
   iq: [
-    { name: 'enable', xmlns: NS.push, types: ['set'], to: ['own'], answer: (_, iq) => enable(notifier, iq) },
+    {
+      name: 'enable',
+      xmlns: NS.push,
+      types: ['set'],
+      to: ['own'],
+      answer: (host, iq) => enable(notifier, iq, host.at),
+    },
     { name: 'disable', xmlns: NS.push, types: ['set'], to: ['own'], answer: (_, iq) => disable(notifier, iq) },
   ],
   removed: (_, account) => notifier.services.forget(account),
 });
 
 /** §5; the same service and node replace an earlier registration. */
-function* enable(notifier: Notifier, { payload, resource }: IqRequest): Task<IqAnswer> {
+function* enable(notifier: Notifier, { payload, resource }: IqRequest, at: number): Task<IqAnswer> {
   if (resource?.account.exists !== true) return new StanzaError('not-allowed');
   const { jid: text = '', node = '' } = payload.attrs;
   const jid = parseJid(text);
@@ -42,12 +48,22 @@ function* enable(notifier: Notifier, { payload, resource }: IqRequest): Task<IqA
   const service = { jid: detached(jid.full ?? jid.bare), node: detached(node) };
   const { loginExpiry: expiry } = session.stream;
   const enabled = { ...service, client: deviceOf(session), options: detached(options), expiry };
-  // The oldest may be of a device that is no more.
-  const change = (all: readonly Enabled[]): readonly Enabled[] =>
-    [...without(all, service), enabled].slice(-MOST_SERVICES);
+  let refusal: StanzaError | undefined;
+  const change = (all: readonly Enabled[]): readonly Enabled[] => {
+    const others = without(all, service);
+    const kept = others.length < MOST_SERVICES ? others : others.filter((each) => !isSuperseded(each, enabled, at));
+    if (kept.length < MOST_SERVICES) return [...kept, enabled];
+    refusal = beyond(MOST_SERVICES, 'push registrations of one account');
+    return all;
+  };
   yield* notifier.change(session.account.jid, change, session);
-  return null;
+  return refusal ?? null;
 }
+
+/** Whether a registration may give its place to a new one: its login has ended, or its device has a new node at the
+ *  same service. Any other may be the only way to wake a phone. */
+const isSuperseded = ({ jid, client, expiry = Infinity }: Enabled, next: Enabled, at: number): boolean =>
+  expiry <= at || (client === next.client && jid === next.jid);
 
 /** §6: one node, or all of a service. */
 function* disable(notifier: Notifier, { payload, resource }: IqRequest): Task<IqAnswer> {

@@ -583,3 +583,16 @@ test.each([
   await world.settle();
   expect(told.map((push) => push.getChild('pubsub')?.getChild('publish')?.attrs.node)).toEqual(['n2']);
 });
+
+test('an eleventh registration is refused, unless it replaces one of its device at that service', async () => {
+  const enable = async (client: Client, node: string): Promise<string[]> =>
+    (await ask(client, 'set', `<enable xmlns="${NS.push}" jid="push.localhost" node="${node}"/>`)).errors;
+  const [tablet, laptop] = [await world.connect('juliet', 'tablet'), await world.connect('juliet', 'laptop')];
+  for (let node = 0; node < 9; node += 1) expect(await enable(tablet, `t${node}`)).toEqual([]);
+  expect(await enable(laptop, 'l')).toEqual(['resource-constraint']);
+  expect([await enable(tablet, 'renewed'), await enable(laptop, 'l')]).toEqual([[], []]);
+  for (const client of [tablet, laptop]) client.close();
+  await leave();
+  await say('<body>Wake up</body>');
+  expect([...told, ...silent].join('')).toContain('node="n1"');
+});
