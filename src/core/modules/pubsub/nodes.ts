@@ -35,7 +35,7 @@ export function* readNodes(owner: BareJid): Task<Map<string, Node>> {
 export function restored(name: string, { options, affiliations = [], subscriptions = [] }: NodeRecord): Node {
   return {
     name,
-    options: { ...usualOptions, ...options },
+    options: fixedIn(name, { ...usualOptions, ...options }),
     affiliations: new Map(affiliations.map(({ jid, affiliation }) => [jid, affiliation])),
     subscriptions: new Set(subscriptions),
   };
@@ -50,7 +50,7 @@ export const newNode = ({ usual = usualOptions }: Collection, name: string, opti
 });
 
 /** Keeps a node as it stands, and only as many items as it is to have. */
-export function* writeNode({ owner, limits }: Collection, { name, options, affiliations, subscriptions }: Node): Task {
+export function* writeNode({ owner }: Collection, { name, options, affiliations, subscriptions }: Node): Task {
   const record: NodeRecord = {
     options,
     ...(affiliations.size > 0 && {
@@ -58,7 +58,7 @@ export function* writeNode({ owner, limits }: Collection, { name, options, affil
     }),
     ...(subscriptions.size > 0 && { subscriptions: [...subscriptions] }),
   };
-  yield* ask({ op: 'node.write', owner, node: name, record, most: mostItems(options, limits) });
+  yield* ask({ op: 'node.write', owner, node: name, record, most: mostItems(options) });
 }
 
 /** Writes a node; what was changed of it is undone if that fails. */
