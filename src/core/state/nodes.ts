@@ -24,6 +24,8 @@ export interface Node {
   readonly affiliations: Map<BareJid, NodeAffiliation>;
   /** Addresses that have subscribed by themselves. */
   readonly subscriptions: Set<string>;
+  /** The node has no more items than this; undefined until they are counted (pubsub/lists.ts). */
+  countBound?: number;
 }
 
 /** All nodes of an owner. */

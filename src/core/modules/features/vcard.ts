@@ -16,8 +16,11 @@ export const vcard: Feature = {
   iq: [{ name: 'vCard', xmlns: NS.vcardTemp, types: ['get', 'set'], to: ['own', 'contact'], answer: shared }],
 };
 
-/** As the extensions have it that keep a part of it in their own way. */
-function shared(host: Host, request: IqRequest): Task<IqAnswer> {
+/** As the extensions have it that keep a part of it in their own way. They share a copy of the request's vCard, and
+ *  take out of it what must not be stored where everybody reads it. */
+function shared(host: Host, given: IqRequest): Task<IqAnswer> {
+  const request = { ...given, payload: new Element(given.payload.name, given.payload.attrs) };
+  request.payload.children = given.payload.children;
   return host.features.reduce((answered, feature) => feature.vcard?.(host, request, answered) ?? answered, answer(host, request));
 }
 

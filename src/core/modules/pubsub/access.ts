@@ -47,6 +47,10 @@ export function readingRefusal(node: Node | undefined, relation: Relation, reade
   }
 }
 
+/** Whether everybody may read a node. */
+export const isPublic = ({ options, affiliations }: Node): boolean =>
+  optionOf(options, 'access_model') === 'open' && ![...affiliations.values()].includes('outcast');
+
 const unseen = (): StanzaError => pubsubError('not-authorized', 'presence-subscription-required');
 
 /** The state that a subscription has or would have (§4.2): where owners approve, it is pending until the subscriber is

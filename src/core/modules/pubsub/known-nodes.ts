@@ -16,10 +16,11 @@ const lasting = { item_expire: ['max'] };
 const closed = { access_model: ['whitelist'], ...lasting };
 
 const known: readonly Known[] = [
-  // Bookmarks, which include passwords, and read markers.
-  { names: /^urn:xmpp:(bookmarks:1|mds:displayed:0)$/, usual: { ...many, ...closed }, fixed: closed },
+  // Bookmarks include passwords. A client's number for them is a guess at a limit, not a wish to lose the oldest.
+  { names: /^urn:xmpp:bookmarks:1$/, usual: many, fixed: { ...closed, max_items: ['max'] } },
+  { names: /^urn:xmpp:mds:displayed:0$/, usual: many, fixed: closed },
   { names: /^storage:bookmarks$/, usual: closed, fixed: closed },
-  { names: /^urn:xmpp:avatar:(data|metadata)$/, usual: {}, fixed: lasting },
+  { names: /^urn:xmpp:(avatar:(data|metadata)|vcard4)$/, usual: {}, fixed: lasting },
   // OMEMO keys, which strangers need in order to encrypt for the user.
   { names: /^eu\.siacs\.conversations\.axolotl\.|^urn:xmpp:omemo:2:devices$/, usual: { access_model: ['open'] } },
   { names: /^urn:xmpp:omemo:2:bundles$/, usual: { access_model: ['open'], max_items: ['max'] } },

@@ -7,6 +7,7 @@ import { booleanOf, formElement, readForm } from '../../stanzas/forms.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import { NS } from '../../xml/namespaces.ts';
 import type { NodeRecord } from '../../store/node-operations.ts';
+import { unbounded } from '../../store/server-list.ts';
 
 /** Node options by their names without `pubsub#`, with normalised values: `1` and `0`, and `max` for this server's
  *  limit. */
@@ -128,11 +129,11 @@ export const isOn = (options: Options, name: string): boolean => options[name]?.
 /** The first value of an option; empty if it has none. */
 export const optionOf = (options: Options, name: string): string => options[name]?.[0] ?? '';
 
-/** How many items are kept. */
-export function mostItems(options: Options, { items }: NodeLimits): number {
+/** Beyond how many items the oldest go. With `max` none does: a full node refuses a new one (lists.ts). */
+export function mostItems(options: Options): number {
   if (!isOn(options, 'persist_items')) return 0;
   const most = optionOf(options, 'max_items');
-  return most === 'max' ? items : Number(most);
+  return most === 'max' ? unbounded : Number(most);
 }
 
 /** Reads a form; what it leaves out stays as it is.
@@ -150,6 +151,8 @@ export function readOptions(
     const name = field.startsWith('pubsub#') ? field.slice('pubsub#'.length) : '';
     const option = Object.hasOwn(all, name) ? all[name] : undefined;
     if (option === undefined) return new StanzaError('not-acceptable', `A node has no option ${field}.`); // §7.1.5
+    // An empty field chooses no number, and the usual 1 would remove all items but the newest.
+    if (name === 'max_items' && values.join('') === '') continue;
     const read = valuesOf(option, values, limits);
     const isRefused = option.refused !== undefined && read?.[0] === option.refused;
     if (read === undefined || isRefused || (name === 'access_model' && !models.includes(read[0] ?? '')))
@@ -176,14 +179,16 @@ function valuesOf(
   if (value === '') return usual;
   if (value === 'max') return [value];
   if (!/^\d{1,15}$/.test(value)) return undefined;
-  return Number(value) >= bound(limits) ? ['max'] : [String(Number(value))];
+  return Number(value) > bound(limits) ? ['max'] : [String(Number(value))];
 }
 
-/** The first condition that a node doesn't meet (§7.1.5). */
-export function unmetIn(options: Options, conditions: Options): string | undefined {
-  return Object.keys(conditions).find(
-    (name) => (options[name] ?? []).join('\n') !== (conditions[name] ?? []).join('\n'),
-  );
+/** The first condition that a node doesn't meet (§7.1.5). A number at the server's limit is the same as `max`. */
+export function unmetIn(options: Options, conditions: Options, limits: NodeLimits): string | undefined {
+  const textOf = (of: Options, name: string): string => {
+    const text = (of[name] ?? []).join('\n');
+    return text === all[name]?.bound?.(limits).toString() ? 'max' : text;
+  };
+  return Object.keys(conditions).find((name) => textOf(options, name) !== textOf(conditions, name));
 }
 
 /** The option that only owners may learn: it has the names of roster groups. */

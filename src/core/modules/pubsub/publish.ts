@@ -5,6 +5,7 @@ import { StanzaError } from '../../stanzas/error.ts';
 import { formIn } from '../../stanzas/forms.ts';
 import { childElements, ownChildren } from '../../stanzas/stanza.ts';
 import type { ItemRecord } from '../../store/node-operations.ts';
+import { unbounded } from '../../store/server-list.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { detached } from '../../xml/detached.ts';
@@ -17,7 +18,8 @@ import { itemsEvent } from './events.ts';
 import { add, newNode } from './nodes.ts';
 import type { Collection, Node } from '../../state/nodes.ts';
 import { fixedIn } from './known-nodes.ts';
-import { isOn, mostItems, optionOf, PRIVATE_OPTION, readOptions, unmetIn } from './options.ts';
+import { keptAt, listRefusal, nodeFull, noteWritten } from './lists.ts';
+import { isOn, optionOf, PRIVATE_OPTION, readOptions, unmetIn } from './options.ts';
 import type { Options } from './options.ts';
 
 /** Characters of an item's id. */
@@ -39,12 +41,15 @@ export function* publish(asked: Asked): Task<IqAnswer> {
   if (known === undefined) {
     const refusal = yield* add(collection, node, asked.relation.isOwner ? undefined : from.bare);
     if (refusal !== undefined) return refusal;
+    node.countBound = 0;
   }
-  const most = mostItems(node.options, collection.limits);
+  const most = keptAt(node, collection);
   const record = { id: item.id, publisher: from.bare, at, xml: item.xml };
   if (most > 0) {
-    const refusal = yield* overwritingFault(asked, node, item.id, most);
+    const refusal =
+      (yield* overwritingFault(asked, node, item.id, most)) ?? (yield* listRefusal(collection, node, item.id));
     if (refusal !== undefined) return refusal;
+    noteWritten(node);
     yield* ask({ op: 'item.write', owner: collection.owner, node: node.name, item: record, most });
   }
   asked.changed?.(node, item.id, item.xml);
@@ -71,13 +76,13 @@ function* overwritingFault(asked: Asked, node: Node, id: string, most: number): 
   const removals = yield* asked.removals();
   const replaced = yield* storedItem(collection, node, id);
   if (replaced !== undefined && !covers(change, replaced, from, removals)) return notOwn();
-  if (displace === 'any') return undefined;
+  if (displace === 'any' || most === unbounded) return undefined;
   const page = yield* ask({ ...oneItem, owner: collection.owner, node: node.name });
   const [oldest] = page?.items ?? [];
-  // A node has more than `most` where the server's limit was lowered.
+  // An imported node may have more than `most`.
   const excess = (page?.count ?? 0) + (replaced === undefined ? 1 : 0) - most;
   const isAllowed = oldest === undefined || excess <= 0 || (excess === 1 && covers(displace, oldest, from, removals));
-  return isAllowed ? undefined : pubsubError('conflict', 'node-full', `The node keeps no more than ${most} items.`);
+  return isAllowed ? undefined : nodeFull(most);
 }
 
 const notOwn = (): StanzaError => new StanzaError('forbidden', 'You are not the author of this item.');
@@ -94,11 +99,12 @@ function conditionsOf({ payload, collection }: Asked): Options | StanzaError {
 const creationFault = ({ relation, from }: Asked): StanzaError | undefined =>
   relation.isOwner || relation.isCreator === true ? undefined : readingRefusal(undefined, relation, from);
 
-function publicationFault({ relation, from }: Asked, node: Node, conditions: Options): StanzaError | undefined {
+function publicationFault(asked: Asked, node: Node, conditions: Options): StanzaError | undefined {
+  const { collection, relation, from } = asked;
   if (!mayPublish(node, relation, from)) return readingRefusal(node, relation, from) ?? new StanzaError('forbidden');
   if (PRIVATE_OPTION in conditions && affiliationOf(node, relation, from) !== 'owner')
     return new StanzaError('forbidden', `Only an owner can make ${PRIVATE_OPTION} a condition.`);
-  const unmet = unmetIn(node.options, fixedIn(node.name, conditions));
+  const unmet = unmetIn(node.options, fixedIn(node.name, conditions), collection.limits);
   return unmet === undefined
     ? undefined
     : pubsubError('conflict', 'precondition-not-met', `The node has another ${unmet}.`);

@@ -1,5 +1,6 @@
 /** Dispatches requests to the nodes of one owner: one function for each child of `<pubsub/>`. Spec: XEP-0060 §5 to §8.
  *  Not here: whom the nodes belong to, and who is told of what is new (pep.ts, service.ts). @module */
+import { expiryTime } from '../../config/retention.ts';
 import type { IqAnswer } from '../../kernel/feature.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
@@ -9,6 +10,7 @@ import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { hasAccess, rightsOf } from './access.ts';
 import { expires, removeExpired } from './expiry.ts';
+import { mayBeFull } from './lists.ts';
 import {
   affiliate,
   configuration,
@@ -59,7 +61,7 @@ export function answerPubsub(
   type: 'get' | 'set',
   request: Omit<Asked, 'element' | 'grantRefusal' | 'removals'>,
 ): IqAnswer | Task<IqAnswer> {
-  const { collection, payload, from, relation, at } = request;
+  const { collection, payload, from, relation } = request;
   const [element] = childElements(payload);
   if (element === undefined) return new StanzaError('bad-request');
   const handler = answering.get(`${type} ${payload.attrs.xmlns} ${element.name}`);
@@ -88,7 +90,8 @@ export function answerPubsub(
     () => isExclusive(current()),
     function* () {
       const node = collection.nodes.get(name);
-      if (node !== undefined && hasAccess(node, current().relation, from)) yield* removeExpired(collection, node, at);
+      if (node !== undefined && hasAccess(node, current().relation, from))
+        yield* removeExpired(collection, node, Math.min(request.at, expiryTime(kernel)));
       const given = answer(current());
       return isTask(given) ? yield* given : given;
     },
@@ -96,11 +99,14 @@ export function answerPubsub(
 }
 
 /** Whether a request waits for the store before it writes or removes items, and so needs its node to itself: it
- *  creates the node, removes expired items, or must know the items' authors. */
+ *  creates the node, removes expired items, or must know the items' authors or their number. */
 function isExclusive({ collection, element, relation, from }: Asked): boolean {
   const node = collection.nodes.get(element.attrs.node ?? '');
   if (node === undefined) return element.name === 'publish' && (relation.isOwner || relation.isCreator === true);
   const changesItems = element.name === 'publish' || element.name === 'retract';
-  const needsItems = expires(node.options) || (changesItems && rightsOf(node, relation, from).change === 'own');
+  const needsItems =
+    expires(node.options)
+    || (changesItems && rightsOf(node, relation, from).change === 'own')
+    || (element.name === 'publish' && mayBeFull(node, collection));
   return needsItems && hasAccess(node, relation, from);
 }

@@ -103,6 +103,11 @@ export class AccountNodes {
     deliverCopies(this.#kernel, message, recipients);
   }
 
+  /** Whether a client of the owner asks for a node's events. */
+  isWantedByOwner({ jid }: Account, { name }: Node): boolean {
+    return [...this.#audience.clientsOf(jid)].some(({ interests }) => interests.includes(name));
+  }
+
   /** The owner has published an item, or has retracted it. It may be a read position or a bookmark. */
   changed({ jid }: Account, { name }: Node, id: string, xml?: string): void {
     this.#kernel.modules.itemPublished?.(jid, name, id, xml);

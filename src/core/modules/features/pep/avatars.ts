@@ -2,8 +2,9 @@
  *  The node is authoritative; the vCard shows the avatar to those who may read the node. Spec: XEP-0398, XEP-0084,
  *  XEP-0153. Not here: the vCard itself (features/vcard.ts). @module */
 import { Element, parse } from 'ltx';
-import { readingRefusal } from '../../pubsub/access.ts';
+import { isPublic, readingRefusal } from '../../pubsub/access.ts';
 import { itemsEvent } from '../../pubsub/events.ts';
+import { noteWritten } from '../../pubsub/lists.ts';
 import { add, newNode, restored } from '../../pubsub/nodes.ts';
 import type { Node } from '../../../state/nodes.ts';
 import type { ItemRecord, LastItem } from '../../../store/node-operations.ts';
@@ -77,16 +78,24 @@ export function showPhoto(presence: Element, photo: string): void {
 /** The hash that a presence has in it. */
 const hashIn = (presence: Element): string => childIn(presence, 'x', NS.vcardUpdate)?.getChildText('photo') ?? '';
 
-function withoutPicture({ attrs, children }: Element): Element {
+/** A copy of a vCard that has no picture. */
+export function withoutPicture({ attrs, children }: Element): Element {
   const vcard = new Element('vCard', attrs);
   vcard.children = children.filter((child) => typeof child === 'string' || child.name !== 'PHOTO');
   return vcard;
 }
 
-/** Removes the picture from a stored vCard if the node has an item in its place, or that picture would be shown again
- *  once the item has gone. */
-export function* dropReplacedPicture(account: Account['jid']): Task {
-  if ((yield* newestOf(account)) === undefined) return;
+/** Whether the nodes have an item, which readers see in the place of the vCard's picture. */
+export function* hasAvatar(account: Account['jid']): Task<boolean> {
+  return (yield* newestOf(account)) !== undefined;
+}
+
+/** Whether somebody may not read the picture at the nodes. Everybody may read the stored vCard, so that has no copy. */
+export const isPictureRestricted = ({ collection: { nodes } }: Owned): boolean =>
+  avatarNodes.flatMap((name) => nodes.get(name) ?? []).some((node) => !isPublic(node));
+
+/** Removes the picture from a stored vCard. */
+export function* dropStoredPicture(account: Account['jid']): Task {
   const document = { account, space: NS.vcardTemp, key: '' };
   const stored = yield* ask({ op: 'document.read', ...document });
   const vcard = stored === null ? undefined : parse(stored);
@@ -117,7 +126,7 @@ export function* withPicture({ account, collection }: Owned, vcard: Element, rea
   return shown;
 }
 
-const avatarNodes = [NS.avatarMetadata, NS.avatarData];
+export const avatarNodes: readonly string[] = [NS.avatarMetadata, NS.avatarData];
 
 /** A published picture, in base64. */
 function* dataOf(owner: Account['jid'], id: string): Task<string | undefined> {
@@ -126,7 +135,8 @@ function* dataOf(owner: Account['jid'], id: string): Task<string | undefined> {
   return kept === undefined || kept.xml === '' ? undefined : parse(kept.xml).getText();
 }
 
-const hasRoomForPicture = ({ collection: { nodes, limits } }: Owned): boolean => {
+/** Whether the nodes of a picture exist, or may be created. */
+export const hasRoomForPicture = ({ collection: { nodes, limits } }: Owned): boolean => {
   const missing = avatarNodes.filter((name) => !nodes.has(name)).length;
   return missing === 0 || nodes.size + missing <= limits.nodes;
 };
@@ -171,12 +181,13 @@ export function* publishPicture(nodes: AccountNodes, owned: Owned, vcard: Elemen
 function* put(nodes: AccountNodes, { account, collection }: Owned, name: string, item: ItemRecord): Task {
   const node = collection.nodes.get(name) ?? newNode(collection, name, { access_model: ['open'] });
   if (!collection.nodes.has(name) && (yield* add(collection, node)) !== undefined) return;
+  noteWritten(node);
   yield* ask({
     op: 'item.write',
     owner: account.jid,
     node: name,
     item,
-    most: Math.max(1, mostItems(node.options, collection.limits)),
+    most: Math.min(Math.max(1, mostItems(node.options)), collection.limits.items),
   });
   nodes.tell(account, node, itemsEvent(node, item));
 }

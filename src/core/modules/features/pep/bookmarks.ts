@@ -6,10 +6,11 @@ import type { IqAnswer, PrivateDocument } from '../../../kernel/feature.ts';
 import type { Asked } from '../../pubsub/asked.ts';
 import { changesIn, idsAmong, listOf, othersIn, type Bookmark } from '../../pubsub/bookmarks.ts';
 import { itemsEvent } from '../../pubsub/events.ts';
+import { noteWritten } from '../../pubsub/lists.ts';
 import { add, newNode } from '../../pubsub/nodes.ts';
 import type { Node } from '../../../state/nodes.ts';
 import type { ItemRecord } from '../../../store/node-operations.ts';
-import { mostItems, optionsForm } from '../../pubsub/options.ts';
+import { isOn, mostItems, optionsForm } from '../../pubsub/options.ts';
 import type { Account } from '../../../state/resources.ts';
 import { beyond, StanzaError } from '../../../stanzas/error.ts';
 import { childElements, ownChildren } from '../../../stanzas/stanza.ts';
@@ -74,8 +75,9 @@ function* keepInDocument(account: Account['jid'], children: readonly Element[]):
 
 const nodeOf = ({ collection }: Owned): Node => collection.nodes.get(NS.bookmarks) ?? newNode(collection, NS.bookmarks);
 
-/** How many items the node keeps. A further one would displace the oldest. */
-const placesOf = (owned: Owned): number => mostItems(nodeOf(owned).options, owned.collection.limits);
+/** How many items the node takes. */
+const placesOf = (owned: Owned): number =>
+  isOn(nodeOf(owned).options, 'persist_items') ? owned.collection.limits.items : 0;
 
 /** @returns why the node can't be created */
 function* publishAll(
@@ -90,12 +92,13 @@ function* publishAll(
   const refusal = collection.nodes.has(node.name) ? undefined : yield* add(collection, node);
   if (refusal !== undefined) return refusal;
   for (const { id, xml } of published) {
+    noteWritten(node);
     yield* ask({
       op: 'item.write',
       owner: account.jid,
       node: node.name,
       item: { id, publisher: account.jid, at, xml },
-      most: placesOf(owned),
+      most: mostItems(node.options),
     });
     nodes.changed(account, node, id, xml);
     nodes.tell(account, node, itemsEvent(node, { id, xml }));
@@ -138,9 +141,10 @@ function* listIn(owned: Owned): Task<Element> {
   return listOf(items, kept === null ? [] : remainderOf(parse(kept), items));
 }
 
-/** Sends the whole list to older clients that want notifications. */
+/** Sends the whole list to older clients that want notifications. Without such a client the items are not read. */
 export function* tellList(nodes: AccountNodes, owned: Owned): Task {
   const node = newNode(owned.collection, NS.bookmarkStorage);
+  if (!nodes.isWantedByOwner(owned.account, node)) return;
   nodes.tell(owned.account, node, itemsEvent(node, { id: 'current', xml: serialize(yield* listIn(owned)) }));
 }
 

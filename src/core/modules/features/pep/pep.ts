@@ -8,23 +8,31 @@ import type { Discovery, Feature, Host, IqAnswer, IqRequest, PrivateDocument } f
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';
 import { expires } from '../../pubsub/expiry.ts';
+import { mayBeFull } from '../../pubsub/lists.ts';
 import type { Relation } from '../../../state/nodes.ts';
 import { answerPubsub } from '../../pubsub/requests.ts';
 import { authorOf, gateFor } from '../../../routing/gate.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
+import { photoIn } from '../../../stanzas/photo.ts';
 import { childElements } from '../../../stanzas/stanza.ts';
 import { isTask } from '../../../store/task.ts';
 import type { Task } from '../../../store/task.ts';
 import { NS } from '../../../xml/namespaces.ts';
+import { serialize } from '../../../xml/writer.ts';
 import { nodesOf } from './account-nodes.ts';
 import {
+  avatarNodes,
   changePhoto,
-  dropReplacedPicture,
+  dropStoredPicture,
+  hasAvatar,
+  hasRoomForPicture,
+  isPictureRestricted,
   photoFor,
   photoOf,
   pictureRefusal,
   publishPicture,
   showPhoto,
+  withoutPicture,
   withPicture,
 } from './avatars.ts';
 import { PubsubService } from './service.ts';
@@ -65,6 +73,7 @@ const nodeFeatures = [
     'publish-options',
     'publisher-affiliation',
     'purge-nodes',
+    'retract-items',
     'retrieve-affiliations',
     'retrieve-default',
     'retrieve-items',
@@ -88,8 +97,9 @@ const publicFeatures = [...nodeFeatures, feature('access-authorize')].filter(
   (name) => !/presence|roster|filtered|auto-subscribe/.test(name),
 );
 
-/** The requests that remove items. */
+/** The requests that remove items, and those that change who may read them. */
 const removals = ['retract', 'purge', 'delete'];
+const accessChanges = ['configure', 'affiliations'];
 
 const nobody: Relation = { isOwner: false, isSubscriber: false, groups: [] };
 
@@ -136,14 +146,21 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
       if (type === 'get' && isOwn && node === NS.bookmarks && element?.name === 'items' && !collection.nodes.has(node))
         return emptyNode();
       const changesAvatar = convertsAvatars && type === 'set' && isOwn && node === NS.avatarMetadata;
-      if (changesAvatar && removals.includes(element?.name ?? '')) yield* dropReplacedPicture(owner);
+      const action = element?.name ?? '';
+      const hadAvatar = changesAvatar && removals.includes(action) && (yield* hasAvatar(owner));
       const given = answerPubsub(kernelOf(host), type, asked);
       const answered = isTask(given) ? yield* given : given;
       if (changesAvatar) yield* changePhoto(nodes, account);
-      if (changesAvatar && element?.name === 'publish' && !(answered instanceof StanzaError))
-        yield* dropReplacedPicture(owner);
-      if (convertsBookmarks && type === 'set' && node === NS.bookmarks && !(answered instanceof StanzaError))
-        yield* tellList(nodes, owned);
+      if (type === 'get' || answered instanceof StanzaError) return answered;
+      const isHidden =
+        convertsAvatars
+        && avatarNodes.includes(node ?? '')
+        && accessChanges.includes(action)
+        && isPictureRestricted(owned);
+      // A picture that an item has replaced would be shown again once that item has gone.
+      if (hadAvatar || ((isHidden || (changesAvatar && action === 'publish')) && (yield* hasAvatar(owner))))
+        yield* dropStoredPicture(owner);
+      if (convertsBookmarks && node === NS.bookmarks) yield* tellList(nodes, owned);
       return answered;
     });
   }
@@ -152,15 +169,18 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
   function isWrite(host: Host, { payload, from }: IqRequest): boolean {
     const [publish] = childElements(payload);
     const account = kernelOf(host).accounts.get(from.bare);
-    const { node = '' } = publish?.attrs ?? {};
+    const { node: name = '' } = publish?.attrs ?? {};
+    const node = account?.nodes?.nodes.get(name);
     return (
       publish?.name === 'publish'
       && account?.exists === true
       && account.roster !== undefined
-      && account.nodes?.nodes.has(node) === true
-      && node !== NS.avatarMetadata
-      && !hasBookmarks(node)
-      && !expires(account.nodes.nodes.get(node)?.options ?? {})
+      && account.nodes !== undefined
+      && node !== undefined
+      && name !== NS.avatarMetadata
+      && !hasBookmarks(name)
+      && !expires(node.options)
+      && !mayBeFull(node, account.nodes)
     );
   }
 
@@ -174,6 +194,17 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
       const refusal =
         owned && type === 'set' && owner === from.bare ? yield* pictureRefusal(owned, payload) : undefined;
       if (refusal !== undefined) return refusal;
+      const saved = new Element(payload.name, payload.attrs);
+      saved.children = payload.children;
+      const isWithheld =
+        owned !== undefined
+        && type === 'set'
+        && isPictureRestricted(owned)
+        && hasRoomForPicture(owned)
+        && serialize(payload).length <= host.config.documentLimit
+        && Boolean(photoIn(payload));
+      // `answered` stores the request's vCard as it is from here on.
+      if (isWithheld) payload.children = withoutPicture(payload).children;
       const given = yield* answered;
       if (owned === undefined) return given;
       if (type === 'get') {
@@ -182,7 +213,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
         const shown = yield* withPicture(owned, kept, from);
         return given instanceof Element || shown.getChild('PHOTO') !== undefined ? shown : given;
       }
-      if (!(given instanceof StanzaError)) yield* publishPicture(nodes, owned, payload, host.at);
+      if (!(given instanceof StanzaError)) yield* publishPicture(nodes, owned, saved, host.at);
       return given;
     });
   }

@@ -1,24 +1,35 @@
 /** One profile for new and old clients: new ones publish a vCard4 at a node, old ones save a vCard. A field of the
  *  node's item replaces those of its kind in the vCard, and only the node's readers see it. Spec: XEP-0292, XEP-0054.
- *  Not here: how the two are joined (profile.ts), the picture (../pep/avatars.ts). @module */
+ *  Not here: how the two are joined (profile.ts) and stored (stored.ts), the picture (../pep/avatars.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import type { Feature, Host, IqAnswer, IqHandler, IqRequest } from '../../../kernel/feature.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
 import { parseJid } from '../../../stanzas/jid.ts';
-import { childElements, childIn, ownChildren } from '../../../stanzas/stanza.ts';
+import { childElements, ownChildren } from '../../../stanzas/stanza.ts';
 import { ask, isTask, type Task } from '../../../store/task.ts';
 import { invariant } from '../../../support/invariant.ts';
 import { NS } from '../../../xml/namespaces.ts';
 import { serialize } from '../../../xml/writer.ts';
-import { readingRefusal } from '../../pubsub/access.ts';
+import { hasAccess, isPublic, readingRefusal } from '../../pubsub/access.ts';
+import { inTurn } from '../../pubsub/turns.ts';
+import { kernelOf } from '../kernel-of.ts';
 import { nodesOf, type Owned } from '../pep/account-nodes.ts';
-import { updated, VCARD4, withoutReplaced, withProperties } from './profile.ts';
+import {
+  sameAsIn,
+  updated,
+  VCARD4,
+  VCARD4_NODE as NODE,
+  withChildren,
+  withoutReplaced,
+  withProperties,
+} from './profile.ts';
+import { documents, emptyVcard, followNode, readVcard, restrictedFields, writeFields } from './stored.ts';
 
-const NODE = 'urn:xmpp:vcard4';
+const ITEM = 'current';
 
-/** The requests that replace or remove the item. */
-const changes = ['publish', 'retract', 'purge', 'delete'];
+/** The requests that change the item, or who may read it. */
+const changes = ['publish', 'retract', 'purge', 'delete', 'configure', 'affiliations'];
 
 /** The conversion. It comes before the extension `pep`, whose requests it passes on. */
 export const vcardConversion: Feature = {
@@ -35,7 +46,10 @@ export const vcardConversion: Feature = {
   vcard: (host, request, answered) =>
     nodesOf(host).with(ownerOf(request), (owned) => {
       if (owned === undefined) return answered;
-      return request.type === 'get' ? read(owned, request, answered) : save(host, owned, request, answered);
+      if (request.type === 'get') return read(owned, request, answered);
+      const { from, payload } = request;
+      const isTaken = from.bare === owned.account.jid && serialize(payload).length <= host.config.documentLimit;
+      return isTaken ? alone(host, owned, save(host, owned, request, answered)) : answered;
     }),
 };
 
@@ -63,40 +77,54 @@ function* itemOf({ account, collection }: Owned): Task<{ id: string; vcard4: Ele
   return last && vcard4?.name === 'vcard' && vcard4.attrs.xmlns === VCARD4 ? { id: last.item.id, vcard4 } : undefined;
 }
 
-const documentOf = ({ account }: Owned) => ({ account: account.jid, space: NS.vcardTemp, key: '' });
-
-function* storedVcardOf(owned: Owned): Task<Element | undefined> {
-  const xml = yield* ask({ op: 'document.read', ...documentOf(owned) });
-  return xml === null ? undefined : parse(xml);
+function isRestricted({ collection }: Owned): boolean {
+  const node = collection.nodes.get(NODE);
+  return node !== undefined && !isPublic(node);
 }
+
+/** Changes of the profile take turns, since each decides by the node what the vCard may have. No node has this name. */
+const alone = (host: Host, { collection }: Owned, work: Task<IqAnswer>): Task<IqAnswer> =>
+  inTurn(
+    kernelOf(host),
+    collection,
+    `${NODE}\0`,
+    () => true,
+    () => work,
+  );
 
 function* read(owned: Owned, { from }: IqRequest, answered: Task<IqAnswer>): Task<IqAnswer> {
   const given = yield* answered;
   const item = yield* itemOf(owned);
   if (item === undefined) return given;
+  const restricted = yield* restrictedFields(owned.account.jid, item.vcard4);
   const { nodes, relationOf } = owned.collection;
   if (readingRefusal(nodes.get(NODE), relationOf(from), from) !== undefined)
     return given instanceof Element ? withoutReplaced(given, item.vcard4, undefined) : given;
-  return withProperties(given instanceof Element ? given : new Element('vCard', { xmlns: NS.vcardTemp }), item.vcard4);
+  const vcard = given instanceof Element ? given : emptyVcard();
+  const fields = childElements(withoutReplaced(vcard, item.vcard4, undefined));
+  return withProperties(restricted.length === 0 ? vcard : withChildren(vcard, [...restricted, ...fields]), item.vcard4);
 }
 
 /** Publishes first, so that a refused vCard changes nothing. Where no item would hide the vCard's fields, it is kept
  *  also if the node can't take them. */
-function* save(host: Host, owned: Owned, { from, payload }: IqRequest, answered: Task<IqAnswer>): Task<IqAnswer> {
-  const isTaken = from.bare === owned.account.jid && serialize(payload).length <= host.config.documentLimit;
-  if (!isTaken) return yield* answered;
+function* save(host: Host, owned: Owned, { payload }: IqRequest, answered: Task<IqAnswer>): Task<IqAnswer> {
   const item = yield* itemOf(owned);
   const vcard4 = updated(item?.vcard4, payload);
   const isChanged = serializeChildren(vcard4) !== serializeChildren(item?.vcard4);
   const published = isChanged ? yield* publish(host, owned, vcard4, item?.id) : null;
-  return item !== undefined && published instanceof StanzaError ? published : yield* answered;
+  if (published instanceof StanzaError && (item !== undefined || isRestricted(owned))) return published;
+  const restricted = isRestricted(owned) ? sameAsIn(payload, vcard4) : [];
+  yield* writeFields(owned.account.jid, documents.restricted, restricted);
+  // `answered` stores the request's vCard as it is from here on.
+  payload.children = payload.children.filter((child) => typeof child === 'string' || !restricted.includes(child));
+  return yield* answered;
 }
 
 const serializeChildren = (element: Element | undefined): string =>
   (element ? childElements(element) : []).map((child) => serialize(child)).join('');
 
 /** A new node is open, because everybody could read the vCard. */
-function publish(host: Host, { account, collection }: Owned, vcard4: Element, id = 'current'): Task<IqAnswer> {
+function publish(host: Host, { account, collection }: Owned, vcard4: Element, id = ITEM): Task<IqAnswer> {
   const payload = new Element('pubsub', { xmlns: NS.pubsub });
   payload.c('publish', { node: NODE }).c('item', { id }).cnode(vcard4);
   if (!collection.nodes.has(NODE)) {
@@ -112,28 +140,40 @@ function publish(host: Host, { account, collection }: Owned, vcard4: Element, id
 function answerForNode(host: Host, request: IqRequest): Task<IqAnswer> {
   return nodesOf(host).with(ownerOf(request), function* (owned) {
     const [action] = childElements(request.payload);
-    if (owned !== undefined && action !== undefined) {
-      if (request.type === 'get' && action.name === 'items') yield* publishStored(host, owned);
-      else if (request.type === 'set' && changes.includes(action.name) && request.from.bare === owned.account.jid)
-        yield* removeReplaced(owned, action);
-    }
-    return yield* askPep(host, request);
+    if (owned === undefined || action === undefined) return yield* askPep(host, request);
+    if (request.type === 'set' && changes.includes(action.name) && mayChange(owned, request))
+      return yield* alone(host, owned, change(host, owned, request, action));
+    const isRead = request.type === 'get' && action.is('items') && request.payload.attrs.xmlns === NS.pubsub;
+    const vcard4 = isRead ? yield* unpublishedOf(owned) : undefined;
+    if (vcard4 === undefined) return yield* askPep(host, request);
+    const answer = new Element('pubsub', { xmlns: NS.pubsub });
+    const items = answer.c('items', { node: NODE });
+    if (ownChildren(action, 'item').length === 0 || namesItem(action)) items.c('item', { id: ITEM }).cnode(vcard4);
+    return answer;
   });
 }
 
-/** A vCard that was saved or imported without the conversion is published when somebody first asks for it. */
-function* publishStored(host: Host, owned: Owned): Task {
-  const vcard = owned.collection.nodes.has(NODE) ? undefined : yield* storedVcardOf(owned);
-  const vcard4 = vcard && updated(undefined, vcard);
-  if (vcard4?.children.length && !owned.collection.nodes.has(NODE)) yield* publish(host, owned, vcard4);
+const namesItem = (action: Element): boolean => ownChildren(action, 'item').some(({ attrs }) => attrs.id === ITEM);
+
+function mayChange({ account, collection: { nodes, relationOf } }: Owned, { from }: IqRequest): boolean {
+  const node = nodes.get(NODE);
+  return node === undefined ? from.bare === account.jid : hasAccess(node, relationOf(from), from);
 }
 
-/** Takes out of the stored vCard what the item has replaced. It would be shown again once the item lacks its kind. */
-function* removeReplaced(owned: Owned, action: Element): Task {
-  const item = yield* itemOf(owned);
-  const vcard = item && (yield* storedVcardOf(owned));
-  if (item === undefined || vcard === undefined) return;
-  const [published] = action.name === 'publish' ? ownChildren(action, 'item') : [];
-  const kept = withoutReplaced(vcard, item.vcard4, published && childIn(published, 'vcard', VCARD4));
-  if (kept !== vcard) yield* ask({ op: 'document.write', ...documentOf(owned), xml: serialize(kept) });
+/** Without a node, a vCard that was imported, or saved without the conversion, is shown in the place of its item. */
+function* unpublishedOf({ account, collection: { nodes } }: Owned): Task<Element | undefined> {
+  const vcard = nodes.has(NODE) ? undefined : yield* readVcard(account.jid, documents.public);
+  const vcard4 = vcard && updated(undefined, vcard);
+  return vcard4?.children.length && !nodes.has(NODE) ? vcard4 : undefined;
+}
+
+/** The stored vCard follows only a request that has succeeded. */
+function* change(host: Host, owned: Owned, request: IqRequest, action: Element): Task<IqAnswer> {
+  const unpublished = yield* unpublishedOf(owned);
+  const former = unpublished ?? (yield* itemOf(owned))?.vcard4;
+  const isRemoval = action.name === 'retract' ? namesItem(action) : ['purge', 'delete'].includes(action.name);
+  const answer = unpublished !== undefined && isRemoval ? null : yield* askPep(host, request);
+  if (answer instanceof StanzaError) return answer;
+  yield* followNode(owned.account.jid, former, (yield* itemOf(owned))?.vcard4, !isRestricted(owned));
+  return answer;
 }

@@ -2,6 +2,7 @@
  *  profile is kept (conversion.ts), the picture (../pep/avatars.ts). @module */
 import { Element } from 'ltx';
 import { ownChildren, ownText } from '../../../stanzas/stanza.ts';
+import { tel, xmpp, type Scheme } from './uris.ts';
 
 /** A kind of field that both formats have. */
 interface Kind {
@@ -11,8 +12,10 @@ interface Kind {
   readonly property: string;
   /** By the children of the property, the children of the old element. An empty name stands for its own text. */
   readonly values: Readonly<Record<string, string>>;
-  /** The scheme that makes a URI of the old text. */
-  readonly scheme?: string;
+  /** What makes a URI of the old text. */
+  readonly scheme?: Scheme;
+  /** Whether a text without a URI may be written as text (RFC 6350 §6.4.1). */
+  readonly takesText?: true;
   /** The types that the old format has as empty elements. */
   readonly types?: readonly string[];
 }
@@ -35,13 +38,14 @@ const kinds: readonly Kind[] = [
   // Clients show DESC as the text about a user, so it is the first choice for a note.
   { old: 'DESC', property: 'note', values: { text: '' } },
   { old: 'NOTE', property: 'note', values: { text: '' } },
-  { old: 'JABBERID', property: 'impp', values: { uri: '' }, scheme: 'xmpp:' },
+  { old: 'JABBERID', property: 'impp', values: { uri: '' }, scheme: xmpp },
   { old: 'EMAIL', property: 'email', values: { text: 'USERID' }, types: places },
   {
     old: 'TEL',
     property: 'tel',
     values: { uri: 'NUMBER' },
-    scheme: 'tel:',
+    scheme: tel,
+    takesText: true,
     types: [...places, 'voice', 'fax', 'cell', 'video', 'pager'],
   },
   {
@@ -64,16 +68,20 @@ const kinds: readonly Kind[] = [
 export function propertyOf(field: Element): Element | undefined {
   const kind = field.attrs.xmlns === undefined ? kinds.find(({ old }) => old === field.name) : undefined;
   if (kind === undefined) return undefined;
-  const { values, scheme = '', types = [] } = kind;
+  const { values, types = [] } = kind;
   const texts = Object.entries(values)
     .map(([name, old]) => ({ name, text: old === '' ? field.getText() : ownText(field, old) }))
-    .filter(({ text }) => text.trim() !== '');
+    .filter(({ text }) => text.trim() !== '')
+    .flatMap(({ name, text }) => {
+      const value = kind.scheme === undefined ? text : kind.scheme.uriOf(text);
+      return value !== undefined ? { name, text: value } : kind.takesText ? { name: 'text', text } : [];
+    });
   if (texts.length === 0) return undefined;
   const property = new Element(kind.property);
   const own = types.filter((type) => ownChildren(field, type.toUpperCase()).length > 0);
   const list = own.length === 0 ? undefined : property.c('parameters').c('type');
   for (const type of own) list?.c('text').t(type);
-  for (const { name, text } of texts) property.c(name).t(scheme + text);
+  for (const { name, text } of texts) property.c(name).t(text);
   return property;
 }
 
@@ -96,9 +104,11 @@ export function fieldOf(property: Element): Element | undefined {
 }
 
 /** The old format has one text where vCard4 may have several. A date or a number may also be given as free text. */
-function valueIn(property: Element, name: string, { scheme = '', values }: Kind): string {
+function valueIn(property: Element, name: string, { scheme, takesText, values }: Kind): string {
   const textsOf = (child: string): string[] => ownChildren(property, child).map((value) => value.getText());
-  const own = textsOf(name).flatMap((text) => (text.startsWith(scheme) ? text.slice(scheme.length) : []));
+  if (scheme !== undefined)
+    return textsOf(name).flatMap((uri) => scheme.textOf(uri) ?? [])[0] ?? (takesText && textsOf('text')[0]) ?? '';
+  const own = textsOf(name);
   const isSingle = Object.keys(values).length === 1;
   return (own.length === 0 && isSingle ? textsOf('text') : own).filter((text) => text !== '').join(', ');
 }

@@ -7,6 +7,8 @@ import { serialize } from '../../../xml/writer.ts';
 import { fieldOf, propertyOf } from './fields.ts';
 
 export const VCARD4 = 'urn:ietf:params:xml:ns:vcard-4.0';
+/** The node that has an account's vCard4. */
+export const VCARD4_NODE = 'urn:xmpp:vcard4';
 
 /** A field and a property that say the same have the same key. One that the other format lacks has none. */
 function keyOfProperty(property: Element | undefined): string | undefined {
@@ -15,7 +17,8 @@ function keyOfProperty(property: Element | undefined): string | undefined {
 }
 const keyOfField = (field: Element): string | undefined => keyOfProperty(propertyOf(field));
 
-function withChildren({ name, attrs }: Element, children: readonly Element[]): Element {
+/** A copy of an element with other children. */
+export function withChildren({ name, attrs }: Element, children: readonly Element[]): Element {
   const element = new Element(name, attrs);
   element.children = [...children];
   return element;
@@ -46,6 +49,12 @@ export function withoutReplaced(vcard: Element, vcard4: Element, current: Elemen
   const keys = new Set(sharedIn(current).map(keyOfProperty));
   const stays = (field: Element): boolean => !names.has(propertyOf(field)?.name ?? '') || keys.has(keyOfField(field));
   return childElements(vcard).every(stays) ? vcard : withChildren(vcard, childElements(vcard).filter(stays));
+}
+
+/** The fields of an old vCard that say the same as a property of a vCard4. */
+export function sameAsIn(vcard: Element, vcard4: Element | undefined): Element[] {
+  const keys = new Set(sharedIn(vcard4).map(keyOfProperty));
+  return childElements(vcard).filter((field) => keys.has(keyOfField(field)));
 }
 
 /** An old vCard with all that it can express of a vCard4. A field that says the same stays as it was saved. */

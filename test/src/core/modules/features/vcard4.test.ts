@@ -41,8 +41,8 @@ async function newView(reader = romeo) {
 
 const name = ['<FN>Juliet</FN>', '<fn><text>Juliet</text></fn>'] as const;
 const phone = [
-  '<TEL><HOME/><CELL/><NUMBER>+39 045 1</NUMBER></TEL>',
-  '<tel><parameters><type><text>home</text><text>cell</text></type></parameters><uri>tel:+39 045 1</uri></tel>',
+  '<TEL><HOME/><CELL/><NUMBER>+39-045-1</NUMBER></TEL>',
+  '<tel><parameters><type><text>home</text><text>cell</text></type></parameters><uri>tel:+39-045-1</uri></tel>',
 ] as const;
 const pairs = [
   name,
@@ -56,6 +56,9 @@ const pairs = [
   ['<URL>https://capulet.lit/</URL>', '<url><uri>https://capulet.lit/</uri></url>'],
   ['<DESC>Of Verona</DESC>', '<note><text>Of Verona</text></note>'],
   ['<JABBERID>j@capulet.lit</JABBERID>', '<impp><uri>xmpp:j@capulet.lit</uri></impp>'],
+  ['<JABBERID>ü?#%@capulet.lit/a b</JABBERID>', '<impp><uri>xmpp:%C3%BC%3F%23%25@capulet.lit/a%20b</uri></impp>'],
+  ['<TEL><NUMBER>+39 045 2</NUMBER></TEL>', '<tel><text>+39 045 2</text></tel>'],
+  ['<TEL><NUMBER>045-3</NUMBER></TEL>', '<tel><text>045-3</text></tel>'],
   ['<EMAIL><USERID>j@capulet.lit</USERID></EMAIL>', '<email><text>j@capulet.lit</text></email>'],
   ['<ADR><LOCALITY>Verona</LOCALITY></ADR>', '<adr><locality>Verona</locality></adr>'],
 ] as const;
@@ -149,21 +152,83 @@ test("a stranger's vCard is not published for her", async () => {
 test('a vCard that the node cannot take is kept whole, or refused if an item would hide it', async () => {
   const long = `<DESC>${'x'.repeat(300)}</DESC>`;
   await start({ pubsub: { limits: { itemCharacters: 200 } } });
-  expect([await save(long), await oldView(), await newView()]).toEqual([[], long, undefined]);
+  expect([await save(long), await oldView()]).toEqual([[], long]);
   await save(name[0]);
   expect(await save(long + onlyOld[0])).toContain('payload-too-big');
   expect([await oldView(), await newView()]).toEqual(name);
   await start({ pubsub: { limits: { nodes: 1 } } });
   await ask(juliet, 'set', publishing('diary', 'one', 'text'));
-  expect([await save(name[0]), await oldView(), await newView()]).toEqual([[], name[0], undefined]);
+  expect([await save(name[0]), await oldView(), await newView()]).toEqual([[], ...name]);
 });
 
-test('an earlier edition converts nothing, and its vCard is published at the first request after an upgrade', async () => {
+test('a vCard that was saved without the conversion is shown as an item, and the read creates nothing', async () => {
   await start({ edition: '0.9' });
   await save(name[0]);
   expect(await newView()).toBeUndefined();
   await start({}, world.store);
   expect(await newView()).toBe(name[1]);
+  expect(await world.store.perform({ op: 'node.list', owner: JULIET } as never)).toEqual([]);
+  expect(await publish(phone[1], 'presence')).toEqual([]);
+  expect([await oldView(), await oldView(juliet)]).toEqual(['', phone[0]]);
+});
+
+test('the item that stands for such a vCard can be retracted', async () => {
+  await start({ edition: '0.9' });
+  await save(name[0] + onlyOld[0]);
+  await start({}, world.store);
+  const retract = (id: string) => pubsub(`<retract node="${NODE}"><item id="${id}"/></retract>`);
+  expect((await ask(romeo, 'set', retract('current'), JULIET)).errors).not.toEqual([]);
+  expect((await ask(juliet, 'set', retract('other'))).errors).toEqual(['item-not-found']);
+  expect(await newView()).toBe(name[1]);
+  expect((await ask(juliet, 'set', retract('current'))).errors).toEqual([]);
+  expect([await oldView(), await newView()]).toEqual([onlyOld[0], undefined]);
+});
+
+test.each([
+  ['XMPP:j%C3%BC@capulet.lit?message;body=hi#x', '<JABBERID>jü@capulet.lit</JABBERID>'],
+  ['xmpp://guest@verona.lit/j@capulet.lit', '<JABBERID>j@capulet.lit</JABBERID>'],
+  ['xmpp:j@capulet.lit/%00', ''],
+  ['xmpp:%ff@capulet.lit', ''],
+])('an old client is shown %s as "%s" (RFC 5122 §2)', async (uri, field) => {
+  await start();
+  await publish(`<impp><uri>${uri}</uri></impp>`);
+  expect(await oldView()).toBe(field);
+});
+
+const stored = async () =>
+  inner(
+    parse(
+      (await world.store.perform({ op: 'document.read', account: JULIET as never, space: NS.vcardTemp, key: '' }))!,
+    ),
+  );
+const restrict =
+  `<pubsub xmlns="${NS.pubsubOwner}"><configure node="${NODE}">`
+  + `${options({ access_model: 'presence' }, 'node_config')}</configure></pubsub>`;
+
+test.each(['before', 'after'])(
+  'a node that is restricted %s a save leaves no field in the stored vCard',
+  async (when) => {
+    await start();
+    const [fields, mood] = [phone[0] + onlyOld[1], onlyOld[0]];
+    if (when === 'before') await publish(phone[1], 'presence');
+    await save(fields + mood);
+    if (when === 'after') expect((await ask(juliet, 'set', restrict)).errors).toEqual([]);
+    expect([await stored(), await oldView(), await oldView(juliet)]).toEqual([mood, mood, fields + mood]);
+    await publish(phone[1], 'presence');
+    expect(await oldView(juliet)).toBe(phone[0] + mood!);
+    await publish('<org><text>Guild</text></org>', 'presence');
+    expect(await oldView(juliet)).not.toContain('Silk');
+  },
+);
+
+test.each([
+  ['a publication', pubsub(`<publish node="${NODE}"><item id="current"/></publish>`)],
+  ['a retraction', pubsub(`<retract node="${NODE}"><item id="other"/></retract>`)],
+])('%s that is refused leaves the vCard as it was', async (_, request) => {
+  await start();
+  await save(name[0] + onlyOld[1]);
+  expect((await ask(juliet, 'set', request)).errors).not.toEqual([]);
+  expect(await oldView()).toBe(name[0] + onlyOld[1]!);
 });
 
 test('of two profiles from before the upgrade, the vCard keeps the kinds that the item lacks', async () => {

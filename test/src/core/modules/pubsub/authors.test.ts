@@ -137,6 +137,16 @@ describe.each(['pubsub.localhost', 'juliet@localhost'])('at %s', (to) => {
     expect(events.map(({ jid, subscription }) => `${jid} ${subscription}`)).toEqual(heard);
   });
 
+  test('an item outlasts a clock that is ahead for a moment', async () => {
+    await create({ item_expire: '86400' });
+    await set(nurse, publishing('n', '1', 'a'));
+    world.feed({ type: 'clock.checked', limit: world.now });
+    world.now += 86_400_000;
+    expect(await items()).toEqual([]);
+    world.now -= 86_400_000;
+    expect(await items()).toEqual(['1:a']);
+  });
+
   test('an expired item is shown nowhere, leaves the store, and frees its id and its place', async () => {
     await create({ item_expire: '60', max_items: '2' });
     await set(nurse, publishing('n', '1', 'a'));

@@ -207,3 +207,31 @@ test.for([
   expect((await ask(juliet, 'set', saving.replace('<PHOTO>', '<FN>J</FN><PHOTO>'))).errors).toHaveLength(1);
   expect(await readByRomeo()).toBe(card);
 });
+
+const cardWith = (photo: string): string => `<vCard xmlns="vcard-temp"><FN>Juliet</FN><PHOTO>${photo}</PHOTO></vCard>`;
+
+test.each(['before', 'after'])(
+  'nodes that are restricted %s a save leave no picture in the stored vCard',
+  async (when) => {
+    if (when === 'before') await publish(false);
+    await ask(juliet, 'set', cardWith(`<BINVAL>${picture}</BINVAL>`));
+    const form = options({ access_model: 'presence' }, 'node_config');
+    const restrict = `<pubsub xmlns="${NS.pubsubOwner}"><configure node="${NS.avatarData}">${form}</configure></pubsub>`;
+    if (when === 'after') await ask(juliet, 'set', restrict);
+    const document = { account: 'juliet@localhost' as never, space: NS.vcardTemp, key: '' };
+    expect(await world.store.perform({ op: 'document.read', ...document })).not.toContain(picture);
+    expect(photoIn((await ask(juliet, 'get', card)).answer)).toBe(picture);
+  },
+);
+
+test('a retraction that is refused leaves the picture of the vCard', async () => {
+  await publish();
+  await ask(juliet, 'set', cardWith('<EXTVAL>https://capulet.lit/j.png</EXTVAL>'));
+  const { errors } = await ask(
+    juliet,
+    'set',
+    pubsub(`<retract node="${NS.avatarMetadata}"><item id="other"/></retract>`),
+  );
+  expect(errors).toEqual(['item-not-found']);
+  expect(String((await ask(juliet, 'get', card)).answer)).toContain('j.png');
+});
