@@ -45,6 +45,11 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
   },
   {
     kind: 'elsewhere',
+    reason: 'a simulated jump of the clock stands for one that has lasted, so that data expires',
+    names: ['clock.checked'],
+  },
+  {
+    kind: 'elsewhere',
     reason: 'needs a program that tells a core twice to stop',
     names: ['shutdown: moving.closing / restart.requested', 'shutdown: moving.closed / restart.requested'],
   },

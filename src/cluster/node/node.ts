@@ -68,6 +68,7 @@ export class Node implements Core {
   #groups: WantedGroups | undefined;
   /** The last order that blocked domains; likewise. */
   #blocked: AnyOrder | undefined;
+  #clockChecked: AnyOrder | undefined;
   /** The keys that have changed since the start, which new homes are given too. */
   #config: ReloadableConfig | undefined;
 
@@ -249,6 +250,9 @@ export class Node implements Core {
       case 'domains.blocked':
         this.#blocked = told;
         return this.#hosted.forEach((hosted) => hosted.feed(told));
+      case 'clock.checked':
+        this.#clockChecked = told;
+        return this.#hosted.forEach((hosted) => hosted.feed(told));
       case 'config.changed':
         this.#config = { ...this.#config, ...told.config };
         return this.#hosted.forEach((hosted) => hosted.feed(told));
@@ -321,6 +325,7 @@ export class Node implements Core {
       hosted.feed({ type: 'groups.changed', groups, ...(names && { names: { ...names } }) });
     }
     if (this.#blocked !== undefined) hosted.feed(this.#blocked);
+    if (this.#clockChecked !== undefined) hosted.feed(this.#clockChecked);
     hosted.open();
   }
 

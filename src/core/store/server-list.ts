@@ -19,6 +19,12 @@ export const passwordLinkNode = 'urn:waystate:password-links';
 /** The node that has the times at which accounts were removed. */
 export const removalNode = 'urn:waystate:removals';
 
+/** The node of what imports have noted. */
+export const importNode = 'urn:waystate:import';
+
+/** The node that has the last reading of the clock. */
+export const clockNode = 'urn:waystate:clock';
+
 /** As `most`, this drops no item, and spares the store from counting them at each write. */
 export const unbounded = 2 ** 31 - 1;
 

@@ -149,6 +149,7 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'config.changed': () => 'the operator reloads the configuration',
   'password.changed': ({ account, isDisabled }) =>
     (isDisabled === true ? `the operator disables ${account}` : `the operator gives ${account} another password`),
+  'clock.checked': () => 'the clock has been checked',
   'siblings.drained': () => 'the clients of the other domains have left',
   'server.starting': () => 'the server is starting',
   'server.stopped': () => 'the server has stopped',

@@ -37,6 +37,8 @@ interface Dependencies {
   readonly log: Log;
   readonly metrics?: Metrics;
   readonly clock?: () => number;
+  /** The time by which files expire; `clock` unless given. */
+  readonly expiryTime?: () => number;
 }
 
 /** The interval between two removals of old files. */
@@ -128,8 +130,9 @@ export class FileHandler {
 
   /** Removes the files that have expired. */
   tidy(): Promise<void> {
+    const { expiryTime = this.#clock } = this.#dependencies;
     return this.#attempt(
-      () => this.#storage.tidy(lastGoneDay(this.#clock(), this.#allowance.time), this.#stop.signal),
+      () => this.#storage.tidy(lastGoneDay(expiryTime(), this.#allowance.time), this.#stop.signal),
       'old files could not be removed',
     );
   }

@@ -3,8 +3,15 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { groupNodes } from '../../core/accounts/group-entries.ts';
-import { auditNode, componentAuditNode, passwordLinkNode, removalNode } from '../../core/store/server-list.ts';
-import { programAuditNode } from '../../core/store/server-list.ts';
+import {
+  auditNode,
+  clockNode,
+  componentAuditNode,
+  importNode,
+  passwordLinkNode,
+  programAuditNode,
+  removalNode,
+} from '../../core/store/server-list.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { Addresses } from './addresses.ts';
 import { own } from './owner.ts';
@@ -77,7 +84,7 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   for (const [name, change] of Object.entries(functions))
     database.function(name, { deterministic: true }, (text) => change(String(text)));
   const auditNodes = [auditNode, componentAuditNode, programAuditNode];
-  for (const node of [...auditNodes, passwordLinkNode, removalNode, groupNodes.entries])
+  for (const node of [...auditNodes, passwordLinkNode, removalNode, groupNodes.entries, importNode, clockNode])
     mergeLists(database, node, from, to);
   refuseTaken(database);
   const change = (sql: string): number => Number(database.prepare(sql).run().changes);

@@ -3,7 +3,7 @@
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Module } from '../../kernel/modules.ts';
 import { perCore } from '../../kernel/per-core.ts';
-import { forever, pauseAfter, retentionOf } from '../../config/retention.ts';
+import { expiryTime, forever, pauseAfter, retentionOf } from '../../config/retention.ts';
 import { PRE_AUTH } from '../../store/shards.ts';
 import { isWaiting } from '../../stanzas/time.ts';
 
@@ -26,7 +26,7 @@ function tidy(kernel: Kernel): void {
   if (archive === undefined || isWaiting(at, nextOf(kernel).at, PAUSE) || home?.shard === PRE_AUTH) return;
   nextOf(kernel).at = at + PAUSE;
   kernel.cancelTimer(TIMER);
-  if (archive.time !== forever) expire(kernel, at - retentionOf(kernel.config));
+  if (archive.time !== forever) expire(kernel, expiryTime(kernel) - retentionOf(kernel.config));
 }
 
 /** Goes on until nothing is left, a later expiry takes over, or the core stops: the next core finds the rest. */

@@ -4,7 +4,7 @@
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Module } from '../../kernel/modules.ts';
-import { pauseAfter } from '../../config/retention.ts';
+import { expiryTime, pauseAfter } from '../../config/retention.ts';
 import { PRE_AUTH } from '../../store/shards.ts';
 import { askAccountPage } from '../../store/account-pages.ts';
 import type { OfflineMessage } from '../../store/store.ts';
@@ -71,7 +71,7 @@ class OfflineExpiry {
     for (const [index, account] of accounts.entries())
       if (heads[index]?.messages.some((head) => !this.#isRecent(head))) {
         yield* unlessFailed(this.#expire(account));
-        yield* this.#kernel.modules.afterExpiry?.(account, this.#kernel.at - this.#keptMs) ?? [];
+        yield* this.#kernel.modules.afterExpiry?.(account, expiryTime(this.#kernel) - this.#keptMs) ?? [];
       }
   }
 
@@ -99,7 +99,7 @@ class OfflineExpiry {
   }
 
   #isOld({ at }: OfflineMessage): boolean {
-    return at < this.#kernel.at - this.#keptMs;
+    return at < expiryTime(this.#kernel) - this.#keptMs;
   }
 
   /** Whether the search ends at a message. One from a clock that was ahead must not protect those behind it. */

@@ -5,6 +5,7 @@ import { stepMissed } from '../../../../machines/account/missed.ts';
 import type { MissedEvent } from '../../../../machines/account/missed.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { expiryTime } from '../../config/retention.ts';
 import type { Position, Unread } from '../../state/parcel.ts';
 import { Conversation, keyOf } from './conversation.ts';
 import { isReported } from './reported.ts';
@@ -161,7 +162,7 @@ export class Conversations {
     if (this.#kernel.at - this.#oldestAt <= KEPT_MS) return;
     this.#oldestAt = Infinity;
     for (const each of this.#all.values()) {
-      if (this.#kernel.at - each.at > KEPT_MS) this.advance(each, { type: 'conversation.expired' });
+      if (expiryTime(this.#kernel) - each.at > KEPT_MS) this.advance(each, { type: 'conversation.expired' });
       else this.#oldestAt = Math.min(this.#oldestAt, each.at);
     }
   }

@@ -4,6 +4,7 @@
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { RoomLimits } from '../../config/config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { expiryTime } from '../../config/retention.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { RoomListing, RoomRecord } from '../../store/store.ts';
 import { ask, type Task } from '../../store/task.ts';
@@ -82,7 +83,7 @@ export class Tombstones {
   }
 
   #isExpired({ destroyed }: Tombstone): boolean {
-    return this.#kernel.at - destroyed.at >= RESERVED_MS;
+    return expiryTime(this.#kernel) - destroyed.at >= RESERVED_MS;
   }
 
   /** Removes the tombstones that have expired, and the oldest beyond the limits. */

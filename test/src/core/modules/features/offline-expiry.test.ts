@@ -97,3 +97,12 @@ test('a slow store gets pauses, and a stop ends the sweep', async () => {
   world.feed({ type: 'server.stopping' });
   expect([await sweep(), world.timers.has(TIMER), world.core.census().requests]).toEqual([0, false, 0]);
 });
+
+test('a time beyond the limit of the checked clock deletes nothing more', async () => {
+  const { world, sweep } = await worldWith({ juliet: [8, 1] });
+  world.feed({ type: 'clock.checked', limit: world.now });
+  world.now += 400 * DAY;
+  expect(await sweep()).toBe(1);
+  world.feed({ type: 'clock.checked', limit: world.now });
+  expect(await sweep()).toBe(1);
+});

@@ -1,0 +1,35 @@
+/** A whole server whose clock is a year ahead for a moment. @module */
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { chat, drain, embedded, temporaryFolder, until } from './embedded.ts';
+
+const DAY = 86_400_000;
+
+test.each(['while it runs', 'at its start'])('%s, it keeps its archive and its files', async (moment) => {
+  const data = temporaryFolder();
+  const file = join(data, 'files', String(Math.floor(Date.now() / DAY)), 'picture');
+  mkdirSync(join(file, '..'), { recursive: true });
+  writeFileSync(file, 'a picture');
+  const ports = { c2s: 0, c2sTls: false, http: 0, https: false } as const;
+  const start = () => embedded({ data, ports, auth: { iterations: 4_096 } });
+  let running = await start();
+  await running.server.accounts.create('juliet', 'secret');
+  const romeo = await running.online('romeo');
+  romeo.send(chat('juliet', 'farewell'));
+  await drain(romeo);
+
+  if (moment === 'at its start') await running.server.stop();
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 365 * DAY, shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
+  if (moment === 'at its start') running = await start();
+  await drain(await running.online('nurse'));
+  await running.server.stop();
+  vi.useRealTimers();
+
+  const juliet = await (await start()).online('juliet');
+  juliet.send(`<iq id="archive" type="set"><query xmlns="${NS.archive}"/></iq>`);
+  expect(String(await until(juliet, NS.archive))).toContain('farewell');
+  expect(existsSync(file)).toBe(true);
+});
