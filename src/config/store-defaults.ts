@@ -1,6 +1,7 @@
-/** The defaults that depend on which release has created the store (decision 0040). The schema has none for these keys.
+/** The defaults that depend on the store: on which release has created it (decision 0040), and on what was imported.
  *  @module */
 import type { StoreOrigin } from '../core/store/origin.ts';
+import { defaults as usual } from './config-schema.ts';
 import type { Config } from './config.ts';
 
 /** Fills in the keys that a configuration leaves to its store. */
@@ -8,3 +9,15 @@ export const withStoreDefaults = (config: Config, { defaults }: StoreOrigin): Co
   ...config,
   strangersMayAsk: config.strangersMayAsk ?? defaults >= 1,
 });
+
+/** Whether `archive.days` is only the default. A program may have changed it in a configuration that it has loaded. */
+export const hasDefaultRetention = (config: Pick<Config, 'archive'>): boolean =>
+  config.archive?.days === usual.archive.days && !('setsArchiveDays' in config);
+
+/** Keeps all messages of a store with imported history, unless the operator has chosen a time. Uploads keep their own default. */
+export function withOldHistory(config: Config): Config {
+  const { archive, files } = config;
+  if (archive === undefined || !hasDefaultRetention(config)) return config;
+  const ofFiles = files && { files: { ...files, days: files.days ?? archive.days } };
+  return { ...config, archive: { ...archive, days: false }, ...ofFiles };
+}

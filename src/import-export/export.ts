@@ -5,12 +5,17 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../core/accounts/disabled.ts';
 import { ArchiveIds } from '../core/archive/ids.ts';
 import { subscriptionOf } from '../core/state/privacy-list.ts';
+import { avatarNodes, withoutPicture } from '../core/modules/features/pep/avatars.ts';
+import { VCARD4_NODE, withoutReplaced } from '../core/modules/features/vcard4/profile.ts';
+import { isPublic } from '../core/modules/pubsub/access.ts';
+import { restored } from '../core/modules/pubsub/nodes.ts';
 import { optionsForm, usualOptions } from '../core/modules/pubsub/options.ts';
 import { ownChildren } from '../core/stanzas/stanza.ts';
 import { stampOf } from '../core/stanzas/time.ts';
 import { keysIn } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
 import type { FullStore } from '../core/store/operations.ts';
+import type { ScramKeys } from '../core/store/store.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { attributeXml, serialize } from '../core/xml/writer.ts';
 import { pie } from './formats/namespaces.ts';
@@ -44,16 +49,23 @@ export async function* exportAccount(exported: Exported): AsyncGenerator<string>
 /** A stored stanza, which has no namespace, as an element of the export. */
 const inClient = (xml: string): string => xml.replace(/^<\w+/, `$& xmlns="${NS.client}"`);
 
+function keysXml(mechanism: string, keys: ScramKeys): string {
+  const element = new Element('scram-credentials', { xmlns: pie.scram, mechanism });
+  element.c('iter-count').t(String(keys.iterations));
+  element.c('salt').t(keys.salt);
+  element.c('server-key').t(keys.serverKey);
+  element.c('stored-key').t(keys.storedKey);
+  return serialize(element);
+}
+
+/** XEP-0227 has no mark for a disabled account. Other servers therefore get keys that no password matches, which keep
+ *  its name taken, and its own keys are inside this server's mark. */
 async function* credentials({ store, account }: Exported): AsyncGenerator<string> {
-  for (const [mechanism, keys] of Object.entries(keysIn(await store.perform({ op: 'credentials.read', account })))) {
-    const element = new Element('scram-credentials', { xmlns: pie.scram, mechanism });
-    element.c('iter-count').t(String(keys.iterations));
-    element.c('salt').t(keys.salt);
-    element.c('server-key').t(keys.serverKey);
-    element.c('stored-key').t(keys.storedKey);
-    yield serialize(element);
-  }
-  if (isDisabledMark(await store.perform(readDisabled(account)))) yield `<disabled xmlns="${pie.disabled}"/>`;
+  const all = Object.entries(keysIn(await store.perform({ op: 'credentials.read', account })));
+  const own = all.map(([mechanism, keys]) => keysXml(mechanism, keys));
+  if (!isDisabledMark(await store.perform(readDisabled(account)))) return yield* own;
+  for (const [mechanism, keys] of all) yield keysXml(mechanism, { ...keys, storedKey: keys.serverKey });
+  yield `<disabled xmlns="${pie.disabled}">${own.join('')}</disabled>`;
 }
 
 async function* roster({ store, account }: Exported): AsyncGenerator<string> {
@@ -78,9 +90,24 @@ async function* roster({ store, account }: Exported): AsyncGenerator<string> {
   }
 }
 
+/** The next server shows a vCard to everybody (XEP-0054 §3.3), so it gets nothing that a node hides here. An imported
+ *  vCard may have such fields. */
+async function publicPartOf(store: FullStore, account: BareJid, xml: string): Promise<string> {
+  const names = [VCARD4_NODE, ...avatarNodes];
+  const items = await store.perform({ op: 'item.last', owners: [account], nodes: names });
+  const hiding = items.filter(({ node, record }) => !isPublic(restored(node, record)));
+  if (hiding.length === 0) return xml;
+  let vcard = parse(xml);
+  for (const { node, item } of hiding) {
+    if (node !== VCARD4_NODE) vcard = withoutPicture(vcard);
+    else if (item.xml !== '') vcard = withoutReplaced(vcard, parse(item.xml), undefined);
+  }
+  return serialize(vcard);
+}
+
 async function* documents({ store, account, privateKeys }: Exported): AsyncGenerator<string> {
   const vcard = await store.perform({ op: 'document.read', account, space: NS.vcardTemp, key: '' });
-  if (vcard !== null) yield vcard;
+  if (vcard !== null) yield await publicPartOf(store, account, vcard);
   const privacy = await store.perform({ op: 'privacy.read', account });
   if (privacy !== null) yield privacy;
   if (privateKeys.length === 0) return;

@@ -1,6 +1,9 @@
 /** Imports the accounts and rooms of another server. The whole export is read and checked first, so a broken file
  *  changes nothing. Not here: the command and its output (src/cli/commands/import.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
+import type { Config } from '../config/config.ts';
+import { hasDefaultRetention } from '../config/store-defaults.ts';
+import { isOldHistory } from '../core/store/imported.ts';
 import type { Store } from '../core/store/store.ts';
 import { addAvatars } from './collect/avatars.ts';
 import { Collector } from './collect/collector.ts';
@@ -20,7 +23,7 @@ import type { Tally } from './tally.ts';
 
 export interface ImportOptions {
   /** The server's configuration; the advice on settings reads more of it. */
-  readonly config: {
+  readonly config: Pick<Config, 'archive'> & {
     readonly domain: string;
     readonly rooms: { readonly domain: string | false };
     readonly auth: Hashing;
@@ -82,8 +85,10 @@ export async function importFrom(path: string, { config, now, open, onProgress }
     const locked = Map.groupBy(keyless, (account) => staging.get('locked', account) ?? 'the export has no password');
     const coverage = coverageOf(plan.families);
     const hasKeys = config.ldap === undefined && [...plan.families.values()].some(({ length }) => length > 0);
+    const isKept = needs.oldest !== undefined && isOldHistory(needs.oldest, now) && hasDefaultRetention(config);
     const findings = {
       ...needs,
+      isKept,
       now,
       roomDomain: plan.roomDomain,
       family: hasKeys ? coverage.family : undefined,

@@ -43,6 +43,8 @@ export interface Findings {
   /** The time of the oldest archived message, and of the import, in milliseconds since the epoch. */
   readonly oldest: number | undefined;
   readonly now: number;
+  /** The server will keep all messages without a setting. */
+  readonly isKept: boolean;
   readonly roomDomain: string | undefined;
   /** The hash that most accounts have keys for; undefined where no login depends on keys. */
   readonly family: ScramFamily | undefined;
@@ -61,7 +63,7 @@ const dateOf = (at: number): string => new Date(at).toISOString().slice(0, 10);
 
 /** The settings that differ from a configuration. */
 export function settingsFor(findings: Findings, config: object): Setting[] {
-  const { peaks, oldest, now, roomDomain, family, groups, admins, addresses, further } = findings;
+  const { peaks, oldest, isKept, now, roomDomain, family, groups, admins, addresses, further } = findings;
   const valueOf = (key: string): unknown =>
     key.split('.').reduce<unknown>((group, name) => (group as Record<string, unknown> | undefined)?.[name], config);
   const settings: Setting[] = [];
@@ -72,11 +74,10 @@ export function settingsFor(findings: Findings, config: object): Setting[] {
   if (oldest !== undefined && typeof days === 'number' && days < forEver) {
     const [date, expiry] = [dateOf(oldest), oldest + days * 86_400_000];
     const when = expiry < now ? 'at its first start' : `on ${dateOf(expiry)}`;
-    advise(
-      'archive.days',
-      forEver,
-      `History begins on ${date}. With ${days} days the server deletes some of it ${when}.`,
-    );
+    const outlook = isKept
+      ? 'The server keeps all messages until you choose a time.'
+      : `With ${days} days the server deletes some of it ${when}.`;
+    advise('archive.days', forEver, `History begins on ${date}. ${outlook}`);
     if (valueOf('files.days') === undefined)
       advise('files.days', days, 'Otherwise uploads are kept as long as messages.');
   }

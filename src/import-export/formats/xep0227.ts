@@ -146,7 +146,9 @@ function partOf(collector: Collector, account: BareJid, start: Element): Visit {
     case `${pie.scram} scram-credentials`:
       return { take: (keys) => readKeys(collector, account, keys) };
     case `${pie.disabled} disabled`:
-      return { take: () => collector.staging.put('disabled', account, true) };
+      collector.staging.put('disabled', account, true);
+      // The keys inside replace those before it, which no password matches (../export.ts).
+      return eachChild((keys) => readKeys(collector, account, keys));
     case `${NS.roster} query`:
       return eachChild((item) => readContact(collector, account, item));
     // Prosody leaves a request in the namespace of the export.

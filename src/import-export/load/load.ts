@@ -3,6 +3,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { keyOf, occupantIdElement, occupantIdOf } from '../../core/modules/rooms/state/identifiers.ts';
 import type { ArchiveEntry } from '../../core/store/archive-operations.ts';
+import { isOldHistory, noteOldHistory, noteRoomDomain } from '../../core/store/imported.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import type { RoomRecord } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
@@ -57,6 +58,9 @@ export async function load(collector: Collector, plan: Plan, options: LoadOption
   });
   const accounts = [...plan.accounts].flatMap(([account, skipped]) => (skipped === undefined ? [account] : []));
 
+  const hasRooms = [...plan.rooms.values()].includes(undefined);
+  if (target !== undefined && hasRooms && plan.roomDomain !== undefined)
+    await noteRoomDomain(target.store, collected.domain, collected.now, plan.roomDomain);
   for (const account of accounts) {
     if (plan.leftovers.has(account)) await writer.write({ op: 'account.remove', account });
     await writer.write({ op: 'account.create', account, credentials: unfinished });
@@ -134,14 +138,14 @@ async function writeRoom(
 
 /** @returns the time of the oldest message */
 async function loadArchives(
-  { staging, tally }: Collector,
+  { staging, tally, options: { domain, now } }: Collector,
   { accounts, rooms }: Plan,
   writer: Writer,
   { target, onProgress }: LoadOptions,
 ): Promise<number | undefined> {
   const all = staging.countMessages();
   const entries: ArchiveEntry[] = [];
-  let [oldest, done, characters] = [Infinity, 0, 0];
+  let [oldest, done, characters, isNoted] = [Infinity, 0, 0, false];
   const send = async (): Promise<void> => {
     if (entries.length > 0) await writer.write({ op: 'archive.append', entries: entries.splice(0) }, characters);
     characters = 0;
@@ -156,6 +160,11 @@ async function loadArchives(
       continue;
     }
     oldest = Math.min(oldest, at);
+    // The note comes first, so that not even an interrupted import leaves history without it.
+    if (target !== undefined && !isNoted && isOldHistory(at, now)) {
+      await noteOldHistory(target.store, domain, now);
+      isNoted = true;
+    }
     if (skipped !== undefined) {
       tally.skip(noun, skipped, owner);
       continue;

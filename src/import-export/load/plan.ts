@@ -57,7 +57,10 @@ export async function planOf(
   const declared = new Set(hasDirectory ? [] : staging.owners('account'));
   const owners = staging.owners('account', 'contact', 'request', 'vcard', 'private', 'privacy', 'offline', 'node');
   const staged = staging.owners('room');
-  const roomDomain = roomDomainOf(collector, staged);
+  const given = options.roomDomain;
+  // Another domain for rooms would hide those that the server has.
+  const hasRooms = given !== false && (await store.perform({ op: 'room.list', domain: given })).length > 0;
+  const roomDomain = hasRooms ? given : roomDomainOf(collector, staged);
   // A directory's user may have no other data than her subscriptions, which need an account.
   const served = declared.size > 0 ? [] : staged.filter((room) => domainOf(room) === roomDomain);
   const subscribers = subscribersOf(collector, served);
@@ -80,12 +83,8 @@ export async function planOf(
       families.set(account, familiesOf(staging, account, hashing));
     }
   }
-  const given = options.roomDomain;
-  if (given !== false && roomDomain !== undefined && roomDomain !== given)
-    if ((await store.perform({ op: 'room.list', domain: given })).length > 0)
-      tally.warn(
-        `This server has rooms at ${given}. It has one domain for rooms, so changing rooms.domain hides them.`,
-      );
+  if (hasRooms && staged.some((room) => domainOf(room) !== given))
+    tally.warn(`This server has rooms at ${given}. It has one domain for rooms, so changing rooms.domain hides them.`);
   const rooms = new Map<BareJid, string | undefined>();
   for (const room of staged) {
     const record = await store.perform({ op: 'room.read', room });

@@ -75,18 +75,19 @@ const isKeyOf =
     return createHash('sha1').update(clientKey).digest('base64') === storedKey;
   };
 
-/** An account is disabled without a time here, so the operator is told when a lock-out begins or ends. */
+/** An account is disabled without a time here. A lock-out that begins later holds at once, since it would otherwise
+ *  never begin, and the operator is told its times. */
 function readFlag({ collector }: Source, account: BareJid, { name = '', starttime, endtime }: Row): void {
   const { staging, tally, options } = collector;
   if (name !== 'lockout') return tally.skip('other record', 'a flag of a user that this server does not have', name);
   const [start = 0, end] = [timeOf(starttime), timeOf(endtime)];
   if (end !== undefined && end < options.now) return;
   const until = end === undefined ? '' : ` until ${minuteOf(end)}`;
+  staging.put('disabled', account, true);
   if (start > options.now) {
-    const advice = 'Openfire would lock these out later. Run `waystate account disable` then:';
+    const advice = 'Openfire would lock these out only later. `waystate account enable` lets one in until then:';
     return tally.warn(advice, `${account} from ${minuteOf(start)}${until}`);
   }
-  staging.put('disabled', account, true);
   if (end !== undefined)
     tally.warn('These lock-outs would end by themselves. Run `waystate account enable` then:', account + until);
 }

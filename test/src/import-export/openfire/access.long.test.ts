@@ -101,7 +101,7 @@ test.each([
   ['has begun', -1, null, true, /^$/],
   ['has ended', -2, -1, false, /^$/],
   ['will end', null, 2, true, /account enable.* juliet@localhost until 2026-11-23 02:00 UTC$/],
-  ['will begin', 1, 2, false, /account disable.* juliet@localhost from 2026-11-23 01:00 UTC until 2026-11-23 02:00/],
+  ['will begin', 1, 2, true, /account enable.* juliet@localhost from 2026-11-23 01:00 UTC until 2026-11-23 02:00/],
 ])('a lock-out that %s', async (_, start, end, isDisabled, warning) => {
   const ofUserFlag = [{ username: 'Juliet', name: 'lockout', startTime: time(start), endTime: time(end) }];
   const { disabled, warnings } = await importedRows({ ofUserFlag });

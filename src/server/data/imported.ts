@@ -1,0 +1,26 @@
+/** Starts a server on a store that has had an import. Not here: what an import notes (core/store/imported.ts).
+ *  @module */
+import type { Config } from '../../config/config.ts';
+import { hasDefaultRetention, withOldHistory } from '../../config/store-defaults.ts';
+import { forgetRoomDomain, readImportNotes } from '../../core/store/imported.ts';
+import type { Store } from '../../core/store/store.ts';
+import type { Log } from '../../runtime/log.ts';
+
+/** The domain of rooms is not taken from the store: DNS and the certificate have to name it too.
+ *  @returns fills in the defaults that an import has changed
+ *  @throws (rejects) when imported rooms would not be reachable */
+export async function openImported(config: Config, store: Store, log: Log): Promise<(given: Config) => Config> {
+  const { domain, rooms } = config;
+  const { hasOldHistory, roomDomain } = await readImportNotes(store, domain);
+  if (roomDomain !== undefined && rooms.domain !== false) {
+    if (roomDomain !== rooms.domain)
+      throw new Error(
+        `The imported rooms are at ${roomDomain}, and nobody could reach them, because rooms.domain is `
+          + `${rooms.domain}. Add "rooms": { "domain": "${roomDomain}" } to the configuration, or use --muc.`,
+      );
+    await forgetRoomDomain(store, domain);
+  }
+  if (hasOldHistory && hasDefaultRetention(config))
+    log.info({}, 'the store has imported history, so messages are kept until you set archive.days');
+  return (given) => (hasOldHistory ? withOldHistory(given) : given);
+}
