@@ -12,11 +12,6 @@ export const retentionMs = (days: number | false): number => (days === false ? f
 export const retentionOf = ({ archive }: { readonly archive?: { readonly time?: number } }): number =>
   archive?.time ?? retentionMs(30);
 
-/** The time by which stored data expires, in milliseconds since the epoch. Whatever deletes by age uses this, so that a
- *  clock that has jumped ahead deletes nothing (src/runtime/expiry-clock.ts). */
-export const expiryTime = ({ at, clockLimit }: { readonly at: number; readonly clockLimit: number }): number =>
-  Math.min(at, clockLimit);
-
 /** The pause after a batch of removals, in milliseconds: users have the store for four fifths of the time. It has a
  *  bound, since a batch also seems long when the store was away or the clock has jumped.
  *  @param tookMs how long the batch has taken */

@@ -94,7 +94,7 @@ test('the advised settings are a configuration that keeps history, rooms and wha
       <conference jid="a@far.test"/><conference jid="b@far.test"/></storage></query></user>`),
   });
   expect(counts['offline message']).toBe(1_001);
-  expect(configurationOf(settings)).toMatch(/2019-01-02.* keeps all messages/);
+  expect(configurationOf(settings)).toMatch(/2019-01-02.* at its first start/);
   expect(loadConfig({ options: parse(configurationOf(settings)), flags: new Map() })).toMatchObject({
     archive: { days: 36_500 },
     files: { days: 30 },
