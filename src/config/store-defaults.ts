@@ -14,7 +14,8 @@ export const withStoreDefaults = (config: Config, { defaults }: StoreOrigin): Co
 export const hasDefaultRetention = (config: Pick<Config, 'archive'>): boolean =>
   config.archive?.days === usual.archive.days && !('setsArchiveDays' in config);
 
-/** Keeps all messages of a store with imported history, unless the operator has chosen a time. Uploads keep their own default. */
+/** Keeps all messages of a store with imported history, unless the operator has chosen a time. Uploads keep their own
+ *  default. */
 export function withOldHistory(config: Config): Config {
   const { archive, files } = config;
   if (archive === undefined || !hasDefaultRetention(config)) return config;

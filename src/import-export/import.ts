@@ -1,8 +1,6 @@
 /** Imports the accounts and rooms of another server. The whole export is read and checked first, so a broken file
  *  changes nothing. Not here: the command and its output (src/cli/commands/import.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Config } from '../config/config.ts';
-import { hasDefaultRetention } from '../config/store-defaults.ts';
 import { isOldHistory } from '../core/store/imported.ts';
 import type { Store } from '../core/store/store.ts';
 import { addAvatars } from './collect/avatars.ts';
@@ -23,13 +21,15 @@ import type { Tally } from './tally.ts';
 
 export interface ImportOptions {
   /** The server's configuration; the advice on settings reads more of it. */
-  readonly config: Pick<Config, 'archive'> & {
+  readonly config: {
     readonly domain: string;
     readonly rooms: { readonly domain: string | false };
     readonly auth: Hashing;
     readonly ldap?: object;
     readonly without?: readonly string[];
   };
+  /** The operator has not chosen `archive.days`, so the server will keep old history. */
+  readonly hasDefaultRetention?: boolean;
   /** In milliseconds since the epoch. */
   readonly now: number;
   /** Is called once the export has been read. A dry run gives a store without a target, which is only read. */
@@ -53,7 +53,8 @@ export interface Imported {
 
 /** Imports a file or a folder.
  *  @throws (rejects) InputError for a mistake in the export, and what the file system or the store fails with */
-export async function importFrom(path: string, { config, now, open, onProgress }: ImportOptions): Promise<Imported> {
+export async function importFrom(path: string, options: ImportOptions): Promise<Imported> {
+  const { config, now, open, onProgress, hasDefaultRetention = false } = options;
   const { domain, auth: hashing } = config;
   let read = 0;
   const onRead = (bytes: number): void => onProgress(`Reading the export: ${Math.round((read += bytes) / 1e6)} MB`);
@@ -85,7 +86,7 @@ export async function importFrom(path: string, { config, now, open, onProgress }
     const locked = Map.groupBy(keyless, (account) => staging.get('locked', account) ?? 'the export has no password');
     const coverage = coverageOf(plan.families);
     const hasKeys = config.ldap === undefined && [...plan.families.values()].some(({ length }) => length > 0);
-    const isKept = needs.oldest !== undefined && isOldHistory(needs.oldest, now) && hasDefaultRetention(config);
+    const isKept = needs.oldest !== undefined && isOldHistory(needs.oldest, now) && hasDefaultRetention;
     const findings = {
       ...needs,
       isKept,

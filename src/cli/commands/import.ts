@@ -9,6 +9,7 @@ import { exists, InputError } from '../../import-export/syntax/input.ts';
 import { nouns } from '../../import-export/tally.ts';
 import { memoryStore } from '../../stores/memory/memory.ts';
 import type { Config } from '../../config/config.ts';
+import { hasDefaultRetention } from '../../config/store-defaults.ts';
 import { explainStopped, hasStore, openStopped, secretOfServer } from '../../server/data/stopped.ts';
 import { placeOf } from '../../server/data/store.ts';
 import { ldapNoteWarning } from '../../server/logins/ldap-note.ts';
@@ -43,6 +44,7 @@ export async function runImport(
     };
     const imported = await importFrom(path, {
       config,
+      hasDefaultRetention: hasDefaultRetention(config),
       now: Date.now(),
       open,
       onProgress: (text) => progress.show(text),

@@ -1,8 +1,6 @@
 /** What an import leaves in a store for the server that opens it, so that the defaults neither delete nor hide what
  *  was imported. Not here: what the server makes of it (src/server/data/imported.ts). @module */
-import { Element, parse } from 'ltx';
 import { retentionOf } from '../config/retention.ts';
-import { serialize } from '../xml/writer.ts';
 import { importNode, ServerList, unbounded } from './server-list.ts';
 import type { Store } from './store.ts';
 
@@ -10,32 +8,34 @@ import type { Store } from './store.ts';
 export interface ImportNotes {
   /** Messages were imported that the default of `archive.days` would delete. */
   readonly hasOldHistory: boolean;
-  /** The domain of imported rooms, until a server has served it. */
-  readonly roomDomain: string | undefined;
+  /** The domains of imported rooms, until a server has served one of them. */
+  readonly roomDomains: readonly string[];
 }
 
 /** Whether the default of `archive.days` would delete a message. Both times are milliseconds since the epoch. */
 export const isOldHistory = (at: number, now: number): boolean => at < now - retentionOf({});
 
+/** The id of one note. That of any other is a domain of rooms, which `store move` renames with them. */
+const HISTORY = 'old history';
+
 const listOf = (store: Store, domain: string): ServerList | undefined =>
   ServerList.of(store, domain, importNode, unbounded);
 
 export async function readImportNotes(store: Store, domain: string): Promise<ImportNotes> {
-  const items = (await listOf(store, domain)?.read()) ?? [];
-  const rooms = items.find(({ id }) => id === 'rooms');
-  return { hasOldHistory: items.some(({ id }) => id === 'history'), roomDomain: rooms && parse(rooms.xml).attrs.jid };
+  const ids = ((await listOf(store, domain)?.read()) ?? []).map(({ id }) => id);
+  return { hasOldHistory: ids.includes(HISTORY), roomDomains: ids.filter((id) => id !== HISTORY) };
 }
 
 /** @param at the time of the import, in milliseconds since the epoch */
 export async function noteOldHistory(store: Store, domain: string, at: number): Promise<void> {
-  await listOf(store, domain)?.write({ id: 'history', at, xml: '' });
+  await listOf(store, domain)?.write({ id: HISTORY, at, xml: '' });
 }
 
 /** @param at the time of the import, in milliseconds since the epoch */
-export async function noteRoomDomain(store: Store, domain: string, at: number, jid: string): Promise<void> {
-  await listOf(store, domain)?.write({ id: 'rooms', at, xml: serialize(new Element('rooms', { jid })) });
+export async function noteRoomDomain(store: Store, domain: string, at: number, id: string): Promise<void> {
+  await listOf(store, domain)?.write({ id, at, xml: '' });
 }
 
-export async function forgetRoomDomain(store: Store, domain: string): Promise<void> {
-  await listOf(store, domain)?.remove('rooms');
+export async function forgetRoomDomains(store: Store, domain: string, ids: readonly string[]): Promise<void> {
+  await listOf(store, domain)?.remove(ids);
 }

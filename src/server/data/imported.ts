@@ -2,7 +2,7 @@
  *  @module */
 import type { Config } from '../../config/config.ts';
 import { hasDefaultRetention, withOldHistory } from '../../config/store-defaults.ts';
-import { forgetRoomDomain, readImportNotes } from '../../core/store/imported.ts';
+import { forgetRoomDomains, readImportNotes } from '../../core/store/imported.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';
 
@@ -11,14 +11,15 @@ import type { Log } from '../../runtime/log.ts';
  *  @throws (rejects) when imported rooms would not be reachable */
 export async function openImported(config: Config, store: Store, log: Log): Promise<(given: Config) => Config> {
   const { domain, rooms } = config;
-  const { hasOldHistory, roomDomain } = await readImportNotes(store, domain);
+  const { hasOldHistory, roomDomains } = await readImportNotes(store, domain);
+  const roomDomain = roomDomains.at(-1);
   if (roomDomain !== undefined && rooms.domain !== false) {
-    if (roomDomain !== rooms.domain)
+    if (!roomDomains.includes(rooms.domain))
       throw new Error(
         `The imported rooms are at ${roomDomain}, and nobody could reach them, because rooms.domain is `
           + `${rooms.domain}. Add "rooms": { "domain": "${roomDomain}" } to the configuration, or use --muc.`,
       );
-    await forgetRoomDomain(store, domain);
+    await forgetRoomDomains(store, domain, roomDomains);
   }
   if (hasOldHistory && hasDefaultRetention(config))
     log.info({}, 'the store has imported history, so messages are kept until you set archive.days');

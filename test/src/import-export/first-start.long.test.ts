@@ -59,7 +59,8 @@ test('an export has no field or picture in the vCard that a node hides', async (
   const profile = '<vcard xmlns="urn:ietf:params:xml:ns:vcard-4.0"><tel><text>555</text></tel></vcard>';
   const { store } = await imported({
     a: user(
-      '<vCard xmlns="vcard-temp"><FN>Juliet</FN><TEL><NUMBER>555</NUMBER></TEL><PHOTO><BINVAL>YQ==</BINVAL></PHOTO></vCard>'
+      '<vCard xmlns="vcard-temp"><FN>Juliet</FN><TEL><NUMBER>555</NUMBER></TEL>'
+        + '<PHOTO><BINVAL>YQ==</BINVAL></PHOTO></vCard>'
         + `<pubsub xmlns="${NS.pubsub}">${items('urn:xmpp:vcard4', profile)}`
         + `${items(NS.avatarMetadata, `<metadata xmlns="${NS.avatarMetadata}"/>`)}</pubsub>`,
     ),
