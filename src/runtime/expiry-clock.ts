@@ -1,6 +1,6 @@
 /** The time by which stored data expires. It follows the machine's clock, but takes a jump ahead only after a day of
  *  running, since no deletion can be undone when the clock is set right. A long stop looks like such a jump, and only
- *  delays the expiry. Not here: what expires (core/config/retention.ts, files/handler.ts). @module */
+ *  delays the expiry. Not here: what expires (core/kernel/expiry-time.ts, files/handler.ts). @module */
 import { Element, parse } from 'ltx';
 import { clockNode, ServerList } from '../core/store/server-list.ts';
 import type { Store } from '../core/store/store.ts';

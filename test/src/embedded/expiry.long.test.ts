@@ -10,6 +10,10 @@ import { embedded, temporaryFolder } from './embedded.ts';
 async function expires(place: EmbeddedServerOptions, cluster: EmbeddedServerOptions = {}): Promise<void> {
   const members = [nameAt(0, 'a'), nameAt(1, 'b')];
   onTestFinished(() => void vi.useRealTimers());
+  // A server believes only as many days as its process has aged.
+  let seconds = 0;
+  const uptime = vi.spyOn(process, 'uptime').mockImplementation(() => (seconds += 7 * 86_400));
+  onTestFinished(() => uptime.mockRestore());
   for (const [age, days] of [
     ['old', 8],
     ['new', 6],

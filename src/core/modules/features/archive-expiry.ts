@@ -3,7 +3,8 @@
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Module } from '../../kernel/modules.ts';
 import { perCore } from '../../kernel/per-core.ts';
-import { expiryTime, forever, pauseAfter, retentionOf } from '../../config/retention.ts';
+import { forever, pauseAfter, retentionOf } from '../../config/retention.ts';
+import { expiryTime } from '../../kernel/expiry-time.ts';
 import { PRE_AUTH } from '../../store/shards.ts';
 import { isWaiting } from '../../stanzas/time.ts';
 

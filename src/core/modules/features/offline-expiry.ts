@@ -4,7 +4,8 @@
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Module } from '../../kernel/modules.ts';
-import { expiryTime, pauseAfter } from '../../config/retention.ts';
+import { pauseAfter } from '../../config/retention.ts';
+import { expiryTime } from '../../kernel/expiry-time.ts';
 import { PRE_AUTH } from '../../store/shards.ts';
 import { askAccountPage } from '../../store/account-pages.ts';
 import type { OfflineMessage } from '../../store/store.ts';

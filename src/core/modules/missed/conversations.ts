@@ -5,7 +5,7 @@ import { stepMissed } from '../../../../machines/account/missed.ts';
 import type { MissedEvent } from '../../../../machines/account/missed.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { expiryTime } from '../../config/retention.ts';
+import { expiryTime } from '../../kernel/expiry-time.ts';
 import type { Position, Unread } from '../../state/parcel.ts';
 import { Conversation, keyOf } from './conversation.ts';
 import { isReported } from './reported.ts';

@@ -1,6 +1,6 @@
 /** Dispatches requests to the nodes of one owner: one function for each child of `<pubsub/>`. Spec: XEP-0060 §5 to §8.
  *  Not here: whom the nodes belong to, and who is told of what is new (pep.ts, service.ts). @module */
-import { expiryTime } from '../../config/retention.ts';
+import { expiryTime } from '../../kernel/expiry-time.ts';
 import type { IqAnswer } from '../../kernel/feature.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';

@@ -4,7 +4,7 @@
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { RoomLimits } from '../../config/config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { expiryTime } from '../../config/retention.ts';
+import { expiryTime } from '../../kernel/expiry-time.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { RoomListing, RoomRecord } from '../../store/store.ts';
 import { ask, type Task } from '../../store/task.ts';

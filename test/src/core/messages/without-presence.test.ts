@@ -244,6 +244,17 @@ test.each([
   expect(await visit('phone', '<presence/>')).toBe(expected);
 });
 
+test('what a script has had still waits while the clock is five weeks beyond its checked limit', async () => {
+  await begin({ asideTime: 30 * DAY_MS });
+  const script = await logIn('script');
+  await say('live');
+  script.close();
+  expect(await heard(script)).toEqual(['live']);
+  world.feed({ type: 'clock.checked', limit: world.now });
+  world.now += 35 * DAY_MS;
+  expect(await visit('phone', '<presence/>')).toBe('live');
+});
+
 test.each([
   ['a headline', 'to="juliet@localhost" type="headline"><body>wet</body>', ['m']],
   ['a chat state', `to="juliet@localhost" type="chat">${STATE}`, ['m']],

@@ -11,11 +11,13 @@ test.each([
   [36_500, false],
 ])('after 200 years with archive.days %j, a message and a file are there: %s', async (days, isKept) => {
   vi.useFakeTimers({ toFake: ['Date'] });
+  const timers = vi.spyOn(globalThis, 'setTimeout');
   const settings = { memory: true, openRegistration: true, archive: { days }, files: { accountBytes: 5 } };
   const server = await startServer(settingsOf(['c2s', 'http'], { ...settings, insecurePlain: true }), { log: quiet });
   const juliet = await Connection.open(server.addresses.c2s, 'plain');
   onTestFinished(async () => {
     vi.useRealTimers();
+    vi.restoreAllMocks();
     juliet.drop();
     await server.stop();
   });
@@ -33,6 +35,11 @@ test.each([
   await juliet.ask('<message to="juliet@localhost" type="chat"><body>Remember</body></message>');
 
   vi.setSystemTime(Date.now() + 200 * 365 * 86_400_000);
+  // The process has aged as much, so the next check of the clock believes it.
+  const seconds = process.uptime() + 200 * 365 * 86_400;
+  vi.spyOn(process, 'uptime').mockReturnValue(seconds);
+  const [check] = timers.mock.calls.find(([, delayMs]) => delayMs === 600_000)!;
+  check();
   // An expired file is removed within the hour; until then it has no time left.
   expect((await fetch(url)).headers.get('Cache-Control')?.includes('max-age=0,')).toBe(!isKept);
   juliet.send(`<iq id="history" type="set"><query xmlns="urn:xmpp:mam:2"/></iq>`);

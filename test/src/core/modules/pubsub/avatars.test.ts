@@ -216,7 +216,8 @@ test.each(['before', 'after'])(
     if (when === 'before') await publish(false);
     await ask(juliet, 'set', cardWith(`<BINVAL>${picture}</BINVAL>`));
     const form = options({ access_model: 'presence' }, 'node_config');
-    const restrict = `<pubsub xmlns="${NS.pubsubOwner}"><configure node="${NS.avatarData}">${form}</configure></pubsub>`;
+    const configure = `<configure node="${NS.avatarData}">${form}</configure>`;
+    const restrict = `<pubsub xmlns="${NS.pubsubOwner}">${configure}</pubsub>`;
     if (when === 'after') await ask(juliet, 'set', restrict);
     const document = { account: 'juliet@localhost' as never, space: NS.vcardTemp, key: '' };
     expect(await world.store.perform({ op: 'document.read', ...document })).not.toContain(picture);

@@ -41,7 +41,8 @@ const configure = (node: string, fields: Record<string, string>) =>
   ask(
     juliet,
     'set',
-    `<pubsub xmlns="${NS.pubsubOwner}"><configure node="${node}">${options(fields, 'node_config')}</configure></pubsub>`,
+    `<pubsub xmlns="${NS.pubsubOwner}"><configure node="${node}">`
+      + `${options(fields, 'node_config')}</configure></pubsub>`,
   );
 
 test.each([
