@@ -27,13 +27,15 @@ interface Registration {
   readonly node: string;
   readonly secret: string | undefined;
   readonly by: Session;
+  readonly device: Device;
 }
 
 class History extends Scene {
   /** The oldest first. */
   #all: Registration[] = [];
 
-  /** The same service and node replace an earlier registration, and the oldest gives way to the eleventh. */
+  /** The same service and node replace an earlier registration. An eleventh replaces those of its device at that
+   *  service, or is refused. */
   async enable(random: Random, device = this.#deviceOf(random), node = random.pick(NODES)): Promise<void> {
     const by = await this.online(device);
     const [service, secret] = [random.pick(SERVICES), random.chance(0.5) ? random.text(4) : undefined];
@@ -42,10 +44,13 @@ class History extends Scene {
     // Sometimes node and form are as long as they may be, or one character longer.
     const surplus = random.chance(0.15) ? random.below(2) : undefined;
     const padded = surplus === undefined ? node : node.padEnd(MOST_CHARACTERS + surplus - form.length, 'n');
-    if (surplus === 1) return this.set(by, enabling(padded, service, form), 'resource-constraint');
+    const others = this.#all.filter((each) => !isNamed(service, padded)(each));
+    const isOwn = (each: Registration): boolean => each.device === device && each.service === service;
+    const kept = others.length < MOST_SERVICES ? others : others.filter((each) => !isOwn(each));
+    if (surplus === 1 || kept.length >= MOST_SERVICES)
+      return this.set(by, enabling(padded, service, form), 'resource-constraint');
     if (!(await this.#change(by, enabling(padded, service, form), random))) return;
-    this.#drop(service, padded);
-    this.#all = [...this.#all, { service, node: padded, secret, by }].slice(-MOST_SERVICES);
+    this.#all = [...kept, { service, node: padded, secret, by, device }];
   }
 
   async enableMany(random: Random): Promise<void> {
@@ -189,7 +194,7 @@ export const registrations: Model = {
   number: 'T16',
   name: 'the services that are notified are those that are registered',
   statement:
-    'A call notifies each of the last ten registrations once, with its publish options. A registration lasts, also '
+    'A call notifies each of up to ten registrations once, with its publish options. A registration lasts, also '
     + 'through restarts and failures of the store, until a client disables it, its service cancels it, the account is '
     + 'removed, or the password is changed by another than the session that has enabled it.',
   unless: 'the store has refused a revocation, and the server has not repeated it yet',
