@@ -8,6 +8,9 @@ import { chat, drain, embedded, temporaryFolder, until } from './embedded.ts';
 const DAY = 86_400_000;
 
 test.each(['while it runs', 'at its start'])('%s, it keeps its archive and its files', async (moment) => {
+  // A server keeps the function that it has found at its start.
+  vi.useFakeTimers({ toFake: ['Date'], shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
   const data = temporaryFolder();
   const file = join(data, 'files', String(Math.floor(Date.now() / DAY)), 'picture');
   mkdirSync(join(file, '..'), { recursive: true });
@@ -21,8 +24,7 @@ test.each(['while it runs', 'at its start'])('%s, it keeps its archive and its f
   await drain(romeo);
 
   if (moment === 'at its start') await running.server.stop();
-  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 365 * DAY, shouldAdvanceTime: true });
-  onTestFinished(() => void vi.useRealTimers());
+  vi.setSystemTime(Date.now() + 365 * DAY);
   if (moment === 'at its start') running = await start();
   await drain(await running.online('nurse'));
   await running.server.stop();
