@@ -38,9 +38,14 @@ export function* removalsOf(config: CoreConfig, user: BareJid): Task<RemovalTime
 /** Has the home of the domain store a removal. A repetition changes nothing.
  *  @param at in milliseconds since the epoch */
 export function* recordRemoval({ home }: Kernel, account: BareJid, at: number): Task {
+  const { owner } = placeOf(account);
+  if (home?.owns(owner) === false) yield* home.askAt(owner, { type: 'account.forget', account, removedAt: at });
+  else yield* storeRemoval(account, at);
+}
+
+/** The same for whoever has the store to herself. */
+export function* storeRemoval(account: BareJid, at: number): Task {
   const { id, ...list } = placeOf(account);
-  if (home?.owns(list.owner) === false)
-    return void (yield* home.askAt(list.owner, { type: 'account.forget', account, removedAt: at }));
   const times = new Set(yield* readRemovals(account)).add(at);
   const xml = `<removed xmlns="${removalNode}" at="${[...times].join(' ')}"/>`;
   yield* ask({ op: 'node.write', ...list, most: unbounded, record: { options: { access_model: ['whitelist'] } } });

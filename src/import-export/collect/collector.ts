@@ -38,6 +38,8 @@ export class Collector {
   /** The members of each shared group, and the administrators (groups.ts). */
   readonly groups = new Map<string, readonly string[]>();
   readonly admins = new Set<BareJid>();
+  /** The users of the domain that are known as authors or peers, or as deleted. */
+  readonly users = new Set<BareJid>();
   /** Further settings that the old server's behaviour needs; the report leaves out those that are set already. */
   readonly settings: Setting[] = [];
   #numbers = 0;
@@ -86,6 +88,13 @@ export class Collector {
   isRoomDomain(host: string): boolean {
     const prepared = prepareDomainpart(host) ?? '';
     return prepared === this.options.roomDomain || prepared.replace(/^[^.]*\.?/, '') === this.options.domain;
+  }
+
+  /** Notes an address that has had an account, if it is a user's of the domain. */
+  noteUser(address: string | undefined): void {
+    const [bare = ''] = address?.split('/', 1) ?? [];
+    if (bare.endsWith(`@${this.options.domain}`) && !this.users.has(bare as BareJid))
+      this.users.add(detached(bare) as BareJid);
   }
 
   /** Notes the room that a bookmark names. */

@@ -78,6 +78,7 @@ export function addItem(collector: Collector, account: BareJid, node: string, it
     if (payload !== undefined) addVcard(collector, account, vcardTempOf(payload), 'fallback');
   const at = item.at !== undefined && item.at >= 0 && item.at < options.now ? item.at : options.now;
   const publisher = parseJid(item.publisher ?? '')?.bare ?? account;
+  collector.noteUser(publisher);
   const xml = payload === undefined ? '' : serialize(payload);
   staging.put('item', account, { publisher, at: Math.floor(at), xml }, { scope: node, key: id, rank: at });
 }

@@ -102,13 +102,14 @@ export function readProsodyHost(collector: Collector, folder: string): void {
 }
 
 /** Reads a store that belongs to no user. */
-function readHostFile({ tally, options }: Collector, file: string): void {
+function readHostFile(collector: Collector, file: string): void {
+  const { tally, options } = collector;
   const name = /^([^.].*)\.(?:dat|list)$/.exec(basename(file))?.[1];
   if (name === undefined || internal.test(name)) return;
   if (name !== 'tombstones') return tally.skip('other record', 'in a store that is not imported', name);
-  const text = 'Prosody let nobody register the names of these deleted accounts again. Here they are free:';
   readStatements(file, undefined, options.onRead, (source) => {
-    for (const [user] of parseLua(source).flatMap((table) => tableOf(table).named())) tally.warn(text, user);
+    for (const [user] of parseLua(source).flatMap((table) => tableOf(table).named()))
+      collector.noteUser(collector.account(user, options.domain));
   });
 }
 

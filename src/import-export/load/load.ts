@@ -14,6 +14,7 @@ import { loadAccount } from './account.ts';
 import type { Loading } from './account.ts';
 import { credentialsOf, passwordBatch, unfinished } from './credentials.ts';
 import type { Hashing } from './credentials.ts';
+import { recordFormerUsers } from './former-users.ts';
 import { unfinishedRoom } from './plan.ts';
 import type { Plan } from './plan.ts';
 import { Writer } from './writer.ts';
@@ -74,6 +75,7 @@ export async function load(collector: Collector, plan: Plan, options: LoadOption
   await writer.flush();
 
   const oldest = await loadArchives(collector, plan, writer, options);
+  if (target !== undefined) await recordFormerUsers(collector, plan, target.store);
 
   let done = 0;
   for (const [account, skipped] of plan.accounts) {
@@ -109,7 +111,7 @@ export async function load(collector: Collector, plan: Plan, options: LoadOption
   return { peaks, oldest };
 }
 
-/** Whoever got the name of a subscriber without an account would get the room's messages. */
+/** A room has no place for the events of a subscriber without an account. */
 function dropUnknownSubscribers({ staging, tally, options }: Collector, { families }: Plan, room: BareJid): void {
   const staged = staging.get('room', room) as RoomRecord;
   const affiliations = staged.affiliations.flatMap((user) => {
@@ -138,11 +140,13 @@ async function writeRoom(
 
 /** @returns the time of the oldest message */
 async function loadArchives(
-  { staging, tally, options: { domain, now } }: Collector,
+  collector: Collector,
   { accounts, rooms }: Plan,
   writer: Writer,
   { target, onProgress }: LoadOptions,
 ): Promise<number | undefined> {
+  const { staging, tally } = collector;
+  const { domain, now } = collector.options;
   const all = staging.countMessages();
   const entries: ArchiveEntry[] = [];
   let [oldest, done, characters, isNoted] = [Infinity, 0, 0, false];
@@ -160,6 +164,7 @@ async function loadArchives(
       continue;
     }
     oldest = Math.min(oldest, at);
+    collector.noteUser(entry.sender ?? entry.peer);
     // The note comes first, so that not even an interrupted import leaves history without it.
     if (target !== undefined && !isNoted && isOldHistory(at, now)) {
       await noteOldHistory(target.store, domain, now);

@@ -29,6 +29,8 @@ export interface Plan {
   readonly leftovers: ReadonlySet<BareJid>;
   /** The hashes of each account of the domain after the import. */
   readonly families: ReadonlyMap<BareJid, readonly ScramFamily[]>;
+  /** Whether the export says which accounts the old server has. With a directory it doesn't. */
+  readonly listsAccounts: boolean;
   /** The domain that the rooms had; undefined if neither a room nor a bookmark tells. */
   readonly roomDomain: string | undefined;
 }
@@ -92,7 +94,7 @@ export async function planOf(
     else rooms.set(room, record === null || isLeftover(record) ? undefined : 'the room exists already');
     if (record !== null && isLeftover(record)) leftovers.add(room);
   }
-  return { accounts, rooms, leftovers, families, roomDomain };
+  return { accounts, rooms, leftovers, families, listsAccounts: declared.size > 0, roomDomain };
 }
 
 const isLeftover = ({ options }: RoomRecord): boolean => unfinishedRoom in options;

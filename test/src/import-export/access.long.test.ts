@@ -1,13 +1,18 @@
 /** Whoever could log in to the old server can log in afterwards, and nobody else. Not here: bans (bans.long.test.ts).
  *  @module */
 import { describe, expect, test } from 'vitest';
+import { readRemovals } from '../../../src/core/accounts/predecessors.ts';
 import { keysIn } from '../../../src/core/store/keys.ts';
 import type { ScramFamily } from '../../../src/core/store/keys.ts';
+import { runTask } from '../../../src/core/store/run-task.ts';
 import type { Store } from '../../../src/core/store/store.ts';
 import { scramKeys } from '../../../src/runtime/sasl/credentials.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { dumpOf, imported, juliet, nurse, prosody, scramXml, serverData, sha1 } from './fixtures.ts';
 import type { Files } from './fixtures.ts';
+
+const removalsIn = async (store: Store, name: string): Promise<number> =>
+  (await runTask(store, readRemovals(`${name}@localhost` as typeof juliet))).length;
 
 /** The hashes with which a password opens Juliet's account. */
 async function openedBy(store: Store, password: string): Promise<string[]> {
@@ -83,7 +88,7 @@ test('every account and room whose name is not valid here is named', async () =>
   expect(listed).toEqual(['☕@chat.localhost', ...names.map((name) => `${name}@localhost`)]);
 });
 
-test("Prosody's administrators become a setting, and its deleted names a warning", async () => {
+test("Prosody's administrators become a setting, and its deleted names stay taken", async () => {
   const files = {
     ...prosody,
     'localhost/account_roles/juliet.dat': 'return { _default = "prosody:admin" }',
@@ -91,7 +96,20 @@ test("Prosody's administrators become a setting, and its deleted names a warning
     'localhost/roles/gone.dat': 'return { ["prosody:admin"] = true }',
     'localhost/tombstones.dat': 'return { gone = 1795168800 }',
   };
-  const { advice, warnings } = await imported(files, memoryStore(), false, { admins: [nurse] });
+  const { advice, store } = await imported(files, memoryStore(), false, { admins: [nurse] });
   expect(advice['admins']).toEqual([nurse, juliet]);
-  expect(warnings).toContainEqual(expect.stringMatching(/deleted accounts.* gone$/));
+  expect([await removalsIn(store, 'gone'), await removalsIn(store, 'juliet')]).toEqual([1, 0]);
+});
+
+test('the name of an author without an account stays taken, and a second import records nothing more', async () => {
+  const result = (from: string) =>
+    `<result xmlns="urn:xmpp:mam:2" id="${from}"><forwarded xmlns="urn:xmpp:forward:0">`
+    + '<delay xmlns="urn:xmpp:delay" stamp="2026-01-01T00:00:00Z"/>'
+    + `<message xmlns="jabber:client" from="${from}@localhost/x" to="${juliet}" type="chat"><body>Hist</body></message>`
+    + '</forwarded></result>';
+  const archive = `<archive xmlns="urn:xmpp:pie:0#mam">${result('tybalt')}${result('romeo')}</archive>`;
+  const files = { a: serverData(`<user name="juliet" password="balcony">${archive}</user><user name="romeo"/>`) };
+  const { store } = await imported(files);
+  await imported(files, store);
+  expect([await removalsIn(store, 'tybalt'), await removalsIn(store, 'romeo')]).toEqual([1, 0]);
 });
