@@ -1,14 +1,12 @@
 /** The operator's services of a server with a data directory: the control socket for `account`, `admin` and `status`,
  *  the entry by which these commands find the server, and a log line about accounts of other domains. Not here: the
  *  commands (src/cli/commands). @module */
-import { existsSync } from 'node:fs';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { RunningServer } from '../../runtime/server.ts';
 import type { Siblings } from '../../runtime/siblings/siblings.ts';
 import type { KeptDomain } from '../../stores/sqlite/domains.ts';
 import { describe, ownerOf } from '../../stores/sqlite/owner.ts';
-import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import { removeOffline, sendUnsent } from '../control/offline-removal.ts';
 import { accountsOf } from '../changes/accounts.ts';
 import type { Config } from '../../config/config.ts';
@@ -49,13 +47,6 @@ export async function startOperatorServices(
     nodes === undefined ? Promise.reject(error) : undefined,
   );
   logOtherDomains(domains ?? [], url === undefined ? 'data directory' : 'database', domain, log, siblings);
-  if (url !== undefined && domains?.length === 0 && existsSync(databaseFile(data))) {
-    log.warn(
-      { directory: data },
-      'the database has no accounts, and the store in the data directory is not used; '
-        + 'to bring it over: waystate store copy',
-    );
-  }
   await updateLoginNotes(config).catch((error: unknown) =>
     log.warn({ err: error }, 'the file uses-ldap or uses-authenticator in the data directory could not be updated'),
   );
@@ -119,7 +110,6 @@ function logOtherDomains(
   siblings?: Siblings,
 ): void {
   const kept = domains.filter(({ accounts }) => accounts > 0);
-  const hasOwn = kept.some((each) => each.domain === domain);
   for (const { domain: other, accounts } of kept) {
     if (other === domain) continue;
     const advice = siblings?.domains.includes(other)
@@ -127,7 +117,6 @@ function logOtherDomains(
         + `and waystate import DIR --domain ${other}`
       : `to move them: waystate account move ${other} ${domain}`;
     const sentence = `the ${place} has accounts of ${other}, which can't log in at ${domain}; ${advice}`;
-    if (hasOwn) log.info({ domain: other, accounts }, sentence);
-    else log.warn({ domain: other, accounts }, sentence);
+    log.info({ domain: other, accounts }, sentence);
   }
 }

@@ -12,7 +12,7 @@ import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import type { Config } from '../../config/config.ts';
 import { isExposed } from '../../config/secret.ts';
 import { withStoreDefaults } from '../../config/store-defaults.ts';
-import { mismatchOf } from '../data/ownership.ts';
+import { refusalToServe } from '../data/ownership.ts';
 import { explainStore } from '../data/server-error.ts';
 import { placeOf, type OpenedStore } from '../data/store.ts';
 import { unknownMembersText } from '../shared-groups/groups.ts';
@@ -33,7 +33,9 @@ export async function checkStore(
     return [warning('The store is in memory, so a restart loses everything.', 'Remove the key memory to keep data.')];
   const ofDirectory = await checkDirectory(config.data);
   if (ofDirectory.some(({ level }) => level === 'error')) return ofDirectory;
-  const problem = opened ? ((await opened.problem?.()) ?? (await outageOf(opened))) : await mismatchOf(config, served);
+  const problem = opened
+    ? ((await opened.problem?.()) ?? (await outageOf(opened)))
+    : await refusalToServe(config, served);
   if (problem !== undefined) return [...ofDirectory, error(problem)];
   try {
     const { accounts, total, origin, risks } = await read(config, opened);

@@ -4,17 +4,60 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathNameOf } from '../../config/config-domains.ts';
 import type { Config } from '../../config/config.ts';
+import { databaseName } from '../../stores/postgres/url.ts';
 import { accountDomainsIn } from '../../stores/sqlite/peek.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
-import { placeOf } from './store.ts';
+import { domainsOf, placeOf, type OpenedStore } from './store.ts';
 
 /** Where the first domain had its data while it was a further one. */
 export const formerDataOf = ({ data, domain }: Config): string => join(data, 'domains', pathNameOf(domain));
 
-/** Says why a store is not that of its domain, and what to do. A store whose accounts are all of a domain that is not
- *  served is taken for that of a renamed domain.
+/** Says why a server must not start on a store, and what to do. A store whose accounts are all of another domain
+ *  shows a wrong or missing configuration, whose terms of expiry would delete that domain's messages and files.
+ *  @param served all domains of the server
+ *  @param opened the store, if the caller has opened it */
+export async function refusalToServe(
+  config: Config,
+  served: readonly string[],
+  opened?: OpenedStore,
+): Promise<string | undefined> {
+  const { domain, data, memory, nodes } = config;
+  const mismatch = await mismatchOf(config, served);
+  if (memory || mismatch !== undefined) return mismatch;
+  // A node's store answers only while the node has a lease.
+  const kept =
+    opened === undefined || nodes !== undefined
+      ? await peekDomains(config)
+      : (await domainsOf(opened, data)).filter(({ accounts }) => accounts > 0).map((each) => each.domain);
+  const [owner] = kept;
+  if (owner === undefined || kept.includes(domain)) return undefined;
+  return (
+    `The store in ${placeOf(config)} has the accounts of ${owner}, and none of ${domain}. Name the configuration of `
+    + `${owner} with --config, or use another store. To rename the domain: waystate account move ${owner} ${domain}`
+  );
+}
+
+/** Says why a store is not that of its domain, and what to do. A command may use a store whose accounts are all of a
+ *  domain that is not served, as that of a renamed domain.
  *  @param served all domains of the server */
-export async function mismatchOf(config: Config, served: readonly string[]): Promise<string | undefined> {
+export const mismatchOf = async (config: Config, served: readonly string[]): Promise<string | undefined> =>
+  (await uncopiedStoreOf(config)) ?? swappedStoreOf(config, served);
+
+/** An empty database would have the names of all accounts free, and takes no copy once it has been used. */
+async function uncopiedStoreOf(config: Config): Promise<string | undefined> {
+  const { data, domain, memory, store } = config;
+  if (memory || store.url === undefined || !existsSync(databaseFile(data))) return undefined;
+  // A database that can't be read is not known to be empty. Whoever opens it reports why.
+  if ((await readDomains(config).catch(() => undefined))?.length !== 0) return undefined;
+  const { url, ...embedded } = store;
+  if (!(await peekDomains({ ...config, store: embedded })).includes(domain)) return undefined;
+  return (
+    `The accounts of ${domain} are in ${databaseFile(data)}, and the ${databaseName(url)} has none. `
+    + 'Bring them over with "waystate store copy". To begin without them, move that file away.'
+  );
+}
+
+async function swappedStoreOf(config: Config, served: readonly string[]): Promise<string | undefined> {
   const { domain, memory, store } = config;
   const former = formerDataOf(config);
   const hasFormer = store.url === undefined && existsSync(databaseFile(former));

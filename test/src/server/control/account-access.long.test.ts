@@ -278,10 +278,11 @@ describe('account add, and which data directory is meant', () => {
 });
 
 test('start: accounts of a domain that is not served are counted and named, and how they are brought along', async () => {
-  for (const jid of ['juliet@old.example', 'romeo@old.example']) await addAccount(context(), jid, given);
+  for (const jid of ['juliet@old.example', 'romeo@old.example', 'nurse@localhost'])
+    await addAccount(context(), jid, given);
   const log = new KeptLog();
   await serve({}, log);
-  expect(log.lines.filter(({ level }) => level === 'warn')).toMatchObject([
+  expect(log.lines.filter(({ sentence }) => sentence.includes('old.example'))).toMatchObject([
     {
       facts: { domain: 'old.example', accounts: 2 },
       sentence: expect.stringContaining('waystate account move old.example localhost') as string,

@@ -30,9 +30,9 @@ withNodes('the origin of a store', ({ database, nats }) => {
   test.each(stores)('stays $kind through copy, move, backup and restore', async ({ kind, directory, delivers }) => {
     const [data, restored, backup] = [directory(), temporaryFolder(), join(temporaryFolder(), 'backup')];
     const store = await database.database(`copy_${kind}`);
-    await run('account', 'add', 'nurse@localhost', '--data', data);
+    await run('account', 'add', 'nurse@verona.test', '--data', data);
     await run('store', 'copy', data, store);
-    await run('account', 'move', 'localhost', 'verona.test', '--data', data, '--store', store);
+    await run('account', 'move', 'verona.test', 'localhost', '--data', data, '--store', store);
     expect(await deliversRequests({ data, store })).toBe(delivers);
     await run('store', 'backup', backup, '--data', data, '--store', store);
     await run('store', 'restore', backup, '--data', restored);
