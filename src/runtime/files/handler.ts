@@ -26,9 +26,6 @@ export interface FilesOptions extends Pick<FilesConfig, 'maxBytes' | 'accountByt
   /** A second path of the same files, so that their addresses outlast a domain's move from one server to another.
    *  @internal */
   readonly formerPath?: string | undefined;
-  /** The host in their addresses at a proxy. It chooses among domains that have the same path.
-   *  @internal */
-  readonly host?: string | undefined;
 }
 
 /** The dependencies of the handler. */
@@ -49,8 +46,6 @@ const tidyMs = 3_600_000;
  *  const handler = new FileHandler({ storage: memoryFiles(), secret }, { store, log });
  *  createServer((request, response) => handler.answer(request, response) || response.writeHead(404).end()); */
 export class FileHandler {
-  /** @internal */
-  readonly host: string | undefined;
   readonly #storage: FileStorage;
   readonly #allowance: Allowance;
   readonly #paths: readonly string[];
@@ -62,8 +57,7 @@ export class FileHandler {
   readonly #stop = new AbortController();
 
   constructor(options: FilesOptions, dependencies: Dependencies) {
-    const { storage, secret, path = '/files', formerPath, host, ...limits } = options;
-    this.host = host;
+    const { storage, secret, path = '/files', formerPath, ...limits } = options;
     this.#storage = storage;
     this.#allowance = filesOf(limits);
     this.#paths = formerPath === undefined ? [path] : [path, formerPath];
@@ -98,6 +92,14 @@ export class FileHandler {
   /** Whether a path is the address of a file. */
   serves(path: string): boolean {
     return this.#fileAt(path) !== undefined;
+  }
+
+  /** Whether a request is for a file of this handler: an upload to one of its slots, or a file that it has. */
+  async owns(request: IncomingMessage, path: string): Promise<boolean> {
+    const file = this.#fileAt(path);
+    if (file === undefined) return false;
+    if (request.method === 'PUT') return this.#uploads.slotOf(request) !== undefined;
+    return (await this.#storage.find(file.id, file.day)) !== undefined;
   }
 
   #fileAt(path: string): { readonly id: string; readonly day: number } | undefined {
