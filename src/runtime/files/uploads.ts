@@ -90,6 +90,11 @@ export class Uploads {
     return true;
   }
 
+  /** The slot whose token a request carries; undefined unless this server has signed it. */
+  slotOf({ headers }: IncomingMessage): Slot | undefined {
+    return this.#dependencies.tokens.read(/^Bearer +([^ ]+) *$/i.exec(headers.authorization ?? '')?.[1] ?? '');
+  }
+
   /** Takes a file, and answers.
    *  @param proceed tells a client that waits for it to send the body */
   async take(
@@ -98,9 +103,7 @@ export class Uploads {
     { id, day }: FileKey,
     proceed?: () => void,
   ): Promise<void> {
-    const slot = this.#dependencies.tokens.read(
-      /^Bearer +([^ ]+) *$/i.exec(request.headers.authorization ?? '')?.[1] ?? '',
-    );
+    const slot = this.slotOf(request);
     const outcome =
       slot?.id === id
         ? this.#begin({ slot, day, request, left: slot.size, ended: Promise.resolve() }, proceed)

@@ -16,6 +16,7 @@ import { channelBindings } from '../tls/channel-binding.ts';
 import { plainSecurity, tlsSecurity } from '../channel.ts';
 import type { Security } from '../channel.ts';
 import type { Surroundings } from '../connection/surroundings.ts';
+import type { FileRoutes } from '../files/common-path.ts';
 import type { FileHandler } from '../files/handler.ts';
 import { certificateOf } from '../tls/tls.ts';
 import { WebSocketConnection } from '../connection/websocket.ts';
@@ -61,6 +62,9 @@ export interface Content {
   readonly pages?: PageHandler | undefined;
 }
 
+/** What answers one request. Its files may be those of several domains. */
+export type ChosenContent = Omit<Content, 'files'> & { readonly files?: FileRoutes | undefined };
+
 /** What a door is made with. */
 export interface HttpDoorOptions extends Content {
   readonly webSocket: WebSocketOptions;
@@ -68,7 +72,7 @@ export interface HttpDoorOptions extends Content {
   /** How long a peer may take to read up to the closing frame; half a minute unless given. */
   readonly lingerMs?: number;
   /** The domain that a request is for, where the process has several; the door's own where it gives none. */
-  readonly contentOf?: ((request: IncomingMessage, path: string) => Content | undefined) | undefined;
+  readonly contentOf?: ((request: IncomingMessage, path: string) => ChosenContent | undefined) | undefined;
   /** Only where BOSH is served; `url` is the address that clients are told, if one is configured. */
   readonly bosh?: { readonly endpoint: BoshEndpoint; readonly url: string | undefined };
   /** Whether nobody else can reach this socket: it may be served without TLS. */
@@ -84,7 +88,8 @@ export interface HttpDoorOptions extends Content {
 /** The path of the endpoint, unless another is configured. */
 export const defaultPath = '/xmpp-websocket';
 
-/** Names the domain that has answered `OPTIONS`, so that `waystate check` can tell where a proxy leads. */
+/** Names the domain that has answered `OPTIONS`, so that `waystate check` can tell where a proxy leads. In a request it
+ *  chooses among the domains that have one path for files. */
 export const domainHeader = 'waystate-domain';
 
 /** Takes what is ours, and leaves the rest.

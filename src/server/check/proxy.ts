@@ -8,7 +8,7 @@ import { isLoopback } from '../../runtime/address.ts';
 import { domainHeader } from '../../runtime/listeners/http-door.ts';
 import { readsProxyHeader } from '../../runtime/listeners/proxies.ts';
 import { httpHostOf } from '../../config/addresses.ts';
-import { isFurther, pathNameOf } from '../../config/config-domains.ts';
+import { isFurther } from '../../config/config-domains.ts';
 import type { Config } from '../../config/config.ts';
 import { hasProxy, httpClientFor } from '../network/http-proxy.ts';
 import { pagesOriginOf } from '../network/pages-origin.ts';
@@ -88,11 +88,9 @@ async function probeFiles(url: string, config: Config, dns: PublicDns): Promise<
   // The address of a file that doesn't exist. Without the token of an upload slot nothing can be stored there.
   const file = `${url}/${'0'.repeat(36)}/check`;
   try {
-    const { status, domain } = await answerOf(file, 'OPTIONS', {}, dns);
+    const { status, domain } = await answerOf(file, 'OPTIONS', { [domainHeader]: domainToASCII(config.domain) }, dns);
     if (status !== 204) return error(`${url} answers ${status}.`, `Forward it to /files/ on ports.http: ${guide}`);
-    const own = `end files.url with /domains/${pathNameOf(config.domain)}/files`;
-    const advice = isFurther(config) ? `${passHost}, with a host that no other domain has; or ${own}` : forwardHere;
-    if (!isOwn(domain, config)) return misdirected(url, domain, config, advice);
+    if (!isOwn(domain, config)) return misdirected(url, domain, config, forwardHere);
     if ((await answerOf(file, 'PUT', { 'Content-Length': maxBytes, Expect: '100-continue' }, dns)).status !== 413)
       return ok(`${url} takes uploads`);
     const fix = "Raise the proxy's limit (nginx: client_max_body_size 0), or lower files.maxBytes.";

@@ -155,7 +155,7 @@ describe.for([1, 2])('three domains, with workers: %i', { timeout: 60_000 }, (wo
 
   it.for([
     [juliet, main, '/files/', `/domains/${club}/files/`],
-    [ann, club, `/domains/${club}/files/`, '/files/'],
+    [ann, club, `/domains/${club}/files/`, `/domains/${main}/files/`],
   ] as const)(
     'keeps a file of %s below the path of its domain, for any Host',
     async ([account, domain, own, other]) => {
@@ -172,6 +172,8 @@ describe.for([1, 2])('three domains, with workers: %i', { timeout: 60_000 }, (wo
       expect((await http('PUT', put, guests, 'hello', headers))[0]).toBe(201);
       expect(await http('GET', get, guests)).toEqual([200, 'hello']);
       expect((await http('GET', get.replace(own, other), domain))[0]).toBe(404);
+      // The domain had this path while it was the first of a server.
+      expect(await http('GET', get.replace(own, '/files/'), domain)).toEqual([200, 'hello']);
     },
   );
 

@@ -37,7 +37,12 @@ export async function useAddresses(server: Hosted, domain: string, ca?: string):
   ]);
   expect(await outputOf(command(server, 'account', 'list', '--domain', domain))).toBe(`zoe@${domain}`);
   expect((await ask(await linkOf('admin', 'accounts', 'password-link', `zoe@${domain}`), { ca }))[0]).toBe(200);
+  return upload(server, domain, ca);
+}
 
+/** Uploads a file as a new user of a domain, and reads it back.
+ *  @returns its address */
+export async function upload(server: Hosted, domain: string, ca?: string): Promise<string> {
   await server.register(`ann@${domain}`);
   const wish = '<request xmlns="urn:xmpp:http:upload:0" filename="a.txt" size="5"/>';
   const slot = await request(await server.logIn(`ann@${domain}`), 'get', wish, `upload.${domain}`);
