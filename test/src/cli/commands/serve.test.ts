@@ -210,7 +210,7 @@ describe('serve: the banner', () => {
   });
 
   test.each<[string, JsonObject, string | undefined]>([
-    ['every address of host', { host: ['127.0.0.1', '192.0.2.1'] }, '192.0.2.1'],
+    ['loopback, whatever host has', { host: ['127.0.0.1', '192.0.2.1'] }, undefined],
     ['httpHost', { httpHost: '0.0.0.0' }, '0.0.0.0'],
     ['loopback, by httpHost', { host: '192.0.2.1', httpHost: 'localhost' }, undefined],
     ['loopback, by default', {}, undefined],
