@@ -1,5 +1,7 @@
 /** Where the keys for JWTs come from: the configuration, a file, or a provider's JWK Set. @module */
 import { createReadStream } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { request } from '../../support/node-http.ts';
 import { isDamaged, savedText } from '../saved-text.ts';
 import type { KeySource } from './key-cache.ts';
 import { keysOfFile, keysOfSet, secretKeyOf, type VerificationKey } from './keys.ts';
@@ -16,6 +18,7 @@ export interface KeySourceOptions {
 
 type Parse = (bytes: Buffer) => readonly VerificationKey[];
 
+const headers = { accept: 'application/jwk-set+json, application/json' };
 const maxBytes = 1_048_576;
 const providerCooldownMs = 2_000;
 
@@ -70,19 +73,30 @@ const readFile = (file: string): Promise<Buffer> =>
 async function download(url: string, timeoutMs: number, stopped: AbortSignal | undefined): Promise<Buffer> {
   const timeout = AbortSignal.timeout(timeoutMs);
   try {
-    const { status, body } = await fetch(url, {
-      signal: stopped === undefined ? timeout : AbortSignal.any([timeout, stopped]),
-      headers: { accept: 'application/jwk-set+json, application/json' },
-      // A redirect could lead away from TLS.
-      redirect: 'manual',
-    });
-    if (status === 200 && body !== null) return await collect(body);
-    await body?.cancel();
-    throw new Error(`HTTP status ${status}`);
+    const signal = stopped === undefined ? timeout : AbortSignal.any([timeout, stopped]);
+    return await (new URL(url).protocol === 'http:' ? downloadDirectly : downloadOverTls)(url, signal);
   } catch (cause) {
     const reason = timeout.aborted ? `no answer in ${timeoutMs} ms` : reasonOf(cause as Error);
     throw new Error(`can't be fetched (${reason})`, { cause });
   }
+}
+
+async function downloadOverTls(url: string, signal: AbortSignal): Promise<Buffer> {
+  // A redirect could lead away from TLS.
+  const { status, body } = await fetch(url, { signal, headers, redirect: 'manual' });
+  if (status === 200 && body !== null) return collect(body);
+  await body?.cancel();
+  throw new Error(`HTTP status ${status}`);
+}
+
+/** `fetch` would take the environment's proxy, which could then answer with keys of its own. */
+async function downloadDirectly(url: string, signal: AbortSignal): Promise<Buffer> {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    request(url, { signal, headers, agent: false }, resolve).on('error', reject).end();
+  });
+  if (response.statusCode === 200) return collect(response);
+  response.destroy();
+  throw new Error(`HTTP status ${response.statusCode}`);
 }
 
 async function collect(stream: AsyncIterable<Uint8Array>): Promise<Buffer> {

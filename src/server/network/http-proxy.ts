@@ -3,6 +3,7 @@
 import type { AgentOptions, ClientRequest, RequestOptions } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Config } from '../../config/config.ts';
+import { isLoopback } from '../../runtime/address.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -19,9 +20,15 @@ const longestTimerMs = 2 ** 31 - 1;
 const moduleOf = ({ protocol }: URL) =>
   protocol === 'https:' ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
 
+/** A proxy could read and change such a request, and would take it to its own machine. */
+const isPlainLoopback = ({ protocol, hostname }: URL): boolean =>
+  protocol === 'http:' && isLoopback(hostname.replace(/^\[|\]$/g, ''));
+
 /** Node gives its global agents the variables only if it was told to use them, in whichever way. */
 const proxyEnvOf = (url: URL): Variables | undefined =>
-  (moduleOf(url).globalAgent as { options?: { proxyEnv?: Variables } }).options?.proxyEnv;
+  isPlainLoopback(url)
+    ? undefined
+    : (moduleOf(url).globalAgent as { options?: { proxyEnv?: Variables } }).options?.proxyEnv;
 
 /** The variable that names the proxy for a URL. Lower case comes first, as in Node. */
 function variableOf(url: URL, env: Variables = {}): string | undefined {
@@ -88,7 +95,7 @@ export function proxyUsesOf({ webhooks, jwt }: Config, env: Variables = process.
 function proxyUseOf(key: 'webhooks.url' | 'jwt.jwksUrl', url: URL, env: Variables): ProxyUse | undefined {
   const taken = proxyEnvOf(url);
   const variable = variableOf(url, taken ?? env);
-  if (variable === undefined) return undefined;
+  if (variable === undefined || isPlainLoopback(url)) return undefined;
   const direct = `requests to ${key} don't use ${variable}`;
   if (taken === undefined && env['NODE_USE_ENV_PROXY'] !== '1')
     return { isIgnored: false, text: `${direct}, since NODE_USE_ENV_PROXY is not 1` };

@@ -67,9 +67,17 @@ async function network(scheme: 'http' | 'https', tunnel: number | 'never opens' 
 const source = (path: string): string => JSON.stringify(new URL(`../../../../src/${path}.ts`, import.meta.url).href);
 
 /** Posts one webhook, and runs the checks that make requests. A process that can't end fails its test. */
-async function requests(url: string, env: object, { node = process.execPath, timeoutMs = 30_000, stops = false } = {}) {
+async function requests(
+  url: string,
+  env: object,
+  { node = process.execPath, timeoutMs = 30_000, stops = false, webhookUrl = url } = {},
+) {
   const jwt = { ...rules, algorithms: ['ES256'], jwksUrl: url, timeoutMs };
-  const settings = { webhooks: { url, secret: secretOf('a') }, jwt, webSocket: { url: url.replace('http', 'ws') } };
+  const settings = {
+    webhooks: { url: webhookUrl, secret: secretOf('a') },
+    jwt,
+    webSocket: { url: url.replace('http', 'ws') },
+  };
   const program = `
     import { parseConfig } from ${source('config/config')};
     import { checkHttpProxy } from ${source('server/check/http-proxy')};
@@ -92,9 +100,9 @@ async function requests(url: string, env: object, { node = process.execPath, tim
 
 const twice = (level: string, text: string) => Array(2).fill({ level, text: expect.stringContaining(text) });
 
-test.each(['http', 'https'] as const)('%s: all requests take the proxy, and its refusal is named', async (scheme) => {
+test('https: all requests take the proxy, and its refusal is named', async () => {
   // Slower than the time for which a connection may be idle.
-  const { url, address, seen, envWith } = await network(scheme, scheme === 'https' ? 1_200 : 0);
+  const { url, address, seen, envWith } = await network('https', 1_200);
   const { failure, keys, uses } = await requests(url, envWith());
   expect([failure, keys, uses]).toMatchObject([undefined, { level: 'ok' }, twice('ok', `proxy http://${address},`)]);
   expect(await requests(url, envWith('wrong'))).toMatchObject({
@@ -102,6 +110,21 @@ test.each(['http', 'https'] as const)('%s: all requests take the proxy, and its 
     keys: { text: expect.stringContaining('407 from the proxy') },
   });
   expect(seen).toEqual({ direct: 0, proxied: 3 });
+});
+
+test('http: a request to loopback never takes the proxy, and one to another host does', async () => {
+  const { url, seen, envWith } = await network('http');
+  expect(await requests(url, envWith())).toEqual({ keys: expect.objectContaining({ level: 'ok' }), uses: [] });
+  expect(seen).toEqual({ direct: 3, proxied: 0 });
+
+  // The proxy leads every request to the application, so nobody looks this name up.
+  const webhookUrl = url.replace('localhost', 'application.test');
+  expect((await requests(url, envWith(), { webhookUrl })).failure).toBeUndefined();
+  expect((await requests(url, envWith('wrong'), { webhookUrl })).failure).toEqual({
+    kind: 'unreachable',
+    reason: 'HTTP 407 from the proxy',
+  });
+  expect(seen).toEqual({ direct: 7, proxied: 1 });
 });
 
 test.each([{ NO_PROXY: 'other.test,localhost' }, { NODE_USE_ENV_PROXY: '0' }])('%j: none takes it', async (env) => {
