@@ -2,7 +2,6 @@
  *  incarnation after the other until it leaves. Not here: what an incarnation does (incarnation.ts). @module */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { warnOfRisks } from '../../stores/postgres/diagnostics.ts';
 import type { Cluster, Member } from '../node/cluster.ts';
 import { admit, Refusal } from './admission.ts';
 import type { Admitted } from './admission.ts';
@@ -55,7 +54,6 @@ export class Membership implements Cluster {
   /** Connects to NATS and the database, and registers the node. It is given no shard before `begin`.
    *  @throws (rejects) Error of one sentence; then nothing is left open */
   static async open(options: NodeOptions): Promise<Membership> {
-    await warnOfRisks(options.database);
     const [transport, run, leaving] = [await NatsTransport.open(options), randomUUID(), new AbortController()];
     try {
       return new Membership(options, transport, run, leaving, await admit(options, run, true, leaving.signal));

@@ -38,11 +38,10 @@ export async function checkStore(
     : await refusalToServe(config, served);
   if (problem !== undefined) return [...ofDirectory, error(problem)];
   try {
-    const { accounts, total, origin, risks } = await read(config, opened);
+    const { accounts, total, origin } = await read(config, opened);
     return [
       ok(`${placeOf(config)} has ${counted(total, 'account')} of ${config.domain}`),
       ...ofDirectory,
-      ...risks.map((risk) => warning(risk)),
       ...checkDefaults(config, origin),
       ...checkAccounts(config, accounts),
     ];
@@ -85,19 +84,19 @@ interface Summary extends StoreSummary {
   readonly total: number;
 }
 
-async function read(config: Config, opened: OpenedStore | undefined): Promise<Summary & { risks: readonly string[] }> {
-  const { data, store, domain } = config;
-  const summary = opened && (await summaryOf(opened, config));
-  const ofDomain = ({ accounts: all, origin }: StoreSummary): Summary => {
-    const accounts = all.filter((account) => account.endsWith(`@${domain}`));
-    return { accounts, total: accounts.length, origin };
-  };
-  if (store.url === undefined) return { ...(summary ?? ofDomain(peekSqlite(data))), risks: [] };
+async function read(config: Config, opened: OpenedStore | undefined): Promise<Summary> {
+  if (opened !== undefined) return summaryOf(opened, config);
+  const { accounts: all, origin } = await peek(config);
+  const accounts = all.filter((account) => account.endsWith(`@${config.domain}`));
+  return { accounts, total: accounts.length, origin };
+}
+
+async function peek({ data, store }: Config): Promise<StoreSummary> {
+  if (store.url === undefined) return peekSqlite(data);
   // Loaded only here: the modules bring the PostgreSQL driver with them.
   const { databaseOptions } = await import('../data/postgres.ts');
-  const { peekPostgres, risksOf } = await import('../../stores/postgres/diagnostics.ts');
-  const options = await databaseOptions(store.url, store);
-  return { ...(summary ?? ofDomain(await peekPostgres(options))), risks: await risksOf(options) };
+  const { peekPostgres } = await import('../../stores/postgres/diagnostics.ts');
+  return peekPostgres(await databaseOptions(store.url, store));
 }
 
 /** A running server is asked only for the accounts that the configuration names, since its users wait meanwhile. */

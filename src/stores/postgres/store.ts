@@ -14,7 +14,6 @@ import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
 import { joined } from './appends.ts';
 import type { Sendable } from './appends.ts';
 import { Claim } from './claim.ts';
-import { warnOfRisks } from './diagnostics.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
 import type { Fence } from './fence.ts';
 import { defaultPatienceMs, type PostgresStoreOptions } from './options.ts';
@@ -69,7 +68,6 @@ export class GroupedStore implements FullStore {
 
   /** @throws (rejects) DatabaseFailure */
   static async open(options: PostgresStoreOptions): Promise<GroupedStore> {
-    await warnOfRisks(options);
     return new GroupedStore(await Claim.take(options), options);
   }
 

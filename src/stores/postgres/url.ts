@@ -116,8 +116,9 @@ function modeOf(host: string, given: Parameters): DatabaseHost['sslmode'] | unde
   const mode = modes.find(
     (each) => each === (given['sslmode'] ?? (isLocal(host) && !namesFile ? local : 'verify-full')),
   );
-  // Anybody can get a certificate from a public authority, so libpq insists that the name is checked.
-  return given['sslrootcert'] === systemAuthorities && mode !== 'verify-full' ? undefined : mode;
+  // Anybody can get a certificate from a public authority, so the name is checked wherever those are trusted.
+  if (given['sslrootcert'] === systemAuthorities) return mode === 'verify-full' ? mode : undefined; // as libpq does
+  return mode === 'verify-ca' && !given['sslrootcert'] ? 'verify-full' : mode;
 }
 
 const isLocal = (host: string): boolean => /^(\/.*|localhost|::1|127(\.\d+){3})$/.test(host);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { Connection } from '../../../../src/stores/postgres/connection.ts';
-import { risksOf } from '../../../../src/stores/postgres/diagnostics.ts';
+import { accountDomainsAt } from '../../../../src/stores/postgres/diagnostics.ts';
 import { migrations } from '../../../../src/stores/postgres/schema.ts';
 import { createAuthority } from '../../../system/peers/authority.ts';
 import { contentOf, create, fill, juliet, nothing } from '../fixtures.ts';
@@ -15,11 +15,11 @@ import { Line } from './line.ts';
 import { pgBouncer, runsPgBouncer } from './pgbouncer.ts';
 import { withPostgres } from './suite.ts';
 
-/** The risks of a database or the failure, from another process: a process reads its authorities only once. */
-async function risksWith(env: Record<string, string>, url: string): Promise<string> {
+/** The accounts of a database or the failure, from another process: a process reads its authorities only once. */
+async function accountsWith(env: Record<string, string>, url: string): Promise<string> {
   const script = `
-    const { risksOf } = await import('${new URL('../../../../src/stores/postgres/diagnostics.ts', import.meta.url).href}');
-    process.stdout.write(await risksOf({ url: process.argv[1] }).then(String, String));`;
+    const { accountDomainsAt } = await import('${new URL('../../../../src/stores/postgres/diagnostics.ts', import.meta.url).href}');
+    process.stdout.write(await accountDomainsAt({ url: process.argv[1] }).then(String, String));`;
   return (await promisify(execFile)(process.execPath, ['-e', script, url], { env: { ...process.env, ...env } })).stdout;
 }
 
@@ -87,9 +87,11 @@ withPostgres('postgres, as it is set up', (cluster, open) => {
   });
 
   test.runIf(runsPgBouncer)('a user with a + logs in through PgBouncer', async () => {
-    await cluster.sql('CREATE USER "pooled+one"');
+    await cluster.sql('CREATE USER "pooled+one" IN ROLE waystate');
     const users = cluster.file('pooled', `"pooled+one" "${password}"\n`);
-    expect(await risksOf({ url: `${await pgBouncer(cluster, `auth_file = ${users}`)}?user=pooled+one` })).toEqual([]);
+    expect(
+      await accountDomainsAt({ url: `${await pgBouncer(cluster, `auth_file = ${users}`)}?user=pooled+one` }),
+    ).toEqual([]);
   });
 
   test('of several hosts, those that are away or read-only are skipped, also after a failover', async () => {
@@ -137,18 +139,21 @@ withPostgres('postgres, as it is set up', (cluster, open) => {
     await works(urlOf(here, 'channel_binding=require'));
     for (const method of methods) {
       const url = urlOf(here, 'sslmode=require').replace('/waystate?', `/by_${method}?`);
-      expect(await risksOf({ url })).toEqual([]);
+      expect(await accountDomainsAt({ url })).toEqual([]);
       await expect(works(`${url}&channel_binding=require`)).rejects.toThrow(unbound);
     }
 
     const named = (await Line.to(cluster)).url.replace('127.0.0.1', 'localhost');
     const trusted = { SSL_CERT_FILE: ca };
-    expect(await risksWith(trusted, `${named}?sslrootcert=system`)).toBe('');
-    expect(await risksWith(trusted, urlOf(here, 'sslrootcert=system'))).toContain('has a certificate for another name');
-    await expect(works(`${named}?sslrootcert=system`)).rejects.toThrow('no trusted authority');
-    expect(await risksWith({ NODE_EXTRA_CA_CERTS: ca }, urlOf(here, 'sslmode=verify-ca'))).toMatch(
-      /can pose as .* use sslmode=verify-full/,
+    expect(await accountsWith(trusted, `${named}?sslrootcert=system`)).toBe('');
+    expect(await accountsWith(trusted, urlOf(here, 'sslrootcert=system'))).toContain(
+      'has a certificate for another name',
     );
-    expect(await risksOf({ url: urlOf(here, `sslmode=verify-ca&sslrootcert=${ca}`) })).toEqual([]);
+    await expect(works(`${named}?sslrootcert=system`)).rejects.toThrow('no trusted authority');
+    expect(await accountsWith({ NODE_EXTRA_CA_CERTS: ca }, urlOf(here, 'sslmode=verify-ca'))).toContain(
+      'has a certificate for another name',
+    );
+    expect(await accountsWith({ NODE_EXTRA_CA_CERTS: ca }, `${named}?sslmode=verify-ca`)).toBe('');
+    expect(await accountDomainsAt({ url: urlOf(here, `sslmode=verify-ca&sslrootcert=${ca}`) })).toEqual([]);
   });
 });

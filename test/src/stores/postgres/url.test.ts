@@ -13,6 +13,9 @@ test.each([
   ['postgres://localhost/w?sslrootcert=system', 'verify-full'],
   ['postgres://localhost/w?channel_binding=require', 'require'],
   ['postgres://db.example/w?channel_binding=require', 'verify-full'],
+  ['postgres://db.example/w?sslmode=verify-ca&sslrootcert=/ca.pem', 'verify-ca'],
+  ['postgres://db.example/w?sslmode=verify-ca', 'verify-full'],
+  ['postgres://db.example/w?sslmode=verify-ca&sslrootcert=', 'verify-full'],
   ['postgres://localhost,db.example/w', 'disable,verify-full'],
 ])('url: %s has sslmode %s', (url, sslmode) => {
   expect(
