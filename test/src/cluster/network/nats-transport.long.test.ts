@@ -151,7 +151,7 @@ withNodes('NATS transport', (nodes) => {
     await eventually(() => isHeard || transport.send('self', Buffer.of(1))).toBe(true);
   });
 
-  const start = (name: string, keys: object, logged: string[] = []) =>
+  const start = (name: string, keys: object) =>
     startNode(
       parseConfig(
         JSON.stringify({
@@ -164,18 +164,18 @@ withNodes('NATS transport', (nodes) => {
         }),
         join(database.directory, 'config.json'),
       ),
-      { log: logInto(logged) },
+      { log: logInto([]) },
     );
 
-  test('servers with one address for files must share them, and one that had another secret is told what that costs', async () => {
-    const [a, logged] = [await start('a', { secret }), [] as string[]];
+  test('servers with one address for files must share them, and one that had another secret is refused', async () => {
+    const a = await start('a', { secret });
     await expect(start('b', { secret })).rejects.toThrow('serves https://capulet.example/files from another directory');
     mkdirSync(join(database.directory, 'c'));
     symlinkSync('../a/files', join(database.directory, 'c/files'));
     database.file('c/secret', 'former');
-    const c = await start('c', { secretFile: database.file('secret', `${secret}\n`) }, logged);
+    await expect(start('c', { secret })).rejects.toThrow('c/secret has another secret than the cluster');
+    const c = await start('c', { secretFile: database.file('c/secret', `${secret}\n`) });
     await Promise.all([a.stop(), c.stop()]);
-    expect(logged.join()).toContain('only if nodes.secretFile is a copy of that file');
   });
 
   test('a file that is missing or too short is named with its key', async () => {
