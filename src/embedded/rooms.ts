@@ -1,5 +1,6 @@
 /** Rooms, for backend code. Not here: the requests to a room (src/server/changes/rooms.ts). @module */
 import type { Affiliation } from '../../machines/vocabulary.ts';
+import { BackendError } from '../server/calls/backend-error.ts';
 import { memberChangeOf, type MemberChange } from '../server/changes/room-members.ts';
 import type { RoomSettings } from '../server/changes/room-settings.ts';
 import { affiliations, Rooms, type RoomDescription, type RoomSummary } from '../server/changes/rooms.ts';
@@ -16,7 +17,8 @@ export interface ServerRooms {
   /** All rooms by address, temporary and hidden ones included. */
   list(): Promise<RoomSummary[]>;
   /** Creates a persistent room. It needs no owner, and whoever joins first doesn't become one.
-   *  @returns false, with nothing changed, when the room exists */
+   *  @returns false, with nothing changed, when the server has created the room before
+   *  @throws (rejects) BackendError `conflict` when a user has created it, who would read what is meant for yours */
   create(room: string, settings?: Omit<RoomSettings, 'persistent'>): Promise<boolean>;
   /** Changes the given settings, and tells the occupants. */
   configure(room: string, settings: RoomSettings): Promise<void>;
@@ -40,7 +42,12 @@ export function serverRooms(server: OperatedServer): ServerRooms {
   const rooms = new Rooms(server, { by: 'program' });
   return {
     list: () => rooms.list(),
-    create: async (room, settings = {}) => rooms.create(room, settings),
+    async create(room, settings = {}) {
+      if (await rooms.create(room, settings)) return true;
+      const creator = await rooms.creatorOf(room);
+      if (creator === undefined) return false;
+      throw new BackendError('conflict', `${creator} has created the room ${rooms.jidOf(room)}.`);
+    },
     configure: (room, settings) => rooms.configure(room, settings),
     async setMembers(room, members) {
       const changed = await rooms.setMembers(room, changesOf(members, server.config().domain));

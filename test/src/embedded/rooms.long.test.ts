@@ -44,7 +44,10 @@ test("a user's room can be configured and destroyed, and only the program may cr
   const { server, online } = await embedded();
   const [juliet, tybalt] = [await online('juliet'), await online('tybalt')];
   await juliet.ask(joining('garden', 'j'));
-  expect(await server.rooms.create('garden')).toBe(false);
+  await expect(server.rooms.create('garden', { membersOnly: true })).rejects.toMatchObject({
+    condition: 'conflict',
+    message: 'juliet@localhost has created the room garden@rooms.localhost.',
+  });
   await server.rooms.configure('garden', { persistent: true, password: 'rose', maxUsers: 10 });
   expect(String(await tybalt.ask(joining('garden', 't')))).toContain('not-authorized');
   await server.rooms.configure('garden', { password: '' });
