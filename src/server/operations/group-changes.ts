@@ -61,7 +61,7 @@ export async function createGroup(context: Context, group: string, roomName: str
     throw new BackendError('resource-constraint', `There are ${groupLimits.groups} groups already.`);
   const same = context.groups.parts().find((part) => part.group.toLowerCase() === group.toLowerCase());
   if (same !== undefined) throw new BackendError('conflict', `The group ${same.group} already exists.`);
-  const outcome = await provideRoom(context, group, roomName);
+  const outcome = await provideRoom(context, group, roomName, []);
   await store.create(group, await withCreator(context, outcome), leftovers.get(group) ?? []);
   return outcome;
 }
@@ -69,7 +69,7 @@ export async function createGroup(context: Context, group: string, roomName: str
 /** The former room keeps its members. */
 export async function setRoom(context: Context, group: string, roomName: string | undefined): Promise<RoomOutcome> {
   const { members } = await editableGroup(context, group);
-  const provided = await provideRoom(context, group, roomName);
+  const provided = await provideRoom(context, group, roomName, members);
   const room = await withCreator(context, provided);
   const admitted = await admit(context, room, members);
   await storeOf(context).setRoom(group, room);
@@ -133,11 +133,23 @@ function storeOf({ groups: { store } }: Context): StoredGroups {
 }
 
 /** Creates a private room, unless it exists. */
-async function provideRoom(context: Context, group: string, name: string | undefined): Promise<RoomOutcome> {
+async function provideRoom(
+  context: Context,
+  group: string,
+  name: string | undefined,
+  members: readonly string[],
+): Promise<RoomOutcome> {
   if (name === undefined || name === '') return {};
   const [rooms, room] = [roomsOf(context), roomIn(context, name)];
   // The members have each other as contacts anyway, and clients encrypt only where they see addresses (XEP-0384).
   if (await rooms.create(room, { name: group, membersOnly: true, public: false, whois: 'anyone' })) return { room };
+  // Anybody can create a room under the name that a group is likely to get, and would read what the group says.
+  const creator = await rooms.creatorOf(room);
+  if (creator !== undefined && !members.includes(creator) && !context.config().admins?.includes(creator))
+    throw new BackendError(
+      'conflict',
+      `${creator} has created the room ${room}, and is not in the group. Name another room, or add that account first.`,
+    );
   // A temporary room would end with its last occupant, and anybody could create the next one.
   if ((await rooms.describe(room))?.settings.persistent !== true)
     throw new BackendError('not-acceptable', `The room ${room} is temporary. Make it persistent first.`);

@@ -119,7 +119,7 @@ test('an invitee joins the group and its room, from the page and from a client',
   expect(await replay(file, { print: () => {}, colours: false, json: false })).toMatchObject({ exitCode: 0 });
 });
 
-test('who takes the address of a room that has ended gets no members, until an administrator says so', async () => {
+test('who takes the address of a room that has ended gets no members, until he is in the group', async () => {
   const { admin, server, online } = await administered();
   await admin.groups.create({ group, room });
   await admin.rooms.configure({ room, persistent: false, confirm: true });
@@ -132,6 +132,11 @@ test('who takes the address of a room that has ended gets no members, until an a
   expect((await admin.groups.addMember({ group, account: 'prince' })).warning).toContain('no longer exists');
   expect(await members()).toEqual(['tybalt@localhost']);
   await admin.rooms.configure({ room, persistent: true });
+  const refusal = `tybalt@localhost has created the room ${room}, and is not in the group.`;
+  await expect(admin.groups.setRoom({ group, room })).rejects.toThrow(refusal);
+  await expect(admin.groups.create({ group: 'Board', room })).rejects.toThrow(refusal);
+  expect([await members(), (await admin.groups.list({})).total]).toEqual([['tybalt@localhost'], 1]);
+  await admin.groups.addMember({ group, account: 'tybalt' });
   await admin.groups.setRoom({ group, room });
   await admin.accounts.add({ account: 'paris' });
   await admin.groups.addMember({ group, account: 'paris' });
