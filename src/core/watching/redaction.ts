@@ -21,8 +21,11 @@ export interface Redaction {
 /** Longer than any password may be (features/register.ts); it is refused, and must stay so. */
 const longestSecret = 1024;
 
-/** Names of fields and attributes whose text is a secret, whatever they belong to. */
-const secretName = /^(data|.*password|passwd|pass|.*secret|.*token|digest|salt|(stored|server|client|private)key)$/i;
+/** Names of fields and attributes whose text is a secret, whatever they belong to. Calls have `pwd` (XEP-0176) and
+ *  `key-params` (XEP-0167). */
+const secretName = /^(data|.*password|passwd|pass|pwd|key-params|.*secret|.*token|digest|salt|(stored|server|client|private)key)$/i;
+/** Names of attributes that are a part of what people write: the address of a file or a page, a picture, or a text. */
+const writtenName = /^(.+:)?(href|src|url|uri|target|about|reason|alt|title|desc|description)$/;
 /** Names of elements, and of fields of a form, whose text is one. */
 const secretElement = /^(.*password(-verify)?|passwd|pass|.*secret|.*token|digest|initial-response)$/i;
 /** SASL, and its successor (XEP-0388). */
@@ -193,9 +196,6 @@ const dotsFor = (text: string): string => (text.trim() === '' ? text : '.'.repea
 
 function attributesOf({ name: of, attrs }: Element, namespace: string, rule: Rule): Record<string, string> {
   if (namespace === NS.upload) return withoutFile(attrs, rule);
-  // The address of an attachment is a part of what people write.
-  const address = namespace === NS.urlData ? 'target' : namespace === NS.references ? 'uri' : '';
-  if (address in attrs && rule !== 'keep') return { ...attrs, [address]: dotsFor(attrs[address] ?? '') };
   // The identifier of a client is not told to anybody, and what is none is refused (XEP-0388 §2.3).
   if (namespace === NS.sasl2 && of === 'user-agent') return { ...attrs, ...(attrs.id !== undefined && { id: /^[\da-f-]{36}$/i.test(attrs.id) ? attrs.id.replaceAll(/[^-]/g, '0') : REDACTED }) };
   const isReference = retractions.has(namespace) && of !== 'retracted';
@@ -204,7 +204,12 @@ function attributesOf({ name: of, attrs }: Element, namespace: string, rule: Rul
   // It says who calls, to whoever knows the secret.
   const isPseudonym = (name: string): boolean => namespace === NS.externalServices && name === 'username';
   const isNameOfSession = (name: string): boolean => namespace === NS.streamManagement && (name === 'id' || name === 'previd');
-  return Object.fromEntries(Object.entries(attrs).map(([name, value]) => [name, isNameOfSession(name) ? shortened(value, 16) : secretName.test(name) || isPseudonym(name) || (isIdSecret && name === 'id') ? REDACTED : numberAlone(value)]));
+  const valueOf = (name: string, value: string): string => {
+    if (isNameOfSession(name)) return shortened(value, 16);
+    if (secretName.test(name) || isPseudonym(name) || (isIdSecret && name === 'id')) return REDACTED;
+    return rule !== 'keep' && writtenName.test(name) ? dotsFor(value) : numberAlone(value);
+  };
+  return Object.fromEntries(Object.entries(attrs).map(([name, value]) => [name, valueOf(name, value)]));
 }
 
 /** Whoever has the address of a file can read it (XEP-0363 §9.3). Of its name the server minds slashes, dots and control characters. */

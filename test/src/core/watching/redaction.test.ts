@@ -105,3 +105,24 @@ describe('redaction: what people write', () => {
     expect(redacted(record, { keepBodies: true })).toEqual({ options: { 'muc#roomconfig_roomsecret': ['redacted'], 'muc#roomconfig_lang': ['it'] }, subject: record.subject });
   });
 });
+
+describe('redaction: attributes', () => {
+  test.each([
+    ['the password of a call (XEP-0176)', '<transport xmlns="urn:xmpp:jingle:transports:ice-udp:1" pwd="SECRET"/>'],
+    ['the key of a call (XEP-0167)', '<crypto xmlns="urn:xmpp:jingle:apps:rtp:1" key-params="inline:SECRET"/>'],
+  ])('%s is never recorded', (_what, payload) => {
+    const xml = `<iq id="1" type="set">${payload}</iq>`;
+    expect([hidden(xml), open(xml)].join()).not.toContain('SECRET');
+  });
+
+  test.each([
+    ['a link (XEP-0071)', '<a xmlns="http://www.w3.org/1999/xhtml" href="WRITTEN" title="WRITTEN"/>'],
+    ['a picture (XEP-0071)', '<img xmlns="http://www.w3.org/1999/xhtml" src="WRITTEN" alt="WRITTEN"/>'],
+    ['a thumbnail (XEP-0264)', '<thumbnail xmlns="urn:xmpp:thumbs:1" uri="WRITTEN" width="64"/>'],
+    ['the preview of a link', '<rdf:Description xmlns:rdf="urn:example:rdf" rdf:about="WRITTEN"/>'],
+    ['the reason of an invitation (XEP-0249)', '<x xmlns="jabber:x:conference" jid="r@x" reason="WRITTEN"/>'],
+  ])('%s is recorded only with the bodies', (_what, payload) => {
+    const xml = `<message to="romeo@localhost">${payload}</message>`;
+    expect([hidden(xml), open(xml)]).toEqual([xml.replaceAll('WRITTEN', '.......'), xml]);
+  });
+});
