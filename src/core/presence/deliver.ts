@@ -16,6 +16,7 @@ import { pack } from '../xml/packed.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
+import { noteOutsider } from './outsiders.ts';
 
 /** Delivers presence to an address: to the resource that is named, or to all available ones
  *  (RFC 6121 §8.5.2.1.2, §8.5.3.1). A route that drains is still told.
@@ -29,6 +30,7 @@ export function deliverPresence(kernel: Kernel, to: Jid, stanza: Element, write 
   const account = kernel.accounts.get(to.bare);
   if (account === undefined) return;
   if (kernel.home !== undefined) noteNeighbour(kernel.home, account, to, stanza, isToWait);
+  noteOutsider(kernel, account, to, stanza);
   if (to.resource === undefined) return deliverToListening(kernel, account, stanza, write(to.bare), isToWait);
   const resource = account.resources.get(to.resource);
   if (resource !== undefined && !resource.route.hasTag('closed') && admits(kernel, resource, stanza))

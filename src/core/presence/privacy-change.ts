@@ -19,6 +19,7 @@ import { goodbye as roomGoodbye } from '../stanzas/unavailable.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import { parcelOf } from '../state/parcel.ts';
 import { probeHomes } from './neighbours.ts';
+import { forgetOutsider } from './outsiders.ts';
 import { noteSeen } from './last-seen.ts';
 
 /** What a resource and its surroundings know of each other, as far as the filter has a say in it. */
@@ -121,6 +122,8 @@ function* heardBy(kernel: Kernel, resource: Resource, { mentioned = [] }: Concer
     if (jid === undefined || isOfDomain(kernel, jid)) continue;
     if (contacts.has(jid.bare) || told.includes(address) || (jid.full !== undefined && rooms.has(jid.bare))) yield address;
   }
+  // The unavailable presence of a contact's bare JID covers its resources.
+  for (const address of resource.outsiders ?? []) if (!contacts.has(parseJid(address)?.bare ?? '')) yield address;
   // A room that has been left, and has not said so yet: the resource goes on believing that it is in (THEOREMS T2.c).
   yield* occupantJidsOf(resource);
 }
@@ -170,6 +173,7 @@ function speakFor(kernel: Kernel, { resource, occupantJids }: View, address: str
   const goodbye = occupantJids.has(address)
     ? roomGoodbye(from.bare, from.resource ?? '', resource.jid)
     : presence({ from: address, to: resource.jid, type: 'unavailable' });
+  forgetOutsider(resource, address);
   const to = parseJid(resource.jid);
   if (to !== undefined)
     kernel.wiring.hearPresence(to, goodbye, () => kernel.inboxes.put(resource, parcelOf(goodbye)));

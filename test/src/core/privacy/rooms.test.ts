@@ -116,3 +116,39 @@ test('who is on another server and blocked is not probed, and is when the block 
   await world.settle();
   expect(got).toEqual([`presence juliet@localhost/balcony ${tybalt}`, `presence juliet@localhost ${tybalt} probe`]);
 });
+
+const unblock = (): void => juliet.send('<iq id="u" type="set"><unblock xmlns="urn:xmpp:blocking"/></iq>');
+const gone = (from: string): string => `presence ${from} juliet@localhost/balcony unavailable`;
+const tybalt = `tybalt@${DOMAIN}`;
+
+test.each([
+  ['to her full JID, while she is not available', 'juliet@localhost/balcony', '', tybalt],
+  ['to her bare JID', 'juliet@localhost', '<presence/>', tybalt],
+  ['from the only resource that she blocks', 'juliet@localhost', '<presence/>', `${tybalt}/street`],
+])("a block ends a stranger's presence %s, once, and he learns nothing", async (_how, to, own, blocked) => {
+  if (own !== '') juliet.send(own);
+  await heard();
+  come(`<presence from="${tybalt}/street" to="${to}"/><presence from="paris@${DOMAIN}/tomb" to="${to}"/>`);
+  expect(await heard()).toHaveLength(2);
+  block(blocked);
+  expect(await heard()).toEqual([gone(`${tybalt}/street`)]);
+  unblock();
+  block(blocked);
+  expect([await heard(), got]).toEqual([[], []]);
+});
+
+test.each([`${tybalt}/street`, tybalt])('a block says nothing of a stranger after the goodbye of %s', async (from) => {
+  const to = 'to="juliet@localhost/balcony"';
+  come(`<presence from="${tybalt}/street" ${to}/><presence from="${from}" ${to} type="unavailable"/>`);
+  await heard();
+  block(tybalt);
+  expect(await heard()).toEqual([]);
+});
+
+test('a session remembers the latest 100 strangers', async () => {
+  const addresses = Array.from({ length: 101 }, (_, index) => `${tybalt}/${index}`);
+  come(addresses.map((from) => `<presence from="${from}" to="juliet@localhost/balcony"/>`).join(''));
+  await heard();
+  block(tybalt);
+  expect(await heard()).toEqual(addresses.slice(1).map(gone));
+});
