@@ -10,7 +10,7 @@ import type { Metrics } from '../driver/metrics.ts';
 import { corsHeaders, refuse } from './answers.ts';
 import { Pace } from './pace.ts';
 import type { FileStorage } from './storage.ts';
-import { Usage } from './usage.ts';
+import { mostUploads, reservationMs, Usage } from './usage.ts';
 
 /** The period in which an upload must make progress (pace.ts). */
 const paceMs = 60_000;
@@ -85,7 +85,7 @@ export class Uploads {
     if (file === undefined) return false;
     const account = await storage.ownerOf(id, day);
     if (owner !== undefined && account !== owner) return false;
-    if (account !== undefined) await this.#usage.remove({ id, account, size: file.size, day }, 'deleted');
+    if (account !== undefined) await this.#usage.remove({ id, account, size: file.size, day });
     await storage.remove(id, day);
     return true;
   }
@@ -165,10 +165,12 @@ export class Uploads {
       this.#dependencies.log.warn({ bytes: size }, 'a file was refused because there is too little room for it');
       return noRoom;
     }
-    const refusal = await this.#usage.add({ id, account, size, day }, generation);
+    const refusal = await this.#usage.reserve({ id, account, size, day }, generation);
     if (refusal === 'no account') return { status: 403, sentence: 'There is no such account.' };
     if (refusal === 'disabled') return { status: 403, sentence: 'The account is disabled.' };
     if (refusal === 'deleted') return { status: 403, sentence: 'The file has been deleted.' };
+    if (refusal === 'busy')
+      return { status: 429, sentence: `You have ${mostUploads} uploads under way. Try again later.` };
     return (
       refusal && {
         status: 507,
@@ -186,21 +188,26 @@ export class Uploads {
       day,
       request,
     } = running;
-    const { log, metrics, storage } = this.#dependencies;
+    const { log, metrics, storage, clock } = this.#dependencies;
+    const file = { id, account, size, day };
+    const logFailure = (err: unknown): void => log.error({ err }, 'the bytes of an upload could not be counted');
+    let renewedAt = clock();
     const pace = new Pace(paceMs, () => request.destroy());
     const content = exactly(request, size, (bytes) => {
       running.left -= bytes;
       pace.moved(bytes);
       metrics?.moved('received', bytes);
+      if (clock() - renewedAt < reservationMs / 2) return;
+      renewedAt = clock();
+      this.#usage.renew(file).catch(logFailure);
     });
     try {
-      await storage.write({ id, day, account, size, name, type }, content);
+      await storage.write({ ...file, name, type }, content);
+      await this.#usage.settle(file, 'kept').catch(logFailure);
       log.debug({ account, bytes: size }, 'a file was uploaded');
       return undefined;
     } catch (error) {
-      await this.#usage
-        .remove({ id, account, size, day }, 'failed')
-        .catch((failure: unknown) => log.error({ err: failure }, 'the bytes of a broken upload still count'));
+      await this.#usage.settle(file, 'failed').catch(logFailure);
       return this.#faultOf(error, request);
     } finally {
       pace.stop();

@@ -1,14 +1,28 @@
 /** Counts the bytes of each account where the core looks for them, when it is asked for a slot: in a document of the
  *  account. A file counts from its first byte on, so that many at a time can't be more than there may be. Not here: the
  *  document (src/core/modules/features/upload/upload-usage.ts). @module */
+import { hash } from 'node:crypto';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import { generationOf } from '../../core/accounts/grant.ts';
-import { fitsFrom, isDeleted, usageDocument, withFile } from '../../core/modules/features/upload/upload-usage.ts';
+import {
+  countReservations,
+  fitsFrom,
+  isDeleted,
+  usageDocument,
+  withFile,
+  withReservation,
+} from '../../core/modules/features/upload/upload-usage.ts';
 import type { Allowance } from '../../core/modules/features/upload/upload-usage.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import { AccountQueue } from '../account-queue.ts';
+
+/** How long an upload counts without a renewal, and so how long the bytes of a killed process stay taken. */
+export const reservationMs = 600_000;
+
+/** Uploads of one account at a time. Each makes its document longer. */
+export const mostUploads = 100;
 
 /** A file, as it counts towards its account's quota. */
 interface Counted {
@@ -20,6 +34,9 @@ interface Counted {
 
 /** The core gives a slot for a domain only to a component, which has no account and no quota. */
 const isComponent = ({ account }: Counted): boolean => !account.includes('@');
+
+/** Whoever knows the id of a file can read it, and a trace may have the document. */
+const reservationOf = (file: Counted): Counted => ({ ...file, id: hash('sha256', file.id).slice(0, 32) });
 
 /** The bytes of all accounts. */
 export class Usage {
@@ -35,10 +52,13 @@ export class Usage {
     this.#clock = clock;
   }
 
-  /** Adds a file to its account's usage.
+  /** Reserves the bytes of an upload that begins.
    *  @param generation of the account that has asked for the slot
-   *  @returns the reason, if the file can't be added */
-  add(file: Counted, generation?: string): Promise<'no account' | 'disabled' | 'deleted' | 'full' | undefined> {
+   *  @returns the reason, if the file can't be taken */
+  reserve(
+    file: Counted,
+    generation?: string,
+  ): Promise<'no account' | 'disabled' | 'deleted' | 'busy' | 'full' | undefined> {
     if (isComponent(file)) return Promise.resolve(undefined);
     return this.#changes.run(file.account, async () => {
       const { account, size } = file;
@@ -49,24 +69,44 @@ export class Usage {
       const document = await this.#store.perform({ op: 'document.read', account, ...usageDocument });
       const at = this.#clock();
       if (isDeleted(document, file.id, at)) return 'deleted';
-      if (fitsFrom(document, size, at, this.#allowance) > at) return 'full';
-      return this.#write(file, document, size);
+      // An earlier attempt with the same slot may have ended in a crash.
+      const others = withReservation(document, reservationOf(file), at);
+      if (countReservations(others, at) >= mostUploads) return 'busy';
+      if (fitsFrom(others, size, at, this.#allowance) > at) return 'full';
+      return this.#write(file, withReservation(document, reservationOf(file), at, at + reservationMs));
     });
   }
 
-  /** Subtracts a file whose upload has failed, or that is being deleted. Deletions that overlap subtract it once. */
-  remove(file: Counted, cause: 'failed' | 'deleted'): Promise<void> {
+  renew(file: Counted): Promise<void> {
+    return this.#change(file, (document, at) => withReservation(document, reservationOf(file), at, at + reservationMs));
+  }
+
+  /** Ends the reservation of an upload. A file that is kept counts from then on. */
+  settle(file: Counted, outcome: 'kept' | 'failed'): Promise<void> {
+    const size = outcome === 'kept' ? file.size : 0;
+    return this.#change(file, (document, at) =>
+      withFile(withReservation(document, reservationOf(file), at), size, file.day, at, this.#allowance),
+    );
+  }
+
+  /** Subtracts a file that is being deleted. Deletions that overlap subtract it once. */
+  remove(file: Counted): Promise<void> {
+    const { id, size, day } = file;
+    return this.#change(file, (document, at) =>
+      isDeleted(document, id, at) ? document : withFile(document, -size, day, at, this.#allowance, id),
+    );
+  }
+
+  #change(file: Counted, changed: (document: string, at: number) => string): Promise<void> {
     if (isComponent(file)) return Promise.resolve();
     return this.#changes.run(file.account, async () => {
       const document = await this.#store.perform({ op: 'document.read', account: file.account, ...usageDocument });
       // An account that was removed meanwhile has no usage.
-      if (document === null || isDeleted(document, file.id, this.#clock())) return;
-      await this.#write(file, document, -file.size, cause === 'deleted' ? file.id : undefined);
+      if (document !== null) await this.#write(file, changed(document, this.#clock()));
     });
   }
 
-  async #write({ account, day }: Counted, document: string | null, size: number, deleted?: string): Promise<undefined> {
-    const xml = withFile(document, size, day, this.#clock(), this.#allowance, deleted);
+  async #write({ account }: Counted, xml: string): Promise<undefined> {
     await this.#store.perform({ op: 'document.write', account, ...usageDocument, xml });
   }
 }

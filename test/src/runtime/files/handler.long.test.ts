@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { request as requestSecurely } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { writeDisabled } from '../../../../src/core/accounts/disabled.ts';
 import { SlotTokens } from '../../../../src/core/modules/features/upload/upload-token.ts';
 import type { Slot } from '../../../../src/core/modules/features/upload/upload-token.ts';
@@ -401,6 +401,59 @@ describe('files over HTTP: the end', () => {
     vi.spyOn(storage, 'tidy').mockRejectedValue(new Error('the disk is gone'));
     await handler.tidy();
     await handler.stop();
+  });
+
+  /** A process of its own on the same store, with room for one file and a clock that the test sets. */
+  async function processAt(clock: () => number) {
+    const handler = new FileHandler({ storage, secret, accountBytes: 10 }, { ...means, store, clock });
+    const http = createServer((request, response) => void handler.answer(request, response, request.url ?? ''));
+    await once(http.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(async () => void (await handler.stop(), http.close()));
+    const { port } = http.address() as AddressInfo;
+    const statusOf = async ({ path, token } = slotOf({ until: clock() })): Promise<number> => {
+      const request = { method: 'PUT', body: 'a rose', headers: { Authorization: `Bearer ${token}` } };
+      return (await fetch(`http://127.0.0.1:${port}${path}`, request)).status;
+    };
+    return { port, statusOf };
+  }
+
+  test('an upload whose process has died counts for ten minutes, and a whole file for good', async () => {
+    // The first server never hears of this upload again.
+    await putHalf(slotOf());
+    let now = Date.now();
+    const { statusOf } = await processAt(() => now);
+    expect(await statusOf()).toBe(507);
+    now += 600_001;
+    expect(await statusOf()).toBe(201);
+    now += 600_001;
+    expect(await statusOf()).toBe(507);
+  });
+
+  test('such an upload can be made again at once with its slot', async () => {
+    const slot = slotOf();
+    await putHalf(slot);
+    expect(await (await processAt(Date.now)).statusOf(slot)).toBe(201);
+  });
+
+  test("an account has 100 uploads under way at most, and its document has no file's id", async () => {
+    const begun = Array.from({ length: 100 }, () => slotOf());
+    for (const slot of begun) await putHalf(slot);
+    await expect.poll(async () => (await usage())?.match(/<reserved/g)?.length).toBe(100);
+    expect((await put(slotOf())).status).toBe(429);
+    expect(await usage()).not.toContain(begun[0]?.id);
+  });
+
+  test('a slow upload counts for as long as it goes on', async () => {
+    let now = Date.now();
+    const { port, statusOf } = await processAt(() => now);
+    const peer = await putHalf(slotOf(), port);
+    for (const letter of 'os') {
+      now += 400_000;
+      peer.send(letter);
+      await expect.poll(usage).toContain(`until="${now + 600_000}"`);
+    }
+    expect(await statusOf()).toBe(507);
+    await peer.send('e').hears('HTTP/1.1 201');
   });
 
   test('a server that stops breaks off what is under way, which counts no more', async () => {
