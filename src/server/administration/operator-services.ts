@@ -18,6 +18,7 @@ import { updateLoginNotes } from '../logins/ldap-note.ts';
 import { limitUsesOf } from '../monitoring/limits.ts';
 import { pagesOriginOf } from '../network/pages-origin.ts';
 import { registerServer } from '../control/local-servers.ts';
+import { noteDatabase } from '../data/ownership.ts';
 import { domainsOf, type OpenedStore } from '../data/store.ts';
 import { operator, type OperatedServer } from '../operations/operation.ts';
 import { disabledProblem } from '../webhooks/status.ts';
@@ -47,6 +48,7 @@ export async function startOperatorServices(
     nodes === undefined ? Promise.reject(error) : undefined,
   );
   logOtherDomains(domains ?? [], url === undefined ? 'data directory' : 'database', domain, log, siblings);
+  await noteDatabase(config);
   await updateLoginNotes(config).catch((error: unknown) =>
     log.warn({ err: error }, 'the file uses-ldap or uses-authenticator in the data directory could not be updated'),
   );

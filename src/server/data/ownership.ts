@@ -1,6 +1,7 @@
 /** Whose accounts a store has. Every account names its domain, so a store that has changed hands is noticed before
  *  somebody else registers its names. Not here: where a backup goes (src/cli/backup/domains.ts). @module */
 import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathNameOf } from '../../config/config-domains.ts';
 import type { Config } from '../../config/config.ts';
@@ -12,6 +13,15 @@ import { domainsOf, placeOf, type OpenedStore } from './store.ts';
 /** Where the first domain had its data while it was a further one. */
 export const formerDataOf = ({ data, domain }: Config): string => join(data, 'domains', pathNameOf(domain));
 
+/** An empty file, which says that a server has used this data directory with PostgreSQL. */
+const databaseNoteIn = (data: string): string => join(data, 'uses-postgres');
+
+/** Notes that a server has its store in PostgreSQL, if it has. Without that key it would serve an empty store, or one
+ *  with the accounts and passwords of the day of the copy. */
+export async function noteDatabase({ data, store }: Config): Promise<void> {
+  if (store.url !== undefined) await writeFile(databaseNoteIn(data), '', { mode: 0o600 });
+}
+
 /** Says why a server must not start on a store, and what to do. A store whose accounts are all of another domain
  *  shows a wrong or missing configuration, whose terms of expiry would delete that domain's messages and files.
  *  @param served all domains of the server
@@ -21,9 +31,14 @@ export async function refusalToServe(
   served: readonly string[],
   opened?: OpenedStore,
 ): Promise<string | undefined> {
-  const { domain, data, memory, nodes } = config;
+  const { domain, data, memory, nodes, store } = config;
   const mismatch = await mismatchOf(config, served);
   if (memory || mismatch !== undefined) return mismatch;
+  if (store.url === undefined && existsSync(databaseNoteIn(data)))
+    return (
+      `The server of ${data} has its store in PostgreSQL, and the key store is missing. Name its configuration with `
+      + `--config. If you have gone back to SQLite, delete ${databaseNoteIn(data)}.`
+    );
   // A node's store answers only while the node has a lease.
   const kept =
     opened === undefined || nodes !== undefined

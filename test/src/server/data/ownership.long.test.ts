@@ -1,5 +1,5 @@
 /** A server starts only on the store of its own domain. @module */
-import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { nameServer } from '../check/name-server.ts';
@@ -51,6 +51,17 @@ withPostgres('an empty database beside a store with accounts', (cluster) => {
     expect((await waystate(add, { env })).stderr).toMatch(refusal);
     expect(await waystate(['store', 'copy', data, store])).toMatchObject({ code: 0 });
     expect(await (await embedded({ data, store })).server.accounts.list()).toEqual(['juliet@localhost']);
+  });
+
+  test('once it has the copy and has been served, the store that is left behind is refused', async () => {
+    const [{ data }, store] = [await dataOf('localhost'), await cluster.database('copied')];
+    expect(await waystate(['store', 'copy', data, store])).toMatchObject({ code: 0 });
+    const { server } = await embedded({ data, store });
+    await server.accounts.remove('juliet');
+    await server.stop();
+    await expect(embedded({ data })).rejects.toThrow('has its store in PostgreSQL, and the key store is missing');
+    rmSync(join(data, 'uses-postgres'));
+    expect(await (await embedded({ data })).server.accounts.list()).toEqual(['juliet@localhost']);
   });
 
   test('is served once that store has been moved away', async () => {
