@@ -28,6 +28,7 @@ export type { AnyOrder, CertificateFault, ConnectCause, UpgradeStep } from './in
 export type { Effect, ServerHeader, UserAgent } from './effect.ts';
 export type { Denial, Party, ResourceInSight, Sight } from './watching/sight.ts';
 export type { Standing } from './watching/standing.ts';
+export { isAccountDisabled } from './accounts/disabled.ts';
 export { InvariantViolation } from './support/invariant.ts';
 
 // Extensions.

@@ -1,8 +1,8 @@
 /** The mark of a disabled account: it keeps its data and gets messages, but nobody can log in to it. The mark is a
  *  document of the account, so every store can keep it. Spec: XEP-0133 §4.3, §4.4. Not here: the refusal of a login
- *  (src/runtime/logins/guard.ts). @module */
+ *  (src/runtime/logins/disabled.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { StoreRequest } from '../store/store.ts';
+import type { Store, StoreRequest } from '../store/store.ts';
 
 const document = { space: 'urn:waystate:disabled', key: '' } as const;
 const disabledXml = `<disabled xmlns="${document.space}"/>`;
@@ -17,6 +17,16 @@ export const readDisabled = (account: BareJid): Extract<StoreRequest, { op: 'doc
 });
 
 export const isDisabledMark = (xml: string | null): boolean => xml === disabledXml;
+
+/** Whether an account is disabled. A loop of your own asks this before each `sasl.succeeded`.
+ *  @throws (rejects) when the store fails
+ *  @public
+ *  @example
+ *  const refusalOf = async (store: Store, account: BareJid) =>
+ *    (await isAccountDisabled(store, account)) ? 'account-disabled' : undefined; */
+export async function isAccountDisabled(store: Store, account: BareJid): Promise<boolean> {
+  return isDisabledMark(await store.perform(readDisabled(account)));
+}
 
 /** The store request that disables or enables an account. The store refuses it if the account does not exist. */
 export function writeDisabled(account: BareJid, isDisabled: boolean): Extract<StoreRequest, { op: 'document.write' }> {

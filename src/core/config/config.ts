@@ -258,9 +258,6 @@ export interface CoreConfig extends AccountLimits {
   readonly admins?: readonly string[];
   /** Further commands for administrators, which the driver's `performOperation` carries out. */
   readonly operations?: readonly OfferedOperation[];
-  /** Whether administrators get commands that disable accounts. Set it only where logins of such accounts are refused,
-   *  as `startServer` does with `loginProtection`. */
-  readonly disablesAccounts?: boolean;
   /** Whether the time at which a user was last seen (XEP-0012) is stored, so that it outlasts a restart. That takes a
    *  `document.write` when the user comes, and one when the user goes. False unless given. */
   readonly storesLastSeen?: boolean;

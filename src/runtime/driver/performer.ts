@@ -15,6 +15,7 @@ import type { Credentials, Store, StoreReply, StoreRequest } from '../../core/st
 import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from '../authenticator.ts';
 import { LoginTurns } from './login-turns.ts';
 import type { Log } from '../log.ts';
+import { refusingDisabled } from '../logins/disabled.ts';
 import type { LoginGuard } from '../logins/guard.ts';
 import { withUpgrades } from '../sasl/upgrade.ts';
 import type { NamedTimers } from './timers.ts';
@@ -251,14 +252,14 @@ export class Performer {
 
   #authenticate(stream: StreamId, attached: Attached, request: Extract<Effect, { type: 'authenticate' }>): void {
     const { mechanism, data, agent, upgrades = [], from } = request;
-    const { authenticator, feed, logins, mapAddress } = this.#options;
+    const { authenticator, feed, logins, mapAddress, store } = this.#options;
     const { origin, address = origin } = attached.transport;
     const saslChannel = { ...attached.transport.saslChannel, ...(mapAddress && { mapAddress }) };
     const inTurn: InTurn = this.#turns.of(origin, () => attached.exchange === exchange);
     const begun = authenticator.begin(saslChannel, mechanism, inTurn, agent);
     const usesToken = agent?.fast !== undefined && attached.transport.channel.tokenMechanisms?.includes(mechanism);
     const login = { address, domain: saslChannel.domain, mechanism, usesToken: usesToken === true, mapAddress, from };
-    const guarded: SaslExchange | undefined = begun && (logins?.guard(begun, login) ?? begun);
+    const guarded: SaslExchange | undefined = begun && (logins?.guard(begun, login) ?? refusingDisabled(store, begun));
     const exchange = guarded && upgrades.length > 0 ? withUpgrades(guarded, upgrades) : guarded;
     attached.exchange = exchange;
     attached.client = agent?.digest;

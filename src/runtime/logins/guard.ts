@@ -2,7 +2,6 @@
  *  attempts, and disabled accounts are refused. Spec: XEP-0205 §4.2, RFC 6120 §6.5.2. Not here: the length of a delay
  *  (throttle.ts). docs/examples/fail2ban-filter.conf depends on the log line of a failure. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import type { Store } from '../../core/store/store.ts';
 import { networkOf } from '../address.ts';
 import type { SaslExchange, SaslOutcome } from '../authenticator.ts';
@@ -10,6 +9,7 @@ import type { Clock } from '../clock.ts';
 import type { Log } from '../log.ts';
 import type { Realm } from '../sasl/identity.ts';
 import { claimedAccount } from './claimed-account.ts';
+import { unlessDisabled } from './disabled.ts';
 import { KnownNetworks } from './known-networks.ts';
 import type { Standing } from './known-networks.ts';
 import { loginThrottle } from './throttle.ts';
@@ -105,9 +105,10 @@ export class LoginGuard {
       return verdict;
     }
     const { account } = verdict;
-    if (isDisabledMark(await this.#store.perform(readDisabled(account)))) {
+    const checked = await unlessDisabled(this.#store, verdict);
+    if (checked.type === 'failure') {
       this.#log.info({ address, account, mechanism }, 'login refused: the account is disabled');
-      return { type: 'failure', condition: 'account-disabled' };
+      return checked;
     }
     if (from !== undefined && from !== account) {
       this.#log.info({ address, account, mechanism }, 'login refused: the stream header names another account');

@@ -11,7 +11,7 @@ import { roomCommands } from './rooms.ts';
 
 /** The extension for administrators; a core has it when its configuration has `admins`.
  *  @throws Error when one of them can't have an account here */
-export function administration({ admins = [], domain, disablesAccounts = false, rooms }: CoreConfig): Feature {
+export function administration({ admins = [], domain, rooms }: CoreConfig): Feature {
   const stranger = admins.find((admin) => parseBare(admin) !== admin || !admin.endsWith(`@${domain}`));
   if (stranger !== undefined) throw new Error(`'${stranger}' (admins) is not the address of an account at ${domain}`);
   const { passed, commands } = announcements();
@@ -21,7 +21,7 @@ export function administration({ admins = [], domain, disablesAccounts = false, 
     ...(passed && { passed }),
     commands: [
       ...accountCommands,
-      ...(disablesAccounts ? disablingCommands : []),
+      ...disablingCommands,
       ...overviewCommands,
       ...commands,
       ...(rooms === undefined ? [] : roomCommands),

@@ -78,8 +78,7 @@ function* performFor(kernel: Kernel, { subject, perform }: Use, component: Jid):
   if (subject.local === undefined) return yield* perform(undefined);
   const account = yield* acquire(kernel, subject.bare);
   try {
-    const mayBeDisabled = kernel.config.disablesAccounts === true && account.resources.size === 0;
-    if (mayBeDisabled && isDisabledMark(yield* ask(readDisabled(account.jid)))) return notManaged;
+    if (account.resources.size === 0 && isDisabledMark(yield* ask(readDisabled(account.jid)))) return notManaged;
     if (account.exists !== true || account.isLeaving || !isAllowed(kernel, account, 'other', component))
       return notManaged;
     return yield* perform(account);

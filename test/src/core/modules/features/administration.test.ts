@@ -51,6 +51,8 @@ describe('who administers', () => {
       'delete-user',
       'change-user-password',
       'end-user-session',
+      'disable-user',
+      'reenable-user',
       'get-registered-users-num',
       'get-registered-users-list',
       'get-online-users-num',

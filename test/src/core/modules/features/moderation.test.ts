@@ -28,7 +28,7 @@ async function roomCommand(admin: Client, name: string, roomjid: string) {
 describe.each(['one core', 'a cluster'])('%s', (kind) => {
   /** The nurse is the administrator. */
   async function meet(more: Partial<CoreConfig> = {}) {
-    const config = { admins: ['nurse@localhost'], disablesAccounts: true, ...more };
+    const config = { admins: ['nurse@localhost'], ...more };
     const world = kind === 'one core' ? new InProcess({ config }) : new Clustered({ shards: 12, config });
     const audits: string[] = [];
     const onAudit = ({ by, action, targets }: AuditEntry) => audits.push(`${by} ${action} ${targets.join()}`);

@@ -71,7 +71,7 @@ describe.each(['one core', 'several homes'])('in %s', (kind) => {
       { domain: other, secret },
     ];
     const features = [...standardFeatures, ...(extension ? [extension] : [])];
-    const options = { config: { components, archive: {}, disablesAccounts: true, ...more }, features };
+    const options = { config: { components, archive: {}, ...more }, features };
     world = kind === 'one core' ? new InProcess(options) : new Clustered(options);
     audited = [];
     for (const core of world instanceof Clustered ? world.nodes.values() : [world.core])
