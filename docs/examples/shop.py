@@ -65,7 +65,8 @@ def room_of(order):
 
 
 def login_of(role, order):
-    claims = {"iss": "shop", "aud": "chat", "sub": EMAILS[role], "exp": int(time.time()) + 3600}
+    now = int(time.time())
+    claims = {"iss": "shop", "aud": "chat", "sub": EMAILS[role], "iat": now, "exp": now + 3600}
     token = jwt.encode(claims, JWT_SECRET, "HS256")
     return {"service": WEBSOCKET, "jid": account_of(role), "token": token, "room": room_of(order), "nick": role}
 

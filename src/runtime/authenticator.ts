@@ -36,6 +36,11 @@ export interface UpgradeTask {
   finish(saltedPassword: string): Promise<boolean>;
 }
 
+/** Adds a listener, which is called once with a sentence for the client.
+ *  @returns the function that removes it
+ *  @internal */
+export type OnRevoked = (listener: (text: string) => void) => () => void;
+
 /** What an exchange makes of one message of the client. */
 export type SaslOutcome =
   | { readonly type: 'challenge'; readonly data: string; readonly upgrade?: UpgradeStep }
@@ -47,6 +52,9 @@ export type SaslOutcome =
       readonly token?: LoginToken;
       /** When the login ends, in milliseconds since the epoch: the stream then gets the error `reset`. */
       readonly expiry?: number;
+      /** Tells when the login loses its right sooner, which ends the stream likewise.
+       *  @internal */
+      readonly onRevoked?: OnRevoked;
       /** The tasks that would add the keys which this account lacks; the driver runs those that the client asks for. */
       readonly upgrades?: readonly UpgradeTask[];
     }

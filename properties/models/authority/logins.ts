@@ -30,6 +30,8 @@ class Scene extends Stage {
   key = application.secret;
   isDisabled = false;
   isAdmin = false;
+  /** A time before the last removal of Juliet's account, if there was one. */
+  beforeRemoval: number | undefined;
 
   get now(): number {
     return this.world.clockOf(DOMAIN);
@@ -92,11 +94,14 @@ class Scene extends Stage {
 }
 
 async function showJwt(scene: Scene, device: number, random: Random): Promise<void> {
-  const fault = random.chance(0.5) ? undefined : random.pick(['expiry', 'name', 'secret', 'issuer', 'audience']);
+  const faults = ['expiry', 'name', 'secret', 'issuer', 'audience'];
+  const isOld = scene.beforeRemoval !== undefined && random.chance(0.5);
+  const fault = isOld ? 'time of issue' : random.chance(0.5) ? undefined : random.pick(faults);
+  const issuedAt = (isOld ? scene.beforeRemoval : undefined) ?? scene.now;
   const expiry = Math.floor(scene.now / 1_000) * 1_000 + (fault === 'expiry' ? -10_000 : HOUR_MS);
   const { key } = scene;
   const signer = { ...application, secret: key, ...(fault && { [fault]: `another ${key}` }) };
-  const secrets = { token: undefined, jwts: [jwtFor(fault === 'name' ? ROMEO : JULIET, expiry, signer)] };
+  const secrets = { token: undefined, jwts: [jwtFor(fault === 'name' ? ROMEO : JULIET, issuedAt, expiry, signer)] };
   const words = fault === undefined ? 'a JWT' : `a JWT with a wrong ${fault}`;
   scene.keep(device, await scene.try(words, device, secrets, !fault && !scene.isAdmin), { expiry, key });
 }
@@ -126,12 +131,16 @@ function step(scene: Scene, random: Random): Promise<unknown> {
       scene.revokeAll();
     };
   const password = { password: PASSWORD };
+  const replace = (): Promise<void> => {
+    scene.beforeRemoval = scene.now - 1;
+    return change(['accounts.remove'], ['accounts.add', password])();
+  };
   return random.weighted<() => Promise<unknown>>([
     [6, () => showJwt(scene, device, random)],
     [2, byPassword],
     [2, () => scene.act(`${aheadMs / HOUR_MS} hours pass`, () => (scene.site.clockSkewMs += aheadMs))],
     [1, change(['accounts.setPassword', password])],
-    [scene.isDisabled ? 0 : 1, change(['accounts.remove'], ['accounts.add', password])],
+    [scene.isDisabled ? 0 : 1, replace],
     [1, () => revokeDevices(scene)],
     [scene.isDisabled ? 6 : 1, () => scene.setDisabled(!scene.isDisabled)],
     [1, () => scene.reconfigure(`${scene.key}!`, scene.isAdmin)],
@@ -144,8 +153,9 @@ export const tokensEnd: Model = {
   name: 'a token opens its account while its right lasts, and no longer',
   statement:
     'A JWT logs in if it is unexpired, signed by the present key for this issuer and audience, and names an enabled '
-    + 'account that is no administrator’s. A login token does until it expires or is revoked, or its account gets a '
-    + 'new password, is disabled or is removed. One that stands for a JWT also ends with that JWT and with its key.',
+    + 'account that is no administrator’s and has not been removed since. A login token does until it expires or is '
+    + 'revoked, or its account gets a new password, is disabled or is removed. '
+    + 'One that stands for a JWT also ends with that JWT and with its key.',
   spec: ['XEP-0484 §3.6'],
   histories: 30,
   async play(run) {

@@ -35,7 +35,8 @@ export class Credentials {
     const [account, token] = [this.#account, this.#token?.secret];
     if (this.#jwtSeconds === undefined) return { token };
     const validUntil = (Math.floor(clock / 1_000) + this.#jwtSeconds) * 1_000;
-    const fresh = { secret: jwtFor(account, validUntil), credential: { account, validUntil, endsLogin: true } };
+    const credential = { account, validUntil, endsLogin: true };
+    const fresh = { secret: jwtFor(account, clock, validUntil), credential };
     this.#jwts = [...(token === undefined ? this.#jwts.slice(0, 1) : []), fresh];
     return { token, jwts: this.#jwts.map(({ secret }) => secret) };
   }

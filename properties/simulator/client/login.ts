@@ -20,10 +20,12 @@ export const application = {
 };
 
 /** A JWT for an account (RFC 7519).
- *  @param expiry in milliseconds since the epoch; whole seconds count */
-export function jwtFor(account: string, expiry: number, signer = application): string {
+ *  @param issuedAt in milliseconds since the epoch
+ *  @param expiry likewise; whole seconds count */
+export function jwtFor(account: string, issuedAt: number, expiry: number, signer = application): string {
   const { issuer: iss, audience: aud, secret } = signer;
-  const parts = [{ alg: 'HS256' }, { iss, aud, sub: account.split('@')[0], exp: Math.floor(expiry / 1_000) }];
+  const times = { iat: issuedAt / 1_000, exp: Math.floor(expiry / 1_000) };
+  const parts = [{ alg: 'HS256' }, { iss, aud, sub: account.split('@')[0], ...times }];
   const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
   return `${signed}.${HMAC('sha256', Buffer.from(secret), signed).toString('base64url')}`;
 }

@@ -5,9 +5,10 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { KeyCache } from '../../../src/runtime/jwt/key-cache.ts';
 import { keySourceOf } from '../../../src/runtime/jwt/key-sources.ts';
-import { JwtVerifier } from '../../../src/runtime/jwt/verifier.ts';
+import { JwtVerifier, type JwtAccounts } from '../../../src/runtime/jwt/verifier.ts';
 import type { BearerVerifier } from '../../../src/runtime/sasl/bearer.ts';
-import { ensureAccount, type ChangedServer } from '../../../src/server/changes/change-host.ts';
+import type { ChangedServer } from '../../../src/server/changes/change-host.ts';
+import { admitByJwt } from '../../../src/server/logins/jwt-accounts.ts';
 import type { EventLoop } from './event-loop.ts';
 
 /** A signature is checked in Node's thread pool, for which the simulated loop stands still. So the account is made
@@ -21,15 +22,17 @@ export function bearerOf(
 ): BearerVerifier {
   const keys = new KeyCache(keySourceOf(settings), settings.algorithms, systemClock);
   const isAdmin = async (account: BareJid): Promise<boolean> => server().config().admins?.includes(account) === true;
-  const verifier = new JwtVerifier(settings, keys, { isAdmin, admit: async () => {} }, now);
+  const verifierWith = (admit: JwtAccounts['admit']) => new JwtVerifier(settings, keys, { isAdmin, admit }, now);
+  const verifier = verifierWith(async () => undefined);
   return {
     graceMs: verifier.graceMs,
     recognizes: (text) => verifier.recognizes(text),
     trusts: (account, proof) => loop.thread(verifier.trusts(account, proof)),
+    onRevoked: (proof) => verifier.onRevoked(proof),
     async verify(account, token) {
-      const verdict = await loop.thread(verifier.verify(account, token));
-      if (!('condition' in verdict)) await ensureAccount(server(), account);
-      return verdict;
+      let issuedAt: number | undefined;
+      const verdict = await loop.thread(verifierWith(async (_, at) => void (issuedAt = at)).verify(account, token));
+      return 'condition' in verdict ? verdict : ((await admitByJwt(server(), account, issuedAt)) ?? verdict);
     },
   };
 }

@@ -18,7 +18,7 @@ export function transferStream(
   stream: Stream,
   success: Extract<Input, { type: 'sasl.succeeded' }>,
 ): void {
-  if (!stream.state.hasTag('authenticating') || successFault(kernel, stream, success.account) !== undefined)
+  if (!stream.state.hasTag('authenticating') || successFault(kernel, stream, success.account, success.expiry))
     return receiveSuccess(kernel, stream, success);
   const { id, confirms, channel, origin, entropy, lang, peer, version, queue, isAnonymous } = stream;
   const opening = { confirms, channel, origin, entropy, ...(isAnonymous && { isAnonymous }) };
@@ -66,7 +66,7 @@ export function admitStream(
     login: login && { request: unpack(login), steps: [], results: [] },
   } satisfies Partial<Stream>);
   // A second attempt could be for an account of another home.
-  if (successFault(kernel, stream, success.account) !== undefined)
+  if (successFault(kernel, stream, success.account, success.expiry) !== undefined)
     advanceStream(kernel, stream, { type: 'stream.failed', condition: 'not-authorized' });
   else receiveSuccess(kernel, stream, { ...success, stream: id });
 }

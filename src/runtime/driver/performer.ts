@@ -12,7 +12,7 @@ import { isSiblingRequest } from '../../core/application/sibling-call.ts';
 import type { SiblingCall, SiblingReply, SiblingRequest } from '../../core/application/sibling-call.ts';
 import type { OperationReply, OperationRequest } from '../../core/application/operation.ts';
 import type { Credentials, Store, StoreReply, StoreRequest } from '../../core/store/store.ts';
-import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from '../authenticator.ts';
+import type { Authenticator, InTurn, OnRevoked, SaslExchange, SaslOutcome } from '../authenticator.ts';
 import { LoginTurns } from './login-turns.ts';
 import type { Log } from '../log.ts';
 import { refusingDisabled } from '../logins/disabled.ts';
@@ -57,6 +57,8 @@ interface Attached {
   client: string | undefined;
   /** The name of the timer that ends its login, if that expires. */
   expiryTimer?: string;
+  /** Stops listening for the revocation of its login. */
+  unwatch?: (() => void) | undefined;
   /** The core has sent the closing tag, and is done with the connection. */
   isClosed: boolean;
   isDisconnected: boolean;
@@ -128,6 +130,7 @@ export class Performer {
   forget(stream: StreamId): void {
     this.#abort(stream);
     this.#setExpiry(stream, undefined);
+    this.#watch(stream, undefined);
     this.#attached.delete(stream);
   }
 
@@ -275,6 +278,7 @@ export class Performer {
       if (attached.exchange !== exchange) return;
       if (outcome.type !== 'challenge') attached.exchange = undefined;
       if (outcome.type === 'success') this.#setExpiry(stream, outcome.expiry);
+      if (outcome.type === 'success') this.#watch(stream, outcome.onRevoked);
       this.#options.feed(inputOf(stream, outcome, attached.client), stream);
     };
     attempt(() => exchange.respond(data)).then(conclude, (error: unknown) => {
@@ -295,6 +299,15 @@ export class Performer {
     attached.expiryTimer = `login expiry ${stream}`;
     this.#timers.start(attached.expiryTimer, Math.max(0, expiry - clock()), () =>
       feed({ type: 'stream.broken', stream, condition: 'reset', text: 'The login has expired.' }, stream));
+  }
+
+  /** Ends a stream when its login is revoked, as at its expiry. */
+  #watch(stream: StreamId, onRevoked: OnRevoked | undefined): void {
+    const attached = this.#attached.get(stream);
+    if (attached === undefined) return;
+    attached.unwatch?.();
+    attached.unwatch = onRevoked?.((text) =>
+      this.#options.feed({ type: 'stream.broken', stream, condition: 'reset', text }, stream));
   }
 
   /** @param usual the sentence, unless a plugin is to blame */

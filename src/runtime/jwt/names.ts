@@ -61,3 +61,22 @@ export function nameFault(
   const advice = text.includes('@') ? 'The operation accounts.find gives the account of an e-mail address.' : hint;
   return `${subject} is not the user name of this login. ${advice}`;
 }
+
+/** The claims that a user may fill in as she likes, until the issuer has verified them (OpenID Connect Core §5.1). */
+const verifiedClaims = ['email', 'phone_number'];
+
+/** Why the name in the claims may be another person's address, in a sentence that doesn't quote it; undefined if it
+ *  can't be. Some providers write `true` and `false` as texts. */
+export function verificationFault(
+  claims: Readonly<Record<string, unknown>>,
+  { nameClaim }: Pick<NameRules, 'nameClaim'>,
+): string | undefined {
+  const name = String(claims[nameClaim]).toLowerCase();
+  const unverified = verifiedClaims.find((claim) => {
+    const [value, mark] = [claims[claim], claims[`${claim}_verified`]];
+    if (mark === true || mark === 'true') return false;
+    // Providers that verify nothing leave the mark out. In another claim, only the mark shows that it is an address.
+    return claim === nameClaim || (mark !== undefined && typeof value === 'string' && value.toLowerCase() === name);
+  });
+  return unverified && `The token's claim "${unverified}_verified" must be true, since "${unverified}" names the user.`;
+}

@@ -3,13 +3,14 @@
 import { hash } from 'node:crypto';
 import { decodeProtectedHeader, errors, jwtVerify, type JWTPayload, type ProtectedHeaderParameters } from 'jose';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { OnRevoked } from '../authenticator.ts';
 import type { BearerProof, BearerVerifier } from '../sasl/bearer.ts';
 import { failure, type Failure } from '../sasl/exchange.ts';
 import { longestToken } from '../sasl/password.ts';
 import { audienceFault, type AudienceRules } from './audience.ts';
 import type { KeyCache } from './key-cache.ts';
 import type { VerificationKey } from './keys.ts';
-import { nameFault, type NameRules } from './names.ts';
+import { nameFault, verificationFault, type NameRules } from './names.ts';
 
 export interface JwtRules extends NameRules, AudienceRules {
   readonly issuer: string;
@@ -21,8 +22,9 @@ export interface JwtRules extends NameRules, AudienceRules {
 /** What the verifier needs of the server's accounts. */
 export interface JwtAccounts {
   isAdmin(account: BareJid): Promise<boolean>;
-  /** Creates the account unless it exists. */
-  admit(account: BareJid): Promise<void>;
+  /** Creates the account unless it exists, or refuses the token.
+   *  @param issuedAt in milliseconds since the epoch; undefined if the token doesn't say */
+  admit(account: BareJid, issuedAt: number | undefined): Promise<Failure | undefined>;
 }
 
 interface Verified {
@@ -30,7 +32,7 @@ interface Verified {
   readonly key: VerificationKey;
 }
 
-/** How far the issuer's clock may be ahead, for `nbf`. An expiry gets no tolerance. */
+/** How far the issuer's clock may be ahead, for `nbf` and `iat`. An expiry gets no tolerance. */
 const clockToleranceSeconds = 60;
 /** A larger `exp` was meant in milliseconds, and would be valid for 30,000 years. */
 const latestExpiry = 1e12;
@@ -49,6 +51,8 @@ export class JwtVerifier implements BearerVerifier {
   readonly #keys: KeyCache;
   readonly #accounts: JwtAccounts;
   readonly #now: () => number;
+  /** The listeners of the open logins, by signer. */
+  readonly #logins = new Map<string, Set<(text: string) => void>>();
 
   /** @param now the time of day, in milliseconds since the epoch */
   constructor(rules: JwtRules, keys: KeyCache, accounts: JwtAccounts, now = (): number => Date.now()) {
@@ -70,17 +74,21 @@ export class JwtVerifier implements BearerVerifier {
       return failure('not-authorized', `The token has ${bytes} bytes, and jwt.maxTokenBytes is ${maxTokenBytes}.`);
     const verified = await this.#verifyWithAnyKey(token.trim());
     if ('condition' in verified) return verified;
-    const { exp = 0 } = verified.claims;
+    const { exp = 0, iat = Infinity } = verified.claims;
     const expiry = Math.floor(exp * 1000);
     if (exp >= latestExpiry) return refusal('The token\'s claim "exp" must be in seconds.');
     if (expiry <= this.#now()) return expired;
-    const fault = audienceFault(verified.claims, this.#rules) ?? nameFault(verified.claims, account, this.#rules);
+    const fault =
+      audienceFault(verified.claims, this.#rules)
+      ?? nameFault(verified.claims, account, this.#rules)
+      ?? verificationFault(verified.claims, this.#rules);
     if (fault !== undefined) return refusal(fault);
     // An administrator can make passwords and API tokens, and any user of the application might choose her name.
     if (await this.#accounts.isAdmin(account))
       return refusal('An administrator logs in with a password, not with a token.');
-    await this.#accounts.admit(account);
-    return { expiry, signer: this.#signerOf(verified.key) };
+    // A time in the future, as one in milliseconds is, would be later than every removal.
+    const issuedAt = iat <= this.#now() / 1000 + clockToleranceSeconds ? Math.round(iat * 1000) : undefined;
+    return (await this.#accounts.admit(account, issuedAt)) ?? { expiry, signer: this.#signerOf(verified.key) };
   }
 
   async trusts(account: BareJid, { signer }: BearerProof): Promise<boolean | Failure> {
@@ -89,6 +97,28 @@ export class JwtVerifier implements BearerVerifier {
     // Another process may have seen a newer key.
     if ((await this.#keys.current()).some(isSigner) || (await this.#keys.refresh()).some(isSigner)) return true;
     return this.#keys.problem === undefined ? false : unavailable;
+  }
+
+  onRevoked({ signer }: BearerProof): OnRevoked {
+    return (listener) => {
+      const listeners = this.#logins.get(signer) ?? new Set();
+      this.#logins.set(signer, listeners.add(listener));
+      return () => void listeners.delete(listener);
+    };
+  }
+
+  /** Revokes the open logins whose keys are no longer in use. Known keys outlast an outage, and so do their logins.
+   *  Never rejects. */
+  async reviewLogins(): Promise<void> {
+    // A login that begins during the load may rest on a newer key.
+    const open = [...this.#logins].filter(([, listeners]) => listeners.size > 0);
+    if (open.length === 0) return;
+    const signers = new Set((await this.#keys.current()).map((key) => this.#signerOf(key)));
+    for (const [signer, listeners] of open) {
+      if (signers.has(signer)) continue;
+      this.#logins.delete(signer);
+      for (const listener of listeners) listener("The key of the login's token has been withdrawn.");
+    }
   }
 
   async #verifyWithAnyKey(token: string): Promise<Verified | Failure> {

@@ -1,7 +1,7 @@
 /** PLAIN with an application's bearer token in place of the password. Not here: their format (../jwt), which
  *  is loaded only where it is configured. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { SaslChannel, SaslExchange } from '../authenticator.ts';
+import type { OnRevoked, SaslChannel, SaslExchange } from '../authenticator.ts';
 import { runExchange, type Failure } from './exchange.ts';
 import { longestPassword } from './password.ts';
 import { plain, type Prove } from './plain.ts';
@@ -24,7 +24,21 @@ export interface BearerVerifier {
   verify(account: BareJid, token: string): Promise<BearerProof | Failure>;
   /** Whether the signer of an earlier token is still trusted for this account; a failure if that can't be told now. */
   trusts(account: BareJid, proof: BearerProof): Promise<boolean | Failure>;
+  /** Tells when the key of a token is withdrawn. */
+  onRevoked(proof: BearerProof): OnRevoked;
 }
+
+/** What ends a login that rests on a bearer token. */
+export interface LoginLimit {
+  /** In milliseconds since the epoch. */
+  readonly expiry: number;
+  readonly onRevoked: OnRevoked;
+}
+
+export const limitOf = (verifier: BearerVerifier, proof: BearerProof): LoginLimit => ({
+  expiry: proof.expiry + verifier.graceMs,
+  onRevoked: verifier.onRevoked(proof),
+});
 
 /** Begins a PLAIN exchange that takes a token or a password. `proof` tells of the token, once one is verified. */
 export function plainOrBearer(
@@ -46,7 +60,7 @@ export function plainOrBearer(
     proof: () => proof,
     async respond(data) {
       const outcome = await exchange.respond(data);
-      return outcome.type === 'success' && proof ? { ...outcome, expiry: proof.expiry + verifier.graceMs } : outcome;
+      return outcome.type === 'success' && proof ? { ...outcome, ...limitOf(verifier, proof) } : outcome;
     },
   };
 }

@@ -5,6 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { LoginToken } from '../../core/input.ts';
 import type { SaslChannel, SaslExchange, SaslOutcome } from '../authenticator.ts';
 import { decodeBase64, decodeUtf8, encodeBase64 } from './base64.ts';
+import type { LoginLimit } from './bearer.ts';
 import { failure, type Failure } from './exchange.ts';
 import { hashLength, HMAC } from './hash.ts';
 import { accountOf } from './identity.ts';
@@ -31,7 +32,7 @@ export function hashedTokenMechanisms({ secure, bindings }: SaslChannel): readon
 export type Redeem = (
   account: BareJid,
   isShown: (token: string) => boolean,
-) => Promise<{ readonly token: string; readonly next?: LoginToken; readonly expiry?: number } | Failure | undefined>;
+) => Promise<{ readonly token: string; readonly next?: LoginToken; readonly limit?: LoginLimit } | Failure | undefined>;
 
 /** Begins an exchange. */
 export function hashedToken(channel: SaslChannel, mechanism: string, redeem: Redeem): SaslExchange {
@@ -59,7 +60,7 @@ export function hashedToken(channel: SaslChannel, mechanism: string, redeem: Red
         account,
         data: encodeBase64(proofOf(redeemed.token, 'Responder')),
         ...(redeemed.next && { token: redeemed.next }),
-        ...(redeemed.expiry !== undefined && { expiry: redeemed.expiry }),
+        ...redeemed.limit,
       };
     },
   };

@@ -13,7 +13,7 @@ import type { Store } from '../../core/store/store.ts';
 import { AccountQueue } from '../account-queue.ts';
 import type { SaslExchange } from '../authenticator.ts';
 import { encodeBase64 } from './base64.ts';
-import type { BearerProof, BearerVerifier } from './bearer.ts';
+import { limitOf, type BearerProof, type BearerVerifier } from './bearer.ts';
 import type { Redeem } from './hashed-token.ts';
 import { HMAC } from './hash.ts';
 import { bearerFingerprintOf, expiryOf, fingerprintOf, isLike, isOf, keptIn, space, xmlOf } from './token-records.ts';
@@ -136,8 +136,8 @@ export class Tokens {
       const trust = found.bearer === undefined || (await bearer?.trusts(account, found.bearer));
       if (trust !== true) return trust || undefined;
       const wanted = tokenFor ?? (isLast || this.#isYounger(found, renewalMs) ? undefined : mechanism);
-      const limit = found.bearer && bearer && { expiry: found.bearer.expiry + bearer.graceMs };
-      const login = { token: this.#tokenOf(found), ...limit };
+      const limit = found.bearer && bearer && limitOf(bearer, found.bearer);
+      const login = { token: this.#tokenOf(found), ...(limit && { limit }) };
       if (wanted === undefined && !isLast && found.isUsed) return login;
       // What this client had before ends now; what it gets ends nothing before it comes back with it (§3.5).
       const next = wanted === undefined ? undefined : this.#make(digest, wanted, found, name ?? found.name);

@@ -29,7 +29,8 @@ export const inSeconds = (seconds: number): number => Date.now() / 1000 + second
 
 /** A token for Juliet that lasts an hour, unless the claims differ. */
 export function jwt(claims: object = {}, { alg, kid, key }: Signer = { alg: 'HS256', key: secret }): string {
-  const payload = { iss: rules.issuer, aud: rules.audience, sub: 'juliet', exp: inSeconds(3600), ...claims };
+  const times = { iat: inSeconds(0), exp: inSeconds(3600) };
+  const payload = { iss: rules.issuer, aud: rules.audience, sub: 'juliet', ...times, ...claims };
   const input = [{ alg, kid }, payload]
     .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
     .join('.');
@@ -42,7 +43,8 @@ export function jwt(claims: object = {}, { alg, kid, key }: Signer = { alg: 'HS2
 
 /** A token of exactly so many bytes. */
 export function longestJwt(sub: string, bytes = 8_192): string {
-  const withRoles = (length: number) => jwt({ sub, exp: Math.floor(inSeconds(3600)), roles: 'x'.repeat(length) });
+  const withRoles = (length: number) =>
+    jwt({ sub, iat: undefined, exp: Math.floor(inSeconds(3600)), roles: 'x'.repeat(length) });
   for (let length = Math.floor((bytes - withRoles(0).length) * 0.75) - 3; ; length += 1) {
     const token = withRoles(length);
     if (token.length >= bytes) return token;

@@ -91,4 +91,17 @@ withNodes('JWTs', ({ database, nats }) => {
     }
     expect([a.logged('error'), b.logged('error')]).toEqual([[], []]);
   }, 120_000);
+
+  test("no JWT gets an administrator's rights at a home that is reloaded before the node of its socket", async () => {
+    const [a, b] = [await node('a'), await node('b')];
+    await eventually(async () => (await a.server.metrics()).match(/^waystate_node_shards.* 1$/gm)).toHaveLength(2);
+    await a.server.reload({ admins: names.map((name) => `${name}@localhost`) });
+    const outcomes = [];
+    for (const name of names) outcomes.push(await b.attempt(jwt({ sub: name }), name));
+    // Each node is the home of one of the two.
+    expect(outcomes.filter((outcome) => outcome === 'success')).toHaveLength(1);
+    for (const name of names) await a.server.accounts.remove(name);
+    for (const name of names)
+      expect(await b.attempt(jwt({ sub: name, iat: inSeconds(-600) }), name)).toMatch(/^credentials-expired/);
+  }, 120_000);
 });
