@@ -92,6 +92,13 @@ export const setDisabled = ({ config }: AccountContext, text: string, isDisabled
     return done(`Disabled the account ${account}. Its sessions have ended.`);
   }));
 
+/** `account rebind`: gives an account, with all its data, to a new entry of the directory. */
+export const rebindAccount = ({ config }: AccountContext, text: string): Promise<Outcome> =>
+  withAccount(text, (account) => existing(config) ?? within(config, async (accounts) => {
+    if (!(await accounts.rebind(account))) return unknown(config, account);
+    return done(`The account ${account} now belongs to the entry that has its name in the directory.`);
+  }));
+
 /** `account list`: the accounts of the domain, one on a line. */
 export const listAccounts = async ({ config }: AccountContext, onlyDisabled = false): Promise<Outcome> =>
   existing(config) ?? within(config, async (accounts) => {

@@ -8,6 +8,7 @@ import { failure, runExchange } from '../sasl/exchange.ts';
 import { plain, suitsPlain } from '../sasl/plain.ts';
 import type { Prove } from '../sasl/plain.ts';
 import type { Directory, Verdict } from './directory.ts';
+import type { EntryIds } from './entry-id.ts';
 
 /** The most connections that one process has to the directory. */
 const mostConnections = 32;
@@ -17,9 +18,15 @@ export interface LdapAuthenticatorOptions {
   readonly directory: Directory;
   /** How long a login may wait for the directory, in milliseconds. */
   readonly timeoutMs: number;
-  /** Called after each successful check: creates the account unless it exists. */
-  readonly admit: (account: BareJid) => Promise<void>;
+  /** Called after each successful check: creates the account unless it exists.
+   *  @returns false if the account is that of another entry */
+  readonly admit: (account: BareJid, ids: EntryIds) => Promise<boolean>;
 }
+
+const ofAnotherEntry = {
+  ...failure('not-authorized', 'The account belongs to a former entry of the directory. Ask the operator.'),
+  isAuthentic: true,
+};
 
 /** Makes the authenticator. Its exchanges reject while the directory can't be used. */
 export function ldapAuthenticator({ directory, timeoutMs, admit }: LdapAuthenticatorOptions): Authenticator {
@@ -30,8 +37,8 @@ export function ldapAuthenticator({ directory, timeoutMs, admit }: LdapAuthentic
     const check = (): Promise<Verdict> => directory.check(account.slice(0, account.indexOf('@')), password, signal);
     const verdict = await queue.run('', () => true, check);
     if (verdict === 'expired') return failure('credentials-expired', 'Change your password in the directory first.');
-    if (verdict === 'accepted') await admit(account);
-    return verdict && verdict === 'accepted';
+    if (verdict === undefined || verdict === 'refused') return verdict && false;
+    return (await admit(account, verdict.ids)) || ofAnotherEntry;
   };
   return {
     mechanisms: (channel) => (suitsPlain(channel) ? ['PLAIN'] : []),

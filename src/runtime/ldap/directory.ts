@@ -7,6 +7,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { AndFilter, Client, EqualityFilter, PresenceFilter, ResultCodeError } from 'ldapts';
 import type { Entry, Filter } from 'ldapts';
 import { isDisabledEntry, statusAttributes } from './account-status.ts';
+import { idAttributes, idsIn, type EntryIds } from './entry-id.ts';
 import { DirectoryFailure } from './failure.ts';
 import { parseFilter } from './filter.ts';
 import { nobodyMatches, readListing, type Listing, type Query } from './listing.ts';
@@ -43,8 +44,9 @@ const refusals: ReadonlySet<number> = new Set([19, 53, 48, 49, 50]);
 const groupClasses = ['groupOfNames', 'groupOfUniqueNames', 'posixGroup', 'group'];
 const anyGroup = `(|${groupClasses.map((name) => `(objectClass=${name})`).join('')})`;
 
-/** What a directory says of a password. An `expired` one is right, but has to be changed first. */
-export type Verdict = 'accepted' | 'refused' | 'expired';
+/** What a directory says of a password. An `expired` one is right, but has to be changed first. One that it
+ *  accepts gives the ids of the entry. */
+export type Verdict = { readonly ids: EntryIds } | 'refused' | 'expired';
 
 /** A directory. Each check has a connection of its own, so nothing has to be repaired after an outage. */
 export class Directory {
@@ -84,7 +86,7 @@ export class Directory {
         return entry !== undefined && policy.demandsChange(error) ? 'expired' : 'refused';
       }
       if (entry === undefined) return 'refused';
-      return policy.demandsChange() ? 'expired' : 'accepted';
+      return policy.demandsChange() ? 'expired' : { ids: idsIn(Object.entries(entry)) };
     });
   }
 
@@ -99,7 +101,7 @@ export class Directory {
       client.search(users.base, options).catch(explained('a search for any user')),
     ).catch((error: Error) => error);
     if (found instanceof Error) return ((found.cause ?? found) as Error).message;
-    if (found.searchEntries.some((entry) => namesIn(entry).length > 0)) return undefined;
+    if (found.searchEntries.some((entry) => namesIn(entry, attribute).length > 0)) return undefined;
     throw new Error(nobodyMatches(attribute));
   }
 
@@ -113,6 +115,31 @@ export class Directory {
     });
   }
 
+  /** Searches for each of these users as a login does.
+   *  @param timeoutMs how long each request may take
+   *  @returns the ids of each entry that may log in, and undefined for the other users
+   *  @throws (rejects) as {@link check} does, and when the directory shows no user at all: that is a mistake far more
+   *  often than the truth */
+  async review(
+    localparts: readonly string[],
+    timeoutMs: number,
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, EntryIds | undefined>> {
+    const found = new Map<string, EntryIds | undefined>();
+    if (localparts.length === 0) return found;
+    await this.#whileAnswering(timeoutMs, signal, async (client, onAnswer) => {
+      for (const localpart of localparts) {
+        const entry = await this.#find(client, localpart);
+        found.set(localpart, entry && idsIn(Object.entries(entry)));
+        onAnswer();
+      }
+    });
+    if (found.values().some(Boolean)) return found;
+    const doubt = await this.probe(AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]));
+    if (doubt !== undefined) throw new Error(`no account has an entry, and ${doubt}`);
+    return found;
+  }
+
   /** Reads all users and groups.
    *  @param timeoutMs how long each request may take
    *  @param signal ends the attempt
@@ -123,13 +150,23 @@ export class Directory {
     signal?: AbortSignal,
     hasAccount: (name: string) => boolean = () => false,
   ): Promise<Listing> {
+    return this.#whileAnswering(timeoutMs, signal, (client, onAnswer) =>
+      readListing(searchOf(client, onAnswer), this.#query, hasAccount),
+    );
+  }
+
+  /** Does long work on one connection, and gives up after `timeoutMs` without an answer. */
+  async #whileAnswering<T>(
+    timeoutMs: number,
+    signal: AbortSignal | undefined,
+    work: (client: Client, onAnswer: () => void) => Promise<T>,
+  ): Promise<T> {
     const silence = new AbortController();
     const timer = setTimeout(() => silence.abort(), timeoutMs);
     try {
-      return await this.#connected(AbortSignal.any([silence.signal, ...(signal ? [signal] : [])]), (client) => {
-        const search = searchOf(client, () => timer.refresh());
-        return readListing(search, this.#query, hasAccount);
-      });
+      return await this.#connected(AbortSignal.any([silence.signal, ...(signal ? [signal] : [])]), (client) =>
+        work(client, () => timer.refresh()),
+      );
     } finally {
       clearTimeout(timer);
     }
@@ -142,12 +179,14 @@ export class Directory {
     const byName = new EqualityFilter({ attribute, value: nameOf(localpart) });
     const filter = new AndFilter({ filters: [byName, ...this.#filters] });
     const { searchEntries } = await client
-      .search(base, { filter, attributes: [attribute, ...statusAttributes], sizeLimit: 2 })
+      .search(base, { filter, attributes: [attribute, ...statusAttributes, ...idAttributes], sizeLimit: 2 })
       .catch(explained('the search in ldap.base'));
     const [entry, second] = searchEntries;
     if (entry === undefined || second !== undefined || isDisabledEntry(valuesIn(entry))) return undefined;
     // A directory ignores extra spaces and more. One entry must not open several accounts by such spellings.
-    return entry.dn !== '' && namesIn(entry).some((name) => localpartOf(name) === localpart) ? entry : undefined;
+    return entry.dn !== '' && namesIn(entry, attribute).some((name) => localpartOf(name) === localpart)
+      ? entry
+      : undefined;
   }
 
   async #connected<T>(signal: AbortSignal, work: (client: Client) => Promise<T>): Promise<T> {
@@ -194,11 +233,15 @@ const valuesIn = (entry: Entry): ReadonlyMap<string, readonly string[]> =>
       .map(([key, values]) => [key.toLowerCase(), [values].flat().map(String)]),
   );
 
-const otherKeys: ReadonlySet<string> = new Set(['dn', ...statusAttributes].map((key) => key.toLowerCase()));
+const otherKeys: ReadonlySet<string> = new Set(
+  ['dn', ...statusAttributes, ...idAttributes].map((key) => key.toLowerCase()),
+);
 
 /** The user names of an entry, under whichever name of their attribute the directory has sent them. */
-const namesIn = (entry: Entry): readonly string[] =>
-  [...valuesIn(entry)].flatMap(([key, values]) => (otherKeys.has(key) ? [] : values));
+const namesIn = (entry: Entry, attribute: string): readonly string[] =>
+  [...valuesIn(entry)].flatMap(([key, values]) =>
+    otherKeys.has(key) && key !== attribute.toLowerCase() ? [] : values,
+  );
 
 function filterIn(key: string, text: string): Filter {
   try {

@@ -2,6 +2,7 @@
  *  2307 §4 (posixGroup). Not here: paging (search.ts), what is kept of it (snapshot.ts). @module */
 import type { Filter } from 'ldapts';
 import { isDisabledEntry, statusAttributes } from './account-status.ts';
+import { idAttributes, type EntryIds } from './entry-id.ts';
 import { localpartOf, normalizeDn, partsOf } from './names.ts';
 import type { Entry, Search } from './search.ts';
 
@@ -9,6 +10,7 @@ import type { Entry, Search } from './search.ts';
 export interface Listing {
   /** The display name of each user; empty where there is none. */
   readonly users: ReadonlyMap<string, string>;
+  readonly ids: ReadonlyMap<string, EntryIds>;
   /** The users whose entries are disabled or have expired. */
   readonly disabled: ReadonlySet<string>;
   /** The members of each group. */
@@ -45,7 +47,15 @@ export async function readListing(
   hasAccount: (localpart: string) => boolean,
 ): Promise<Listing> {
   const { attribute, nameAttribute } = query;
-  const attributes = new Set([attribute, nameAttribute, 'cn', 'uid', 'objectClass', ...statusAttributes]);
+  const attributes = new Set([
+    attribute,
+    nameAttribute,
+    'cn',
+    'uid',
+    'objectClass',
+    ...statusAttributes,
+    ...idAttributes,
+  ]);
   const found = await search(query.users.base, query.users.filter, [...attributes]);
   const people = peopleIn(found.entries, attribute, hasAccount);
   const disabled = new Set(
@@ -58,12 +68,13 @@ export async function readListing(
       localparts.map((localpart) => [localpart, textOf(entry, nameAttribute) || textOf(entry, 'cn')] as const),
     ),
   );
-  if (query.groups === undefined) return { users, disabled, groups: new Map(), usersGap, groupsGap: undefined };
+  const ids = new Map(people.flatMap(({ entry, localparts }) => localparts.map((name) => [name, entry.ids] as const)));
+  if (query.groups === undefined) return { users, ids, disabled, groups: new Map(), usersGap, groupsGap: undefined };
   const { base, filter } = query.groups;
   const { entries, gap } = await search(base, filter, ['cn', 'member', 'uniqueMember', 'memberUid']);
   const groups = groupsIn(entries, people);
   const groupsGap = usersGap ?? gap ?? (groups.size === 0 ? `no group in ${base} has a user as a member` : undefined);
-  return { users, disabled, groups, usersGap, groupsGap };
+  return { users, ids, disabled, groups, usersGap, groupsGap };
 }
 
 interface Person {

@@ -26,9 +26,15 @@ const node = 'urn:waystate:ldap';
 /** The snapshot after an answer of the directory. A complete answer replaces what was known; a partial one removes
  *  only those whom it lists as disabled.
  *  @param accounts the accounts from before the search began. One that a login has created since may be missing from
- *  the answer, although the directory has it. */
-export function nextSnapshot(former: Snapshot | undefined, listing: Listing, accounts: readonly string[]): Snapshot {
-  const absent = new Set(former?.absent);
+ *  the answer, although the directory has it.
+ *  @param found the accounts that a partial answer lacks, and that the directory has all the same */
+export function nextSnapshot(
+  former: Snapshot | undefined,
+  listing: Listing,
+  accounts: readonly string[],
+  found: readonly string[],
+): Snapshot {
+  const absent = new Set(former?.absent).difference(new Set(found));
   const kept =
     listing.usersGap === undefined
       ? []

@@ -8,6 +8,7 @@ import { readEach } from '../../core/store/account-pages.ts';
 import type { ScramFamily } from '../../core/store/keys.ts';
 import type { Credentials } from '../../core/store/store.ts';
 import { succeeds } from '../calls/calls.ts';
+import { unbindAccount } from '../logins/ldap-binding.ts';
 import { makeChange, type ChangedServer } from './change-host.ts';
 import { invitationsOf, type Invitations } from './invitations.ts';
 import { lackingKeys, type AccountKeys } from './keys.ts';
@@ -28,6 +29,9 @@ export interface Accounts extends Invitations {
   /** Disables an account and ends its sessions, or enables it again.
    *  @returns false when there is no such account */
   setDisabled(account: BareJid, isDisabled: boolean): Promise<Made>;
+  /** Gives an account to the entry that has its name in the directory now.
+   *  @returns false when there is no such account */
+  rebind(account: BareJid): Promise<boolean>;
   /** The disabled accounts of a domain. */
   listDisabled(domain: string): Promise<readonly BareJid[]>;
   /** @returns false when there is no such account */
@@ -44,6 +48,11 @@ export function accountsOf(server: ChangedServer, caller: Caller): Accounts {
     changePassword: (account, credentials, endsSessions) =>
       made(makeChange(server, caller, setPassword, account, credentials, { keepsSessions: !endsSessions })),
     setDisabled: (account, isDisabled) => made(makeChange(server, caller, setDisabled, [account], isDisabled)),
+    async rebind(account) {
+      const exists = await unbindAccount(store, account);
+      if (exists) server.audit.record(caller, { action: 'rebind-user', targets: [account] });
+      return exists;
+    },
     async listDisabled(domain) {
       const accounts = await store.perform({ op: 'account.list', domain });
       const marks = await readEach(accounts, (account) => store.perform(readDisabled(account)));

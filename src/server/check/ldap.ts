@@ -37,7 +37,7 @@ function findingsIn({ users, groups, usersGap, groupsGap }: Listing): readonly F
   return [
     gap === undefined
       ? ok(`a synchronization finds ${found}`)
-      : warning(`A synchronization finds only ${found}, and removes nobody who is missing: ${gap}`, guide),
+      : warning(`A synchronization finds only ${found}, and must ask for other accounts by name: ${gap}`, guide),
     ...large.map(([name, { size }]) =>
       warning(`The group ${name} has ${size} members, who all see each other.`, 'Leave it out with ldap.groupFilter.'),
     ),

@@ -134,6 +134,7 @@ export function accountsAt(path: string): Accounts {
     revoke: call('revoke'),
     listDisabled: call('listDisabled'),
     setDisabled: call('setDisabled'),
+    rebind: call('rebind'),
     add: call('add'),
     changePassword: call('changePassword'),
     remove: call('remove'),

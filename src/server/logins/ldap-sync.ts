@@ -1,6 +1,7 @@
-/** Keeps accounts, display names and groups in step with the directory (`ldap.sync`). One process reads the directory
- *  and stores a snapshot; every process takes its groups from that snapshot. Not here: the searches and the snapshot
- *  (src/runtime/ldap), what groups do (src/core/presence/groups.ts). @module */
+/** Ends the sessions of those who have left the directory and, with `ldap.sync`, keeps accounts, display names and
+ *  groups in step with it. One process reads the directory and stores a snapshot; every process takes its groups from
+ *  that snapshot. Not here: the searches (ldap-review.ts), the snapshot (src/runtime/ldap), what groups do
+ *  (src/core/presence/groups.ts). @module */
 import { defaults } from '../../config/config-schema.ts';
 import type { LdapSettings } from '../../config/settings.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -8,6 +9,7 @@ import { lockOut } from '../../core/accounts/changes.ts';
 import { credentialsFrom } from '../../core/store/keys.ts';
 import type { NodeStore } from '../../core/store/node-operations.ts';
 import { ServerList } from '../../core/store/server-list.ts';
+import type { Store } from '../../core/store/store.ts';
 import type { Directory } from '../../runtime/ldap/directory.ts';
 import { nextSnapshot, readSnapshot, writeSnapshot, type StoredSnapshot } from '../../runtime/ldap/snapshot.ts';
 import type { Log } from '../../runtime/log.ts';
@@ -15,11 +17,13 @@ import { reportNewAccount } from '../../runtime/new-accounts.ts';
 import { makeChange, type ChangedServer } from '../changes/change-host.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
+import { claimAccount } from './ldap-binding.ts';
+import { DirectoryReview } from './ldap-review.ts';
 
 /** The server that is kept in step. */
 export interface SyncHost {
   readonly domain: string;
-  readonly store: NodeStore;
+  readonly store: Store;
   readonly log: Log;
   readonly engine: Pick<Engine, 'isFirst' | 'openSignal'>;
   readonly groups: Pick<GroupRegistry, 'setDirectory'>;
@@ -36,8 +40,14 @@ const mostNamed = 20;
 /** As many as a directory may have users. */
 const mostReturned = 200_000;
 
+const ofReplaced =
+  "new entries of the directory have the names of accounts, and can't log in; for another person, remove the account; "
+  + 'for the same, run: waystate account rebind';
+
 export class DirectorySync {
-  readonly #directory: Directory;
+  readonly #review: DirectoryReview;
+  /** Where the snapshot is stored. With a program's store that keeps no nodes, it is in memory only. */
+  readonly #nodes: NodeStore | undefined;
   readonly #settings: LdapSettings;
   readonly #host: SyncHost;
   readonly #intervalMs: number;
@@ -49,6 +59,8 @@ export class DirectorySync {
   #server: ChangedServer | undefined;
   #snapshot: StoredSnapshot | undefined;
   #isListed = new Map<string, boolean>();
+  /** The accounts whose names another entry had in the last round. */
+  #replaced: ReadonlySet<string> = new Set();
   #timer: NodeJS.Timeout | undefined;
   /** When the directory is to be read next, by `performance.now()`. */
   #dueAt = 0;
@@ -58,7 +70,9 @@ export class DirectorySync {
   #said: string | undefined;
 
   constructor(directory: Directory, settings: LdapSettings, host: SyncHost) {
-    this.#directory = directory;
+    this.#review = new DirectoryReview(directory, settings, host);
+    // With `ldap.sync`, a store that keeps no nodes has been refused with the configuration.
+    this.#nodes = settings.sync || 'keepsNodes' in host.store ? (host.store as NodeStore) : undefined;
     this.#settings = settings;
     this.#host = host;
     this.#intervalMs = (settings.syncSeconds ?? defaults.ldap.syncSeconds) * 1000;
@@ -66,22 +80,24 @@ export class DirectorySync {
     this.#announce = host.engine.openSignal?.('directory', () => void this.#enqueue());
   }
 
-  /** What was wrong in the last round of this process. */
+  /** What was wrong in the last round of this process, with `ldap.sync`. Without, logins fail for the same cause. */
   get problem(): string | undefined {
-    return this.#host.engine.isFirst?.() === false ? undefined : this.#said;
+    return !this.#settings.sync || this.#host.engine.isFirst?.() === false ? undefined : this.#said;
   }
 
-  /** Whether the directory had a user at the last round; undefined for an account that is newer. */
+  /** Whether the directory had a user at the last round; undefined for an account that is newer, and without
+   *  `ldap.sync` unless its entry was replaced. */
   has(localpart: string): boolean | undefined {
-    return this.#isListed.get(localpart);
+    return this.#replaced.has(localpart) ? false : this.#isListed.get(localpart);
   }
 
   /** Takes the stored snapshot, if it is a new one.
    *  @throws (rejects) when the store fails */
   async load(): Promise<void> {
-    const snapshot = await readSnapshot(this.#host.store, this.#host.domain, this.#snapshot?.id);
+    const snapshot = this.#nodes && (await readSnapshot(this.#nodes, this.#host.domain, this.#snapshot?.id));
     if (snapshot === undefined) return;
     this.#snapshot = snapshot;
+    if (!this.#settings.sync) return;
     this.#isListed = new Map(snapshot.users.map(([name]) => [name, true]));
     for (const name of snapshot.absent) this.#isListed.set(name, false);
     await this.#regroup(snapshot);
@@ -107,7 +123,9 @@ export class DirectorySync {
    *  @throws (rejects) when the store fails */
   async noteLogin(account: BareJid): Promise<void> {
     const id = account.slice(0, account.indexOf('@'));
-    if (this.#snapshot?.absent.includes(id) === true) await this.#returned?.write({ id, at: Date.now(), xml: '' });
+    if (this.#snapshot?.absent.includes(id) !== true) return;
+    if (this.#returned !== undefined) await this.#returned.write({ id, at: Date.now(), xml: '' });
+    else this.#snapshot = { ...this.#snapshot, absent: this.#snapshot.absent.filter((name) => name !== id) };
   }
 
   #enqueue(isForced = false): Promise<void> {
@@ -145,14 +163,15 @@ export class DirectorySync {
       ...this.#snapshot,
       absent: this.#snapshot.absent.filter((name) => !returned.has(name)),
     };
-    const listing = await this.#directory.list(this.#settings.timeoutMs, this.#stopping.signal, hasAccount);
-    const snapshot = nextSnapshot(former, listing, [...accounts]);
+    const listing = await this.#review.read(accounts, this.#stopping.signal);
+    const snapshot = nextSnapshot(former, listing, [...accounts], listing.found);
 
     const joined = [...listing.users.keys()].filter((name) => !hasAccount(name));
     // As at a first login, the account has no keys.
     const credentials = credentialsFrom({});
-    await this.#inBatches(joined, async (account) => {
+    await this.#inBatches(joined, async (account, name) => {
       if (await store.perform({ op: 'account.create', account, credentials })) reportNewAccount(store, account);
+      await claimAccount(store, account, listing.ids.get(name) ?? []);
     });
     const wereAbsent = new Set(former?.absent);
     const left = snapshot.absent.filter((name) => !wereAbsent.has(name));
@@ -162,22 +181,31 @@ export class DirectorySync {
       const facts = { count: left.length, accounts: left.slice(0, mostNamed) };
       log.info(facts, 'accounts are not in the directory: their sessions have ended, and their data stays');
     }
+    const replaced = listing.replaced.filter((name) => !this.#replaced.has(name));
+    this.#replaced = new Set(listing.replaced);
+    if (replaced.length > 0) log.warn({ count: replaced.length, accounts: replaced.slice(0, mostNamed) }, ofReplaced);
 
-    const isNew = await writeSnapshot(store, domain, snapshot, this.#snapshot?.id);
+    if (this.#nodes === undefined) this.#snapshot = { ...snapshot, id: '' };
+    const isNew = this.#nodes !== undefined && (await writeSnapshot(this.#nodes, domain, snapshot, this.#snapshot?.id));
     if (isNew) await Promise.all([this.#announce?.(), this.load()]);
     else if (joined.length > 0) server.runtime.setGroups();
     for (const name of returned) await this.#returned?.remove(name);
+    if (!this.#settings.sync) return void (this.#said = undefined);
     const gap = listing.usersGap ?? listing.groupsGap;
-    if (gap !== undefined) return this.#say(`the directory answers in part, so what is missing stays: ${gap}`);
+    if (gap !== undefined)
+      return this.#say(`the directory answers in part, so missing groups and members stay: ${gap}`);
     if (isNew || this.#said !== undefined)
       log.info({ users: listing.users.size, groups: listing.groups.size, created: joined.length }, 'directory read');
     this.#said = undefined;
   }
 
-  async #inBatches(names: readonly string[], work: (account: BareJid) => Promise<unknown>): Promise<void> {
+  async #inBatches(
+    names: readonly string[],
+    work: (account: BareJid, name: string) => Promise<unknown>,
+  ): Promise<void> {
     for (let from = 0; from < names.length; from += batchSize) {
       this.#stopping.signal.throwIfAborted();
-      await Promise.all(names.slice(from, from + batchSize).map((name) => work(this.#jidOf(name))));
+      await Promise.all(names.slice(from, from + batchSize).map((name) => work(this.#jidOf(name), name)));
     }
   }
 

@@ -1,25 +1,24 @@
 /** The parts of a server for the key `ldap`. This file and the LDAP library are loaded only when it is set. @module */
 import { readFile } from 'node:fs/promises';
-import type { NodeStore } from '../../core/store/node-operations.ts';
-import type { Store } from '../../core/store/store.ts';
 import type { Authenticator } from '../../runtime/authenticator.ts';
 import { ldapAuthenticator } from '../../runtime/ldap/authenticator.ts';
 import { Directory } from '../../runtime/ldap/directory.ts';
+import { DirectoryFailure } from '../../runtime/ldap/failure.ts';
 import { certificatesOf } from '../../runtime/tls/pem.ts';
 import { ensureAccount, type ChangedServer } from '../changes/change-host.ts';
+import { claimAccount } from './ldap-binding.ts';
 import { DirectorySync, type SyncHost } from './ldap-sync.ts';
 import { readSecret } from '../../config/secret.ts';
 import type { LdapSettings } from '../../config/settings.ts';
 
 /** The server that the parts are for. */
-export interface LdapHost extends Omit<SyncHost, 'store'> {
-  readonly store: Store;
+export interface LdapHost extends SyncHost {
   readonly server: Promise<ChangedServer>;
 }
 
 export interface RunningLdap {
   readonly authenticator: Authenticator;
-  readonly sync: DirectorySync | undefined;
+  readonly sync: DirectorySync;
   /** Why nobody can log in now, in a sentence. */
   problem(): Promise<string | undefined>;
   /** Whether the directory lets each of these accounts in; undefined where it doesn't say. */
@@ -46,27 +45,28 @@ export async function directoryOf(settings: LdapSettings): Promise<Directory> {
   });
 }
 
-/** Makes the authenticator and, with `ldap.sync`, the synchronization, which has the stored groups already. A directory
- *  that is down doesn't stop the start, and gets a line in the log.
+/** Makes the authenticator and the synchronization, which has the stored groups already. A directory that is down
+ *  doesn't stop the start, and gets a line in the log.
  *  @throws (rejects) as {@link directoryOf} does, and when the store fails */
 export async function startLdap(settings: LdapSettings, host: LdapHost): Promise<RunningLdap> {
   const { store, log } = host;
   const { timeoutMs } = settings;
   const directory = await directoryOf(settings);
-  // A program's store that keeps no nodes has been refused with the configuration.
-  const sync = settings.sync
-    ? new DirectorySync(directory, settings, { ...host, store: store as NodeStore })
-    : undefined;
-  await sync?.load();
+  const sync = new DirectorySync(directory, settings, host);
+  await sync.load();
   await directory
     .probe(AbortSignal.timeout(timeoutMs))
     .catch((error: Error) => log.warn({}, `nobody can log in while ${error.message}`));
   const authenticator = ldapAuthenticator({
     directory,
     timeoutMs,
-    async admit(account) {
+    async admit(account, ids) {
       await ensureAccount(await host.server, account);
-      await sync?.noteLogin(account);
+      const isOwn = await claimAccount(store, account, ids);
+      if (isOwn === undefined)
+        throw new DirectoryFailure(`the directory no longer shows the id of the entry of ${account} to ldap.bindDn`);
+      if (isOwn) await sync.noteLogin(account);
+      return isOwn;
     },
   });
   return {
@@ -80,10 +80,10 @@ export async function startLdap(settings: LdapSettings, host: LdapHost): Promise
     hasEntry: async (account) => (await entriesIn(directory, [account], timeoutMs)).get(account),
     async admits(accounts) {
       const names = accounts.map(localpartOf);
-      const unknown = names.filter((name) => sync?.has(name) === undefined);
+      const unknown = names.filter((name) => sync.has(name) === undefined);
       const asking = unknown.length === 0 ? undefined : directory.lookUp(unknown, AbortSignal.timeout(timeoutMs));
       const found = await asking?.catch(() => undefined);
-      return names.map((name) => sync?.has(name) ?? found?.get(name));
+      return names.map((name) => sync.has(name) ?? found?.get(name));
     },
   };
 }

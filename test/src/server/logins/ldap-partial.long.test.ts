@@ -16,10 +16,12 @@ const settingsOf = async (behaviour: Behaviour, timeoutMs = 30_000) => {
   const url = await fakeDirectory(behaviour);
   return { ldap: { url, startTls: false, base: 'o=people', sync: true, groupBase: 'o=groups', timeoutMs } };
 };
-/** The search of a login may find anybody, since the server compares the name: so only Ann logs in. */
+/** A search by name finds Ann and Bob, whatever the pages have. */
 const answering = (people: () => readonly Page[], groups: () => readonly Page[]): Behaviour => ({
-  search: ({ base, cookie }) =>
-    cookie === undefined ? { entries: [ann] } : (base === 'o=people' ? people() : groups())[Number(cookie)]!,
+  search: ({ base, cookie, filter }) =>
+    cookie === undefined
+      ? { entries: [filter.includes('bob') ? bob : ann] }
+      : (base === 'o=people' ? people() : groups())[Number(cookie)]!,
 });
 const listingOf = async (behaviour: Behaviour, timeoutMs = 30_000, hasAccount?: (name: string) => boolean) =>
   (await directoryOf(configWith(await settingsOf(behaviour)).ldap!)).list(timeoutMs, undefined, hasAccount);

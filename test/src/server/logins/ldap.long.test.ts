@@ -13,6 +13,8 @@ import { createAuthority } from '../../../system/peers/authority.ts';
 import { closed, configWith, serve, stranger, tryPlain, verdict } from './served.ts';
 import { dnOf, hasSlapd, manager, startSlapd, suffix } from './slapd.ts';
 
+const accepted = { ids: [expect.stringMatching(/^entryuuid=/)] };
+
 const people = [
   ['juliet', 'balcony'],
   ['Romeo', 'x² + ª\u00a0& <more>'],
@@ -158,7 +160,7 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
         const directory = await directoryOf(configWith(settingsWith({ filter })).ldap!);
         return directory.check(...people[3], AbortSignal.timeout(30_000));
       };
-      expect([await admits(`(uid=${value})`), await admits(`(!(uid=${value}))`)]).toEqual(['accepted', 'refused']);
+      expect([await admits(`(uid=${value})`), await admits(`(!(uid=${value}))`)]).toEqual([accepted, 'refused']);
     },
   );
 
@@ -171,7 +173,7 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
       return directory.check(...people[3], AbortSignal.timeout(30_000));
     };
     const filters = ['(uid=j\\fcrgen*)', `(uid=${whole})`, '(!(uid=j\\fcrgen*))', `(!(uid=${whole}))`];
-    expect(await Promise.all(filters.map(verdictOf))).toEqual(['accepted', 'accepted', 'refused', 'refused']);
+    expect(await Promise.all(filters.map(verdictOf))).toEqual([accepted, accepted, 'refused', 'refused']);
   });
 
   test.each(['(2.5.4.11=Vertrieb)', '(ou;lang-de=Vert*)', '2.5.4.11;lang-de=*', '(2.5.4.11:2.5.13.5:=Vertrieb)'])(
@@ -179,7 +181,7 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
     async (filter) => {
       const directory = await directoryOf(configWith(settingsWith({ filter })).ldap!);
       const verdictOf = (name: string) => directory.check(name, 'secret', AbortSignal.timeout(30_000));
-      expect([await verdictOf('german'), await verdictOf('warned')]).toEqual(['accepted', 'refused']);
+      expect([await verdictOf('german'), await verdictOf('warned')]).toEqual([accepted, 'refused']);
     },
   );
 
