@@ -7,10 +7,17 @@ import type { ConfigSource, JsonObject } from './config-source.ts';
 import { nearestKey } from './nearest-key.ts';
 import { faultsOf, type Fault } from './schema-check.ts';
 
-/** Checks one source on its own.
+/** Checks one source.
+ *  @param all the sources that it is combined with: a key that its groups need may stand in any of them
  *  @throws ConfigError `config-unknown-key`, `config-bad-value` or `config-conflict`. */
-export function checkSource(source: ConfigSource): void {
-  checkAgainst(source, configSchema);
+export function checkSource(source: ConfigSource, all: readonly ConfigSource[] = []): void {
+  // Groups are merged, and a list replaces another.
+  const isSetElsewhere = ({ kind, path, missing }: Fault): boolean => {
+    const group = kind === 'needs another key' ? path.slice(0, -1) : path;
+    if (missing === undefined || group.some((step) => typeof step === 'number')) return false;
+    return all.some(({ value }) => valueAt(value, [...group, missing]) !== undefined);
+  };
+  refuseFirst(faultsOf(source.value, configSchema).filter((fault) => !isSetElsewhere(fault)), source, []);
   if (source.value['memory'] === true && source.value['data'] !== undefined) {
     conflict(source, ['memory'], `contradicts ${source.place(['data']).subject}`, 'Keep one of them.');
   }
@@ -23,7 +30,11 @@ const mostFaults = 50;
  *  @param root the key of the configuration whose value the source is, if it is not the whole configuration
  *  @throws ConfigError for the first mistake */
 export function checkAgainst(source: ConfigSource, schema: SchemaNode, root: KeyPath = []): void {
-  const found = faultsOf(source.value, schema).slice(0, mostFaults).map((fault) => mistakeOf(fault, source, root));
+  refuseFirst(faultsOf(source.value, schema), source, root);
+}
+
+function refuseFirst(faults: readonly Fault[], source: ConfigSource, root: KeyPath): void {
+  const found = faults.slice(0, mostFaults).map((fault) => mistakeOf(fault, source, root));
   const [first] = found.sort(([, one], [, other]) => order(one) - order(other));
   if (first) throw new ConfigError({ ...first[0], key: keyIn(source, first[0].key) }, first[1]);
 }
@@ -33,6 +44,10 @@ export function conflict(source: ConfigSource, path: KeyPath, problem: string, h
   const key = keyIn(source, pathText(path));
   throw new ConfigError({ code: 'config-conflict', key, problem, hint }, source.place(path, 'key'));
 }
+
+/** The source whose value of a key is in use. */
+export const sourceOf = (sources: readonly ConfigSource[], path: KeyPath): ConfigSource | undefined =>
+  sources.findLast(({ value }) => valueAt(value, path) !== undefined);
 
 const keyIn = ({ root = [] }: ConfigSource, key: string): string => [pathText(root), key].filter(Boolean).join('.');
 

@@ -1,7 +1,7 @@
 /** The keys `ldap` and `invitations`. Not here: what they switch on (src/runtime/ldap,
  *  src/core/modules/features/invitations). @module */
 import type { ChangeHost } from '../core/accounts/changes.ts';
-import { conflict } from './config-check.ts';
+import { conflict, sourceOf } from './config-check.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';
 import type { InvitationSettings, LdapSettings } from './settings.ts';
 
@@ -24,7 +24,7 @@ export function ldapOf(
   const source = sources.findLast(({ value }) => value['ldap'] !== undefined);
   if (source === undefined) return {};
   const refuse = (problem: string, hint: string, ...key: string[]): never =>
-    conflict(source, ['ldap', ...key], problem, hint);
+    conflict(sourceOf(sources, ['ldap', ...key]) ?? source, ['ldap', ...key], problem, hint);
   if (!/^ldaps?:\/\/[^/@?#]+\/?$/.test(ldap.url) || !URL.canParse(ldap.url))
     refuse('is not the address of a directory', 'Write ldaps://host or ldap://host, with a port if need be.', 'url');
   if (registration || openRegistration) refuse('contradicts registration', 'Add users to the directory instead.');

@@ -1,6 +1,6 @@
 /** The key `nodes`: the settings of a server that is one node of a cluster. Not here: what a node does
  *  (src/cluster/network). @module */
-import { conflict } from './config-check.ts';
+import { conflict, sourceOf } from './config-check.ts';
 import type { ConfigSource } from './config-source.ts';
 import type { NodesSettings } from './settings.ts';
 
@@ -35,6 +35,11 @@ export function nodesOf(
   if (nodes.secret === undefined && nodes.secretFile === undefined)
     conflict(source, ['nodes'], 'has no secret', 'Add nodes.secretFile.');
   if (nodes.secret !== undefined && nodes.secretFile !== undefined)
-    conflict(source, ['nodes', 'secret'], 'contradicts nodes.secretFile', 'Keep one of them.');
+    conflict(
+      sourceOf(sources, ['nodes', 'secret']) ?? source,
+      ['nodes', 'secret'],
+      'contradicts nodes.secretFile',
+      'Keep one of them.',
+    );
   return { nodes: { ...nodes, nats: [nodes.nats].flat() } };
 }

@@ -67,3 +67,27 @@ test('variables with single underscores change nothing, and are named only besid
   expect(loadConfig({ env: { ...env, WAYSTATE__DATA: 'data' } }, warn).domain).toBe('localhost');
   expect(warnings).toEqual(['WAYSTATE_DOMAIN is ignored. Did you mean WAYSTATE__DOMAIN?']);
 });
+
+const ldap = { url: 'ldaps://ldap.test', base: 'o=people' };
+const nodes = { nats: 'nats://nats.test', secret: 'a secret of the nodes, which is long enough' };
+const besideFile = (settings: object, env: Record<string, string>) =>
+  loadConfig({ file: site({ openRegistration: false, ...settings }).config, env });
+
+test.each([
+  [{ ldap }, { WAYSTATE__LDAP__SYNC: 'true' }, { ldap: { ...ldap, sync: true } }],
+  [{ ldap: { base: 'o=people' } }, { WAYSTATE__LDAP__URL: ldap.url }, { ldap }],
+  [{ ldap: { ...ldap, bindDn: 'cn=a' } }, { WAYSTATE__LDAP__BIND_PASSWORD_FILE: '/p' }, { ldap: { bindDn: 'cn=a' } }],
+  [{ nodes, store: 'postgres://db.test/w' }, { WAYSTATE__NODES__NAME: 'east' }, { nodes: { name: 'east' } }],
+  [{ calls: { host: 'turn.test' } }, { WAYSTATE__CALLS__SECRET: 'hush' }, { calls: { host: 'turn.test' } }],
+  [{ tls: { certFile: '/c' } }, { WAYSTATE__TLS__KEY_FILE: '/k' }, { tls: { certFile: '/c', keyFile: '/k' } }],
+])('the group of a file, %j, is completed by %j', (settings, env, expected) => {
+  expect(besideFile(settings, env)).toMatchObject(expected);
+});
+
+test.each([
+  [{ ldap: { url: ldap.url } }, { WAYSTATE__LDAP__SYNC: 'true' }, 'ldap lacks base'],
+  [{ ldap: { ...ldap, url: 'http://ldap.test' } }, { WAYSTATE__LDAP__SYNC: 'true' }, ': ldap.url is not the address'],
+  [{ components: [{ domain: 'irc.localhost' }] }, { WAYSTATE__COMPONENTS: '[{"secret":"a"}]' }, 'lacks domain'],
+])('%j and %j are refused together: %s', (settings, env, message) => {
+  expect(() => besideFile(settings, env)).toThrow(message);
+});
