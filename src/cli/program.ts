@@ -3,7 +3,8 @@
 import { fileURLToPath } from 'node:url';
 import { Command, CommanderError } from 'commander';
 import { UnsupportedMachineError } from '../machine-formats/source/refusal.ts';
-import { banner, demoBanner, invocationOf, linkLines } from '../server/logging/banner.ts';
+import { banner, demoBanner, invocationOf, linkLines, type AllLinks } from '../server/logging/banner.ts';
+import { linksForLog } from '../server/logging/links.ts';
 import { commandFor, isSource } from '../server/processes/built.ts';
 import { saveCompileCache } from '../server/processes/compile-cache.ts';
 import { ConfigError } from '../config/config-error.ts';
@@ -13,12 +14,13 @@ import { loadCounterexamples } from '../counterexamples/load.ts';
 import { adminText, checkText, exitCodesText, programText, serveText, statusText } from './help.ts';
 import { LogFile } from '../server/logging/log-file.ts';
 import { createLog } from '../server/logging/log.ts';
-import { addConfigOptions, addDomainOption, configArguments } from '../config/options.ts';
+import { addConfigOptions, addDomainOption, configArguments, storeKeys } from '../config/options.ts';
 import { failed, misused, type Outcome } from './terminal/outcome.ts';
 import { isWorker, startProcesses } from '../server/processes/processes.ts';
 import { serve } from './commands/serve.ts';
 import type { Addresses } from '../server/running-server.ts';
-import { loadDomains } from './domains.ts';
+import { chosenOrFirst, loadDomains } from './domains.ts';
+import { showLinks } from './commands/console.ts';
 import { showDomains } from './commands/status.ts';
 import { version } from '../support/version.ts';
 import { print, report, warn } from './terminal/output.ts';
@@ -80,6 +82,14 @@ addDomainOption(addConfigOptions(status, ['data']), 'all')
     report(showDomains(loadDomains(configArguments(command), warn), json)),
   );
 
+const links = program
+  .command('console')
+  .summary('print a link to the console of the running server')
+  .description('Prints links to the console and the inspector. For a real domain, that to the console works once.');
+addDomainOption(addConfigOptions(links, storeKeys), 'the first').action((_options: object, command: Command) =>
+  report(showLinks(chosenOrFirst(loadDomains(configArguments(command), warn)))),
+);
+
 const admin = program
   .command('admin')
   .summary('manage the accounts, sessions, rooms and links of the running server')
@@ -125,6 +135,7 @@ export function serveConfig(config: Config, args: ConfigArguments, warnings: rea
   const log = createLog({ level: config.logLevel, plain: process.stderr.isTTY, destination: logFile });
   const logWarning = (sentence: string): void => log.warn({}, sentence);
   warnings.forEach(logWarning);
+  const shown = (links: AllLinks): AllLinks => (process.stdout.isTTY ? links : linksForLog(config, links, invocation));
   return serve(config, {
     startServer: (given, { signal }) =>
       startProcesses(given, {
@@ -133,11 +144,14 @@ export function serveConfig(config: Config, args: ConfigArguments, warnings: rea
         logFile,
         loadTraces: loadCounterexamples,
         loadPluginApi,
-        showLinks: (links) => linkLines(links).forEach((line) => print(process.stdout, line)),
+        showLinks: (links) => linkLines(shown(links)).forEach((line) => print(process.stdout, line)),
       }),
     log,
     announce: (addresses: Addresses, inspector, console, domains) => {
-      print(process.stdout, banner(config, { ...addresses, inspector, console, domains }, version, invocation));
+      print(
+        process.stdout,
+        banner(config, { ...addresses, ...shown({ inspector, console, domains }) }, version, invocation),
+      );
       saveCompileCache();
     },
     ...(args.file !== undefined && { readConfig: () => loadConfig(args, logWarning) }),

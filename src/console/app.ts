@@ -1,12 +1,13 @@
 /** The way of every request through the console: its origin is checked, its route is found, and its caller is
  *  identified. Not here: the port (listener.ts), the routes (routes.ts). @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { safeHeaders, type Gate } from '../inspector/http/gate.ts';
+import { safeHeaders } from '../inspector/http/gate.ts';
 import { DirectoryFailure } from '../runtime/ldap/failure.ts';
 import { TrustedProxies } from '../runtime/listeners/proxies.ts';
 import { Callers } from './callers.ts';
 import type { ConsoleHost, Exposure } from './host.ts';
 import { maxBodyBytes, readJson, Refusal, refusalReply, send, type Reply } from './http.ts';
+import type { ConsoleLink } from './link.ts';
 import { checkOrigin } from './origin.ts';
 import { routesOf, type Route, type Visit } from './routes.ts';
 
@@ -21,8 +22,8 @@ export class ConsoleApp {
   readonly #routes: ReadonlyMap<string, readonly Route[]>;
 
   /** @param address where browsers open the console
-   *  @param link the gate of the printed link; a public console has none */
-  constructor(host: ConsoleHost, exposure: Exposure, address: string, link: Gate | undefined) {
+   *  @param link a public console has none */
+  constructor(host: ConsoleHost, exposure: Exposure, address: string, link: ConsoleLink | undefined) {
     this.#host = host;
     this.#exposure = exposure;
     this.#proxies = new TrustedProxies(exposure.trustedProxies);

@@ -3,7 +3,6 @@
 import type { IncomingMessage, ServerOptions, ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { Socket } from 'node:net';
-import { Gate } from '../inspector/http/gate.ts';
 import { closeServer, listenOn } from '../inspector/http/port.ts';
 import { createServer } from '../support/node-http.ts';
 import { plainAddress } from '../runtime/address.ts';
@@ -15,6 +14,7 @@ import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import { tlsOptions } from '../runtime/tls/tls.ts';
 import type { ConsoleApp } from './app.ts';
 import type { ConsoleHost, Exposure } from './host.ts';
+import { ConsoleLink } from './link.ts';
 
 export const connectionLimits = { maxConnections: 512, maxConnectionsPerAddress: 32 } as const;
 
@@ -31,6 +31,7 @@ const silenceMs = 120_000;
 
 export interface ListenerOptions {
   readonly exposure: Exposure;
+  readonly domain: string;
   /** Used if the console is public, and has no proxy in front. */
   readonly certificate: KeyAndCertificate;
   readonly log: Log;
@@ -40,6 +41,8 @@ export interface ListenerOptions {
 export interface ConsoleListener {
   /** Where browsers open the console. On loopback it has the token: show it, but don't log it. */
   readonly address: string;
+  /** The same with a token that works now, which may end the former one. */
+  makeLink(): string;
   /** Takes a new certificate for connections from now on. */
   renew(certificate: KeyAndCertificate): void;
   closeSessionsOf(accounts: readonly string[]): Promise<void>;
@@ -47,7 +50,8 @@ export interface ConsoleListener {
 }
 
 /** @throws (rejects) when the port can't be opened */
-export async function openConsole({ exposure, certificate, log, loadHost }: ListenerOptions): Promise<ConsoleListener> {
+export async function openConsole(options: ListenerOptions): Promise<ConsoleListener> {
+  const { exposure, domain, certificate, log, loadHost } = options;
   const { url, behindProxy } = exposure;
   const secure =
     url === undefined || behindProxy
@@ -72,8 +76,9 @@ export async function openConsole({ exposure, certificate, log, loadHost }: List
   const origin = await listenOn(server, exposure);
   server.on('error', (error) => log.warn({ err: error }, 'the console could not accept a connection'));
 
-  const link = url === undefined ? new Gate() : undefined;
-  const address = url ?? `${origin}/?token=${link?.token}`;
+  const link = url === undefined ? new ConsoleLink(origin, domain) : undefined;
+  const makeLink = (): string => link?.make() ?? url ?? origin;
+  const address = makeLink();
   let app: Promise<ConsoleApp> | undefined;
   const load = async (): Promise<ConsoleApp> =>
     new (await import('./app.ts')).ConsoleApp(await loadHost(), exposure, address, link);
@@ -87,6 +92,7 @@ export async function openConsole({ exposure, certificate, log, loadHost }: List
   });
   return {
     address,
+    makeLink,
     renew: (renewed) => secure?.setSecureContext(tlsOptions(renewed)),
     closeSessionsOf: async (accounts) => (await app?.catch(() => undefined))?.callers.closeSessionsOf(accounts),
     async stop() {

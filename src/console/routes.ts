@@ -1,11 +1,11 @@
 /** The table of the console's routes: the page, the session, and one for each operation. Not here: the checks that
  *  come before a route (app.ts). @module */
 import type { IncomingMessage } from 'node:http';
-import type { Gate } from '../inspector/http/gate.ts';
 import { nameOf, type Callers } from './callers.ts';
 import { consoleFiles } from './files.ts';
 import type { Caller, ConsoleHost, DescribedOperation } from './host.ts';
 import { jsonReply, Refusal, type Reply } from './http.ts';
+import type { ConsoleLink } from './link.ts';
 import { apiRoot, openApiOf, pathOf } from './openapi.ts';
 import { PasswordLogin } from './password-login.ts';
 
@@ -25,16 +25,19 @@ export type Route = { readonly method: 'GET' | 'POST' | 'DELETE'; readonly path:
   | { readonly isPublic?: never; answer(visit: Visit, caller: Caller): Reply | Promise<Reply> }
 );
 
-/** @param link the gate of the printed link; a public console has none */
-export function routesOf(host: ConsoleHost, callers: Callers, link: Gate | undefined): readonly Route[] {
+/** @param link a public console has none */
+export function routesOf(host: ConsoleHost, callers: Callers, link: ConsoleLink | undefined): readonly Route[] {
   return [...pageRoutes(host, callers, link), ...sessionRoutes(host, callers), ...apiRoutes(host)];
 }
 
 /** The files are the same on every server, and the login form needs them. */
-function pageRoutes({ log }: ConsoleHost, callers: Callers, link: Gate | undefined): readonly Route[] {
+function pageRoutes({ log }: ConsoleHost, callers: Callers, link: ConsoleLink | undefined): readonly Route[] {
   const exchange = ({ request, address }: Visit, token: string): Reply => {
-    if (link?.admits(token) !== true)
-      throw new Refusal('not-authorized', 'This link is not valid. Open the one that the server printed last.');
+    if (link?.redeem(token) !== true)
+      throw new Refusal(
+        'not-authorized',
+        'This link is not valid, or has been used. Run waystate console for another.',
+      );
     log.info({ address }, 'the console was opened with its link');
     // The redirect takes the token out of the address bar.
     return { status: 303, headers: { Location: '/', 'Set-Cookie': callers.openSession(request, undefined) } };

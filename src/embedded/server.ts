@@ -23,7 +23,7 @@ export interface EmbeddedServer {
   /** The address of the inspector, where it is on. It contains the token: show it, but don't log it. */
   readonly inspector: string | undefined;
   /** The address of the console, if the key `console` has turned it on. On loopback it contains a token, which gives
-   *  full control of the server. */
+   *  full control of the server: show it, but don't log it. For a real domain it works once. */
   readonly console: string | undefined;
   readonly accounts: ServerAccounts;
   /** The operations of the console and of `waystate admin`. */

@@ -27,7 +27,7 @@ export function loginView(reason, loggedIn) {
         h('code', {}, 'admins'),
         '.',
         // Only a console on loopback has plain HTTP, and a link.
-        location.protocol === 'http:' && ' You can also open the link that the server printed at its start.',
+        location.protocol === 'http:' && ' You can also open the link that "waystate console" prints.',
       ),
     ),
   ];

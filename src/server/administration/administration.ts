@@ -23,6 +23,7 @@ import type { withWarnings } from '../logging/warnings.ts';
 import type { LoginRecord } from '../logins/login-problem.ts';
 import type { OperatedServer } from '../operations/operation.ts';
 import { pageHandler } from '../pages/handler.ts';
+import type { Links } from '../running-server.ts';
 import type { ServerParts } from '../server-parts.ts';
 import { GroupRegistry } from '../shared-groups/registry.ts';
 import { StoredGroups } from '../shared-groups/stored.ts';
@@ -158,6 +159,11 @@ export class Administration {
     this.#console = started;
     this.#parts.atStop(() => started.stop());
     return started.address;
+  }
+
+  /** Links that work now, for whoever can open the control socket. */
+  links(): Links {
+    return { inspector: this.#parts.engine.inspector, console: this.#console?.makeLink() };
   }
 
   renew(certificate: KeyAndCertificate): void {

@@ -14,7 +14,7 @@ import type { OperatedServer } from '../operations/operation.ts';
 export type SharedWithConsole = Pick<ConsoleHost, 'authenticator' | 'loginProtection'>
   & Pick<ServerOptions, 'addressMapping'> & { readonly tls: KeyAndCertificate };
 
-export interface RunningConsole extends Pick<ConsoleListener, 'address' | 'renew' | 'stop'> {
+export interface RunningConsole extends Pick<ConsoleListener, 'address' | 'makeLink' | 'renew' | 'stop'> {
   /** Ends the sessions of the accounts that a reload has removed from `admins`. */
   reconfigure(before: Config, after: Config): Promise<void>;
 }
@@ -29,7 +29,13 @@ export async function startConsole(
   const { trustedProxies = [] } = server.config().webSocket;
   const exposure = { ...settings, trustedProxies: settings.behindProxy ? trustedProxies : [] };
   const loadHost = (): Promise<ConsoleHost> => hostOf(server, shared);
-  const listener = await openConsole({ exposure, certificate: shared.tls, log, loadHost });
+  const listener = await openConsole({
+    exposure,
+    domain: server.config().domain,
+    certificate: shared.tls,
+    log,
+    loadHost,
+  });
   if (settings.url !== undefined && (server.config().admins ?? []).length === 0)
     log.warn({}, 'nobody can log in to the console, because the key admins names no account');
   return {

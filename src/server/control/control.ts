@@ -14,6 +14,7 @@ import type { Status } from '../../cluster/node/status.ts';
 import { parseOwnBare } from '../../core/stanzas/jid.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import type { Accounts } from '../changes/accounts.ts';
+import type { Links } from '../running-server.ts';
 
 /** A server's control socket. */
 export interface Control {
@@ -22,7 +23,11 @@ export interface Control {
   close(): Promise<void>;
 }
 
-type Calls = Accounts & { status?(): Promise<Status>; perform?(name: string, input: unknown): Promise<unknown> };
+type Calls = Accounts & {
+  status?(): Promise<Status>;
+  links?(): Links;
+  perform?(name: string, input: unknown): Promise<unknown>;
+};
 
 /** The answer to a call. */
 type Answer = { readonly result: unknown } | { readonly error: string; readonly condition?: StanzaErrorCondition };
@@ -95,7 +100,10 @@ async function carriedOut(calls: Calls, line: string): Promise<Answer> {
     const { call, given } = JSON.parse(line) as { readonly call: keyof Calls; readonly given: readonly unknown[] };
     if (!Object.hasOwn(calls, call))
       return { error: `the server does not know the call ${call}; it may be another release` };
-    if (!['list', 'listDisabled', 'status', 'perform'].includes(call) && parseOwnBare(String(given[0])) !== given[0])
+    if (
+      !['list', 'listDisabled', 'status', 'links', 'perform'].includes(call)
+      && parseOwnBare(String(given[0])) !== given[0]
+    )
       return { error: 'this is not the address of an account' };
     const carryOut = calls[call] as (...given: readonly unknown[]) => Promise<unknown>;
     return { result: await carryOut(...given) };
@@ -143,6 +151,9 @@ export function accountsAt(path: string): Accounts {
 
 /** The status of a running server. A server that hangs is not waited for. */
 export const statusAt = (path: string): Promise<Status> => callAt(path, 'status', [], AbortSignal.timeout(statusMs));
+
+/** The links to the pages of a running server. This is no operation, since an API token must not get full control. */
+export const linksAt = (path: string): Promise<Links> => callAt(path, 'links', [], AbortSignal.timeout(statusMs));
 
 /** Has a running server perform an operation.
  *  @throws (rejects) BackendError when the server refuses it */

@@ -17,7 +17,7 @@ export interface Invocation {
 }
 
 /** The links of the first domain, and those of the further ones. */
-type AllLinks = Links & { readonly domains?: RunningServer['domains'] };
+export type AllLinks = Links & { readonly domains?: RunningServer['domains'] };
 
 /** The text shown once the server listens.
  *  @param addresses where it really listens, in `host:port` form, and the links to its pages. */

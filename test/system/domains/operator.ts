@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
 import { waystate, type Ended } from '../../src/cli/command-line.ts';
 import type { Facts } from '../../src/cli/server-process.ts';
-import { Hosted, main, type Settings } from './hosted.ts';
+import { Hosted, type Settings } from './hosted.ts';
 
 /** A server that ends with its test. */
 export function hostedForTest(settings?: Settings): Promise<Hosted> {
@@ -24,12 +24,10 @@ export async function outputOf(ending: Promise<Ended>): Promise<string> {
   return stdout.trim();
 }
 
-/** The link that the banner shows for a domain. */
+/** A new link to a page of a domain. */
 export async function linkOf(server: Hosted, domain: string, page: 'Console' | 'Inspector'): Promise<string> {
-  await vi.waitFor(() => expect(server.process.output()).toContain('Ctrl-C'), 30_000);
-  const parts = server.process.output().split('It also serves ');
-  const part = domain === main ? parts[0] : parts.find((each) => each.startsWith(`${domain}.\n`));
-  return new RegExp(`${page} +(\\S+)`).exec(part ?? '')?.[1] ?? '';
+  const links = await outputOf(command(server, 'console', '--domain', domain));
+  return new RegExp(`${page} +(\\S+)`).exec(links)?.[1] ?? '';
 }
 
 /** Changes the configuration file, and sends SIGHUP.
