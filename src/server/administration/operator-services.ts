@@ -21,6 +21,7 @@ import { registerServer } from '../control/local-servers.ts';
 import { noteDatabase } from '../data/ownership.ts';
 import { domainsOf, type OpenedStore } from '../data/store.ts';
 import { operator, type OperatedServer } from '../operations/operation.ts';
+import type { Links } from '../running-server.ts';
 import { disabledProblem } from '../webhooks/status.ts';
 
 /** The server that the services are for. */
@@ -30,6 +31,7 @@ interface ServedParts {
   readonly store: OpenedStore;
   readonly log: Log;
   readonly operated: OperatedServer;
+  readonly links: () => Links;
   readonly siblings?: Siblings | undefined;
 }
 
@@ -38,7 +40,7 @@ interface ServedParts {
  *  @returns a function that stops them, to be called before the server stops */
 export async function startOperatorServices(
   config: Config,
-  { server, engine, store, log, operated, siblings }: ServedParts,
+  { server, engine, store, log, operated, siblings, links }: ServedParts,
   address: string | undefined,
 ): Promise<() => Promise<void>> {
   const { data, domain, nodes } = config;
@@ -64,6 +66,7 @@ export async function startOperatorServices(
       ...accountsOf({ ...operated, runtime: { ...server, removeAccount } }, caller),
       // Loaded only here: most servers never perform an operation.
       perform: async (name, input) => (await import('../operations/perform.ts')).perform(operated, caller, name, input),
+      links,
       async status() {
         const [status, keys, ofLogins, webhooks, limits] = await Promise.all([
           engine.status(),
