@@ -87,7 +87,7 @@ function partsOf(
   const isPersistent = guarded((room) => Boolean(persistent?.(room)), true);
   const storage = { store, outage, writes, logs };
   const shared = { ...storage, users, members, audience, clock, resumptionTimeout, isPersistent, emit, report };
-  const rooms = new Rooms(shared);
+  const rooms = new Rooms(shared, options.allow !== undefined);
   return {
     ...shared,
     rooms,

@@ -79,7 +79,8 @@ export interface HubOptions<Message, Status, Calls = object> {
   /** How many requests of one connection are carried out in a second, and at once (default: those of a second).
    *  Further ones wait, and volatile messages are dropped. Default: no limit. */
   readonly rateLimit?: { readonly perSecond: number; readonly burst?: number | undefined } | undefined;
-  /** Decides about each request of a client. Its message or status is unchecked input. Default: all are allowed. */
+  /** Decides about each request of a client. Its message or status is unchecked input. Default: all are allowed,
+   *  except to join a room in which the program has put somebody. */
   readonly allow?: ((request: HubRequest<unknown, unknown>, from: HubSender) => boolean | Promise<boolean>) | undefined;
   /** Handles a message that a client sends to `'server'`. The client's `send` resolves when this has. Throw a
    *  {@link HubError} to give the client its `code` and `data`; any other error is `failed` there. */
@@ -128,7 +129,7 @@ export interface Hub<Message, Status> {
   /** Sets a user's status until she sets another, also over log-outs. `null` hides her; messages still arrive. */
   setStatus(user: string, status: Status | null): Promise<void>;
   /** Adds a connected user to a room, until she leaves or her last connection ends. A persistent room takes any
-   *  user, until she leaves. */
+   *  user, until she leaves. Without `allow`, this closes the room to clients, and those who have joined it leave. */
   join(user: string, room: string): Promise<void>;
   /** Takes a user out of a room, and refuses her open requests to join it. `allow` decides about later ones. */
   leave(user: string, room: string): Promise<void>;

@@ -4,7 +4,7 @@
 /** What is known of one member in one room. */
 export interface Membership {
   /** A client has asked for it, so `allow` has decided. */
-  readonly isRequested: boolean;
+  isRequested: boolean;
   /** Her state says already that she has missed messages of the room. */
   hasMissed?: boolean;
 }

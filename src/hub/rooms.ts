@@ -1,5 +1,6 @@
 /** Joining and leaving the rooms of a hub, and what becomes of their members at the end of a connection and at a start.
  *  Not here: who is a member (members.ts), who hears of a change (audience.ts). @module */
+import { Admission } from './admission.ts';
 import type { Audience } from './audience.ts';
 import { HubError } from './hub-api.ts';
 import type { HubServerEvent } from './hub-api.ts';
@@ -31,13 +32,16 @@ export interface RoomParts {
 
 export class Rooms {
   readonly #hub: RoomParts;
+  /** Undefined where `allow` decides. */
+  readonly #admission: Admission | undefined;
   #isLoaded: boolean;
   #loading: Promise<void> | undefined;
   /** The memberships that the store had at the start. */
   readonly #confirmed = new WeakSet<Membership>();
 
-  constructor(hub: RoomParts) {
+  constructor(hub: RoomParts, hasAllow: boolean) {
     this.#hub = hub;
+    this.#admission = hasAllow ? undefined : new Admission(hub, (user, room) => this.remove(user, room));
     this.#isLoaded = hub.store.members === undefined && hub.store.logHeads === undefined;
   }
 
@@ -79,20 +83,41 @@ export class Rooms {
   /** Joining and leaving keep their order with the messages that are being stored for the user.
    *  @param checkRequest for a client's request: throws if it has lost its right while it waited */
   join(name: string, room: string, checkRequest?: () => void): Promise<void> {
-    const { users, members, audience, isPersistent, emit } = this.#hub;
-    return users.run(name, async (user) => {
-      checkRequest?.();
-      const isKept = isPersistent(room);
-      if (!isKept && !user.isConnected) throw new HubError('closed', 'A user without a connection cannot join a room');
-      if (members.has(name, room)) return;
-      if (members.roomsOf(name).size >= limits.rooms)
-        throw new HubError('full', `A user can be in ${limits.rooms} rooms`);
-      await this.#storeJoin(user, room).catch((error: unknown) => this.#undo(user, room, error));
-      if (!isKept && !user.isConnected) this.#undo(user, room, new HubError('closed', 'The connection has ended'));
-      members.add(name, room, checkRequest !== undefined);
-      audience.announceJoin(user, room);
-      emit({ type: 'joined', user: name, room });
-    });
+    const inTurn = (cleared?: Promise<void>): Promise<void> =>
+      this.#hub.users.run(name, async (user) => {
+        checkRequest?.();
+        if (cleared !== undefined) await cleared;
+        await this.#join(user, room, checkRequest !== undefined);
+      });
+    if (checkRequest === undefined) return this.#admission?.fill(name, room, inTurn) ?? inTurn();
+    return this.#admission?.learn(room)?.then(() => inTurn()) ?? inTurn();
+  }
+
+  async #join(user: User, room: string, isRequested: boolean): Promise<void> {
+    const { members, audience, isPersistent, emit } = this.#hub;
+    const [{ name }, admission] = [user, this.#admission];
+    const isKept = isPersistent(room);
+    if (!isKept && !user.isConnected) throw new HubError('closed', 'A user without a connection cannot join a room');
+    if (members.has(name, room)) {
+      if (isRequested || admission === undefined) return;
+      await admission.mark(user, room, false);
+      return admission.noteJoin(name, room, false);
+    }
+    if (members.roomsOf(name).size >= limits.rooms)
+      throw new HubError('full', `A user can be in ${limits.rooms} rooms`);
+    if (isRequested) admission?.check(room);
+    try {
+      await admission?.mark(user, room, isRequested);
+      await this.#storeJoin(user, room);
+      if (!isKept && !user.isConnected) throw new HubError('closed', 'The connection has ended');
+      if (isRequested) admission?.check(room);
+    } catch (error) {
+      this.#undo(user, room, error);
+    }
+    members.add(name, room, isRequested);
+    admission?.noteJoin(name, room, isRequested);
+    audience.announceJoin(user, room);
+    emit({ type: 'joined', user: name, room });
   }
 
   /** @param isRemoval the program has decided it: neither an older snapshot nor a waiting message brings her back
@@ -115,6 +140,7 @@ export class Rooms {
     const { members, audience, writes, emit } = this.#hub;
     if (!members.delete(user.name, room)) return;
     writes.noteRoom(user, room);
+    this.#admission?.noteLeave(user.name, room);
     audience.announceLeave(user, room);
     emit({ type: 'left', user: user.name, room });
   }
@@ -167,6 +193,7 @@ export class Rooms {
   #undo(user: User, room: string, error: unknown): never {
     this.#hub.writes.noteState(user);
     this.#hub.writes.noteRoom(user, room);
+    this.#admission?.noteLeave(user.name, room);
     throw error;
   }
 }

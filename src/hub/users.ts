@@ -91,6 +91,8 @@ export interface UserState {
   progress: Progress[];
   /** The rooms that the program has taken her out of, and that she has not joined since. */
   removedFrom?: readonly string[];
+  /** The rooms that her clients have entered by themselves, at a hub without `allow` (admission.ts). */
+  requested?: readonly string[];
   /** The persistent rooms of which she has missed messages, until a client knows that. */
   missed?: readonly string[];
 }

@@ -50,16 +50,17 @@ export class Writes {
   }
 
   /** Writes a state, or deletes it if it says nothing, so that a guest leaves no trace. Only in the user's turn. */
-  async save(user: User, { status, progress: all, removedFrom = [], missed = [] }: UserState): Promise<void> {
+  async save(user: User, state: UserState): Promise<void> {
+    const { status, progress: all, removedFrom = [], missed = [], requested = [] } = state;
     const store = this.#store;
     // A client that has confirmed all its answers sends none of those requests again.
     const progress = all.filter(({ handled, oldest = 1 }) => handled >= oldest);
-    const isEmpty = status === undefined && progress.length + removedFrom.length + missed.length === 0;
+    const lists = Object.entries({ removedFrom, missed, requested }).filter(([, rooms]) => rooms.length > 0);
+    const isEmpty = status === undefined && progress.length + lists.length === 0;
     if (isEmpty && !user.isStored) return;
     user.isStored = true;
-    const lists = { ...(removedFrom.length > 0 && { removedFrom }), ...(missed.length > 0 && { missed }) };
     if (isEmpty && store.deleteState !== undefined) await store.deleteState(user.name);
-    else await store.save(user.name, JSON.stringify({ status, progress, ...lists }));
+    else await store.save(user.name, JSON.stringify({ status, progress, ...Object.fromEntries(lists) }));
     user.isStored = !isEmpty;
   }
 

@@ -83,7 +83,7 @@ describe('a persistent room', () => {
 describe('after a crash', () => {
   test('members get what is said before they are back, and leave if they are not back in time', async () => {
     const store = createMemoryHubStore();
-    const net = new Network({ store });
+    const net = new Network({ store, allow: () => true });
     const [juliet, romeo] = await ball(net);
     await net.connect('nurse').then(() => net.hub.join('nurse', 'ball'));
     await net.restart('crash');
