@@ -8,7 +8,7 @@ import { failure, runExchange } from '../sasl/exchange.ts';
 import { plain, suitsPlain } from '../sasl/plain.ts';
 import type { Prove } from '../sasl/plain.ts';
 import type { Directory, Verdict } from './directory.ts';
-import type { EntryIds } from './entry-id.ts';
+import type { EntryMarks } from './entry-marks.ts';
 
 /** The most connections that one process has to the directory. */
 const mostConnections = 32;
@@ -20,7 +20,7 @@ export interface LdapAuthenticatorOptions {
   readonly timeoutMs: number;
   /** Called after each successful check: creates the account unless it exists.
    *  @returns false if the account is that of another entry */
-  readonly admit: (account: BareJid, ids: EntryIds) => Promise<boolean>;
+  readonly admit: (account: BareJid, marks: EntryMarks) => Promise<boolean>;
 }
 
 const ofAnotherEntry = {
@@ -38,7 +38,7 @@ export function ldapAuthenticator({ directory, timeoutMs, admit }: LdapAuthentic
     const verdict = await queue.run('', () => true, check);
     if (verdict === 'expired') return failure('credentials-expired', 'Change your password in the directory first.');
     if (verdict === undefined || verdict === 'refused') return verdict && false;
-    return (await admit(account, verdict.ids)) || ofAnotherEntry;
+    return (await admit(account, verdict)) || ofAnotherEntry;
   };
   return {
     mechanisms: (channel) => (suitsPlain(channel) ? ['PLAIN'] : []),

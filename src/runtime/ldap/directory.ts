@@ -7,7 +7,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { AndFilter, Client, EqualityFilter, PresenceFilter, ResultCodeError } from 'ldapts';
 import type { Entry, Filter } from 'ldapts';
 import { isDisabledEntry, statusAttributes } from './account-status.ts';
-import { idAttributes, idsIn, type EntryIds } from './entry-id.ts';
+import { markAttributes, marksIn, type EntryMarks } from './entry-marks.ts';
 import { DirectoryFailure } from './failure.ts';
 import { parseFilter } from './filter.ts';
 import { nobodyMatches, readListing, type Listing, type Query } from './listing.ts';
@@ -45,8 +45,8 @@ const groupClasses = ['groupOfNames', 'groupOfUniqueNames', 'posixGroup', 'group
 const anyGroup = `(|${groupClasses.map((name) => `(objectClass=${name})`).join('')})`;
 
 /** What a directory says of a password. An `expired` one is right, but has to be changed first. One that it
- *  accepts gives the ids of the entry. */
-export type Verdict = { readonly ids: EntryIds } | 'refused' | 'expired';
+ *  accepts gives the marks of the entry. */
+export type Verdict = EntryMarks | 'refused' | 'expired';
 
 /** A directory. Each check has a connection of its own, so nothing has to be repaired after an outage. */
 export class Directory {
@@ -86,7 +86,7 @@ export class Directory {
         return entry !== undefined && policy.demandsChange(error) ? 'expired' : 'refused';
       }
       if (entry === undefined) return 'refused';
-      return policy.demandsChange() ? 'expired' : { ids: idsIn(Object.entries(entry)) };
+      return policy.demandsChange() ? 'expired' : marksIn(Object.entries(entry));
     });
   }
 
@@ -117,24 +117,24 @@ export class Directory {
 
   /** Searches for each of these users as a login does.
    *  @param timeoutMs how long each request may take
-   *  @returns the ids of each entry that may log in, and undefined for the other users
+   *  @returns the marks of each entry that may log in, and undefined for the other users
    *  @throws (rejects) as {@link check} does, and when the directory shows no user at all: that is a mistake far more
    *  often than the truth */
   async review(
     localparts: readonly string[],
     timeoutMs: number,
     signal: AbortSignal,
-  ): Promise<ReadonlyMap<string, EntryIds | undefined>> {
-    const found = new Map<string, EntryIds | undefined>();
+  ): Promise<ReadonlyMap<string, EntryMarks | undefined>> {
+    const found = new Map<string, EntryMarks | undefined>();
     if (localparts.length === 0) return found;
     await this.#whileAnswering(timeoutMs, signal, async (client, onAnswer) => {
       for (const localpart of localparts) {
         const entry = await this.#find(client, localpart);
-        found.set(localpart, entry && idsIn(Object.entries(entry)));
+        found.set(localpart, entry && marksIn(Object.entries(entry)));
         onAnswer();
       }
     });
-    if (found.values().some(Boolean)) return found;
+    if ([...found.values()].some(Boolean)) return found;
     const doubt = await this.probe(AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]));
     if (doubt !== undefined) throw new Error(`no account has an entry, and ${doubt}`);
     return found;
@@ -179,7 +179,7 @@ export class Directory {
     const byName = new EqualityFilter({ attribute, value: nameOf(localpart) });
     const filter = new AndFilter({ filters: [byName, ...this.#filters] });
     const { searchEntries } = await client
-      .search(base, { filter, attributes: [attribute, ...statusAttributes, ...idAttributes], sizeLimit: 2 })
+      .search(base, { filter, attributes: [attribute, ...statusAttributes, ...markAttributes], sizeLimit: 2 })
       .catch(explained('the search in ldap.base'));
     const [entry, second] = searchEntries;
     if (entry === undefined || second !== undefined || isDisabledEntry(valuesIn(entry))) return undefined;
@@ -234,7 +234,7 @@ const valuesIn = (entry: Entry): ReadonlyMap<string, readonly string[]> =>
   );
 
 const otherKeys: ReadonlySet<string> = new Set(
-  ['dn', ...statusAttributes, ...idAttributes].map((key) => key.toLowerCase()),
+  ['dn', ...statusAttributes, ...markAttributes].map((key) => key.toLowerCase()),
 );
 
 /** The user names of an entry, under whichever name of their attribute the directory has sent them. */

@@ -2,7 +2,7 @@
  *  2307 §4 (posixGroup). Not here: paging (search.ts), what is kept of it (snapshot.ts). @module */
 import type { Filter } from 'ldapts';
 import { isDisabledEntry, statusAttributes } from './account-status.ts';
-import { idAttributes, type EntryIds } from './entry-id.ts';
+import { markAttributes, type EntryMarks } from './entry-marks.ts';
 import { localpartOf, normalizeDn, partsOf } from './names.ts';
 import type { Entry, Search } from './search.ts';
 
@@ -10,7 +10,7 @@ import type { Entry, Search } from './search.ts';
 export interface Listing {
   /** The display name of each user; empty where there is none. */
   readonly users: ReadonlyMap<string, string>;
-  readonly ids: ReadonlyMap<string, EntryIds>;
+  readonly marks: ReadonlyMap<string, EntryMarks>;
   /** The users whose entries are disabled or have expired. */
   readonly disabled: ReadonlySet<string>;
   /** The members of each group. */
@@ -54,7 +54,7 @@ export async function readListing(
     'uid',
     'objectClass',
     ...statusAttributes,
-    ...idAttributes,
+    ...markAttributes,
   ]);
   const found = await search(query.users.base, query.users.filter, [...attributes]);
   const people = peopleIn(found.entries, attribute, hasAccount);
@@ -68,13 +68,15 @@ export async function readListing(
       localparts.map((localpart) => [localpart, textOf(entry, nameAttribute) || textOf(entry, 'cn')] as const),
     ),
   );
-  const ids = new Map(people.flatMap(({ entry, localparts }) => localparts.map((name) => [name, entry.ids] as const)));
-  if (query.groups === undefined) return { users, ids, disabled, groups: new Map(), usersGap, groupsGap: undefined };
+  const marks = new Map(
+    people.flatMap(({ entry, localparts }) => localparts.map((name) => [name, entry.marks] as const)),
+  );
+  if (query.groups === undefined) return { users, marks, disabled, groups: new Map(), usersGap, groupsGap: undefined };
   const { base, filter } = query.groups;
   const { entries, gap } = await search(base, filter, ['cn', 'member', 'uniqueMember', 'memberUid']);
   const groups = groupsIn(entries, people);
   const groupsGap = usersGap ?? gap ?? (groups.size === 0 ? `no group in ${base} has a user as a member` : undefined);
-  return { users, ids, disabled, groups, usersGap, groupsGap };
+  return { users, marks, disabled, groups, usersGap, groupsGap };
 }
 
 interface Person {

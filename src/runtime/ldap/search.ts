@@ -2,12 +2,12 @@
  *  MS-ADTS §3.1.1.3.1.3.3 (range retrieval). Not here: what the entries mean (listing.ts). @module */
 import { PagedResultsControl, PresenceFilter, SearchRequest, StatusCodeParser } from 'ldapts';
 import type { Client, Filter, SearchEntry, SearchRequestMessageOptions, SearchResponse } from 'ldapts';
-import { idsIn, type EntryIds } from './entry-id.ts';
+import { marksIn, type EntryMarks } from './entry-marks.ts';
 
 /** An entry, with its values by the attribute's description in lower case. */
 export interface Entry {
   readonly dn: string;
-  readonly ids: EntryIds;
+  readonly marks: EntryMarks;
   readonly values: Map<string, readonly string[]>;
 }
 
@@ -127,7 +127,7 @@ const rangesIn = (entry: Entry): readonly Range[] =>
 
 const entryOf = ({ name, attributes }: SearchEntry): Entry => ({
   dn: name,
-  ids: idsIn(attributes.map(({ type, values }) => [type, values])),
+  marks: marksIn(attributes.map(({ type, values }) => [type, values])),
   values: new Map(attributes.map(({ type, values }) => [type.toLowerCase(), values.map(String)])),
 });
 

@@ -34,7 +34,8 @@ export function nextSnapshot(
   accounts: readonly string[],
   found: readonly string[],
 ): Snapshot {
-  const absent = new Set(former?.absent).difference(new Set(found));
+  const absent = new Set(former?.absent);
+  for (const name of found) absent.delete(name);
   const kept =
     listing.usersGap === undefined
       ? []

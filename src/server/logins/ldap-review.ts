@@ -5,22 +5,25 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { readEach } from '../../core/store/account-pages.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Directory } from '../../runtime/ldap/directory.ts';
-import type { EntryIds } from '../../runtime/ldap/entry-id.ts';
+import type { EntryMarks } from '../../runtime/ldap/entry-marks.ts';
 import type { Listing } from '../../runtime/ldap/listing.ts';
-import { claimAccount } from './ldap-binding.ts';
+import { claimAccount, type Match } from './ldap-binding.ts';
 
-/** A listing whose `disabled` has all accounts that are known to have lost their entry. */
+/** A listing whose `disabled` has all accounts that are known to have lost their entry, and whose `marks` has all
+ *  entries that were found. */
 export interface Review extends Listing {
   /** The accounts that the listing lacks, and that a search by name has found. */
   readonly found: readonly string[];
   /** The accounts whose names another entry has by now. */
   readonly replaced: readonly string[];
+  /** The accounts whose entries have a new password. */
+  readonly outdated: readonly string[];
 }
 
 const gap = 'without ldap.sync, users and groups are not listed';
 const unlisted: Listing = {
   users: new Map(),
-  ids: new Map(),
+  marks: new Map(),
   disabled: new Set(),
   groups: new Map(),
   usersGap: gap,
@@ -32,7 +35,7 @@ export class DirectoryReview {
   readonly #settings: LdapSettings;
   readonly #store: Store;
   readonly #domain: string;
-  /** The ids that each account's binding has matched. They spare a read of the store in each round. */
+  /** The marks that each account's binding has matched. They spare a read of the store in each round. */
   readonly #matched = new Map<string, string>();
 
   constructor(directory: Directory, settings: LdapSettings, { store, domain }: { store: Store; domain: string }) {
@@ -54,10 +57,12 @@ export class DirectoryReview {
     const asked = await this.#directory
       .review(missing, timeoutMs, signal)
       .catch((error: Error) => (sync ? new Map<string, undefined>() : Promise.reject(error)));
-    const present = [...listing.ids, ...asked].flatMap(([name, ids]) =>
-      ids !== undefined && accounts.has(name) ? [[name, ids] as const] : [],
+    const marks = new Map(
+      [...listing.marks, ...asked].flatMap(([name, each]) => (each ? [[name, each] as const] : [])),
     );
-    const replaced = new Set(await this.#replacedAmong(new Map(present)));
+    const matches = await this.#compare(new Map([...marks].filter(([name]) => accounts.has(name))));
+    const those = (wanted: Match): string[] => [...matches].flatMap(([name, match]) => (match === wanted ? name : []));
+    const replaced = new Set(those('other'));
     const staying = (name: string): boolean => !replaced.has(name);
     return {
       ...listing,
@@ -66,14 +71,22 @@ export class DirectoryReview {
       disabled: new Set([...listing.disabled, ...replaced, ...[...asked.keys()].filter((name) => !asked.get(name))]),
       found: [...asked.keys()].filter((name) => asked.get(name) && staying(name)),
       replaced: [...replaced],
+      outdated: those('new password'),
+      marks,
     };
   }
 
-  async #replacedAmong(entries: ReadonlyMap<string, EntryIds>): Promise<readonly string[]> {
-    const changed = [...entries].filter(([name, ids]) => this.#matched.get(name) !== ids.join());
-    const idsOf = new Map(changed.map(([name, ids]) => [`${name}@${this.#domain}` as BareJid, ids]));
-    const verdicts = await readEach([...idsOf.keys()], (jid) => claimAccount(this.#store, jid, idsOf.get(jid) ?? []));
-    for (const [index, [name, ids]] of changed.entries()) if (verdicts[index]) this.#matched.set(name, ids.join());
-    return changed.filter((_, index) => verdicts[index] === false).map(([name]) => name);
+  /** How the entries stand to their accounts, but for those that are as in an earlier round. */
+  async #compare(entries: ReadonlyMap<string, EntryMarks>): Promise<ReadonlyMap<string, Match>> {
+    const changed = [...entries].filter(([name, marks]) => this.#matched.get(name) !== JSON.stringify(marks));
+    const byAccount = new Map(changed.map((entry) => [`${entry[0]}@${this.#domain}` as BareJid, entry]));
+    const matches = new Map<string, Match>();
+    await readEach([...byAccount.keys()], async (account) => {
+      const [name, marks] = byAccount.get(account)!;
+      const match = await claimAccount(this.#store, account, marks);
+      if (match === 'same') this.#matched.set(name, JSON.stringify(marks));
+      else matches.set(name, match);
+    });
+    return matches;
   }
 }

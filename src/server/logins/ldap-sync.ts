@@ -17,7 +17,7 @@ import { reportNewAccount } from '../../runtime/new-accounts.ts';
 import { makeChange, type ChangedServer } from '../changes/change-host.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
-import { claimAccount } from './ldap-binding.ts';
+import { bindAccount, claimAccount } from './ldap-binding.ts';
 import { DirectoryReview } from './ldap-review.ts';
 
 /** The server that is kept in step. */
@@ -171,7 +171,11 @@ export class DirectorySync {
     const credentials = credentialsFrom({});
     await this.#inBatches(joined, async (account, name) => {
       if (await store.perform({ op: 'account.create', account, credentials })) reportNewAccount(store, account);
-      await claimAccount(store, account, listing.ids.get(name) ?? []);
+      await claimAccount(store, account, listing.marks.get(name)!);
+    });
+    await this.#inBatches(listing.outdated, async (account, name) => {
+      await makeChange(server, undefined, lockOut, account, 'outdated');
+      await bindAccount(store, account, listing.marks.get(name)!);
     });
     const wereAbsent = new Set(former?.absent);
     const left = snapshot.absent.filter((name) => !wereAbsent.has(name));

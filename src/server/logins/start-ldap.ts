@@ -60,13 +60,14 @@ export async function startLdap(settings: LdapSettings, host: LdapHost): Promise
   const authenticator = ldapAuthenticator({
     directory,
     timeoutMs,
-    async admit(account, ids) {
+    async admit(account, marks) {
       await ensureAccount(await host.server, account);
-      const isOwn = await claimAccount(store, account, ids);
-      if (isOwn === undefined)
+      const match = await claimAccount(store, account, marks);
+      if (match === 'hidden')
         throw new DirectoryFailure(`the directory no longer shows the id of the entry of ${account} to ldap.bindDn`);
-      if (isOwn) await sync.noteLogin(account);
-      return isOwn;
+      if (match === 'other') return false;
+      await sync.noteLogin(account);
+      return true;
     },
   });
   return {

@@ -4,7 +4,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { Attribute, BerReader, BerWriter, PagedResultsControl, PresenceFilter, SearchRequest } from 'ldapts';
 import { onTestFinished } from 'vitest';
 
-export type FakeEntry = readonly [dn: string, attributes: Readonly<Record<string, string[] | Buffer[]>>];
+export type FakeEntry = readonly [dn: string, attributes: Readonly<Record<string, readonly (string | Buffer)[]>>];
 
 /** The answer to one search request. */
 export interface Page {
@@ -90,7 +90,8 @@ function answer(socket: Socket, reader: BerReader, behaviour: Behaviour): void {
     send(tags.entry, (writer) => {
       writer.writeString(dn);
       within(writer, 0x30, () => {
-        for (const [type, values] of Object.entries(attributes)) new Attribute({ type, values }).write(writer);
+        for (const [type, values] of Object.entries(attributes))
+          new Attribute({ type, values: values.map((value) => Buffer.from(value)) }).write(writer);
       });
     });
   for (const uri of page.referrals ?? []) send(tags.reference, (writer) => writer.writeString(uri));

@@ -171,3 +171,17 @@ test.each([false, true])('with sync %s, an older account is bound to a binary ob
   people.set('ann', { ...own, entryUUID: ['a further id'] });
   expect(await tryPlain(address, 'ann', 'secret')).toBe('success');
 });
+
+test.each([false, true])('with sync %s, a new password in the directory ends the sessions, once', async (sync) => {
+  const { address, people, readGroups } = await imitation(sync);
+  const bob = await colleague(address, 'bob');
+  for (const time of ['133000000000000000', '134000000000000000']) {
+    const ann = await colleague(address, 'ann');
+    await readGroups();
+    await ann.send();
+    people.set('ann', { pwdLastSet: [time] });
+    await readGroups();
+    await expect(ann.send()).rejects.toThrow('The password has been changed');
+  }
+  await bob.send();
+});

@@ -13,7 +13,7 @@ import { createAuthority } from '../../../system/peers/authority.ts';
 import { closed, configWith, serve, stranger, tryPlain, verdict } from './served.ts';
 import { dnOf, hasSlapd, manager, startSlapd, suffix } from './slapd.ts';
 
-const accepted = { ids: [expect.stringMatching(/^entryuuid=/)] };
+const accepted = { ids: [expect.stringMatching(/^entryuuid=/)], password: [] };
 
 const people = [
   ['juliet', 'balcony'],
