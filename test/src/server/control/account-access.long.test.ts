@@ -179,6 +179,7 @@ describe('control', () => {
     add: async () => Promise.reject(new Error('the disk is full')),
     changePassword: async (...all) => (calls.push(all), true),
     setDisabled: async () => false,
+    rebind: async () => false,
     listDisabled: async () => [],
     lacking: async () => [],
     invite: async () => ({}),
