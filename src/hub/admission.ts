@@ -1,18 +1,29 @@
 /** Who enters the rooms of a hub without `allow`. A room is open while clients have joined it by themselves, and closed
  *  once the program has added somebody, until it is empty. Not here: joining itself (rooms.ts). @module */
 import { HubError } from './hub-api.ts';
-import type { RoomParts } from './rooms.ts';
-import type { User } from './users.ts';
+import type { Members } from './members.ts';
+import type { Outage } from './storage/outage.ts';
+import type { Writes } from './storage/writes.ts';
+import type { User, Users } from './users.ts';
+
+/** What the admission uses of its hub. */
+export interface AdmissionParts {
+  readonly users: Users;
+  readonly members: Members;
+  readonly writes: Writes;
+  readonly outage: Outage;
+  readonly report: (error: unknown) => void;
+}
 
 export class Admission {
-  readonly #hub: RoomParts;
+  readonly #hub: AdmissionParts;
   readonly #remove: (user: User, room: string) => void;
   /** By a room's set of members, which ends with its last member. A room of a former hub is read at its first use. */
   readonly #isOpen = new WeakMap<ReadonlySet<string>, boolean>();
   /** The rooms to which the program is adding users. */
   readonly #filling = new Map<string, { count: number; readonly cleared: Promise<void> | undefined }>();
 
-  constructor(hub: RoomParts, remove: (user: User, room: string) => void) {
+  constructor(hub: AdmissionParts, remove: (user: User, room: string) => void) {
     this.#hub = hub;
     this.#remove = remove;
   }
