@@ -22,8 +22,8 @@ export const isDisabledMark = (xml: string | null): boolean => xml === disabledX
  *  @throws (rejects) when the store fails
  *  @public
  *  @example
- *  const refusalOf = async (store: Store, account: BareJid) =>
- *    (await isAccountDisabled(store, account)) ? 'account-disabled' : undefined; */
+ *  import { memoryStore } from 'waystate';
+ *  await isAccountDisabled(memoryStore(), 'juliet@capulet.lit' as BareJid); // false */
 export async function isAccountDisabled(store: Store, account: BareJid): Promise<boolean> {
   return isDisabledMark(await store.perform(readDisabled(account)));
 }
