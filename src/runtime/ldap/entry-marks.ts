@@ -1,5 +1,5 @@
 /** What tells an entry from a later one of its name, and its password from a later one. Spec: RFC 4530. Not here: the
- *  account that is bound to them (src/server/logins/ldap-binding.ts). @module */
+ *  account that is bound to them (binding.ts). @module */
 
 /** Each is an attribute's name and its value in hexadecimal digits. A directory may show several, or none. */
 export interface EntryMarks {

@@ -8,7 +8,7 @@ import { readEach } from '../../core/store/account-pages.ts';
 import type { ScramFamily } from '../../core/store/keys.ts';
 import type { Credentials } from '../../core/store/store.ts';
 import { succeeds } from '../calls/calls.ts';
-import { unbindAccount } from '../logins/ldap-binding.ts';
+import { unbindAccount } from '../../runtime/ldap/binding.ts';
 import { makeChange, type ChangedServer } from './change-host.ts';
 import { invitationsOf, type Invitations } from './invitations.ts';
 import { lackingKeys, type AccountKeys } from './keys.ts';

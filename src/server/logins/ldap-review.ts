@@ -7,7 +7,7 @@ import type { Store } from '../../core/store/store.ts';
 import type { Directory } from '../../runtime/ldap/directory.ts';
 import type { EntryMarks } from '../../runtime/ldap/entry-marks.ts';
 import type { Listing } from '../../runtime/ldap/listing.ts';
-import { claimAccount, type Match } from './ldap-binding.ts';
+import { claimAccount, type Match } from '../../runtime/ldap/binding.ts';
 
 /** A listing whose `disabled` has all accounts that are known to have lost their entry, and whose `marks` has all
  *  entries that were found. */

@@ -17,7 +17,7 @@ import { reportNewAccount } from '../../runtime/new-accounts.ts';
 import { makeChange, type ChangedServer } from '../changes/change-host.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
-import { bindAccount, claimAccount } from './ldap-binding.ts';
+import { bindAccount, claimAccount } from '../../runtime/ldap/binding.ts';
 import { DirectoryReview } from './ldap-review.ts';
 
 /** The server that is kept in step. */

@@ -6,7 +6,7 @@ import { Directory } from '../../runtime/ldap/directory.ts';
 import { DirectoryFailure } from '../../runtime/ldap/failure.ts';
 import { certificatesOf } from '../../runtime/tls/pem.ts';
 import { ensureAccount, type ChangedServer } from '../changes/change-host.ts';
-import { claimAccount } from './ldap-binding.ts';
+import { claimAccount } from '../../runtime/ldap/binding.ts';
 import { DirectorySync, type SyncHost } from './ldap-sync.ts';
 import { readSecret } from '../../config/secret.ts';
 import type { LdapSettings } from '../../config/settings.ts';

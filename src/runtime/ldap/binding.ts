@@ -1,10 +1,9 @@
 /** Binds an account to one entry of the directory, so that a new entry with an old name doesn't get it. The binding is
- *  a document of the account, and ends with it. Not here: what is compared (src/runtime/ldap/entry-marks.ts).
- *  @module */
+ *  a document of the account, and ends with it. Not here: what is compared (entry-marks.ts). @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Store } from '../../core/store/store.ts';
-import type { EntryMarks } from '../../runtime/ldap/entry-marks.ts';
+import type { EntryMarks } from './entry-marks.ts';
 
 const document = { space: 'urn:waystate:ldap#entry', key: '' } as const;
 /** A store has no operation that removes a document. */
