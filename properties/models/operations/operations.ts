@@ -173,6 +173,8 @@ export const steps: Readonly<Record<string, Step>> = {
   'control.changePassword': setPassword,
   'control.setDisabled': setDisabled,
   'control.remove': remove,
+  // Only a directory's logins read the binding, so here nothing that a client sees may change.
+  'control.rebind': async (state, name) => void (await change(state, name, {}, () => state.control.rebind(account))),
   'control.invite': inviteAndRevoke,
   'control.revoke': inviteAndRevoke,
   async 'sessions.end'(state, name, random) {
