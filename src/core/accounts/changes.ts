@@ -63,7 +63,7 @@ const directory = 'the directory of the key ldap';
 const authenticator = 'the authenticator of a plugin or a program';
 
 const mayReturnByJwt =
-  'A login with a valid JWT creates the account again, even if it was disabled. '
+  'A login with a newer JWT creates the account again, even if it was disabled. '
   + 'To prevent that, add the account again and disable it.';
 
 export const noSuchAccount = (account: string): StanzaError =>
