@@ -2,7 +2,7 @@
  *  @module */
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { addAccount, lockOut } from '../core/accounts/changes.ts';
+import { createAccount, inheritanceOf, lockOut } from '../core/accounts/changes.ts';
 import { accountsOf, made, type Made } from '../server/changes/accounts.ts';
 import { makeChange } from '../server/changes/change-host.ts';
 import { BackendError } from '../server/calls/backend-error.ts';
@@ -18,7 +18,8 @@ import { localOf } from '../server/calls/addresses.ts';
 export interface ServerAccounts {
   /** Creates an account. Without a password, only your own authenticator can let it in. With the key `nodeprep`, a
    *  name that clients could not reach rejects with a {@link BackendError}. With the key `ldap`, an account without an
-   *  entry in the directory is created with a warning in the log; `admin.accounts.add` returns that warning.
+   *  entry in the directory is created with a warning in the log; `admin.accounts.add` returns that warning. The log
+   *  also says what the name inherits, such as memberships that were granted before.
    *  @returns false, with nothing changed, when it exists */
   create(account: string, password?: string): Promise<boolean>;
   /** Sets a new password, and ends the sessions unless `keepSessions` is set. With the key `ldap`, the directory has
@@ -81,7 +82,12 @@ export function serverAccounts(server: OperatedServer): ServerAccounts {
       const account = jidOf(name);
       const hasPassword = password !== undefined;
       const credentials = await credentialsOf(hasPassword ? password : randomBytes(32).toString('base64url'));
-      return isMade(account, await made(makeChange(server, caller, addAccount, account, credentials, { hasPassword })));
+      if (await exists(account)) return false;
+      // A program that names an account in its configuration and then creates it has made no mistake.
+      const { warning: inheritance } = await makeChange(server, caller, inheritanceOf, account);
+      const outcome = await made(makeChange(server, caller, createAccount, account, credentials, { hasPassword }));
+      if (outcome !== false && inheritance !== undefined) log.info({ account }, inheritance);
+      return isMade(account, outcome);
     },
     async setPassword(name, password, { keepSessions = false } = {}) {
       const account = jidOf(name);

@@ -134,6 +134,7 @@ export function* addAccount(
   credentials: Credentials,
   options?: NewAccount,
 ): Change {
+  if ((yield* ask({ op: 'account.read', account })).exists) return alreadyExists(account);
   const inheritance = yield* inheritanceOf(host, account);
   const outcome = yield* createAccount(host, account, credentials, options);
   if (outcome instanceof StanzaError || inheritance.warning === undefined) return outcome;

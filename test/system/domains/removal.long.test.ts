@@ -25,15 +25,18 @@ const agent = `import { existsSync, writeFileSync } from 'node:fs';
     },
   }) }];`;
 
+/** Nobody can register the name of a removed account. */
+const giveToBob = (server: Hosted): Promise<string> => outputOf(command(server, 'account', 'add', bob));
+
 async function inheritsNothing(settings: Settings): Promise<void> {
   const server = await hostedForTest(settings);
   await server.register(juliet);
   const ways = [
-    () => outputOf(command(server, 'account', 'remove', bob, '--yes')).then(() => server.register(bob)),
+    () => outputOf(command(server, 'account', 'remove', bob, '--yes')).then(() => giveToBob(server)),
     async () => {
       await server.process.stop();
       await outputOf(command(server, 'account', 'remove', bob, '--yes'));
-      await outputOf(command(server, 'account', 'add', bob));
+      await giveToBob(server);
       await server.start(settings);
     },
   ];
@@ -109,7 +112,7 @@ describe.for([1, 2])('domains, with workers: %i', { timeout }, (workers) => {
     rmSync(join(server.folder, 'hold'));
     await server.start(settings);
     await expect.poll(() => outputOf(command(server, 'account', 'list', '--domain', club)), patience).toBe('');
-    await server.register(bob);
+    await giveToBob(server);
     expect(await bobsRights(server, occupantId)).toEqual(noRights);
   });
 });
@@ -131,7 +134,7 @@ describe('domains: a removal', { timeout }, () => {
     await server.start({ s2s: { enabled: false, deny: [club] }, domains: { [club]: { s2s: { deny: [] } } } });
     await outputOf(command(server, 'account', 'remove', bob, '--yes'));
     await server.process.stop();
-    await (await server.start()).register(bob);
+    await giveToBob(await server.start());
     expect(await bobsRights(server, occupantId)).toEqual(noRights);
   });
 
@@ -150,7 +153,7 @@ describe('domains: a removal', { timeout }, () => {
     expect((await command(server, 'account', 'add', bob)).code).toBe(1);
     rmSync(join(server.folder, 'data/domains', guests), { recursive: true });
     await outputOf(remove());
-    await (await server.start()).register(bob);
+    await giveToBob(await server.start());
     expect(await bobsRights(server, occupantId)).toEqual(noRights);
   });
 });

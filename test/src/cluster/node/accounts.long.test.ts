@@ -80,7 +80,7 @@ describe('accounts', () => {
 
   test('one that is registered before authentication is in the groups of every home, and all nodes share the limit (XEP-0077 §3.1)', async () => {
     const { world, juliet } = await apart({ features: [...standardFeatures, register({ accounts: 1, perMs: 1_000 })] });
-    world.feed({ type: 'groups.changed', groups: { Capulets: ['juliet@localhost', 'tybalt@localhost'] } });
+    world.feed({ type: 'groups.changed', groups: { Capulets: ['@all'] } });
     const registering = async (name: string): Promise<string[]> =>
       (
         await ask(
@@ -90,7 +90,7 @@ describe('accounts', () => {
         )
       ).errors;
     expect([await registering('tybalt'), await registering('paris')]).toEqual([[], ['resource-constraint']]);
-    expect(await rosterOf(juliet)).toMatchObject([{ jid: 'tybalt@localhost' }]);
+    expect(await rosterOf(juliet)).toContainEqual(expect.objectContaining({ jid: 'tybalt@localhost' }));
   });
 
   test('a log-in by SASL2 gets its token from the pre-authentication core and its session from the home, in one answer (XEP-0388, XEP-0386, XEP-0484)', async () => {

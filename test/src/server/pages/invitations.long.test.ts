@@ -17,7 +17,7 @@ const linksIn = ({ output = '', complaint = '' }) => ({ uri: output, url: /http\
 test('a relative creates an account over HTTPS, logs in, and has the inviter and her group as contacts', async () => {
   const { server, admin, log, logIn } = await serve({
     ports: { ...settings.ports, http: false, https: 0 },
-    groups: { Family: ['nurse@localhost', 'romeo@localhost'] },
+    groups: { Family: ['@all'] },
   });
   await server.accounts.create('nurse', 'secret');
   const nurse = await logIn('nurse');
@@ -36,7 +36,7 @@ test('a relative creates an account over HTTPS, logs in, and has the inviter and
   expect(await submit(url, ' Romeo ', 'päss & wörd+1')).toBe(gists.created);
   const romeo = await logIn('romeo', 'päss & wörd+1');
   expect(await rosterOf(romeo)).toEqual(['juliet@localhost both', 'nurse@localhost both']);
-  expect(await rosterOf(nurse)).toEqual(['romeo@localhost both']);
+  expect(await rosterOf(nurse)).toEqual(['juliet@localhost both', 'romeo@localhost both']);
   expect([await gistOf(url), await submit(url, 'tybalt')]).toEqual([gists.noInvitation, gists.noInvitation]);
   expect(await (await stranger(server.addresses.c2sTls!)).preauth(uri)).toBe('item-not-found');
   expect((await admin.invitations.list()).total).toBe(0);
@@ -133,6 +133,21 @@ test.each(['item.write', 'account.create', 'item.remove'])(
     expect(await server.accounts.list()).toEqual(['juliet@localhost', 'romeo@localhost']);
   },
 );
+
+test('a name that a room has is refused to an open invitation, and given by one for that name', async () => {
+  const { admin } = await serve();
+  const { room } = await admin.rooms.create({ room: 'board' });
+  await admin.rooms.setMember({ room, account: 'ana', affiliation: 'member' });
+  const [open, named] = [await admin.invitations.create({}), await admin.invitations.create({ name: 'ana' })];
+  expect([open.warning, named.warning]).toEqual([
+    undefined,
+    `ana@localhost inherits the affiliation member in ${room}.`,
+  ]);
+  await admin.invitations.revoke({ id: named.id });
+  expect(await submit(open.url!, 'ana')).toContain('This name is taken');
+  expect(await submit(open.url!, 'anna')).toBe(gists.created);
+  expect(await submit((await admin.invitations.create({ name: 'ana' })).url!, 'ana')).toBe(gists.created);
+});
 
 test("the command and a client's commands name the page, and a trace has no token", async () => {
   const [data, directory] = [temporaryFolder(), temporaryFolder()];

@@ -128,7 +128,7 @@ describe.each(['plugin', 'program'] as const)('of a %s', (owner) => {
       expect(JSON.stringify(refused)).toMatch(/not-allowed.*has to be set there/);
     expect((await server.admin.accounts.setPassword({ account, password })).warning).toContain('has no effect');
     expect((await server.admin.accounts.remove({ account })).warning).toContain('can log in again');
-    expect(await server.admin.accounts.add({ account })).toEqual({ account: 'romeo@localhost' });
+    expect((await server.admin.accounts.add({ account })).warning).toMatch(/^romeo@localhost inherits [^.]*\.$/);
   });
 
   describe.each(['memory', 'SQLite'])('with registration, in %s', (kind) => {
