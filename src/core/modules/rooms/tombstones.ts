@@ -1,19 +1,15 @@
-/** Persistent rooms that an owner has destroyed. Their addresses stay reserved for a while: otherwise the first absent
+/** Persistent rooms that an owner has destroyed. Their addresses stay reserved: otherwise the first absent
  *  member with a bookmark would create the room anew, open to all, and the others would follow. Spec: XEP-0045 §10.9,
- *  RFC 6120 §8.3.3.5. Not here: the rooms that exist (directory.ts). @module */
+ *  RFC 6120 §8.3.3.5, DESIGN D32. Not here: the rooms that exist (directory.ts). @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { RoomLimits } from '../../config/config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { expiryTime } from '../../kernel/expiry-time.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { RoomListing, RoomRecord } from '../../store/store.ts';
 import { ask, type Task } from '../../store/task.ts';
 import { isRemote, limitRefusal } from './creation.ts';
 import { refuse } from './state/answer.ts';
 import type { Destruction, Received, Sent } from './state/room.ts';
-
-/** How long an address stays reserved, in milliseconds. */
-const RESERVED_MS = 30 * 24 * 3_600_000;
 
 /** The listing of a destroyed room. Its `creator` is the owner who destroyed it. */
 type Tombstone = RoomListing & { readonly destroyed: Destruction };
@@ -70,11 +66,12 @@ export class Tombstones {
     return this.#all.has(room);
   }
 
-  /** The answer to a stanza for a reserved address; undefined if the address is free for the sender. */
+  /** The answer to a stanza for a reserved address; undefined if the address is free for the sender. An
+   *  administrator's client is refused too, since it may only follow a bookmark; she has the operation for that. */
   refusalOf(received: Received): readonly Sent[] | undefined {
     const { stanza, from, to } = received;
     const tombstone = this.#all.get(to.bare);
-    if (tombstone === undefined || tombstone.creator === from.bare || this.#isExpired(tombstone)) return undefined;
+    if (tombstone === undefined || tombstone.creator === from.bare) return undefined;
     if (stanza.name === 'presence' && stanza.attrs.type !== undefined) return [];
     const { venue, reason } = tombstone.destroyed;
     const sent = refuse(received, new StanzaError('gone', reason ?? 'This room has been destroyed.'));
@@ -82,11 +79,7 @@ export class Tombstones {
     return sent;
   }
 
-  #isExpired({ destroyed }: Tombstone): boolean {
-    return expiryTime(this.#kernel) - destroyed.at >= RESERVED_MS;
-  }
-
-  /** Removes the tombstones that have expired, and the oldest beyond the limits. */
+  /** Removes the oldest tombstones beyond the limits. */
   #prune(): void {
     const counts = new Map<BareJid, number>();
     const { config } = this.#kernel;
@@ -94,7 +87,7 @@ export class Tombstones {
     for (const each of [...this.#all.values()].sort((a, b) => a.destroyed.at - b.destroyed.at).reverse()) {
       const count = counts.get(each.creator) ?? 0;
       const excess = limitRefusal(config, this.#limits, each.creator, { ...kept, created: count });
-      if (!this.#isExpired(each) && excess === undefined) {
+      if (excess === undefined) {
         counts.set(each.creator, count + 1);
         kept.rooms += 1;
         if (isRemote(config, each.creator)) kept.remote += 1;

@@ -215,15 +215,13 @@ describe('after its end', () => {
     expect((await venue.send('paris', enter('paris'), to.readArchive)).join('')).not.toMatch(/error|201"|At nine/);
   });
 
-  test('the address is free after 30 days, and the store forgets it', async () => {
+  test('the address is still reserved after years, and after a restart then', async () => {
     const venue = await destroyed();
-    venue.world.now += 30 * day - 1;
+    venue.world.now += 1_000 * day;
     expect(outcomeOf(await venue.send('paris', enter('paris')))).toBe('gone');
-    venue.world.now += 1;
-    expect(outcomeOf(await venue.send('paris', enter('paris')))).toBe('ok');
     venue.restart();
-    await venue.send('paris', to.readInfo);
-    expect(await listed(venue)).toEqual([]);
+    expect(outcomeOf(await venue.send('paris', enter('paris')))).toBe('gone');
+    expect(outcomeOf(await venue.send('juliet', enter('juliet')))).toBe('ok');
   });
 
   test('the address of a temporary room is free at once', async () => {
