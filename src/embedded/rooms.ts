@@ -3,7 +3,7 @@ import type { Affiliation } from '../../machines/vocabulary.ts';
 import { BackendError } from '../server/calls/backend-error.ts';
 import { memberChangeOf, type MemberChange } from '../server/changes/room-members.ts';
 import type { RoomSettings } from '../server/changes/room-settings.ts';
-import { affiliations, Rooms, type RoomDescription, type RoomSummary } from '../server/changes/rooms.ts';
+import { affiliations, isGone, Rooms, type RoomDescription, type RoomSummary } from '../server/changes/rooms.ts';
 import type { OperatedServer } from '../server/operations/operation.ts';
 import { messageOf, type MessageContent } from './messages.ts';
 
@@ -32,7 +32,7 @@ export interface ServerRooms {
   post(room: string, message: MessageContent & { readonly nick?: string }): Promise<void>;
   /** @returns undefined when there is no such room */
   describe(room: string): Promise<RoomDescription | undefined>;
-  /** Removes the occupants, and deletes the room with its archive. Users can't create it again for 30 days.
+  /** Removes the occupants, and deletes the room with its archive. Users can't create it again.
    *  @returns false when there is no such room */
   destroy(room: string, options?: { readonly reason?: string }): Promise<boolean>;
 }
@@ -46,7 +46,11 @@ export function serverRooms(server: OperatedServer): ServerRooms {
       if (await rooms.create(room, settings)) return true;
       const creator = await rooms.creatorOf(room);
       if (creator === undefined) return false;
-      throw new BackendError('conflict', `${creator} has created the room ${rooms.jidOf(room)}.`);
+      const jid = rooms.jidOf(room);
+      throw new BackendError(
+        'conflict',
+        `${isGone(creator, jid) ? 'A former user' : creator} has created the room ${jid}.`,
+      );
     },
     configure: (room, settings) => rooms.configure(room, settings),
     async setMembers(room, members) {

@@ -210,7 +210,7 @@ export class Rooms {
     await this.#ask(room, elementOf('post', NS.roomsBackend, [message], { nick }));
   }
 
-  /** The user who has created a room; undefined if the server has, or if there is no such room. */
+  /** The user who has created a room, unless she {@link isGone}; undefined if the server has, or without a room. */
   async creatorOf(room: string): Promise<string | undefined> {
     const creator = (await this.#description(room))?.attrs['creator'];
     return creator === this.#config.domain ? undefined : creator;
@@ -280,3 +280,6 @@ function detailsOf({ password, ...settings }: RoomSettings): NonNullable<Audited
   const given = Object.entries(settings).filter(([, value]) => value !== undefined);
   return { ...Object.fromEntries(given), ...(password !== undefined && { passwordProtected: password !== '' }) };
 }
+
+/** Whether the creator of a room is gone without an heir. The room or its service then stands in for her. */
+export const isGone = (creator: string, room: string): boolean => room === creator || room.endsWith(`@${creator}`);

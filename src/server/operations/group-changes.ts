@@ -7,6 +7,7 @@ import { listOpen } from '../../core/modules/features/invitations/records.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { invitationsOf } from '../changes/invitations.ts';
+import { isGone } from '../changes/rooms.ts';
 import { noAccount } from './addresses.ts';
 import type { Context } from './operation.ts';
 import { roomIn, roomsOf } from './rooms.ts';
@@ -145,6 +146,8 @@ async function provideRoom(
   if (await rooms.create(room, { name: group, membersOnly: true, public: false, whois: 'anyone' })) return { room };
   // Anybody can create a room under the name that a group is likely to get, and would read what the group says.
   const creator = await rooms.creatorOf(room);
+  if (creator !== undefined && isGone(creator, room))
+    throw new BackendError('conflict', `A former user has created the room ${room}. Name another room.`);
   if (creator !== undefined && !members.includes(creator) && !context.config().admins?.includes(creator))
     throw new BackendError(
       'conflict',

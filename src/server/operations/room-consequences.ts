@@ -31,7 +31,9 @@ export async function consequenceOfAffiliation(
   if (present === 'outcast') return `${jid} is an outcast of ${room}. This lifts the ban.`;
   if (present === 'owner' && (await isOnlyOwner(rooms, room))) {
     const fact = `${jid} is the only owner of ${room}.`;
-    if ((await rooms.creatorOf(room)) === undefined) return `${fact} This leaves the room without an owner.`;
+    const creator = await rooms.creatorOf(room);
+    // The server stands in for the owner of its own rooms, and of those that have fallen to the service.
+    if (creator === undefined || room.endsWith(`@${creator}`)) return `${fact} This leaves the room without an owner.`;
     // XEP-0045 §10.4
     throw new BackendError('conflict', `${fact} A room that a user has created needs one, so add another first.`);
   }

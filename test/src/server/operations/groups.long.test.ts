@@ -142,3 +142,19 @@ test('who takes the address of a room that has ended gets no members, until he i
   await admin.groups.addMember({ group, account: 'paris' });
   expect(await members()).toEqual(['tybalt@localhost', 'prince@localhost', 'paris@localhost']);
 });
+
+test("a room whose creator has left it to a self-appointed member is not the server's own", async () => {
+  const { admin, server, online } = await administered();
+  const [tybalt, paris] = [await online('tybalt'), await online('paris')];
+  await tybalt.ask(joining('lab', 'tybalt'));
+  await admin.rooms.configure({ room, persistent: true });
+  const fields = `<field var="FORM_TYPE"><value>http://jabber.org/protocol/muc#register</value></field>
+    <field var="muc#register_roomnick"><value>paris</value></field>`;
+  const form = `<query xmlns="${NS.register}"><x xmlns="${NS.dataForms}" type="submit">${fields}</x></query>`;
+  await paris.ask(`<iq id="nick" type="set" to="${room}">${form}</iq>`);
+  await server.accounts.remove('tybalt');
+  const refusal = `A former user has created the room ${room}.`;
+  await expect(server.rooms.create(room)).rejects.toThrow(refusal);
+  await expect(admin.groups.create({ group, room })).rejects.toThrow(refusal);
+  expect((await server.rooms.describe(room))?.members).toEqual({ 'paris@localhost': 'member' });
+});

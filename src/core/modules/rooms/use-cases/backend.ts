@@ -12,7 +12,7 @@ import { answer, refuse } from '../state/answer.ts';
 import { fieldsOf } from '../state/configuration-form.ts';
 import { messageIdOf, occupantIdElement, occupantIdOf } from '../state/identifiers.ts';
 import { noteChange } from '../state/lifecycle.ts';
-import { changeAffiliation, needsOwner, record } from '../state/members.ts';
+import { changeAffiliation, record } from '../state/members.ts';
 import { isTaken, nickOf, subscriberWith, type Nick } from '../state/nick.ts';
 import { affiliationOf, occupantJid, roleOf, sessionsOf } from '../state/room.ts';
 import type { Received, Room, Sent, Surroundings } from '../state/room.ts';
@@ -208,9 +208,9 @@ function describe(room: Room, payload: Element): Element {
   const {
     configuration,
     affiliations,
-    surroundings: { limits, serverDomain },
+    creator,
+    surroundings: { limits },
   } = room;
-  const creator = needsOwner(room) ? room.creator : serverDomain;
   const description = new Element('describe', { xmlns: NS.roomsBackend, creator });
   description.cnode(formElement('result', NS.mucRoomConfig, fieldsOf(configuration, limits, true)));
   const among = ownChildren(payload, 'item').map(({ attrs }) => attrs.jid as BareJid);
