@@ -164,7 +164,34 @@ describe('an extension that is asked about stanzas', () => {
     expect(await juliet.next()).toMatchObject({ attrs: { id: 'b' } });
   });
 
-  test('is not asked about unavailable presence: nobody else decides whether others are told', async () => {
+  test.each<[string, NonNullable<Feature['stanza']>, string[]]>([
+    ['passes', () => undefined, ['Fie', 'Pfui']],
+    ['refuses', () => new StanzaError('policy-violation'), []],
+    ['drops', () => null, []],
+    ['replaces', () => new Element('presence').c('status').t('Adieu').root(), ['Adieu']],
+    ['changes the type', (_host, { stanza }) => void delete stanza.attrs.type, ['Fie', 'Pfui']],
+    ['fails with the store', function* (): Task<StanzaVerdict> {
+      world.store.perform = () => Promise.reject(new Error('full'));
+      yield* ask({ op: 'account.read', account: parseBare('romeo@localhost')! });
+      return undefined;
+    }, []],
+  ])('decides only the status of unavailable presence if it %s', async (_how, decide, texts) => {
+    const { romeo, juliet } = await begin({
+      name: 'asked',
+      stanza: (host, entering) => (entering.stanza.attrs.type === 'unavailable' ? decide(host, entering) : undefined),
+    });
+    romeo.send('<presence to="juliet@localhost"/>');
+    await juliet.next();
+    const statuses = '<status>Fie</status><status xml:lang="de">Pfui</status>';
+    romeo.send(`<presence type="unavailable">${statuses}<x xmlns="urn:example"/></presence>`);
+    const goodbye = (await juliet.next()) as Element;
+    expect([goodbye.attrs.type, goodbye.getChild('x')?.name]).toEqual(['unavailable', 'x']);
+    expect(goodbye.getChildren('status').map((status) => status.getText())).toEqual(texts);
+    expect(await romeo.next()).toMatchObject({ attrs: { type: 'unavailable' } });
+    await isNext(romeo);
+  });
+
+  test('is not asked about unavailable presence without a status', async () => {
     const { romeo, juliet } = await begin(asking(({ stanza }) => (stanza.attrs.type === 'unavailable' ? null : undefined)));
     romeo.send('<presence to="juliet@localhost"/>');
     expect(await juliet.next()).toMatchObject({ name: 'presence' });
