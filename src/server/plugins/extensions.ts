@@ -19,7 +19,8 @@ export interface Message {
   readonly from: string;
   /** The bare address of the recipient, or of the room. */
   readonly to: string;
-  /** The text; undefined for a receipt, a chat state and the like. Of texts in several languages, the first. */
+  /** The text; undefined for a receipt, a chat state and the like. Of texts in several languages, a listener gets
+   *  the first, and a filter all, with a line break between them. */
   readonly body: string | undefined;
   /** The whole stanza, with the full addresses. */
   readonly stanza: Element;
@@ -89,9 +90,12 @@ function filterExtension(name: string, filter: MessageFilter, timeoutMs: number 
   return {
     name,
     ...(timeoutMs !== undefined && { stanzaTimeoutMs: timeoutMs }),
-    stanza: (_host, { stanza, from, to, isIndirect }) =>
-      stanza.name === 'message' && to !== undefined
-        ? ask({ ...viewOf({ stanza, from, to }), ...(isIndirect && { isIndirect }) })
-        : undefined,
+    stanza(_host, { stanza, from, to, isIndirect }) {
+      if (stanza.name !== 'message' || to === undefined) return undefined;
+      // A client may show any of the bodies (RFC 6121 §5.2.3).
+      const texts = ownChildren(stanza, 'body').map((body) => body.getText());
+      const body = texts.length === 0 ? undefined : texts.join('\n');
+      return ask({ ...viewOf({ stanza, from, to }), body, ...(isIndirect && { isIndirect }) });
+    },
   };
 }

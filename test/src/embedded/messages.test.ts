@@ -92,6 +92,14 @@ describe('sendMessage', () => {
   });
 });
 
+test('a filter reads the texts in all languages', async () => {
+  const { online } = await embedded({ filter: ({ body }: Message) => (body?.includes('spam') ? null : undefined) });
+  const [romeo, juliet] = [await online('romeo'), await online('juliet')];
+  for (const text of ['spam', 'Hallo'])
+    romeo.send(`<message to="juliet@localhost"><body>Hello</body><body xml:lang="de">${text}</body></message>`);
+  expect(String(await until(juliet, 'Hello'))).toContain('Hallo');
+});
+
 describe('the event for accepted messages', () => {
   test('comes once for each, in order, and not for what is refused', async () => {
     const filter = ({ body }: Message) => (body === 'spam' ? null : undefined);
