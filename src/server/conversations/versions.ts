@@ -70,7 +70,7 @@ async function claimsOn(archives: Archives, conversation: Conversation, original
 }
 
 /** Adds to a message what has been made of it. */
-async function copyOf(archives: Archives, conversation: Conversation, original: Unchecked): Promise<Copy> {
+export async function copyOf(archives: Archives, conversation: Conversation, original: Unchecked): Promise<Copy> {
   const originals = new Originals(archives, conversation.owner);
   const claims = await claimsOn(archives, conversation, original, originals);
   if (!isVersion(original)) {
@@ -86,13 +86,19 @@ async function copyOf(archives: Archives, conversation: Conversation, original: 
   return { conversation, original, corrections: edits.filter(isVersion), retraction };
 }
 
-/** What is equal in the two copies of a message. Each archive may have its own stamps. */
-function keyOf(entry: Unchecked): string {
+/** What a message says, which is equal in all its copies. Each archive may have its own stamps.
+ *  @param added the namespaces of further elements that only one copy has */
+export function payloadOf(entry: Unchecked, added: readonly string[] = []): string {
+  const stamps = [NS.stanzaIds, NS.delay, ...added];
   const { stanza, kind } = entry;
   const elements = hasContent(stanza) || isErased(entry) ? [] : childElements(stanza);
-  const payload = elements.filter(({ attrs: { xmlns } }) => xmlns !== NS.stanzaIds && xmlns !== NS.delay);
-  return JSON.stringify([stanza.attrs.from, stanza.attrs.id, kind, contentOf(stanza), payload.join('')]);
+  const payload = elements.filter(({ attrs: { xmlns = '' } }) => !stamps.includes(xmlns));
+  return JSON.stringify([kind, contentOf(stanza), payload.join('')]);
 }
+
+/** What is equal in the two copies of a chat's message. */
+const keyOf = (entry: Unchecked): string =>
+  JSON.stringify([entry.stanza.attrs.from, entry.stanza.attrs.id, payloadOf(entry)]);
 
 /** The same message in the archive of the other side. Nothing links the two, and with nodes their times differ. */
 async function counterpartOf({ store }: Archives, conversation: Conversation, original: Unchecked) {

@@ -23,6 +23,7 @@ import { archiveIdOf, find, id, isAccount, isOfRemoved, isPrivate, nameOf, retra
 import { submitRetraction, type Found, type Parties } from './edits.ts';
 import { deleteFiles, filesIn } from './files.ts';
 import { operation, type Context } from './operation.ts';
+import { otherSideOf } from './private-copies.ts';
 import { digestOf, parties, submit } from './send.ts';
 
 /** A message as the archives have it, as it waits outside its recipient's archive, or both. */
@@ -174,6 +175,15 @@ function deleteFilesOf(context: Context, target: Target): Promise<number> {
   return deleteFiles(context, new Set(ids), from);
 }
 
+/** @returns false if an event may have kept its content */
+async function eraseTarget(context: Context, target: Target): Promise<boolean> {
+  const { found, name } = target;
+  const areEventsErased = await eraseEvents(context, target);
+  await eraseWaiting(context, target);
+  if (found) await (isOfRoom(found.copy.original) ? eraseInRoom(context, found) : eraseInChat(context, found, name));
+  return areEventsErased;
+}
+
 export const erase = operation({
   title: 'Erase a message',
   description:
@@ -201,13 +211,22 @@ export const erase = operation({
     const { domain } = context.config();
     const [from, to] = [peerIn(input.from, domain, 'from'), peerIn(input.to, domain, 'to')];
     const target = await targetOf(context, { from, to }, input.id);
-    const { found, name } = target;
+    const found = target.found && (await otherSideOf(context, target.found));
+    const other =
+      found
+      && (await targetOf(
+        context,
+        { from: found.from, to: found.to },
+        archiveIdOf(found.archives, found.copy, found.copy.original),
+      ));
     // The messages go last, since only they tell a repeated request which files there were.
-    const files = input.deleteFiles === true && { deletedFiles: await deleteFilesOf(context, target) };
-    const areEventsErased = await eraseEvents(context, target);
-    await eraseWaiting(context, target);
-    if (found) await (isOfRoom(found.copy.original) ? eraseInRoom(context, found) : eraseInChat(context, found, name));
-    if (areEventsErased) return { erased: countUnerased(target), ...files };
+    const authors = other !== undefined && isRoom(context.config(), from) ? other : target;
+    const files = input.deleteFiles === true && { deletedFiles: await deleteFilesOf(context, authors) };
+    // The copy that was named stays until the other is done, since a repeated request finds the other by it.
+    const isOtherErased = other === undefined || (await eraseTarget(context, other));
+    if (!isOtherErased)
+      throw new BackendError('service-unavailable', 'The sender of webhooks has not answered. Repeat the request.');
+    if (await eraseTarget(context, target)) return { erased: countUnerased(target), ...files };
     const sentence = 'The archives are erased, but the sender of webhooks has not answered. Repeat the request.';
     throw new BackendError('service-unavailable', sentence);
   },

@@ -88,15 +88,30 @@ describe.each(['juliet@localhost', hall])('to %s', (to) => {
   });
 });
 
-test('a private message through a room is erased in each archive, and the room hears nothing of it', async () => {
-  const { romeo, juliet, call, history } = await talk(hall);
-  romeo.send(`<message to="${hall}/J" type="chat" id="private">${text}</message>`);
+test.each([
+  ['romeo', 'id="private"'],
+  ['juliet', 'id="private"'],
+  ['romeo', ''],
+  ['juliet', ''],
+])('a private message through a room is erased for both sides by the copy of %s (%s)', async (account, attribute) => {
+  const { romeo, juliet, online, call, history, everything } = await talk(hall);
+  const whisper = (nick: string) => `<message to="${hall}/${nick}" type="chat" ${attribute}>${text}</message>`;
+  const nurse = await online('nurse');
+  await nurse.ask(joining('hall', 'N'));
+  nurse.send(whisper('N'));
+  await until(nurse, 'poison');
+  romeo.send(whisper('J'));
   await until(juliet, 'poison');
+  // The nick changes hands.
+  await juliet.ask(`<presence to="${hall}/Jules"/>`);
+  await nurse.ask(`<presence to="${hall}/J"/>`);
   await expect(call('messages.retract', { from: 'romeo', to: hall, id: 'private' })).rejects.toThrow(/^404/);
-  for (const account of ['romeo', 'juliet']) {
-    const [{ from, to, archiveId: id } = {}] = (await call('messages.history', { account })).items;
-    expect(await call('messages.erase', { from, to, id })).toEqual({ erased: 1 });
-    expect(JSON.stringify(await call('messages.history', { account, all: true }))).not.toContain('poison');
-  }
+  const [{ from, to, archiveId: id } = {}] = (await call('messages.history', { account })).items;
+  expect(await call('messages.erase', { from, to, id })).toEqual({ erased: 1 });
+  expect(await call('messages.erase', { from, to, id })).toEqual({ erased: 0 });
+  const own = async (account: string) => JSON.stringify(await call('messages.history', { account, all: true }));
+  expect((await own('juliet')) + (await everything())).not.toContain('poison');
+  expect(await own('nurse')).not.toContain('retract');
+  expect(await own('nurse')).toContain('poison');
   expect(await history({ all: true })).toEqual([]);
 });
