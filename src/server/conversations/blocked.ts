@@ -48,9 +48,14 @@ export class Blocks {
     const unasked = unaskedIn(record, this.#account);
     if (unasked === undefined) return false;
     const by = unasked.grantedBy ?? (await this.#store.perform({ op: 'room.read', room: record.room }))?.creator;
-    const peer = parseJid(by ?? '');
-    if (peer === undefined || by === this.#account || this.#account.endsWith(`@${by}`)) return false;
-    const contact = this.#roster?.records.find(({ jid }) => jid === by);
+    return by !== undefined && this.denies(by);
+  }
+
+  /** Whether she takes no messages from a bare JID. */
+  denies(sender: string): boolean {
+    const peer = parseJid(sender);
+    if (peer === undefined || sender === this.#account || this.#account.endsWith(`@${sender}`)) return false;
+    const contact = this.#roster?.records.find(({ jid }) => jid === sender);
     const facts = contact ? { subscription: subscriptionOf(contact), groups: contact.groups } : unknownContact;
     return denialBy(this.#list, 'message', peer, facts) !== undefined;
   }

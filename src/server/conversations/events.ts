@@ -1,10 +1,11 @@
-/** Completes the events of corrections and retractions. The core reports only what a message claims, since chat must
- *  not wait for a search of the archive. Not here: the check (originals.ts). @module */
+/** Completes events with what only the store knows, for which chat must not wait: whether a correction or a retraction
+ *  is its author's, and who has blocked a group. Not here: these checks (originals.ts, blocked.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
 import type { ChatEvent } from '../../core/application/chat-event.ts';
 import type { StoredEvent } from '../../core/store/event-operations.ts';
 import { entryAt, type Archives } from './archived.ts';
+import { Blocks } from './blocked.ts';
 import { editOf } from './entries.ts';
 import { Originals } from './originals.ts';
 
@@ -36,6 +37,26 @@ export async function checkedEvent(archives: Archives, event: ChatEvent): Promis
   return event;
 }
 
+/** Takes the members who have blocked a group out of its events' `absent`, or a backend would notify them. */
+function withoutBlockers({ store }: Archives, events: readonly StoredEvent[]): Promise<StoredEvent[]> {
+  const lists = new Map<string, Promise<Blocks | undefined>>();
+  const blocksOf = (user: string): Promise<Blocks | undefined> => {
+    const blocks = lists.get(user) ?? Blocks.read(store, user as BareJid);
+    lists.set(user, blocks);
+    return blocks;
+  };
+  return Promise.all(
+    events.map(async (stored) => {
+      if (!stored.json.includes('"type":"groupchat"') || !stored.json.includes('"absent":["')) return stored;
+      const event = JSON.parse(stored.json) as ChatEvent;
+      if (event.type !== 'message.sent' || event.data.type !== 'groupchat') return stored;
+      const blocks = await Promise.all(event.data.absent.map(blocksOf));
+      const absent = event.data.absent.filter((_, index) => blocks[index]?.denies(event.data.to) !== true);
+      return { ...stored, json: JSON.stringify({ ...event, data: { ...event.data, absent } }) };
+    }),
+  );
+}
+
 /** Checks the events for webhooks, and keeps their order.
  *  @throws (rejects) when the store fails */
 export async function checkedEvents(archives: Archives, events: readonly StoredEvent[]): Promise<StoredEvent[]> {
@@ -53,5 +74,8 @@ export async function checkedEvents(archives: Archives, events: readonly StoredE
       }
     }),
   );
-  return events.map((event) => checked.get(event) ?? event);
+  return withoutBlockers(
+    archives,
+    events.map((event) => checked.get(event) ?? event),
+  );
 }

@@ -144,6 +144,20 @@ test('a message between two servers has an event on each', async () => {
   await there.messages().toMatchObject([{ ...data, absent: [data.to] }]);
 });
 
+test('a member who has blocked a group is not absent from it', async () => {
+  const { server, online, receiver } = await hooked();
+  const room = 'garden@rooms.localhost';
+  await server.rooms.create('garden', { membersOnly: true });
+  for (const [name, jid] of Object.entries({ juliet: room, nurse: 'tomb@rooms.localhost' })) {
+    const block = `<block xmlns="urn:xmpp:blocking"><item jid="${jid}"/></block>`;
+    await (await online(name)).ask(`<iq id="block" type="set">${block}</iq>`);
+  }
+  await server.rooms.setMembers('garden', { juliet: 'member', nurse: 'member' });
+  await server.rooms.post('garden', { body: 'Dawn' });
+  const absent = () => receiver.dataOf('message.sent').find(({ body }) => body === 'Dawn')?.absent;
+  await eventually(absent).toEqual(['nurse@localhost']);
+});
+
 test('a message over HTTP has one event, however often it is sent with its key', async () => {
   const receiver = await Receiver.open();
   const { server, send } = await withBackend({ webhooks: { ...receiver.settings, concurrency: 1 } });
