@@ -79,6 +79,8 @@ export class Session {
   readonly parted = new Map<string, 'gone' | 'out' | 'long out'>();
   /** Its addresses in the rooms elsewhere that owe it a goodbye, the first joined first. */
   readonly visits = new Set<string>();
+  /** Those elsewhere whom it has read to be available, and who were neither its contacts nor its rooms then. */
+  readonly strangers = new Set<string>();
   /** It is not known whether some of those have parted. */
   isPartingInDoubt = false;
   /** The resources whose last word to it since it became available was `available`, whether read or not. */
@@ -130,6 +132,14 @@ export class Session {
     if (this.allows(type === 'available' || type === 'unavailable' ? 'in' : 'other', from)) this.owed.push(presence);
   }
 
+  /** Follows what somebody elsewhere says of himself. A bare JID's goodbye holds for its resources too. */
+  noteStranger({ from, type, codes }: Presence): void {
+    const isKnown = codes !== undefined || (this.isListening && this.user.item(bareOf(from)).to);
+    if (type === 'available' && !isKnown && this.allows('in', from)) this.strangers.add(from);
+    if (type !== 'unavailable') return;
+    for (const each of this.strangers) if (each === from || bareOf(each) === from) this.strangers.delete(each);
+  }
+
   /** Owes it the error for a stanza of its own. */
   refuse({ to, id }: Pick<Presence, 'to' | 'id'>, condition?: string): void {
     this.owed.push({ from: to, to: this.jid, type: 'error', id, condition });
@@ -173,6 +183,9 @@ export class People {
 
   deliver(presence: Presence): void {
     if (!this.isHere(presence.to)) this.elsewhere.push(presence);
-    for (const reader of this.readersAt(presence.to)) reader.offer(presence);
+    for (const reader of this.readersAt(presence.to)) {
+      reader.offer(presence);
+      if (!this.isHere(presence.from)) reader.noteStranger(presence);
+    }
   }
 }

@@ -1,5 +1,6 @@
 /** The oracle of what follows when a user blocks somebody or activates a list. Spec: XEP-0016 §2.10, §2.11, XEP-0191
  *  §3.3, §3.4. @module */
+import { bareOf } from '../../../src/judges/presence.ts';
 import { endDirected, probedBy, showTo } from './availability.ts';
 import type { People, Session, User } from './people.ts';
 
@@ -9,7 +10,9 @@ const speaksTo = (other: Session, { jid, user, isListening }: Session): boolean 
   && (other.told.has(jid) || (isListening && (other.told.has(user.jid) || other.isShownTo(user.jid))));
 
 function heardElsewhere(people: People, session: Session): string[] {
-  const all = new Set([...(session.isShown ? probedBy(people, session) : []), ...session.told, ...session.visits]);
+  const { user, isShown, isListening, told, visits } = session;
+  const strangers = [...session.strangers].filter((each) => !(isListening && user.item(bareOf(each)).to));
+  const all = new Set([...(isShown ? probedBy(people, session) : []), ...told, ...strangers, ...visits]);
   return [...all].filter((address) => !people.isHere(address) && session.allows('in', address));
 }
 
@@ -35,7 +38,9 @@ export function changePrivacy(people: People, user: User, change: () => void): v
     // The client hears no more of those elsewhere, so its server speaks for them.
     for (const from of far.filter((each) => !session.allows('in', each))) {
       const ofRoom = session.visits.delete(from) && { codes: ['110', '333'] };
-      session.owed.push({ from, to: session.jid, type: 'unavailable', ...ofRoom });
+      const goodbye = { from, to: session.jid, type: 'unavailable', ...ofRoom };
+      session.owed.push(goodbye);
+      session.noteStranger(goodbye);
     }
     for (const to of heardElsewhere(people, session))
       if (!far.includes(to)) people.deliver({ from: user.jid, to, type: 'probe' });

@@ -18,12 +18,15 @@ function judgesOf(): (session: Session) => ToldJudge {
     judges.get(session) ?? (judges.set(session, new ToldJudge(session.jid)).get(session) as ToldJudge);
 }
 
+/** Whether a watcher's own stored roster shows a subscription to an account. */
+const expects = ({ rosters }: World, watcher: string, account: string): boolean =>
+  /^(to|both)/.test(rosters.get(watcher)?.get(account)?.subscription ?? '');
+
 /** Whether the stored rosters let a watcher see an account; undefined where the two disagree. */
-function isSubscribed({ rosters }: World, watcher: string, account: string): boolean | undefined {
+function isSubscribed(world: World, watcher: string, account: string): boolean | undefined {
   if (watcher === account) return true;
-  const isGranted = /^(from|both)/.test(rosters.get(account)?.get(watcher)?.subscription ?? '');
-  const isExpected = /^(to|both)/.test(rosters.get(watcher)?.get(account)?.subscription ?? '');
-  return isGranted === isExpected ? isGranted : undefined;
+  const isGranted = /^(from|both)/.test(world.rosters.get(account)?.get(watcher)?.subscription ?? '');
+  return isGranted === expects(world, watcher, account) ? isGranted : undefined;
 }
 
 /** Whether a session must believe that another is available; undefined where it may or may not. */
@@ -50,17 +53,15 @@ function mustBelieve(world: World, watcher: Session, subject: Session, disagreed
 }
 
 /** Whether the watcher's own block may have ended what a resource has told it, without a word of its server.
- *  That speaks for a user elsewhere only to available subscribers (docs/explanation/privacy.md). */
-function isBlockedSilently(
-  { blocks, conditions, rosters }: World,
-  watcher: Session,
-  jid: string,
-  since: number,
-): boolean {
+ *  That remembers a stranger elsewhere, but speaks for a contact there only to an available subscriber.
+ *  @param subscribedAt when the watcher was last seen to have a subscription to the resource's account */
+function isBlockedSilently(world: World, watcher: Session, jid: string, since: number, subscribedAt: number): boolean {
+  const { blocks, conditions } = world;
   const { account, priority, wasInvisible, presenceAt = Infinity } = watcher;
   if (siteOf(jid) === siteOf(account) || !blocks.mayBlock(account, bareOf(jid), since)) return false;
+  if (subscribedAt < since) return false;
   const isListening = priority !== undefined && !wasInvisible && presenceAt < conditions.restedAt;
-  return !isListening || !/^(to|both)/.test(rosters.get(account)?.get(bareOf(jid))?.subscription ?? '');
+  return !isListening || !expects(world, account, bareOf(jid));
 }
 
 /** The failure that has kept a watcher from the truth about a resource.
@@ -83,7 +84,7 @@ export const beliefs: Theorem = {
     + 'other that has not told it directly.',
   unless:
     'the client is inactive; the two rosters disagree; a privacy list is active between the two; the client blocks a '
-    + 'user of another server while it is unavailable or has no subscription to them',
+    + 'contact of another server after it has become unavailable or has lost its subscription',
   excuses: ['store-refused', 'link-down'],
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'XEP-0186 §3', 'XEP-0191 §3.3'],
   judge: (world, ledger) => {
@@ -98,10 +99,16 @@ export const beliefs: Theorem = {
     const shownAfter = new Map<string, number>();
     /** The same keys, where a block may have kept the end of that presence from the watcher. */
     const unended = new Set<string>();
+    /** By the accounts of watcher and resource: when the first was last seen to have a subscription to the second. */
+    const subscribedAt = new Map<string, number>();
+    const noteSubscription = (watcher: string, account: string): void => {
+      if (expects(world, watcher, account)) subscribedAt.set(`${watcher} ${account}`, world.loop.now);
+    };
     const noteBlocks = (watcher: Session): void => {
       for (const from of judgeOf(watcher).believed) {
         const since = shownAfter.get(`${watcher.name} ${from}`);
-        if (since !== undefined && isBlockedSilently(world, watcher, from, since))
+        const at = subscribedAt.get(`${watcher.account} ${bareOf(from)}`) ?? -Infinity;
+        if (since !== undefined && isBlockedSilently(world, watcher, from, since, at))
           unended.add(`${watcher.name} ${from}`);
       }
     };
@@ -142,6 +149,7 @@ export const beliefs: Theorem = {
         const judge = judgeOf(session);
         const { from = '', type } = heard.attrs;
         judge.read(heard);
+        if (heard.name === 'presence') noteSubscription(session.account, bareOf(from));
         if (heard.name === 'presence' && (type === undefined || type === 'unavailable'))
           unended.delete(`${session.name} ${from}`);
         if (heard.name === 'presence' && type === undefined)
@@ -162,6 +170,7 @@ export const beliefs: Theorem = {
         const { connected, accounts, loop } = world;
         for (const [watcher, account] of accounts.flatMap((one) => accounts.map((other) => [one, other] as const))) {
           const key = `${watcher} ${account}`;
+          noteSubscription(watcher, account);
           if (isSubscribed(world, watcher, account) === undefined) disagreedAt.set(key, Infinity);
           else if (disagreedAt.get(key) === Infinity) disagreedAt.set(key, loop.now);
         }
