@@ -94,7 +94,7 @@ test.each([
   ['romeo', ''],
   ['juliet', ''],
 ])('a private message through a room is erased for both sides by the copy of %s (%s)', async (account, attribute) => {
-  const { romeo, juliet, online, call, history, everything } = await talk(hall);
+  const { romeo, juliet, online, call, history } = await talk(hall);
   const whisper = (nick: string) => `<message to="${hall}/${nick}" type="chat" ${attribute}>${text}</message>`;
   const nurse = await online('nurse');
   await nurse.ask(joining('hall', 'N'));
@@ -110,7 +110,7 @@ test.each([
   expect(await call('messages.erase', { from, to, id })).toEqual({ erased: 1 });
   expect(await call('messages.erase', { from, to, id })).toEqual({ erased: 0 });
   const own = async (account: string) => JSON.stringify(await call('messages.history', { account, all: true }));
-  expect((await own('juliet')) + (await everything())).not.toContain('poison');
+  expect((await own('juliet')) + (await own('romeo'))).not.toContain('poison');
   expect(await own('nurse')).not.toContain('retract');
   expect(await own('nurse')).toContain('poison');
   expect(await history({ all: true })).toEqual([]);
