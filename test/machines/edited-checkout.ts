@@ -17,7 +17,7 @@ const copied = [
   'tsconfig.json',
   'vitest.config.ts',
 ];
-const leftOut = ['test/released', 'docs/reference/api'].map((folder) => join(root, folder));
+const leftOut = ['test/stored', 'docs/reference/api'].map((folder) => join(root, folder));
 
 export type Edit = readonly [before: string, after: string];
 

@@ -4,8 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 
-/** The ranges lie below the ephemeral ports, which the system may give to any socket, and below the ports from 20,000
- *  that the tests of earlier releases use (test/released). */
+/** The ranges lie below the ephemeral ports, which the system may give to any socket. */
 const FIRST_PORT = 16_000;
 const RANGE_SIZE = 50;
 const RANGE_COUNT = 80;

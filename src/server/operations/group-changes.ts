@@ -102,12 +102,13 @@ export async function addMember(context: Context, group: string, account: BareJi
 }
 
 export async function removeMember(context: Context, group: string, account: BareJid): Promise<RoomOutcome> {
-  const { room, creator, members } = await editableGroup(context, group, account);
+  const { room, members } = await editableGroup(context, group, account);
   const own = context.groups.parts().filter((part) => context.groups.has(part, account));
   const fixed = own.find((part) => part.group === group && part.source !== 'administrator');
   if (fixed !== undefined) throw readOnly(`The membership of ${account}`, fixed.source);
   if (!members.includes(account)) throw new BackendError('item-not-found', `${account} is not in the group ${group}.`);
-  const affiliation = (await affiliationsOf(context, { room, creator }))?.[account];
+  // A room that has passed to an heir has another creator, and whoever leaves the group must leave it all the same.
+  const affiliation = (await affiliationsOf(context, room))?.[account];
   const isAdmitted = room !== undefined && affiliation !== undefined && affiliation !== 'outcast';
   const stays = affiliation !== 'member' || own.some((part) => part.group !== group && part.room === room);
   if (isAdmitted && !stays) await roomsOf(context).setMembers(room, [{ jid: account, affiliation: 'none' }]);
@@ -164,10 +165,8 @@ async function withCreator(context: Context, { room }: RoomOutcome): Promise<Gro
 }
 
 /** @returns undefined without a room, also where it has ended or `rooms.domain` has changed */
-async function affiliationsOf(context: Context, { room, creator }: GroupRoom) {
+async function affiliationsOf(context: Context, room: string | undefined) {
   if (room?.endsWith(`@${context.config().rooms.domain}`) !== true) return undefined;
-  // Anybody can take the address of a room that has ended, and must not be sent the group's members.
-  if (((await roomsOf(context).creatorOf(room)) ?? creator) !== creator) return undefined;
   return (await roomsOf(context).describe(room))?.members;
 }
 
@@ -178,8 +177,10 @@ async function admit(
   accounts: readonly BareJid[],
 ): Promise<RoomOutcome> {
   if (room === undefined) return {};
-  const listed = await affiliationsOf(context, { room, creator });
-  if (listed === undefined) return { warning: `The group's room ${room} no longer exists.` };
+  const listed = await affiliationsOf(context, room);
+  // Anybody can take the address of a room that has ended, and must not be sent the group's members.
+  if (listed === undefined || ((await roomsOf(context).creatorOf(room)) ?? creator) !== creator)
+    return { warning: `The group's room ${room} no longer exists, or has passed to somebody else. Set it again.` };
   const changes = accounts
     .filter((jid) => listed[jid] === undefined)
     .map((jid) => ({ jid, affiliation: 'member' as const }));

@@ -29,8 +29,8 @@ const isOffByDefault = (name: string): boolean => {
 };
 const ofSchema = Object.fromEntries(Object.entries(defaults).filter(([name]) => !isOffByDefault(name)));
 
-/** The whole configuration by default: the schema's defaults, whose values the tests in test/released hold,
- *  what follows from them, and those that the core and the runtime have too. */
+/** The whole configuration by default: the schema's defaults, what follows from them, and those that the core and the
+ *  runtime have too. */
 const byDefault = {
   ...(ofSchema as unknown as Config),
   host: loopback,

@@ -16,7 +16,7 @@ import { quiet } from '../../../support/world/sockets.ts';
 import { waystate } from '../command-line.ts';
 import { serve, site } from '../site.ts';
 
-const released = join(import.meta.dirname, '../../../released');
+const released = join(import.meta.dirname, '../../../stored');
 const configIn = (file: string) => loadConfig({ file, options: {}, flags: new Map() });
 const limits = { stanzasPerSecond: 10_000 };
 

@@ -158,3 +158,21 @@ test("a room whose creator has left it to a self-appointed member is not the ser
   await expect(admin.groups.create({ group, room })).rejects.toThrow(refusal);
   expect((await server.rooms.describe(room))?.members).toEqual({ 'paris@localhost': 'member' });
 });
+
+test('who leaves a group leaves its room, also after that has passed to an heir', async () => {
+  const { admin, server, online } = await administered();
+  for (const account of ['paris', 'heir']) await admin.accounts.add({ account });
+  const tybalt = await online('tybalt');
+  tybalt.send(joining('lab', 'tybalt'));
+  const members = async () => Object.keys((await server.rooms.describe(room))?.members ?? {}).sort();
+  await expect.poll(members).toEqual(['tybalt@localhost']);
+  await admin.rooms.configure({ room, persistent: true });
+  await admin.rooms.setMember({ room, account: 'heir', affiliation: 'admin' });
+  await admin.groups.create({ group });
+  for (const account of ['tybalt', 'paris']) await admin.groups.addMember({ group, account });
+  await admin.groups.setRoom({ group, room });
+  await admin.accounts.remove({ account: 'tybalt' });
+  expect(await members()).toEqual(['heir@localhost', 'paris@localhost']);
+  await admin.groups.removeMember({ group, account: 'paris' });
+  expect(await members()).toEqual(['heir@localhost']);
+});
