@@ -70,7 +70,8 @@ const checks: Readonly<Record<OwnKey, readonly [isAllowed: (value: unknown) => b
   metrics: [(value) => typeof value === 'boolean', 'true or false'],
 };
 
-function refuseOption(key: string, problem: string, allowed: string): never {
+/** @internal */
+export function refuseOption(key: string, problem: string, allowed: string): never {
   const place = { prefix: '', subject: key || 'the argument', page: 'docs/guides/embed-server.md' };
   throw new ConfigError({ code: 'config-bad-value', key, problem, allowed }, place);
 }

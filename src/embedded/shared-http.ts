@@ -6,14 +6,25 @@ import { Server as TlsServer } from 'node:tls';
 import type { SharedHttp } from '../server/data/files.ts';
 import { declineUpgrade } from '../runtime/listeners/declined-upgrade.ts';
 import type { RunningServer } from '../runtime/server.ts';
+import { refuseOption } from './options.ts';
 
 type Upgrade = [request: IncomingMessage, socket: Duplex, head: Buffer];
 
 /** The listeners for upgrades that are not the program's. */
 const ownListeners = new WeakSet<object>();
 
-/** Whether an XMPP server is attached. All have the same paths, so the one that was attached last gets the clients. */
-export const isTaken = (http: Server): boolean => http.listeners('upgrade').some((each) => ownListeners.has(each));
+/** The HTTP servers of XMPP servers that start or run. */
+const reserved = new WeakSet<Server>();
+
+/** Reserves an HTTP server for one XMPP server. All have the same paths, so a second would take the first's clients.
+ *  @returns the function that ends the reservation
+ *  @throws ConfigError when another has it */
+export function reserve(http: Server): () => void {
+  if (reserved.has(http))
+    refuseOption('http', 'serves another XMPP server', 'an HTTP server without one, so stop the other first');
+  reserved.add(http);
+  return () => void reserved.delete(http);
+}
 
 /** What the links to files are made from. The server may begin to listen later. */
 export function describeHttp(http: Server): SharedHttp {

@@ -20,7 +20,7 @@ import type { Calls } from '../server/calls/calls.ts';
 import { extensionsOf } from '../server/plugins/extensions.ts';
 import { configOf, splitOptions, type EmbeddedServerOptions, type OwnOptions } from './options.ts';
 import type { EmbeddedServer } from './server.ts';
-import { attach, describeHttp, isTaken } from './shared-http.ts';
+import { attach, describeHttp, reserve } from './shared-http.ts';
 
 /** A started server, and what it was started with. */
 interface Started {
@@ -29,6 +29,8 @@ interface Started {
   readonly config: Config;
   readonly log: Log;
   readonly setLevel: LeveledLog['setLevel'] | undefined;
+  /** Lets another XMPP server have the program's HTTP server. */
+  readonly release: (() => void) | undefined;
   readonly running: RunningServer;
   readonly parts: OperatedServer;
 }
@@ -46,11 +48,13 @@ export async function start(options: EmbeddedServerOptions<AsyncExtension>): Pro
   const { promise: parts, resolve: onStarted } = Promise.withResolvers<OperatedServer>();
   const program = { ...programOf(own), onStarted };
   const loaders = { loadTraces: loadCounterexamples, loadPluginApi: () => Promise.resolve(pluginApiOf) };
+  const release = own.http && reserve(own.http);
   const running = await startHere(config, { log, program, ...loaders }).catch((cause: unknown) => {
+    release?.();
     throw new Error(explainError(cause, config), { cause });
   });
   log.info({ domain: config.domain, ...running.addresses }, 'serving');
-  return serverOf({ own, settings, config, log, setLevel, running, parts: await parts });
+  return serverOf({ own, settings, config, log, setLevel, release, running, parts: await parts });
 }
 
 function defaultLog({ logLevel: level }: Config): Pick<Started, 'log' | 'setLevel'> {
@@ -70,15 +74,16 @@ function programOf(own: OwnOptions): Omit<Program, 'onStarted'> {
 }
 
 function serverOf(started: Started): EmbeddedServer {
-  const { own, config, log, running, parts } = started;
-  const { domain } = config;
+  const { own, log, release, running, parts } = started;
   const { calls } = parts;
-  if (own.http && isTaken(own.http))
-    log.warn({ domain }, 'http serves another XMPP server already; new clients now come to this one');
   const detach = own.http && attach(own.http, parts.runtime);
   let stopping: Promise<void> | undefined;
   const stopServer = (): Promise<void> => calls.during(() => running.stop()).finally(detach);
-  const stop = (): Promise<void> => (stopping ??= running.stopPlugins?.().then(stopServer) ?? stopServer());
+  const stop = (): Promise<void> => {
+    // A successor need not wait until the sessions have ended.
+    if (stopping === undefined) release?.();
+    return (stopping ??= running.stopPlugins?.().then(stopServer) ?? stopServer());
+  };
   return {
     ...apiOf(parts, running.addresses),
     inspector: running.inspector,

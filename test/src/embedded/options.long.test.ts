@@ -173,19 +173,20 @@ describe('the HTTP server of a program', () => {
     expect(await (await fetch(`http://${address}/`)).text()).toBe('ours');
   });
 
-  test('a second server gets the new clients, with a warning, until it stops', async () => {
+  test('a second server is refused, also while the first starts, and not after a start that has failed', async () => {
     const http = createHttpServer((_request, response) => response.writeHead(404).end());
-    const first = await embedded({ http });
-    const second = await embedded({ http, domain: 'second.localhost', s2s: { enabled: false } });
-    const warning = expect.stringContaining('serves another XMPP server');
-    expect(first.logged('warn')).not.toContainEqual(warning);
-    expect(second.logged('warn')).toContainEqual(warning);
+    await expect(embedded({ http, groups: 'missing.json' })).rejects.toThrow('missing.json');
+    const second = () => embedded({ http, domain: 'second.localhost', s2s: { enabled: false } });
+    const refusal = { name: 'ConfigError', key: 'http', message: expect.stringContaining('another XMPP server') };
+    const [first] = await Promise.all([embedded({ http }), expect(second()).rejects.toMatchObject(refusal)]);
+    await expect(second()).rejects.toMatchObject(refusal);
     const address = await listen(http);
-    const hostMeta = async () => (await fetch(`http://${address}/.well-known/host-meta`)).text();
-    expect(await hostMeta()).toContain('ws://second.localhost');
+    expect(await (await fetch(`http://${address}/.well-known/host-meta`)).text()).toContain('ws://localhost');
     await expect(once(new WebSocket(`ws://${address}/other`), 'open')).rejects.toThrow('404');
-    await second.server.stop();
-    expect(await hostMeta()).toContain('ws://localhost');
+    await first.server.stop();
+    await second();
+    await first.server.stop();
+    await expect(second()).rejects.toMatchObject(refusal);
   });
 
   test('a new server takes over from one that is still stopping', async () => {
