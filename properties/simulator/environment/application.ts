@@ -71,6 +71,7 @@ export class Application {
     const perform: Perform = (request) =>
       isLeader() ? (disk.direct.perform as Perform)(request) : Promise.reject(new Error('the process has ended'));
     const store = { ...disk.direct, perform } as FullStore & SenderParts['store'];
+    const now = (): number => EPOCH + this.#loop.now + this.#site.clockSkewMs;
     return new Sender({
       settings: this.#settings,
       store,
@@ -79,9 +80,10 @@ export class Application {
       secret: secretOf(domain),
       log: { debug: nothing, info: nothing, warn: nothing, error: nothing },
       isLeader,
+      expiryTime: now,
       time: {
         elapsed: () => this.#loop.now,
-        now: () => EPOCH + this.#loop.now + this.#site.clockSkewMs,
+        now,
         random: () => this.#random.below(1_000) / 1_000,
       },
     });

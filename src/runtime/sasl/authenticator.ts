@@ -76,7 +76,11 @@ export function saslAuthenticator(options: SaslOptions): Authenticator {
 
 /** Makes the same authenticator, whose PLAIN also takes the tokens of `bearer`.
  *  @internal */
-export function authenticatorWith(options: SaslOptions, bearer: BearerVerifier | undefined): Authenticator {
+export function authenticatorWith(
+  options: SaslOptions,
+  bearer: BearerVerifier | undefined,
+  expiryTime?: () => number,
+): Authenticator {
   const { store, decoySecret, iterations = usualIterations, entropy = freshBytes, clock = Date.now } = options;
   const families = familiesFor(options.mechanisms);
   const isNative = ({ shapes }: KeyGroup): boolean =>
@@ -84,7 +88,7 @@ export function authenticatorWith(options: SaslOptions, bearer: BearerVerifier |
   const mix = new KeyMix({ store, isNative, clock });
   const secret = decoySecret === undefined ? entropy(32) : Buffer.from(`decoys ${decoySecret}`);
   const verifierOf = verifiersOf({ store, mix, secret, families, shape: { salt: saltLength, iterations } });
-  const tokens = tokensOf(options, entropy, bearer);
+  const tokens = tokensOf(options, entropy, bearer, expiryTime);
   const tokenMechanisms = (channel: SaslChannel): readonly string[] => (tokens === undefined ? [] : hashedTokenMechanisms(channel));
   const nonce = (): string => Buffer.from(entropy(18)).toString('base64');
   const offered = (channel: SaslChannel): readonly SaslMechanism[] => {
@@ -157,9 +161,11 @@ function tokensOf(
   { store, secret, tokenLifetimeMs = 21 * 86_400_000, tokenLimit = 50, clock = Date.now }: SaslOptions,
   entropy: (bytes: number) => Uint8Array,
   bearer: BearerVerifier | undefined,
+  expiryTime = clock,
 ): Tokens | undefined {
   if (secret === undefined) return undefined;
-  return new Tokens({ store, secret, lifetimeMs: tokenLifetimeMs, limit: tokenLimit, clock, entropy, bearer });
+  const limits = { lifetimeMs: tokenLifetimeMs, limit: tokenLimit };
+  return new Tokens({ store, secret, ...limits, clock, expiryTime, entropy, bearer });
 }
 
 const familyOf = (name: SaslMechanism): ScramFamily => name.replace('-PLUS', '') as ScramFamily;

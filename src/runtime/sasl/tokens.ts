@@ -31,6 +31,8 @@ export interface TokenOptions {
   readonly entropy: (bytes: number) => Uint8Array;
   /** Milliseconds since the epoch. */
   readonly clock: () => number;
+  /** The time by which expired tokens are deleted, likewise. */
+  readonly expiryTime: () => number;
   /** Without it, tokens that stand for an application's token are refused. */
   readonly bearer?: BearerVerifier | undefined;
 }
@@ -221,7 +223,7 @@ export class Tokens {
       ];
       const xml = xmlOf(
         after
-          .filter((kept) => this.#isUnexpired(kept))
+          .filter((kept) => this.#options.expiryTime() < this.#expiryOf(kept))
           .sort((one, other) => one.at - other.at)
           .slice(-limit),
       );

@@ -24,7 +24,8 @@ import type { AuditTrail } from './audit.ts';
 /** What a change needs of a server. */
 export interface ChangedServer {
   readonly store: Store;
-  readonly runtime: Pick<RunningServer, 'removeAccount' | 'endSessions' | 'setGroups'>;
+  readonly runtime: Pick<RunningServer, 'removeAccount' | 'endSessions' | 'setGroups'>
+    & Partial<Pick<RunningServer, 'expiryTime'>>;
   readonly feed?: Driver['feed'];
   readonly engine: Pick<Engine, 'homes'>;
   readonly audit: Pick<AuditTrail, 'record'>;

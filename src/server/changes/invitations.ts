@@ -33,7 +33,8 @@ export function invitationsOf(server: ChangedServer, caller: Caller): Invitation
       const { group, name } = invitation;
       if (group !== undefined && (await StoredGroups.of(store, domain)?.readGroup(group)) === undefined)
         throw new BackendError('item-not-found', `There is no group ${group} that an administrator has created.`);
-      const refusal = await runTask(store, issue(domain, invitation));
+      // Without a running server nobody has checked the clock, so nothing is deleted for its age.
+      const refusal = await runTask(store, issue(domain, invitation, Infinity, server.runtime.expiryTime?.() ?? 0));
       if (refusal !== undefined) throw backendErrorOf(refusal);
       audit.record(caller, creationOf(invitation));
       if (name === undefined) return {};

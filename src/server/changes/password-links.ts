@@ -99,18 +99,24 @@ async function openLinkOf(store: Store, config: Config, account: BareJid): Promi
   return { account, by, expires: Number(expires) };
 }
 
-/** @param only the one account to look at */
-export async function openPasswordLinks(store: Store, config: Config, only?: BareJid): Promise<readonly OpenLink[]> {
-  const accounts = only === undefined ? await candidatesIn(store, config.domain) : [only];
+/** @param expiryTime by which expired links are forgotten, in milliseconds since the epoch
+ *  @param only the one account to look at */
+export async function openPasswordLinks(
+  store: Store,
+  config: Config,
+  expiryTime: number,
+  only?: BareJid,
+): Promise<readonly OpenLink[]> {
+  const accounts = only === undefined ? await candidatesIn(store, config.domain, expiryTime) : [only];
   return (await Promise.all(accounts.map((account) => openLinkOf(store, config, account)))).flatMap(
     (link) => link ?? [],
   );
 }
 
-async function candidatesIn(store: Store, domain: string): Promise<readonly BareJid[]> {
+async function candidatesIn(store: Store, domain: string, expiryTime: number): Promise<readonly BareJid[]> {
   const index = indexOf(store, domain);
   if (index === undefined) return store.perform({ op: 'account.list', domain });
-  const { open = [], expired } = Object.groupBy(await index.read(), ({ at }) => (at > Date.now() ? 'open' : 'expired'));
+  const { open = [], expired } = Object.groupBy(await index.read(), ({ at }) => (at > expiryTime ? 'open' : 'expired'));
   // A full disk must not prevent the list, and the next one tries again.
   if (expired !== undefined) await index.remove(expired.map(({ id }) => id)).catch(() => {});
   return [...new Set(open.map(({ id }) => id.slice(0, id.indexOf('/')) as BareJid))];

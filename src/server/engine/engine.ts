@@ -37,6 +37,8 @@ export interface EngineParts {
   readonly chat?: Promise<Chat> | undefined;
   readonly siblings?: Siblings | undefined;
   readonly phase: () => Phase;
+  /** The time by which stored data expires, in milliseconds since the epoch. */
+  readonly expiryTime: () => number;
   /** Registers a cleanup step for a stop or a failed start. Later steps run first. */
   readonly atStop: (end: () => unknown) => void;
 }

@@ -29,7 +29,8 @@ export async function runtimeOptionsOf(
   secret: string | undefined,
   // One count for the ports of clients and the console.
   count: CountAttempt,
-  bearer?: BearerVerifier,
+  bearer: BearerVerifier | undefined,
+  expiryTime: () => number,
 ): Promise<Omit<ServerOptions, 'core' | 'log'> & Required<Pick<ServerOptions, 'loginProtection'>>> {
   const { auth, domain, limits, insecurePlain, webSocket, bosh, proxyProtocol } = config;
   return {
@@ -40,7 +41,7 @@ export async function runtimeOptionsOf(
     webSocket,
     ...(bosh && { bosh }),
     ...(proxyProtocol && { proxyProtocol }),
-    authenticator: authenticatorWith(saslOptionsOf(config, store, secret), bearer),
+    authenticator: authenticatorWith(saslOptionsOf(config, store, secret), bearer, expiryTime),
     loginProtection: { ...throttleOptionsOf(config), secret: secret ?? makeSecret(), count },
     deriveCredentials: (password) => deriveCredentials(password, auth.iterations, undefined, auth.mechanisms),
     listeners: listenersOf(config),

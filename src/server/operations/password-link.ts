@@ -74,6 +74,7 @@ export const passwordLinkOperations = {
       const links = await openPasswordLinks(
         server.store,
         server.config(),
+        server.runtime.expiryTime(),
         name === undefined ? name : accountIn(server, name),
       );
       return cutPage(

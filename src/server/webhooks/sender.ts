@@ -26,6 +26,8 @@ export interface SenderParts {
   readonly log: Log;
   /** Whether this process is the one that sends. */
   readonly isLeader: () => boolean;
+  /** The time by which batches expire, in milliseconds since the epoch. */
+  readonly expiryTime: () => number;
   /** That of the process unless given. */
   readonly time?: Time;
 }
@@ -257,7 +259,7 @@ export class Sender {
     if (halves !== undefined) {
       this.#backlog.remove(batch);
       for (const half of halves) this.#backlog.add(half, failures);
-    } else if (batch.failures >= leastAttempts && this.#time.now() - at > settings.retryDays * dayMs)
+    } else if (batch.failures >= leastAttempts && this.#parts.expiryTime() - at > settings.retryDays * dayMs)
       this.#drop(batch, 'a webhook was not accepted within webhooks.retryDays; its events are dropped');
   }
 

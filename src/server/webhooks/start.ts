@@ -33,7 +33,7 @@ export async function startWebhooks(
   settings: WebhookSettings,
   engine: Engine,
   store: Store,
-  { coreConfig: { secret, domain }, log, atStop }: EngineParts,
+  { coreConfig: { secret, domain }, log, expiryTime, atStop }: EngineParts,
 ): Promise<Engine> {
   invariant(
     keepsEvents(store) && keepsArchives(store) && secret !== undefined,
@@ -42,7 +42,7 @@ export async function startWebhooks(
   const endpoint = httpEndpoint(settings.url, await signingKeysOf(settings), settings.timeoutMs);
   const disabledMark = disabledMarkOf(store, domain, settings.url);
   const isLeader = (): boolean => engine.isFirst?.() !== false;
-  const poller = new Poller({ settings, store, endpoint, disabledMark, secret, log, isLeader });
+  const poller = new Poller({ settings, store, endpoint, disabledMark, secret, log, isLeader, expiryTime });
   atStop(() => poller.stop());
   const ask = engine.openQueries?.<Queries>(
     {

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { logInDevice, password } from '../server/operations/live-server.ts';
 import { chat, drain, embedded, temporaryFolder, until } from './embedded.ts';
 
 const DAY = 86_400_000;
@@ -34,4 +35,30 @@ test.each(['while it runs', 'at its start'])('%s, it keeps its archive and its f
   juliet.send(`<iq id="archive" type="set"><query xmlns="${NS.archive}"/></iq>`);
   expect(String(await until(juliet, NS.archive))).toContain('farewell');
   expect(existsSync(file)).toBe(true);
+});
+
+test('it keeps login tokens, invitations, password links and idempotency keys', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
+  const ports = { c2s: 0, c2sTls: 0, http: 0, https: 0 };
+  const { server } = await embedded({ ports, auth: { iterations: 4_096 } });
+  const { accounts, invitations, messages } = server.admin;
+  const logIn = async (device: 1 | 2, token?: string) => {
+    const login = await logInDevice({ c2sTls: server.addresses.c2sTls! }, 'juliet', device, token);
+    login.client.drop();
+    return login;
+  };
+  const send = (idempotencyKey: string) => messages.send({ from: 'juliet', to: 'juliet', body: 'Hi', idempotencyKey });
+  await server.accounts.create('juliet', password);
+  const { token } = await logIn(1);
+  await Promise.all([invitations.create({}), accounts.passwordLink({ account: 'juliet' }), send('first')]);
+
+  vi.setSystemTime(Date.now() + 365 * DAY);
+  await Promise.all([logIn(2), invitations.create({}), accounts.passwordLinks({}), send('second')]);
+  vi.setSystemTime(Date.now() - 365 * DAY);
+
+  expect.soft((await logIn(1, token)).outcome.name).toBe('success');
+  expect.soft((await invitations.list()).items).toHaveLength(2);
+  expect.soft((await accounts.passwordLinks({})).items).toHaveLength(1);
+  expect.soft(await send('first')).toMatchObject({ isDuplicate: true });
 });

@@ -8,6 +8,7 @@ import type { Submission, Submitted } from '../../application/call.ts';
 import { archivesAccounts, pageLengthOf } from '../../config/config.ts';
 import { invariant } from '../../support/invariant.ts';
 import { canReach, isOfDomain } from '../../kernel/destination.ts';
+import { expiryTime } from '../../kernel/expiry-time.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Fate } from '../../kernel/observer.ts';
 import { answerTo } from '../../kernel/question.ts';
@@ -94,7 +95,7 @@ function* withPredecessors<R>(kernel: Kernel, { from, nick }: Attempt, task: Tas
 function* sendWithKey(kernel: Kernel, attempt: Attempt, { key, digest }: Idempotency): Task<Outcome> {
   const { message, from: account } = attempt;
   const [id, at] = [message.attrs.id ?? '', Math.floor(kernel.at)];
-  const since = at - keyLifetimeMs;
+  const since = Math.floor(expiryTime(kernel)) - keyLifetimeMs;
   const claiming = askBackendStore({ op: 'idempotency.claim', account, key, digest, id, at, since });
   const [claim, predecessors] = yield* withPredecessors(kernel, attempt, claiming);
   if (claim === 'no-account') return noAccount(account);

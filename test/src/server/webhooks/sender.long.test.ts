@@ -41,6 +41,7 @@ class Scene {
   readonly poller: Poller;
   answer: (events: number[]) => Failure | undefined | Promise<Failure | undefined> = () => undefined;
   isLeader = true;
+  believedUntil = Infinity;
   #count = 0;
 
   constructor(settings: Partial<WebhookSettings> = {}) {
@@ -52,6 +53,7 @@ class Scene {
       secret: 'secret',
       log: this.log,
       isLeader: () => this.isLeader,
+      expiryTime: () => Math.min(Date.now(), this.believedUntil),
     });
   }
 
@@ -151,6 +153,17 @@ test.each([
   expect(scene.poller.status).toMatchObject({ backlog: 1, dropped: 0, lastFailure: 'HTTP 500' });
   await pass(500);
   expect(scene.poller.status).toMatchObject({ backlog: 0, dropped: 1, delivered: 100 });
+});
+
+test('a clock that is wrong for a while drops no batch', async () => {
+  const scene = new Scene();
+  scene.answer = () => down;
+  scene.add(1);
+  scene.believedUntil = Date.now() + 3_600_000;
+  vi.setSystemTime(Date.now() + 365 * 86_400_000);
+  await pass(3_000);
+  expect(scene.requests.length).toBeGreaterThan(10);
+  expect(scene.poller.status).toMatchObject({ backlog: 1, dropped: 0 });
 });
 
 test('an endpoint that refuses one kind of event still gets the others', async () => {

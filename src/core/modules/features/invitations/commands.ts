@@ -9,6 +9,7 @@ import { registerAdmin, type Issuer } from '../../../accounts/issuer.ts';
 import type { CoreConfig } from '../../../config/config.ts';
 import { audit } from '../../../kernel/audit.ts';
 import { isAdmin, isLocalUser } from '../../../kernel/authority.ts';
+import { expiryTime } from '../../../kernel/expiry-time.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../../kernel/feature.ts';
 import { CoreChangeHost } from '../../../sessions/change-host.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
@@ -43,7 +44,8 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
     const grant = yield* grantFor(from.bare, at);
     const issuer: Issuer = asAdmin ? yield* registerAdmin(config.domain, grant, at) : { type: 'user', grant };
     const invitation = { ...terms, issuer, id: idOf(token), at, expires: at + time };
-    const refusal = yield* issue(config.domain, invitation, asAdmin ? Infinity : invitationLimits.perUser);
+    const limit = asAdmin ? Infinity : invitationLimits.perUser;
+    const refusal = yield* issue(config.domain, invitation, limit, expiryTime(kernelOf(host)));
     if (refusal !== undefined) return refusal;
     if (asAdmin) audit(kernelOf(host), from, creationOf(invitation));
     const uri = uriOf(config.domain, token, invitation);

@@ -77,15 +77,22 @@ export const accountAt = (domain: string, name: string): BareJid => `${name}@${d
 
 /** Stores an invitation. With consent it replaces one for the same name. Expired ones are deleted, and revoked ones
  *  only at a limit, since it takes several requests to recognize them.
- *  @param limit how many open invitations may name its contact */
-export function* issue(domain: string, invitation: Invitation, limit = Infinity): Task<StanzaError | undefined> {
+ *  @param limit how many open invitations may name its contact
+ *  @param expiryTime by which expired ones are deleted, in milliseconds since the epoch */
+export function* issue(
+  domain: string,
+  invitation: Invitation,
+  limit = Infinity,
+  expiryTime = invitation.at,
+): Task<StanzaError | undefined> {
   const { at, name, contact } = invitation;
   const owner = domain as BareJid;
   if (name !== undefined && (yield* ask({ op: 'account.read', account: accountAt(domain, name) })).exists)
     return new StanzaError('conflict', `The account ${name}@${domain} already exists.`);
   if (contact !== undefined && !(yield* markInviter(accountAt(domain, contact), at)))
     return new StanzaError('item-not-found', `There is no account ${contact}@${domain}.`);
-  const isOver = (other: Invitation): boolean => other.expires <= at || (name !== undefined && other.name === name);
+  const isReplaced = (other: Invitation): boolean => name !== undefined && other.name === name;
+  const isOver = (other: Invitation): boolean => other.expires <= at || isReplaced(other);
   const all = yield* read(domain);
   const rivals = all.filter((other) => other.expires > at && isOver(other));
   if (invitation.mayReplace !== true && (yield* revokedAmong(domain, rivals)).length < rivals.length)
@@ -93,8 +100,9 @@ export function* issue(domain: string, invitation: Invitation, limit = Infinity)
   const current = all.filter((other) => !isOver(other));
   const own = current.filter((other) => other.contact === contact);
   const atLimit = current.length >= invitationLimits.total ? current : own.length >= limit ? own : [];
-  const ended = new Set([...all.filter(isOver), ...(yield* revokedAmong(domain, atLimit))]);
-  const open = all.filter((other) => !ended.has(other));
+  const gone = all.filter((other) => other.expires <= expiryTime || isReplaced(other));
+  const ended = new Set([...gone, ...(yield* revokedAmong(domain, atLimit))]);
+  const open = current.filter((other) => !ended.has(other));
   if (open.length >= invitationLimits.total)
     return new StanzaError('resource-constraint', `The server has ${invitationLimits.total} open invitations already.`);
   if (open.filter((other) => other.contact === contact).length >= limit)
@@ -104,7 +112,7 @@ export function* issue(domain: string, invitation: Invitation, limit = Infinity)
   if (ended.size > 0) yield* ask({ op: 'item.remove', owner, node, ids: [...ended].map(({ id }) => id) });
   yield* withdraw(
     domain,
-    (yield* allClaims(domain)).filter(({ expires }) => expires + claimGraceMs <= at),
+    (yield* allClaims(domain)).filter(({ expires }) => expires + claimGraceMs <= expiryTime),
   );
   return undefined;
 }
