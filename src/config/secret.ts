@@ -29,7 +29,8 @@ export async function keptSecret(directory: string): Promise<string> {
     throw error;
   });
   if (kept === undefined) return makeKept(directory, file);
-  if (kept.length < leastCharacters) throw new Error(`The secret in ${file} is shorter than ${leastCharacters} characters. Restore the file, or delete it: the server then creates a new secret.`);
+  if (kept.length < leastCharacters)
+    throw new Error(`The secret in ${file} is shorter than ${leastCharacters} characters. Restore or delete the file.`);
   await restrict(file, 0o600);
   return kept;
 }

@@ -1,6 +1,7 @@
 /** `waystate store backup`: copies all that a server has stored into a new directory, while the server runs or not. It
  *  takes no lock, and changes only the note of the last backup. Not here: what a backup has (../backup/contents.ts).
  *  @module */
+import { hash } from 'node:crypto';
 import { chmodSync, existsSync, readdirSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { makeDirectory, syncDirectory } from '../../stores/directory.ts';
@@ -15,6 +16,7 @@ import { inMemory, sentenceOf, summaryOf } from '../backup/messages.ts';
 import { Progress, sizeText, type ProgressOutput } from '../terminal/progress.ts';
 import { transfer, transferChecked } from '../backup/transfer.ts';
 import type { Config } from '../../config/config.ts';
+import { secretOf, type SecretOwner } from '../../server/data/server-secret.ts';
 import { writeLastBackup, type LastBackup } from '../../server/monitoring/last-backup.ts';
 import type { Domains } from '../domains.ts';
 import { done, failed, joined, type Outcome } from '../terminal/outcome.ts';
@@ -42,7 +44,8 @@ export async function backUpDomains(domains: Domains, target: string, output?: P
     const [lines, failures] = [new Map<BackupPart, string>(), new Map<BackupPart, string>()];
     for (const [index, part] of parts.entries()) {
       try {
-        if (obstacles[index] === undefined) lines.set(part, await backUpPart(part, new Progress(output)));
+        if (obstacles[index] === undefined)
+          lines.set(part, await backUpPart(part, part.config !== first, new Progress(output)));
         else failures.set(part, obstacles[index]);
       } catch (error) {
         failures.set(part, sentenceOf(error, part.config));
@@ -75,9 +78,13 @@ function removePart({ folder }: BackupPart, backup: string): void {
   for (const name of names) rmSync(join(folder, name), { recursive: true, force: true });
 }
 
-async function backUpPart({ config, folder, domain }: BackupPart, progress: Progress): Promise<string> {
+async function backUpPart(
+  { config, folder, domain }: BackupPart,
+  isFurther: boolean,
+  progress: Progress,
+): Promise<string> {
   makeDirectory(folder, 0o700);
-  const summary = await fill(config, folder, progress);
+  const summary = await fill({ config, isFurther }, folder, progress);
   if (domain !== undefined) writeDomain(folder, domain);
   for (const each of [folder, dirname(folder)]) syncDirectory(each);
   const from = `${config.store.url === undefined ? '' : `the ${databaseName(config.store.url)} and `}${config.data}`;
@@ -124,11 +131,18 @@ function begin(backup: string): () => void {
 
 /** The database comes first: a file is uploaded before a message names it, so the backup has every file that its
  *  messages name. */
-async function fill(config: Config, backup: string, progress: Progress): Promise<string> {
+async function fill(owner: SecretOwner, backup: string, progress: Progress): Promise<string> {
+  const { config, isFurther } = owner;
   const database = databaseFile(backup);
   await snapshot(config, database, progress);
   const copying = { title: 'Copying the files', from: config.data, to: (path: string) => join(backup, path) };
-  const { checksums: files } = await transfer({ ...copying, paths: await filesIn(config.data) }, progress);
+  const files = new Map((await transfer({ ...copying, paths: await filesIn(config.data) }, progress)).checksums);
+  // A cluster derives the secret of a further domain, and no other server could.
+  if (config.nodes !== undefined && isFurther && !files.has('secret')) {
+    const text = `${await secretOf(owner)}\n`;
+    writeFileSync(join(backup, 'secret'), text, { mode: 0o600, flag: 'wx', flush: true });
+    files.set('secret', hash('sha256', text));
+  }
   const accounts = await checkDatabase(database, 'The database', progress);
   const fileBytes = await transferChecked({ title: 'Checking the files', from: backup }, files, progress);
   const { checksums, bytes } = await transfer(

@@ -10,19 +10,22 @@ import { nouns } from '../../import-export/tally.ts';
 import { memoryStore } from '../../stores/memory/memory.ts';
 import type { Config } from '../../config/config.ts';
 import { hasDefaultRetention } from '../../config/store-defaults.ts';
-import { explainStopped, hasStore, openStopped, secretOfServer } from '../../server/data/stopped.ts';
+import { bindSecret } from '../../server/data/server-secret.ts';
+import { explainStopped, hasStore, openStopped } from '../../server/data/stopped.ts';
 import { placeOf } from '../../server/data/store.ts';
 import { ldapNoteWarning } from '../../server/logins/ldap-note.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { printable } from '../../support/printable.ts';
 import { Progress, type ProgressOutput } from '../terminal/progress.ts';
 
-/** Imports a file or a folder, or with `isDryRun` reports what that would do. */
+/** Imports a file or a folder, or with `isDryRun` reports what that would do.
+ *  @param isFurther whether the domain is an entry of `domains` */
 export async function runImport(
   config: Config,
   path: string,
   isDryRun: boolean,
   output: ProgressOutput,
+  isFurther = false,
 ): Promise<Outcome> {
   if (config.memory) return misused('With the key memory, nothing is kept. Choose a data directory with --data.');
   const progress = new Progress(output);
@@ -38,7 +41,7 @@ export async function runImport(
       stage = 'opening';
       store ??= isDryRun ? memoryStore() : await openStopped(config);
       if (isDryRun) return { store };
-      const secret = await secretOfServer(config);
+      const secret = await bindSecret({ config, isFurther }, store);
       stage = 'writing';
       return { store, secret };
     };

@@ -11,18 +11,21 @@ import { NS } from '../../core/xml/namespaces.ts';
 import { exportAccount } from '../../import-export/export.ts';
 import { makeDirectory } from '../../stores/directory.ts';
 import type { Config } from '../../config/config.ts';
-import { explainStopped, hasStore, openStopped, openTables, secretOfServer } from '../../server/data/stopped.ts';
+import { refusalOfSecret, secretOf } from '../../server/data/server-secret.ts';
+import { explainStopped, hasStore, openStopped, openTables } from '../../server/data/stopped.ts';
 import { placeOf } from '../../server/data/store.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { Progress, type ProgressOutput } from '../terminal/progress.ts';
 
 /** Writes one file for each account into a folder that is new or empty.
- *  @param only the address of one account; undefined for all accounts of all domains */
+ *  @param only the address of one account; undefined for all accounts of all domains
+ *  @param isFurther whether the domain is an entry of `domains` */
 export async function exportStore(
   config: Config,
   folder: string,
   only: string | undefined,
   output: ProgressOutput,
+  isFurther = false,
 ): Promise<Outcome> {
   const jid = only === undefined ? undefined : parseJid(only);
   if (only !== undefined && (jid?.local === undefined || jid.resource !== undefined))
@@ -39,7 +42,9 @@ export async function exportStore(
     const accounts = [...(await accountsIn(config))].filter(([account]) => jid === undefined || account === jid.bare);
     if (accounts.length === 0) return failed(`There is no account ${jid ? `${jid.bare} ` : ''}in ${placeOf(config)}.`);
     store = await openStopped(config);
-    const secret = await secretOfServer(config);
+    const refusal = await refusalOfSecret({ config, isFurther }, store);
+    if (refusal !== undefined) return failed(refusal);
+    const secret = await secretOf({ config, isFurther });
     makeDirectory(folder, 0o700);
     for (const [index, [account, privateKeys]] of accounts.entries()) {
       progress.show(`Writing accounts: ${index} of ${accounts.length}`);

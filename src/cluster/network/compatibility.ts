@@ -40,7 +40,10 @@ export function incompatibilityWith(node: string, theirs: SharedSettings, own: S
   if (theirs.domain !== own.domain)
     return `${other} serves ${theirs.domain}, not ${own.domain}: the key domain must be the same on all nodes.`;
   if (theirs.fingerprint !== own.fingerprint)
-    return `${other} has another secret: nodes.secretFile or nodes.secret must give all nodes the same one.`;
+    return (
+      `${other} has another secret: nodes.secretFile or nodes.secret must give all nodes the same one. `
+      + "A further domain's file secret must be on all nodes, or on none."
+    );
   if (theirs.shards !== own.shards)
     return (
       `${other} has ${theirs.shards} shards, not ${own.shards}: `

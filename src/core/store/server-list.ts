@@ -25,6 +25,9 @@ export const importNode = 'urn:waystate:import';
 /** The node that has the last reading of the clock. */
 export const clockNode = 'urn:waystate:clock';
 
+/** The node that has the fingerprint of the server's secret. */
+export const secretNode = 'urn:waystate:secret';
+
 /** As `most`, this drops no item, and spares the store from counting them at each write. */
 export const unbounded = 2 ** 31 - 1;
 

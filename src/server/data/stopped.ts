@@ -1,4 +1,4 @@
-/** The store and the secret of a server that is stopped, for the commands that import and export accounts. @module */
+/** The store of a server that is stopped, for the commands that import and export accounts. @module */
 import { existsSync } from 'node:fs';
 import type { FullStore } from '../../core/store/operations.ts';
 import type { Log } from '../../runtime/log.ts';
@@ -7,7 +7,6 @@ import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import { sqliteTables } from '../../stores/sqlite/sqlite-tables.ts';
 import type { Tables } from '../../stores/tables.ts';
 import type { Config } from '../../config/config.ts';
-import { keptSecret, readSecret } from '../../config/secret.ts';
 import { explainStore } from './server-error.ts';
 import { openStore } from './store.ts';
 
@@ -29,12 +28,6 @@ export async function openTables({ data, store }: Config): Promise<Tables> {
   const { databaseOptions } = await import('./postgres.ts');
   const { postgresTables } = await import('../../stores/postgres/tables.ts');
   return postgresTables(await databaseOptions(store.url, store), { mustExist: true });
-}
-
-/** The secret that the server will use: that of its cluster, or its own, which is created if there is none. */
-export async function secretOfServer({ data, nodes }: Config): Promise<string> {
-  if (nodes?.secretFile !== undefined) return readSecret(nodes.secretFile);
-  return nodes?.secret ?? keptSecret(data);
 }
 
 /** Says why the store can't be used. */

@@ -25,6 +25,24 @@ export const accountDomainsAt = (options: DatabaseOptions): Promise<readonly str
     return (await connection.withTimeout(connection.rows<{ domain: string }>(sql))).map(({ domain }) => domain);
   });
 
+/** The ids of a node's items, the oldest first.
+ *  @throws (rejects) as {@link peekPostgres} does
+ *  @internal */
+export const listIdsAt = (options: DatabaseOptions, owner: string, node: string): Promise<readonly string[]> =>
+  peek(options, [], async (connection) => {
+    const sql = `SELECT item.id FROM waystate.item JOIN waystate.node ON node.id = item.node
+      WHERE owner = $1 AND name = $2 ORDER BY number`;
+    return (await connection.withTimeout(connection.rows<{ id: string }>(sql, owner, node))).map(({ id }) => id);
+  });
+
+/** Whether that store has an archived message.
+ *  @throws (rejects) as {@link peekPostgres} does
+ *  @internal */
+export const hasArchivesAt = (options: DatabaseOptions): Promise<boolean> =>
+  peek(options, false, async (connection) => {
+    return (await connection.withTimeout(connection.rows('SELECT FROM waystate.archive LIMIT 1'))).length > 0;
+  });
+
 async function peek<T>(
   options: DatabaseOptions,
   ofNoStore: T,

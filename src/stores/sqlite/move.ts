@@ -11,6 +11,7 @@ import {
   passwordLinkNode,
   programAuditNode,
   removalNode,
+  secretNode,
 } from '../../core/store/server-list.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { Addresses } from './addresses.ts';
@@ -84,7 +85,8 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   for (const [name, change] of Object.entries(functions))
     database.function(name, { deterministic: true }, (text) => change(String(text)));
   const auditNodes = [auditNode, componentAuditNode, programAuditNode];
-  for (const node of [...auditNodes, passwordLinkNode, removalNode, groupNodes.entries, importNode, clockNode])
+  const ofStore = [importNode, clockNode, secretNode];
+  for (const node of [...auditNodes, passwordLinkNode, removalNode, groupNodes.entries, ...ofStore])
     mergeLists(database, node, from, to);
   refuseTaken(database);
   const change = (sql: string): number => Number(database.prepare(sql).run().changes);

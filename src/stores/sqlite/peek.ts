@@ -27,6 +27,20 @@ export const accountDomainsSql = "SELECT DISTINCT substr(jid, instr(jid, '@') + 
 export const accountDomainsIn = (directory: string): readonly string[] =>
   peek(directory, (database) => database.prepare(accountDomainsSql).all())?.map(({ domain }) => String(domain)) ?? [];
 
+/** The ids of a node's items, the oldest first.
+ *  @throws Error as {@link peekSqlite} does
+ *  @internal */
+export function listIdsIn(directory: string, owner: string, node: string): readonly string[] {
+  const sql = 'SELECT item.id FROM item JOIN node ON node.id = item.node WHERE owner = ? AND name = ? ORDER BY number';
+  const idsIn = (database: DatabaseSync): readonly string[] => {
+    // The first schemas have no nodes.
+    if (database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'item'").get() === undefined) return [];
+    const rows = database.prepare(sql).all(owner, node);
+    return rows.map(({ id }) => String(id));
+  };
+  return peek(directory, idsIn) ?? [];
+}
+
 /** @returns undefined where there is no store */
 function peek<T>(directory: string, read: (database: DatabaseSync) => T): T | undefined {
   const file = databaseFile(directory);
