@@ -21,10 +21,14 @@ const HISTORY = 'old history';
 const listOf = (store: Store, domain: string): ServerList | undefined =>
   ServerList.of(store, domain, importNode, unbounded);
 
-export async function readImportNotes(store: Store, domain: string): Promise<ImportNotes> {
-  const ids = ((await listOf(store, domain)?.read()) ?? []).map(({ id }) => id);
-  return { hasOldHistory: ids.includes(HISTORY), roomDomains: ids.filter((id) => id !== HISTORY) };
-}
+/** @param ids those of the list's items, the oldest first */
+export const importNotesOf = (ids: readonly string[]): ImportNotes => ({
+  hasOldHistory: ids.includes(HISTORY),
+  roomDomains: ids.filter((id) => id !== HISTORY),
+});
+
+export const readImportNotes = async (store: Store, domain: string): Promise<ImportNotes> =>
+  importNotesOf(((await listOf(store, domain)?.read()) ?? []).map(({ id }) => id));
 
 /** @param at the time of the import, in milliseconds since the epoch */
 export async function noteOldHistory(store: Store, domain: string, at: number): Promise<void> {

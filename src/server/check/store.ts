@@ -4,7 +4,9 @@ import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs
 import { dirname } from 'node:path';
 import { parseBare } from '../../core/stanzas/jid.ts';
 import { existingAmong, readAccountPage } from '../../core/store/account-pages.ts';
+import { importNotesOf } from '../../core/store/imported.ts';
 import { readOrigin, type StoreOrigin } from '../../core/store/origin.ts';
+import { importNode } from '../../core/store/server-list.ts';
 import { counted } from '../../support/counted.ts';
 import type { StoreSummary } from '../../stores/tables.ts';
 import { peekSqlite } from '../../stores/sqlite/peek.ts';
@@ -12,7 +14,10 @@ import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import type { Config } from '../../config/config.ts';
 import { isExposed } from '../../config/secret.ts';
 import { withStoreDefaults } from '../../config/store-defaults.ts';
+import { refusalOfImport } from '../data/imported.ts';
 import { refusalToServe } from '../data/ownership.ts';
+import { peekList } from '../data/peek.ts';
+import { ownerAmong, refusalOfSecret } from '../data/server-secret.ts';
 import { explainStore } from '../data/server-error.ts';
 import { placeOf, type OpenedStore } from '../data/store.ts';
 import { unknownMembersText } from '../shared-groups/groups.ts';
@@ -42,6 +47,7 @@ export async function checkStore(
     return [
       ok(`${placeOf(config)} has ${counted(total, 'account')} of ${config.domain}`),
       ...ofDirectory,
+      ...(opened ? [] : await checkStart(config, served)),
       ...checkDefaults(config, origin),
       ...checkAccounts(config, accounts),
     ];
@@ -54,6 +60,15 @@ export async function checkStore(
       error(`The store in ${placeOf(config)} can't be read: ${(failure as Error).message}.`, fix),
     ];
   }
+}
+
+/** What a start refuses in a store that is its own, and can be read. */
+async function checkStart(config: Config, served: readonly string[]): Promise<readonly Finding[]> {
+  const refusals = [
+    await refusalOfSecret(ownerAmong(config, served)).catch(({ message }: Error) => message),
+    refusalOfImport(config, importNotesOf(await peekList(config, importNode))),
+  ];
+  return refusals.flatMap((refusal) => (refusal === undefined ? [] : [error(refusal)]));
 }
 
 async function checkDirectory(data: string): Promise<readonly Finding[]> {

@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { writeDisabled } from '../../../src/core/accounts/disabled.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { waystate } from '../cli/command-line.ts';
-import { drain, embedded, until } from '../embedded/embedded.ts';
+import { drain, embedded, temporaryFolder, until } from '../embedded/embedded.ts';
+import { nameServer } from '../server/check/name-server.ts';
 import { chat, exported, folderWith, imported, juliet, prosody, room, serverData } from './fixtures.ts';
 
 const auth = { iterations: 4_096 };
@@ -41,6 +42,17 @@ test('a server starts only with the domain of the imported rooms, which its oper
   expect((await until(client, 'about')).attrs.type).toBe('result');
   await server.stop();
   await embedded({ store, auth });
+});
+
+test('check reports the domain of the imported rooms, as often as it runs', async () => {
+  const [data, domain] = [temporaryFolder(), room.slice(room.indexOf('@') + 1)];
+  expect(await waystate(['import', folderWith(prosody), '--data', data])).toMatchObject({ code: 0 });
+  const check = async (rooms: string): Promise<string> => {
+    const env = { WAYSTATE__ROOMS__DOMAIN: rooms };
+    return (await waystate(['check', '--data', data, '--resolver', await nameServer({})], { env })).stdout;
+  };
+  expect(await check(domain)).not.toContain('imported rooms');
+  expect(await check('other.localhost')).toMatch(new RegExp(`error .*The imported rooms are at ${domain}`));
 });
 
 test('rooms of another domain are skipped if they would hide those that the server has', async () => {
