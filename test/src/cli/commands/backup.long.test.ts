@@ -101,6 +101,8 @@ async function backUpAndRestore(store: unknown): Promise<void> {
   const replaced = readdirSync(data).filter((name) => name.startsWith('replaced-'));
   expect((await command('restore', `data/${replaced.join()}`)).code).toBe(0);
   expect(readFileSync(join(data, 'files/99999/photo'), 'utf8')).toBe('after');
+  // The replaced data has the secret that was changed above.
+  writeFileSync(join(data, 'accept-new-secret'), '');
   const all = await waitingAt(config);
   expect(all).toBeGreaterThanOrEqual(sent.count);
 
