@@ -54,11 +54,11 @@ test('it keeps login tokens, invitations, password links and idempotency keys', 
   await Promise.all([invitations.create({}), accounts.passwordLink({ account: 'juliet' }), send('first')]);
 
   vi.setSystemTime(Date.now() + 365 * DAY);
-  await Promise.all([logIn(2), invitations.create({}), accounts.passwordLinks({}), send('second')]);
+  await Promise.all([logIn(2), invitations.create({}), accounts.passwordLinks({})]);
+  expect.soft(await send('first')).toMatchObject({ isDuplicate: true });
   vi.setSystemTime(Date.now() - 365 * DAY);
 
   expect.soft((await logIn(1, token)).outcome.name).toBe('success');
   expect.soft((await invitations.list()).items).toHaveLength(2);
   expect.soft((await accounts.passwordLinks({})).items).toHaveLength(1);
-  expect.soft(await send('first')).toMatchObject({ isDuplicate: true });
 });
