@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { EmbeddedServerOptions } from '../../../src/index.ts';
-import { eventually, secret, withNodes } from '../cluster/network/suite.ts';
+import { eventually, withNodes } from '../cluster/network/suite.ts';
 import { nameAt } from '../cluster/workers/serving.ts';
 import { KeptLog } from '../runtime/running.ts';
 import { embedded, temporaryFolder } from './embedded.ts';
@@ -48,10 +48,9 @@ async function expires(place: EmbeddedServerOptions, cluster: EmbeddedServerOpti
 test('old messages and events leave SQLite', () => expires({ data: temporaryFolder() }));
 
 withNodes('offline.days', ({ database, nats }) => {
-  test('each home deletes its own in PostgreSQL, though no client is connected', { timeout: 120_000 }, () =>
-    expires(
-      { data: join(database.directory, 'a'), store: database.url() },
-      { nodes: { nats: nats.url, name: 'a', secret, shards: 2, leaseMs: 120_000 } },
-    ),
-  );
+  test('each home deletes its own in PostgreSQL, though no client is connected', { timeout: 120_000 }, () => {
+    const data = temporaryFolder();
+    const nodes = { nats: nats.url, name: 'a', secretFile: join(data, 'secret'), shards: 2, leaseMs: 120_000 };
+    return expires({ data, store: database.url() }, { nodes });
+  });
 });
