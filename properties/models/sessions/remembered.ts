@@ -1,5 +1,7 @@
 /** What the server remembers of sessions that have ended without their clients' knowledge. Spec: XEP-0198 §5.
  *  @module */
+import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../random/world/random.ts';
 import { JULIET, NURSE } from '../cast.ts';
@@ -13,6 +15,9 @@ const MOST = 10;
 const HOURS = 48;
 
 const MESSAGE = `<message to="${NURSE}" type="chat" id="same"><body>x</body></message>`;
+
+/** A login reads another document first, the mark of a disabled account, and is refused if that fails. */
+const isOfCounts = (request: AnyRequest): boolean => 'space' in request && request.space === NS.streamManagement;
 
 interface Ended {
   readonly connection: Connection;
@@ -72,7 +77,7 @@ export const rememberedCounts: Model = {
       const age = Math.min(ended.length, random.pick([MOST, MOST + 1, random.between(1, MOST)]));
       const session = ended.at(-age) as Ended;
       const isFailing = !isInMemory && random.chance(0.2);
-      if (isFailing) scene.faults.fail('document.read', { account: JULIET });
+      if (isFailing) scene.faults.fail('document.read', { account: JULIET, where: isOfCounts });
       const asker = scene.connect(
         `asks for the session of ${session.connection.name}${isFailing ? '; the store fails' : ''}`,
       );

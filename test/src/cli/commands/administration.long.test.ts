@@ -51,7 +51,10 @@ async function logIn(name: string): Promise<Client> {
 }
 
 test('who is made on the command line administers, and the command line sees what he does', async () => {
-  expect(await account('add', 'prince@localhost')).toBe('Created the account prince@localhost.');
+  expect((await account('add', 'prince@localhost')).split('\n')).toEqual([
+    'Created the account prince@localhost.',
+    'waystate: Note: prince@localhost inherits its entry in the key admins.',
+  ]);
   const prince = await logIn('prince');
   expect(await run(prince, 'add-user', { accountjid: 'juliet@localhost', password })).toMatchObject({
     status: 'completed',
