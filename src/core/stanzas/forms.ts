@@ -41,7 +41,8 @@ export function readFields(form: Element, limits: FormLimits): Submitted | Stanz
   for (const field of elements) {
     const values = ownChildren(field, 'value').map((value) => value.getText());
     if (values.length > limits.affiliations) return beyond(limits.affiliations, 'values of a field');
-    if (values.some((value) => value.length > limits.fieldCharacters)) return beyond(limits.fieldCharacters, `characters in ${field.attrs.var ?? 'a value'}`);
+    if (values.some((value) => value.length > limits.fieldCharacters))
+      return beyond(limits.fieldCharacters, `characters in ${field.attrs.var ?? 'a value'}`);
     if (field.attrs.var !== undefined) fields.set(field.attrs.var, values);
   }
   return fields;

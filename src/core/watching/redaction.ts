@@ -23,7 +23,8 @@ const longestSecret = 1024;
 
 /** Names of fields and attributes whose text is a secret, whatever they belong to. Calls have `pwd` (XEP-0176) and
  *  `key-params` (XEP-0167). */
-const secretName = /^(data|.*password|passwd|pass|pwd|key-params|.*secret|.*token|digest|salt|(stored|server|client|private)key)$/i;
+const secretName =
+  /^(data|.*password|passwd|pass|pwd|key-params|.*secret|.*token|digest|salt|(stored|server|client|private)key)$/i;
 /** Names of attributes that are a part of what people write: the address of a file or a page, a picture, or a text. */
 const writtenName = /^(.+:)?(href|src|url|uri|target|about|reason|alt|title|desc|description)$/;
 /** Names of elements, and of fields of a form, whose text is one. */

@@ -66,7 +66,7 @@ test("a room's invitation ends with the room, and an event that nobody has recei
   expect([count > 0, await fatesOf('romeo')]).toEqual([true, Array<string>(count).fill('stored')]);
 });
 
-test('messages without ids are counted, and one for an account with only an archive is not taken for lost', async () => {
+test('messages without ids are counted, and one that is only archived is not taken for lost', async () => {
   const { server, online } = await embedded({ archiveOnly: ['shop@localhost'] });
   for (const account of ['romeo', 'shop']) await server.accounts.create(account);
   const sender = await online('juliet');

@@ -17,8 +17,9 @@ import { withPostgres } from './suite.ts';
 
 /** The accounts of a database or the failure, from another process: a process reads its authorities only once. */
 async function accountsWith(env: Record<string, string>, url: string): Promise<string> {
+  const { href } = new URL('../../../../src/stores/postgres/diagnostics.ts', import.meta.url);
   const script = `
-    const { accountDomainsAt } = await import('${new URL('../../../../src/stores/postgres/diagnostics.ts', import.meta.url).href}');
+    const { accountDomainsAt } = await import('${href}');
     process.stdout.write(await accountDomainsAt({ url: process.argv[1] }).then(String, String));`;
   return (await promisify(execFile)(process.execPath, ['-e', script, url], { env: { ...process.env, ...env } })).stdout;
 }

@@ -21,7 +21,11 @@ interface Option {
   values(configuration: Configuration): readonly string[] | undefined;
   /** What the form shows, if that may differ. */
   shown?(configuration: Configuration, limits: RoomLimits): readonly string[];
-  readonly set: (configuration: Configuration, values: readonly string[], limits: RoomLimits) => Configuration | undefined;
+  readonly set: (
+    configuration: Configuration,
+    values: readonly string[],
+    limits: RoomLimits,
+  ) => Configuration | undefined;
   /** Takes a stored value back, if that differs from submitting it. */
   restore?: Option['set'];
 }
@@ -131,7 +135,11 @@ const options: readonly Option[] = [
   text('muc#roomconfig_roomname', 'text-single', 'Natural-language room name', 'name'),
   text('muc#roomconfig_roomdesc', 'text-single', 'Short description of the room', 'description'),
   language,
-  toggle('muc#roomconfig_persistentroom', 'Keep the room when everybody has left? If not, its archive is deleted now.', 'isPersistent'),
+  toggle(
+    'muc#roomconfig_persistentroom',
+    'Keep the room when everybody has left? If not, its archive is deleted now.',
+    'isPersistent',
+  ),
   toggle('muc#roomconfig_publicroom', 'List the room in public?', 'isPublic'),
   toggle('muc#roomconfig_moderatedroom', 'Is voice granted by moderators only?', 'isModerated'),
   toggle('muc#roomconfig_membersonly', 'May only members enter?', 'isMembersOnly'),
@@ -180,7 +188,8 @@ export function configured(before: Configuration, submitted: Submitted, limits: 
   for (const option of options) {
     const values = submitted.get(option.var);
     const next = values === undefined ? configuration : option.set(configuration, values, limits);
-    if (next === undefined) return new StanzaError('not-acceptable', `${option.var} must be ${option.allowed(limits)}.`);
+    if (next === undefined)
+      return new StanzaError('not-acceptable', `${option.var} must be ${option.allowed(limits)}.`);
     configuration = next;
   }
   if (configuration.isPasswordProtected && configuration.password === '') return new StanzaError('not-acceptable', 'A password is needed.');

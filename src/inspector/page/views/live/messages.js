@@ -78,7 +78,8 @@ export function horizonOf({ knownSince, hasMoreWaiting }) {
   const kept = failures === stored
     ? `Failures and stored messages are known since ${failures}`
     : `Failures are known since ${failures}, stored messages since ${stored}`;
-  return `${kept}, deliveries since ${others}. ${hasMoreWaiting ? 'More messages may wait than are listed.' : ''}`.trim();
+  const more = hasMoreWaiting ? ' More messages may wait than are listed.' : '';
+  return `${kept}, deliveries since ${others}.${more}`;
 }
 
 /** @param {MessageRow} message */

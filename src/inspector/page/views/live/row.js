@@ -30,7 +30,9 @@ export function rowOf(item, now) {
   const facts = h('span.facts', {});
   const waiting = h('span.waiting', { hidden: true });
   const priority = h('span.facts', { hidden: true });
-  const row = h('li.row', { 'data-key': item.key }, name, h('span.aside', {}, waiting, priority, facts), states, item.place !== undefined && h('small', {}, item.place));
+  const aside = h('span.aside', {}, waiting, priority, facts);
+  const place = item.place !== undefined && h('small', {}, item.place);
+  const row = h('li.row', { 'data-key': item.key }, name, aside, states, place);
   let { since, transitions, messages } = item;
   const grow = () => setText(facts, [age(now() - since), plural(transitions, 'step'), ...(messages > 0 ? [plural(messages, 'message')] : [])].join(' · '));
   return Object.assign(row, {
