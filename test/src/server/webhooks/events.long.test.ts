@@ -1,5 +1,5 @@
 /** Which events a server makes, as its endpoint and the listeners of `createServer` get them. @module */
-import { readdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { replay } from '../../../../src/cli/commands/replay.ts';
@@ -213,6 +213,7 @@ test('a copy of the store, as a restored backup is one, has the backlog under th
   const [from, to] = [sqliteTables(data), sqliteTables(copy)];
   await copyTables(from, to);
   await Promise.all([from.close(), to.close()]);
+  copyFileSync(join(data, 'secret'), join(copy, 'secret'));
   const next = await hooked({ data: copy });
   expect(heard).toHaveLength(2);
   await eventually(() => next.receiver.events).toEqual(heard);
