@@ -44,7 +44,8 @@ test.each([true, false])('a leaver and a directory that is down are shown (sync:
 withPostgres('the console and its database', (cluster) => {
   test('while the database is down, every answer names it, and a refused change is never made', async () => {
     const store = { url: cluster.url(), patienceMs: 300_000 };
-    const { server, stranger } = await withConsole({ data: temporaryFolder(), store });
+    const data = temporaryFolder();
+    const { server, stranger } = await withConsole({ data, store });
     const [operator, juliet] = [await stranger.openLink(server.console), await stranger.logIn('juliet')];
     const program = await operator.createToken('billing');
     await server.sendMessage({ to: 'romeo', body: 'Come back' });
@@ -71,7 +72,7 @@ withPostgres('the console and its database', (cluster) => {
     await state().toBe('healthy');
     expect((await juliet.call('accounts.describe', { account: 'romeo' })).json).toMatchObject({ isDisabled: false });
     await server.stop();
-    const { messages } = (await withConsole({ data: temporaryFolder(), store }, [])).server.admin;
+    const { messages } = (await withConsole({ data, store }, [])).server.admin;
     expect((await messages.explain()).items).toMatchObject([{ to: 'romeo@localhost', summary: 'waits in the store' }]);
   });
 });

@@ -1,4 +1,6 @@
 /** When a user was last seen, across restarts. Spec: XEP-0012 §3, RFC 6121 §4.3.2. @module */
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { databaseFile } from '../../../src/stores/sqlite/sqlite-database.ts';
@@ -57,6 +59,7 @@ test('after a crash, a user who was there is not said to have left earlier', asy
   const [copy, database] = [temporaryFolder(), new DatabaseSync(databaseFile(data), { readOnly: true })];
   database.prepare('VACUUM INTO ?').run(databaseFile(copy));
   database.close();
+  copyFileSync(join(data, 'secret'), join(copy, 'secret'));
   expect(await lastActivityFor(await (await start(copy)).online('romeo'))).toContain('<item-not-found');
 });
 
