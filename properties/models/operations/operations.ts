@@ -35,9 +35,10 @@ const setPassword: Step = async (state, name, random) => {
   const password = random.pick([PASSWORD, PASSWORD, PASSWORD, 'another password']);
   const call = async (): Promise<unknown> => {
     const keys = await state.site.server.operated.deriveCredentials(password);
-    return name === 'control.add'
-      ? state.control.add(account, keys)
-      : state.control.changePassword(account, keys, true);
+    if (name !== 'control.add') return state.control.changePassword(account, keys, true);
+    // The account is missing only after its removal, of which the operator must be told.
+    const added = await state.control.add(account, keys);
+    return typeof added === 'object' ? added.warning.includes('a removed account') : added && 'no warning';
   };
   if (!(await change(state, name, { password }, call))) return;
   state.account = { isDisabled: state.account?.isDisabled ?? false, isPasswordKnown: password === PASSWORD };
@@ -54,7 +55,7 @@ const setDisabled: Step = async (state, name, random) => {
 
 const remove: Step = async (state, name) => {
   if (!(await change(state, name, {}, () => state.control.remove(account)))) return;
-  if (state.room !== undefined) state.room.affiliation = 'none';
+  if (state.room !== undefined && state.room.affiliation !== 'outcast') state.room.affiliation = 'none';
   state.conversation?.delete(account);
   state.account = undefined;
   state.connected.clear();

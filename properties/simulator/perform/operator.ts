@@ -228,6 +228,8 @@ export const byOperator: Performers<OfOperator> = {
     const call = callOf(world, act, act.what, id);
     const { core, driver, operated } = site.server;
     noteAnswer(world, site, call.type, operated.calls.make(call));
+    if (act.what === 'online')
+      noteAnswer(world, site, 'name.find', operated.mentionsOf(deviceOf(world, act.about).account as BareJid));
     if (act.what === 'rooms') {
       const page = { type: 'rooms.page', address: site.domain, after: '', limit: 1 } as const;
       for (const each of [page, { type: 'rooms.count', address: site.domain } as const])
