@@ -90,8 +90,11 @@ export function withUnconfirmedWrites(settings: Settings, acts: readonly Act[]):
   const { runs, reader, servers = settings.servers } = random.pick(Object.values(scenes))(random);
   const first = random.below(runs.length);
   const added = [...runs.slice(first), ...runs.slice(0, first)].flat();
-  const profiles = settings.profiles.map((profile, device) =>
-    device === READER ? { ...profile, ...reader } : profile,
-  );
+  const profiles = settings.profiles.map((profile, device) => {
+    if (device !== READER) return profile;
+    // A resumption must repeat what a short count lacks (XEP-0198 §5), so only clients that can't resume miscount.
+    const { uncounted, ...exact } = { ...profile, ...reader };
+    return uncounted !== undefined && exact.management === 'acks' ? { ...exact, uncounted } : exact;
+  });
   return { settings: { ...settings, servers, profiles }, acts: acts.toSpliced(place, 0, ...added) };
 }

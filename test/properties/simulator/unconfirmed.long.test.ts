@@ -6,6 +6,7 @@ import type { Interruption } from '../../../properties/simulator/environment/unc
 import type { Act } from '../../../properties/simulator/generator/acts.ts';
 import { DESK, NURSE, PHONE, ROMEO, chat } from '../../../properties/simulator/generator/openings.ts';
 import { plainProfile, plainSettings } from '../../../properties/simulator/generator/settings.ts';
+import { withUnconfirmedWrites } from '../../../properties/simulator/generator/unconfirmed.ts';
 import { play } from '../../../properties/simulator/play.ts';
 
 async function interruptionsIn(acts: readonly Act[]): Promise<Interruption[]> {
@@ -33,4 +34,15 @@ test('a kind that has not happened is a gap in the coverage', () => {
   counts.onInterruption('bosh: crash');
   const gaps = gapsOf(counts, [], { isThorough: false, isListed: false });
   expect(gaps.filter((gap) => /^bosh: \w+$/.test(gap))).toEqual(['bosh: cut', 'bosh: stop']);
+});
+
+test('a reader that miscounts goes on doing so, unless its scene lets it resume or takes its count away', () => {
+  const profiles = Array(6).fill({ ...plainProfile, management: 'acks', uncounted: 'answers' });
+  const restart: Act = { do: 'restart', server: 0, signal: 'SIGTERM', then: 'rest' };
+  const kinds = Array.from({ length: 200 }, (_, seed) => ({ ...plainSettings, seed, profiles }))
+    .flatMap((settings) => withUnconfirmedWrites(settings, [restart]).settings.profiles)
+    .map(({ management, uncounted = 'nothing' }) => `${management} leaves out ${uncounted}`);
+  expect(new Set(kinds)).toEqual(
+    new Set(['acks leaves out answers', 'resumption leaves out nothing', 'none leaves out nothing']),
+  );
 });
