@@ -25,7 +25,6 @@ const exceptions = [
   'src/support/printable.ts',
   'src/server/engine/start-core.ts',
   'src/core/modules/features/roster.ts',
-  'src/core/index.ts',
   'src/core/modules/rooms/state/configuration.ts',
   'src/core/modules/rooms/state/occupants.ts',
   'src/core/modules/rooms/use-cases/private.ts',
@@ -38,7 +37,6 @@ const exceptions = [
   'test/src/server/data/secret.long.test.ts',
   'test/src/cli/commands/serve.test.ts',
   'test/system/demo/transcript.ts',
-  'test/system/docs/examples.long.test.ts',
   'test/src/machine-formats/scion.ts',
   'test/src/machine-formats/scxml.long.test.ts',
   'test/system/hostile/flood.long.test.ts',
@@ -70,7 +68,7 @@ const message = 'Only machines/account/ steps the machines of a resource; call `
 const oneHost = {
   'no-restricted-imports': ['error', {
     patterns: [
-      { regex: '/machines/(index|wires|openfire-wires|compat/farewell|catalogue|resource/(step|run|saved))\\.ts$', allowTypeImports: true, message },
+      { regex: '/machines/(index|wires|openfire-wires|catalogue|resource/(step|run|saved))\\.ts$', allowTypeImports: true, message },
       { regex: '/machines/', importNamePattern: '^(step(Session|Presence|Route|Visit)|(session|presence|route|visit)Machine|dispatch)$', allowTypeImports: true, message },
     ],
   }],

@@ -16,8 +16,10 @@ need() {
 # Sets a variable for the tests.
 provide() { printf 'export %s=%q\n' "$1" "$2" >>"$tools/env"; }
 
+update_lists() { [ -e "$tools/updated" ] || { apt-get update -qq; touch "$tools/updated"; }; }
+
 debian() (
-  [ -e "$tools/updated" ] || { apt-get update -qq; touch "$tools/updated"; }
+  update_lists
   # Debian starts a server that it installs, unless this file forbids it. The tests start their own.
   policy=/usr/sbin/policy-rc.d
   if [ ! -e $policy ]; then
@@ -28,6 +30,18 @@ debian() (
   apt-get install -y -qq --no-install-recommends -o DPkg::Lock::Timeout=600 -o Dpkg::Options::=--force-unsafe-io \
     -o 'Dpkg::Options::=--path-exclude=/usr/share/locale/*' "$@" >/dev/null
 )
+
+# Installs from Debian's backports, which are on the mirror that the machine has Debian itself from.
+backports() {
+  update_lists
+  local mirror
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' 'Codename: bookworm' | sed -n 1p)
+  if [ -z "$(apt-get indextargets 'Codename: bookworm-backports')" ]; then
+    echo "deb $mirror bookworm-backports main" >/etc/apt/sources.list.d/backports.list
+    apt-get update -qq
+  fi
+  debian -t bookworm-backports "$@"
+}
 
 # Installs Python's packages into a folder, which the variable $1 then names.
 python_packages() {
@@ -57,7 +71,7 @@ npm_files() (
 install_dependencies() { npm ci; }
 
 install_spin() { debian spin tcc libc6-dev; }
-install_peers() { debian prosody lua-unbound ejabberd libnss-wrapper; }
+install_peers() { backports prosody lua-unbound ejabberd libnss-wrapper; }
 install_browser() { debian chromium-headless-shell; }
 install_attw() { npm_programs @arethetypeswrong/cli@0.18.6; }
 install_desktop() { debian gajim gajim-omemo dino-im xvfb dbus; }
@@ -94,13 +108,5 @@ install_examples() {
   jars WAYSTATE_JVM docs/examples/jvm -Dout="$tools/target" compiler:help exec:help
 }
 
-# Deno, Bun, Cloudflare's workerd, and the Nodes on which earlier releases ran.
-install_runtimes() {
-  npm_programs deno@2.9.10 bun@1.5.0 workerd@1.20270101.1
-  local -A versions=([node20]=20.20.2 [node22]=22.15.0 [node22-newest]=22.23.3 [node24]=24.21.0)
-  local name
-  for name in "${!versions[@]}"; do
-    npm_files "$name" "node-linux-$(node -p process.arch)@${versions[$name]}" bin/node
-    ln -s "$tools/$name/bin/node" "$tools/node_modules/.bin/$name"
-  done
-}
+# Deno, Bun and Cloudflare's workerd.
+install_runtimes() { npm_programs deno@2.9.11 bun@1.5.0 workerd@1.20270101.1; }

@@ -25,11 +25,6 @@ export type Wiring = Readonly<
   Partial<Record<string, Readonly<Partial<Record<string, Target | Readonly<Record<string, Target>>>>>>>
 >;
 
-const visit = {
-  oweAnswer: { to: 'route', event: { type: 'answer.owed' } },
-  settleAnswer: { to: 'route', event: { type: 'answer.settled' } },
-} as const;
-
 /** By machine and effect. What `endSession` is to the session depends on how the stream ended, so its
  *  parameter names the event.
  *  @example
@@ -54,9 +49,10 @@ export const wires = {
     retireRoute: { to: 'route', event: { type: 'route.retired' } },
     suspendStream: { to: 'stream', event: { type: 'stream.suspended' } },
   },
-  visit,
-  /** For programs that join `farewellMachine` themselves. */
-  farewell: visit,
+  visit: {
+    oweAnswer: { to: 'route', event: { type: 'answer.owed' } },
+    settleAnswer: { to: 'route', event: { type: 'answer.settled' } },
+  },
   route: {
     closeRoute: { to: 'stream', event: { type: 'route.closed' } },
     replaceStream: { to: 'stream', event: { type: 'resource.replaced' } },

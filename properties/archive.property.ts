@@ -1,6 +1,6 @@
 /** What holds of archives and of copies for all clients: T13 of THEOREMS. Not here: that the other theorems hold with
  *  them, too (message.property.ts, blocking.property.ts), archives of rooms. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bareOf } from '../src/judges/presence.ts';
 import { conversations } from './random/arbitrary/history.ts';
 import type { Theorem } from './random/theorem.ts';

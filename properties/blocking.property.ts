@@ -5,7 +5,7 @@
  *  how their subscriptions change while they are blocked, which no filter on stanzas describes (the scenarios do), and
  *  lists that are no blocks (presence.property.ts). @module */
 import type { Element } from 'ltx';
-import { amongFriends, conversations, deedOf, histories } from './random/arbitrary/history.ts';
+import { amongFriends, conversations, histories } from './random/arbitrary/history.ts';
 import type { Act, History } from './random/arbitrary/history.ts';
 import { publications } from './random/arbitrary/publications.ts';
 import { turnsOf } from './random/arbitrary/turns.ts';
@@ -142,8 +142,7 @@ class Beliefs {
     this.#learn(shown);
     if (stanza.name !== 'presence') return;
     const { from = '', type } = stanza.attrs;
-    const believed = this.#believed.get(to) ?? new Set();
-    this.#believed.set(to, believed);
+    const believed = this.#believed.getOrInsertComputed(to, () => new Set());
     if (type === undefined) believed.add(from);
     else if (type === 'unavailable') believed.delete(from);
     if (from === to && type === 'unavailable') believed.clear();
@@ -266,5 +265,5 @@ export const blocksCommutePublishing: Theorem = {
   wanted: { pubsub: {} },
   given: amongFriends(publications({ steps: 40, slow: false, access: false, follow: false })),
   premise: 'A user publishes while another is blocked.',
-  witness: (_run, history) => stepsOf(history).filter(({ act, blocked }) => deedOf(act).do === 'publish' && [...blocked].some((pair) => pair.split(' ').includes(act.by.name))).length,
+  witness: (_run, history) => stepsOf(history).filter(({ act, blocked }) => act.deed.do === 'publish' && [...blocked].some((pair) => pair.split(' ').includes(act.by.name))).length,
 };

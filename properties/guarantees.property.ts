@@ -9,7 +9,7 @@
  *
  *  `expect` asserts and counts, so a server that does nothing can't pass. `allow` counts a case that is left out.
  *  `alsoJudge` has the same plays checked for order, repetition and the like (guarantees/judges). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { guarantee } from './guarantees/check.ts';
 import { historiesOf } from './guarantees/generator/deployed.ts';
 import { judgeMessages, judgeVisits } from './guarantees/judges/all.ts';
@@ -23,7 +23,7 @@ import { withoutPresence } from './guarantees/without-presence.ts';
 
 /** The first guarantee. Each message arrives, and the same users have it if nobody sends presence. */
 export const first = (options?: ServersOptions, alsoJudge = judgeMessages) =>
-  fc.asyncProperty(historiesOf('messages', options), fc.scheduler(), async (history, scheduler) => {
+  fc.property(historiesOf('messages', options), fc.scheduler(), async (history, scheduler) => {
     const atRest = (rest: Rest): void => {
       for (const message of rest.messages) arrives(message, rest);
       alsoJudge(rest);
@@ -60,7 +60,7 @@ function arrives(message: Message, rest: Rest): void {
 
 /** The second guarantee. However a session ends, its client reads all its goodbyes before the stream closes. */
 export const second = (options?: ServersOptions, alsoJudge = judgeVisits) =>
-  fc.asyncProperty(historiesOf('visits', options), fc.scheduler(), async (history, scheduler) => {
+  fc.property(historiesOf('visits', options), fc.scheduler(), async (history, scheduler) => {
     const atRest = (rest: Rest): void => {
       for (const session of rest.sessions.filter(isOver)) wasTold(session);
       alsoJudge(rest);

@@ -13,7 +13,7 @@ import type { Run } from './random/world/run.ts';
 /** The fates of the messages themselves, without those of the errors that they caused, by their number. */
 function fatesOf({ fates }: Run): Map<number, string[]> {
   const byId = new Map<number, string[]>();
-  for (const { id, type, fate } of fates) if (type !== 'error') byId.set(Number(id), [...(byId.get(Number(id)) ?? []), fate]);
+  for (const { id, type, fate } of fates) if (type !== 'error') byId.getOrInsert(Number(id), []).push(fate);
   return byId;
 }
 

@@ -1,7 +1,7 @@
 /** T5, T6 and T7 act by act: what clients read of presence and rosters, beside what the oracle says (random/presence/).
  *  Not here: a slow store (presence.property.ts), rooms and other servers (simulator/). @module */
 import type { Element } from 'ltx';
-import { deedOf, jidOf } from './random/arbitrary/history.ts';
+import { jidOf } from './random/arbitrary/history.ts';
 import type { Act, History } from './random/arbitrary/history.ts';
 import { presenceHistories } from './random/arbitrary/presence-histories.ts';
 import { seenBy } from './random/presence/contacts.ts';
@@ -29,7 +29,7 @@ class Reader {
   }
 
   presenceFault(act: Act, stanzas: readonly Element[]): string | undefined {
-    const deed = deedOf(act);
+    const deed = act.deed;
     const isNamed = deed.do === 'directed' && deed.to.toLowerCase() === this.#session.jid;
     const allowed = this.#session.allowed.splice(0).map(wordsOf);
     const owed = [...this.#session.owed.splice(0).map(wordsOf), ...allowed];
@@ -80,7 +80,7 @@ class Reader {
 /** What is wrong with the parts of stanzas that depend on the act: the `to` that its sender has written (RFC 6120
  *  §8.1.1.1), and the answer about a last activity (XEP-0012 §3). */
 function detailFault(model: Model, act: Act, reader: Session, stanzas: readonly Element[]): string | undefined {
-  const deed = deedOf(act);
+  const deed = act.deed;
   if (deed.do === 'directed') {
     const other = stanzas.find(({ attrs: { type, to } }) => type === undefined && to !== deed.to);
     return other && `reads presence to ${other.attrs.to}, which was sent to ${deed.to}`;

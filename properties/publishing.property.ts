@@ -2,8 +2,8 @@
  *  node does. Not here: presence and messages (presence.property.ts, message.property.ts), blocks
  *  (blocking.property.ts). @module */
 import { publications } from './random/arbitrary/publications.ts';
-import { amongFriends, deedOf } from './random/arbitrary/history.ts';
-import type { Act, AnyDeed, Deed, History } from './random/arbitrary/history.ts';
+import { amongFriends } from './random/arbitrary/history.ts';
+import type { Act, Deed, History } from './random/arbitrary/history.ts';
 import type { Theorem } from './random/theorem.ts';
 import type { Run } from './random/world/run.ts';
 
@@ -48,7 +48,7 @@ const jidOf = (name = ''): string => `${name}@localhost`;
 function isRevealing({ by, deed }: Act): boolean {
   if (by.name === stranger && deed.do === 'block') return deed.jid === jidOf(owner);
   if (by.name !== owner) return false;
-  const { do: what, ...about }: AnyDeed = deed as AnyDeed;
+  const { do: what, ...about }: Deed = deed;
   if ('model' in about && about.model === 'open') return true;
   const whom = 'to' in about ? about.to : 'jid' in about ? about.jid : '';
   return (
@@ -59,18 +59,18 @@ function isRevealing({ by, deed }: Act): boolean {
   );
 }
 
-const publishing: readonly AnyDeed['do'][] = ['publish', 'retract', 'delete', 'access'];
-const asking: readonly AnyDeed['do'][] = ['items', 'follow', 'unfollow', 'discover', 'vcard'];
+const publishing: readonly Deed['do'][] = ['publish', 'retract', 'delete', 'access'];
+const asking: readonly Deed['do'][] = ['items', 'follow', 'unfollow', 'discover', 'vcard'];
 
 /** The same history, but for what one user does of some kind. */
 const with_ = (
   history: History,
   who: string | undefined,
-  kinds: readonly AnyDeed['do'][],
-  instead: (deed: AnyDeed) => AnyDeed,
+  kinds: readonly Deed['do'][],
+  instead: (deed: Deed) => Deed,
 ): History =>
   history.map((act) =>
-    act.by.name === who && kinds.includes(deedOf(act).do) ? { ...act, deed: instead(deedOf(act)) as Deed } : act,
+    act.by.name === who && kinds.includes(act.deed.do) ? { ...act, deed: instead(act.deed) } : act,
   );
 
 /** In which the owner has published nothing. */
@@ -128,6 +128,6 @@ export const strangersSeeNothing: Theorem = {
   witness: (_run, history) =>
     history.filter(
       (act) =>
-        act.by.name === stranger && asking.includes(deedOf(act).do) && 'to' in act.deed && act.deed.to === jidOf(owner),
+        act.by.name === stranger && asking.includes(act.deed.do) && 'to' in act.deed && act.deed.to === jidOf(owner),
     ).length,
 };

@@ -1,4 +1,6 @@
-/** What this project uses of ltx, which ships no types of its own. */
+/** What this project uses of ltx, with stricter types than those of `@types/ltx`, where each attribute is `any`. This
+ *  file is not published, since it would replace the types of ltx in a user's whole project. So it must allow nothing
+ *  that `@types/ltx` refuses. */
 declare module 'ltx' {
   /** What an element contains: elements and text. */
   export type Node = Element | string;
@@ -23,7 +25,7 @@ declare module 'ltx' {
     getText(): string;
     getChildText(name: string, xmlns?: string): string | null;
     append(child: Node): void;
-    c(name: string, attrs?: string | Record<string, string | undefined>): Element;
+    c(name: string, attrs?: Record<string, string | undefined>): Element;
     cnode<N extends Node>(child: N): N;
     t(text: string): Element;
     up(): Element;

@@ -24,13 +24,13 @@ jobs:
     steps:
       # Without Git the next step would fetch an archive, and a test installs the package from the repository.
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       # The checkout belongs to the runner's user, and the tests run as root.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       # Debian's compilers and runtimes are too old.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           environment-name: ci

@@ -25,7 +25,7 @@ const store = memoryStore();
 const account = parseBare('juliet@localhost');
 if (account !== undefined) await store.perform({ op: 'account.create', account, credentials: await deriveCredentials('secret') });
 const server = await startServer({
-  core: createCore({ domain: 'localhost', ...defaultConfig, edition: '0.10' }, [...standardFeatures, agent], store),
+  core: createCore({ domain: 'localhost', ...defaultConfig }, [...standardFeatures, agent]),
   store, deriveCredentials, authenticator: saslAuthenticator({ store }), domain: 'localhost', log: { ...console, debug() {}, info() {} },
   listeners: [{ kind: 'c2s', host: '127.0.0.1', port: Number(process.argv[2] ?? 5222) }],
 });

@@ -37,7 +37,6 @@ export function adapter(host: ChatHost, { createHub, createHubClient, createMemo
         wait('store').then(() => disk[name]?.(...args));
     const delayed = Object.getOwnPropertyNames(disk).map((name) => [name, delay(name)]);
     return createHub({
-      edition: '0.10',
       clock,
       defaultStatus: 'online',
       restore: restore as HubSnapshot | undefined,

@@ -7,11 +7,10 @@ import { checkChat } from 'waystate/properties';
 import type { ChatClock, TestedChat } from 'waystate/properties';
 
 function adapter(clock: ChatClock): TestedChat {
-  let hub = createHub<string>({ edition: '0.10', clock, defaultStatus: 'online' });
+  let hub = createHub<string>({ clock, defaultStatus: 'online' });
   return {
     advance: clock.advance,
-    restart: async () =>
-      (hub = createHub({ edition: '0.10', clock, defaultStatus: 'online', restore: await hub.stop() })),
+    restart: async () => (hub = createHub({ clock, defaultStatus: 'online', restore: await hub.stop() })),
     connect(user, screen, carry) {
       const client = createHubClient<string>({
         clock,

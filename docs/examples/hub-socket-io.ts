@@ -5,7 +5,6 @@ import { createHub } from 'waystate/hub';
 import { listen, site, userOf } from './hub-site.ts';
 
 const hub = createHub<string, 'online' | 'away'>({
-  edition: '0.10',
   defaultStatus: 'online',
   store: sqliteHubStore('chat.db'),
   heartbeat: Number(process.env['HEARTBEAT_MS'] ?? 10_000),

@@ -8,7 +8,6 @@ import { listen, site, userOf } from './hub-site.ts';
 
 const database = process.env['DATABASE_URL'];
 const hub = createHub<string, 'online' | 'away'>({
-  edition: '0.10',
   defaultStatus: 'online',
   store: database ? await postgresHubStore(database) : sqliteHubStore('chat.db'),
   heartbeat: Number(process.env['HEARTBEAT_MS'] ?? 10_000),

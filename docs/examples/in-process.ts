@@ -1,7 +1,7 @@
 /** The smallest use of the core: no socket, no clock, no store; an input goes in, effects come out. @module */
 import { createCore, defaultConfig, standardFeatures } from 'waystate/core';
 
-const core = createCore({ domain: 'localhost', ...defaultConfig, edition: '0.10' }, standardFeatures);
+const core = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures);
 const channel = { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] };
 
 for (const { type } of core.step({ type: 'stream.opened', stream: 's1', channel }, 0)) console.log(type);

@@ -1,7 +1,8 @@
 /** The same program with Express: docs/guides/embed-server.md. @module */
 import { once } from 'node:events';
+import { createServer } from 'node:http';
 import express from 'express';
-import { startXmpp } from './inside.js';
+import { httpOptions, startXmpp } from './inside.js';
 
 /** The whole program; gives back where it is, and how to stop it. */
 export async function main() {
@@ -13,7 +14,7 @@ export async function main() {
   app.get('/metrics', (request, response) => void response.type('text/plain').send(xmpp.metrics()));
   app.get('/supper', (request, response) => void response.send(String(xmpp.tell('juliet', 'Supper is served.'))));
   app.get('/', (request, response) => void response.send('the rest of the program\n'));
-  const http = app.listen(0, '127.0.0.1');
+  const http = createServer(httpOptions, app).listen(0, '127.0.0.1');
   http.on('upgrade', xmpp.upgrade);
   await once(http, 'listening');
   return {

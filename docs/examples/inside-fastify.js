@@ -1,13 +1,13 @@
 /** The same program with Fastify: docs/guides/embed-server.md. @module */
 import { createServer } from 'node:http';
 import Fastify from 'fastify';
-import { startXmpp } from './inside.js';
+import { httpOptions, startXmpp } from './inside.js';
 
 /** The whole program; gives back where it is, and how to stop it. */
 export async function main() {
   const xmpp = await startXmpp();
   const app = Fastify({
-    serverFactory: (handler) => createServer((request, response) => {
+    serverFactory: (handler) => createServer(httpOptions, (request, response) => {
       if (!xmpp.answer(request, response)) handler(request, response);
     }),
     forceCloseConnections: true,

@@ -43,14 +43,14 @@ function storeWithCards() {
     const [name] = request.account.split('@');
     return users.has(name) ? String(new Element('vCard', { xmlns: 'vcard-temp' }).c('FN').t(name).root()) : null;
   };
-  return wrapStore(memoryStore(), readCards, { edition: '0.10' });
+  return wrapStore(memoryStore(), readCards);
 }
 
 /** A server for one domain. Its clients come by the program's HTTP server; other servers, by a port of its own. */
 async function serverFor(domain, { directory, targets }) {
   const store = storeWithCards();
   const secret = randomBytes(32).toString('base64url');
-  const config = { domain, ...defaultConfig, edition: '0.10', secret, federation: defaultFederation };
+  const config = { domain, ...defaultConfig, secret, federation: defaultFederation };
   const core = createCore(config, [...standardFeatures, civility, clerk(domain)], store);
   const recorder = new Recorder(core, { keepBodies: false });
   const metrics = new Metrics(recorder.core);
@@ -96,10 +96,13 @@ export async function startXmpp() {
   };
 }
 
+/** An offer of HTTP/2, as Java's client makes with each request, stays an ordinary request. */
+export const httpOptions = { shouldUpgradeCallback: ({ headers }) => headers.upgrade !== 'h2c' };
+
 /** The whole program; gives back where it is, and how to stop it. */
 export async function main() {
   const xmpp = await startXmpp();
-  const http = createServer((request, response) => {
+  const http = createServer(httpOptions, (request, response) => {
     if (xmpp.answer(request, response)) return;
     if (request.url === '/metrics') response.end(xmpp.metrics());
     else if (request.url === '/supper') response.end(String(xmpp.tell('juliet', 'Supper is served.')));

@@ -8,7 +8,6 @@ import { createStanzaHost, sqliteAccountsStore } from 'waystate/accounts';
 const users = new Set(['juliet', 'romeo', 'nurse'].map((name) => `${name}@localhost`));
 
 const host = createStanzaHost({
-  edition: '0.10',
   domain: 'localhost',
   store: sqliteAccountsStore(new DatabaseSync(process.argv[3] ?? ':memory:')),
   parse: xmpp.ltx.parse,

@@ -9,7 +9,7 @@ import { deriveCredentials, memoryStore } from 'waystate/server';
 
 const domain = 'localhost';
 const store = memoryStore();
-const core = createCore({ domain, ...defaultConfig, edition: '0.10' }, standardFeatures, store);
+const core = createCore({ domain, ...defaultConfig }, standardFeatures);
 const passwords = new Map([['juliet', 'secret'], ['romeo', 'secret']]);
 const channel: Channel = { secure: false, startTls: false, tlsRequired: false, mechanisms: ['PLAIN'], channelBindings: [] };
 const peers = new Map<StreamId, { readonly socket: Socket; readonly reader: StreamReader }>();

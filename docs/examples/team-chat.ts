@@ -35,7 +35,6 @@ function forbid(): never {
 }
 
 const hub: Hub<string, string> = createHub<string, string, Calls>({
-  edition: '0.10',
   store: sqliteHubStore('team-hub.db'),
   defaultStatus: 'online',
   persistent: () => true,

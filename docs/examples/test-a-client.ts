@@ -11,7 +11,7 @@ let server: TestServer;
 let clients: XmppClient[] = [];
 
 beforeEach(async () => {
-  server = await startTestServer({ edition: '0.10', accounts: { juliet: 'secret', romeo: 'secret' } });
+  server = await startTestServer({ accounts: { juliet: 'secret', romeo: 'secret' } });
 });
 
 afterEach(async () => {

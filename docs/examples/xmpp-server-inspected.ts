@@ -4,4 +4,4 @@ import { serve } from './xmpp-server.ts';
 
 const actors = new Actors();
 console.log((await startInspector({ actors })).address);
-serve(Number(process.argv[2] ?? 5280), actors.inspect);
+await serve(Number(process.argv[2] ?? 5280), actors.inspect);

@@ -17,14 +17,14 @@ const ROOM_DELAY_MS = 200;
 const SILENT_ROOM = 'tomb@rooms.localhost';
 
 type Inspect = StanzaHostOptions<Element>['inspect'];
+type More = (host: () => StanzaHost<Element>) => Partial<StanzaHostOptions<Element>>;
 
 const users = new Set(['juliet', 'romeo', 'nurse'].map((name) => `${name}@localhost`));
 const bare = (jid = ''): string => jid.replace(/\/.*/s, '');
 let host: StanzaHost<Element>;
 
-function start(store: AccountsStore<StoredStanza>, inspect?: Inspect): Promise<void> {
+function start(store: AccountsStore<StoredStanza>, inspect?: Inspect, more?: More): Promise<void> {
   host = createStanzaHost({
-    edition: '0.10',
     domain: 'localhost',
     store,
     parse,
@@ -37,6 +37,7 @@ function start(store: AccountsStore<StoredStanza>, inspect?: Inspect): Promise<v
       if (type !== 'get' || stanza.getChild('query', ROSTER) === undefined) return false;
       return host.deliver(new Element('iq', { id, type: 'result', to: from }).c('query', { xmlns: ROSTER }).root());
     },
+    ...more?.(() => host),
   });
   return host.start();
 }
@@ -145,12 +146,13 @@ const open = (file = ':memory:'): DatabaseSync => new (sqlite.DatabaseSync ?? sq
 /** Listens on loopback, and prints its address. At SIGINT or SIGTERM each client reads its goodbyes.
  *  @param port 0 takes a free one
  *  @param inspect XState's option of that name, which is shown the machines of each login
- *  @param store in memory unless given; its `restore` must answer at once
+ *  @param store in memory unless given
+ *  @param more gives further options of the host
  *  @throws RangeError if the port is not a whole number from 0 to 65535 */
-export function serve(port: number, inspect?: Inspect, store = sqliteStore(open())): WebSocketServer {
+export async function serve(port: number, inspect?: Inspect, store = sqliteStore(open()), more?: More) {
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
     throw new RangeError('The port must be a whole number from 0 to 65535, as in: node xmpp-server.ts 5280');
-  void start(store, inspect);
+  await start(store, inspect, more);
   const server = new WebSocketServer({ host: '127.0.0.1', port, maxPayload: 65_536 }).on('connection', accept);
   async function shutDown(): Promise<void> {
     server.close();
@@ -161,4 +163,4 @@ export function serve(port: number, inspect?: Inspect, store = sqliteStore(open(
   return server.on('listening', () => console.log(`ws://127.0.0.1:${(server.address() as { port: number }).port}`));
 }
 
-if (import.meta.main) serve(Number(process.argv[2] ?? 5280), undefined, sqliteStore(open(process.argv[3])));
+if (import.meta.main) await serve(Number(process.argv[2] ?? 5280), undefined, sqliteStore(open(process.argv[3])));

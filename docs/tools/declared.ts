@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { reloadableKeys } from '../../src/server/reload.ts';
 import { configTable } from './config-table.ts';
-import { editionTable } from './editions.ts';
 import { hookTable } from './modules.ts';
 import { operationTable, scopeTable } from './operations.ts';
 
@@ -45,7 +44,6 @@ const parts: Readonly<Record<string, (argument?: string) => string | Promise<str
       .trimEnd(),
   operations: operationTable,
   scopes: scopeTable,
-  editions: editionTable,
   modules: hookTable,
   help: helpOf,
 };
@@ -65,5 +63,5 @@ export async function regenerated(page: string): Promise<string> {
 }
 
 if (process.argv[1] === import.meta.filename)
-  for (const page of ['config.md', 'operations.md', 'backend.md', 'cli.md', 'compatibility.md', 'modules.md'])
+  for (const page of ['config.md', 'operations.md', 'backend.md', 'cli.md', 'modules.md'])
     writeFileSync(pathOf(page), await regenerated(page));

@@ -126,8 +126,8 @@ function faultsOf({ name, outcomes }: Checked): readonly string[] {
   ];
 }
 
-/** Servers that can't be installed beside the tests. */
-const separateRuns = `## Openfire, and Prosody 13
+/** A server that can't be installed beside the tests. */
+const separateRuns = `## Openfire
 
 These results come from single runs, which CI can't repeat: neither Maven Central nor Debian has Openfire. The options
 are \`--runs 30 --seed 6121 --wait 1000\`, with \`--room\` and \`--as-server\`. Openfire runs without its web console and
@@ -137,7 +137,6 @@ WebSocket, with Jetty 12.1 and an older libidn. Today's command has more stateme
 |---|---|---|---|
 | Openfire 5.1.1, of July 2026 | 0.6.0 | 2 of 16 | 5 of 16 |
 | Openfire 4.7.5 | 0.3.0, without a room | 3 of 10 | 5 of 10 |
-| Prosody 13.0.1 | 0.6.0 | it loses a headline to the sender's own bare JID, as 0.12.3 does | 5 of 16 |
 
 Openfire 5.1.1 [still has both faults of the article in part](../explanation/the-bug.md#the-bug-in-other-servers). It
 also loses directed presence to a connected full JID, against RFC 6121 §8.5.3.1, which the table doesn't count.

@@ -2,6 +2,7 @@
  *  difference. Not here: what they say (theorems-data.ts, theorems/), and the reports (report.ts). @module */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Command } from 'commander';
 import { pageData, theoremsData } from './theorems-data.ts';
 import { theoremsPage } from './theorems/page.ts';
 
@@ -20,7 +21,8 @@ export function isStale(): boolean {
 }
 
 if (process.argv[1] === import.meta.filename) {
-  if (!process.argv.includes('--check')) for (const [path, text] of pages()) writeFileSync(path, text);
+  const { check } = new Command().option('--check', 'only fails if a page is out of date').parse().opts();
+  if (!check) for (const [path, text] of pages()) writeFileSync(path, text);
   else if (isStale()) {
     console.error('docs/reference/theorems.md or the inspector\'s theorems.json is not what the theorems and the reports say. Run: node docs/tools/theorems.ts');
     process.exitCode = 1;

@@ -14,7 +14,7 @@ export abstract class DefaultPorts implements Partial<Ports<undefined>> {
   receiptWithdrawn(): void {}
   presumed(): void {}
   run(): void {}
-  onHeld(): undefined {}
+  onHeld(_entry: Entry): undefined {}
   askSocket(): void {}
 
   mayWait(_entry: Entry): boolean {
@@ -25,7 +25,7 @@ export abstract class DefaultPorts implements Partial<Ports<undefined>> {
     return false;
   }
 
-  createCarbons(): readonly Copy[] {
+  createCarbons(_entry: Entry, _chosen: readonly Session[]): readonly Copy[] {
     return [];
   }
 

@@ -5,7 +5,7 @@ import { settleCopy } from '../messages/routing/copies.ts';
 import { advanceLogin } from '../messages/sessions/early.ts';
 import { advanceEntry } from '../messages/routing/entries.ts';
 import type { Parcel } from '../messages/entry.ts';
-import { schedule, scheduleAllPostponed, takeHeld } from '../messages/order/held.ts';
+import { put, schedule, scheduleAllPostponed, takeHeld } from '../messages/order/held.ts';
 import type { Account, Copy, Entry, Host, Removal, Session, StoredCopy } from '../messages/host.ts';
 import { releasePage } from '../messages/offline/pages.ts';
 import { awaitStored, settleStored, takeReceipt } from '../messages/offline/removals.ts';
@@ -32,6 +32,8 @@ export type SessionDeliveryEvent =
   | { readonly type: 'socket.confirmed'; readonly upTo: number }
   /** The rest never will. */
   | { readonly type: 'socket.lost' }
+  /** The host has a stanza for the session, which keeps its place behind those that are held. */
+  | { readonly type: 'stanza.due'; readonly parcel: Parcel }
   /** The host would ask for an acknowledgement only after a delay. */
   | { readonly type: 'ack.delayed' }
   /** The client fetches the stored messages itself (XEP-0013). */
@@ -64,6 +66,8 @@ export function takeSessionEvent(host: DeliveryHost, session: BoundSession, even
       return socket.exemptNext(host, session);
     case 'socket.lost':
       return socket.loseUnconfirmed(host, session);
+    case 'stanza.due':
+      return put(host, session, event.parcel);
     case 'ack.delayed':
       return advanceDelivery(host, session, { type: event.type });
     case 'fetch.requested':

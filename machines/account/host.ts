@@ -8,6 +8,7 @@ import { advanceEntry, noteRefused } from '../messages/routing/entries.ts';
 import { Schedule } from '../messages/host.ts';
 import type { EarlyMessage, Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
 import { settleStored, takeReceipt } from '../messages/offline/removals.ts';
+import { prefix } from '../messages/ranges.ts';
 import { noteDrained } from '../messages/sessions/socket.ts';
 import { advanceDelivery, delayOf } from '../messages/stored.ts';
 import type { ResourceEvent, ResourceObserver } from '../resource/api.ts';
@@ -106,7 +107,7 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
       return noteRefused(this, entry);
     }
     advanceEntry(this, entry, { type: 'store.asked' });
-    this.account.inbox.noteStored('unreceived');
+    this.account.inbox.noteStored();
     this.effects.push({ type: 'store', request: this.#ask({ type: 'store', entry }), message });
   }
 
@@ -119,7 +120,7 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     this.endTimer(retryTimerOf(request));
     requests.delete(request);
     if (message === undefined) return;
-    inbox.noteStored(had === undefined ? 'unreceived' : 'aside');
+    inbox.noteStored();
     this.effects.push({ type: 'store', request: this.#ask(asked), message, ...(had && { had }) });
   }
 
@@ -157,26 +158,27 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
 
   write(session: SessionRecord, copy: MessageCopy): void {
     if (session.isDraining) return settleCopy(this, copy, false);
-    const { message, resourcepart: resource, senders, traits } = copy.entry;
+    const { resourcepart: resource, senders, traits } = copy.entry;
+    const { message = copy.entry.message } = copy;
     if (session.early !== undefined) {
       const arrival = { senders, traits, ...(resource !== undefined && { resource }) };
       recordEarly(session, { message, arrival }, 1, copy.entry);
     }
-    const number = this.#write(session, message, copy.isDelayed);
+    const number = this.writeNumbered(session, message, copy.isDelayed);
     if (session.acknowledges) session.queue.push({ number, copy });
     else copy.receipt?.(true);
   }
 
   writeStored(session: SessionRecord, stored: StoredMessage & { readonly message: unknown }, mark: number): 'written' {
     recordEarly(session, { message: stored.message }, 1);
-    const number = this.#write(session, stored.message, true);
+    const number = this.writeNumbered(session, stored.message, true);
     if (session.acknowledges) session.queue.push({ number, stored: { sequence: stored.sequence, mark } });
     return 'written';
   }
 
   writeAgain(session: SessionRecord, { message: written }: EarlyMessage<WrittenMessage>): number {
     recordEarly(session, written, 1);
-    const number = this.#write(session, written.message, true);
+    const number = this.writeNumbered(session, written.message, true);
     return session.acknowledges ? number : 0;
   }
 
@@ -188,7 +190,7 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     advanceEntry(this, account.inbox.add(entry), { type: 'copy.lost' });
   }
 
-  #write(session: SessionRecord, message: unknown, isDelayed: boolean): number {
+  protected writeNumbered(session: SessionRecord, message: unknown, isDelayed: boolean): number {
     const number = (session.written += 1);
     this.effects.push({ type: 'write', session: session.id, message, number, isDelayed });
     if (!session.acknowledges) session.received = number;
@@ -200,7 +202,7 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
 
   /** To the delivery machine, a full window is a full socket. */
   #isFull({ written, received, read }: SessionRecord): boolean {
-    return written - Math.max(received, read) >= (this.account.settings.window ?? Infinity);
+    return written - Math.max(received, read) >= this.account.settings.window;
   }
 
   acknowledge(session: SessionRecord, upTo: number): void {
@@ -246,7 +248,7 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
 
   readStored(session: SessionRecord, read: Read): void {
     const request = this.#ask({ type: 'load', session, read });
-    const { pageSize, window = pageSize } = this.account.settings;
+    const { pageSize, window } = this.account.settings;
     this.effects.push({ type: 'load', request, after: session.cursor.seen, limit: Math.min(pageSize, window) });
   }
 
@@ -273,10 +275,10 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
   }
 
   removeStored(session: SessionRecord, removal: Removal): void {
-    const { upTo, ranges, isAside = false } = removal;
+    const { upTo, ranges = prefix(upTo), isAside = false } = removal;
     const request = this.#ask({ type: 'remove', session, removal });
-    const [named, resource] = [{ request, upTo, ...(ranges && { ranges }) }, session.resourcepart];
-    this.effects.push(isAside ? { type: 'setAside', ...named, resource } : { type: 'delete', ...named });
+    const resource = session.resourcepart;
+    this.effects.push(isAside ? { type: 'setAside', request, ranges, resource } : { type: 'delete', request, ranges });
   }
 
   setAside({ message }: MessageEntry, had: readonly string[]): true {

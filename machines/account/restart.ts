@@ -13,7 +13,7 @@ export function restart(host: EffectCollector, resumable: readonly string[]): vo
   );
   host.setEnding(ending, true);
   // The store may have taken more than the state knows of.
-  account.inbox.noteStored('unreceived');
+  account.inbox.noteStored();
   for (const [request] of requests) host.storeAgain(request);
   // All copies are lost before any message is decided about, so that the store gets them in their order.
   for (const session of ending) noteSession(host, session, { type: 'session.crashed' });

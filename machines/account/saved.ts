@@ -15,6 +15,7 @@ import { checked } from '../resource/step.ts';
 import type { AccountSession, AccountState } from './api.ts';
 import { AccountRecord, MessageEntry, SessionRecord } from './records.ts';
 import type { AsideRequest, MessageCopy, Request } from './records.ts';
+import { defaultWindow } from './settings.ts';
 
 const VERSION = 1;
 
@@ -37,7 +38,7 @@ interface SavedSession extends AccountSession {
   readonly queue: readonly ({ readonly number: number } & (
     SavedCopy | { readonly stored: StoredCopy } | { readonly removal: Removal } | { readonly origin: number }
   ))[];
-  /** The copies that wait for their turn. States up to 0.9.0 have `precedesStored` in place of `heldAhead`. */
+  /** The copies that wait for their turn. A saved state may have `precedesStored` in place of `heldAhead`. */
   readonly held: readonly (SavedCopy & { readonly precedesStored?: boolean | undefined })[];
 }
 
@@ -165,7 +166,10 @@ export function load(state: AccountState, createCopy: CopyMaker): AccountRecord 
   if (version > VERSION) throw new TypeError(`This state has format ${version}, which needs a later Waystate.`);
   if (version !== VERSION || !settings || !counts || ![sessions, messages, requests, timers].every(Array.isArray))
     throw new TypeError('This is not the state of an account. Pass initialAccount(), or the `state` of a step.');
-  const account = new AccountRecord(settings);
+  // A stored state may have no window, and would then be written a whole burst at once.
+  const account = new AccountRecord(
+    Object.hasOwn(settings, 'window') ? settings : { ...settings, window: defaultWindow(settings.queueLimit) },
+  );
   const { inbox } = account;
   [inbox.counts, account.lastRequest, account.at] = [counts.inbox, counts.lastRequest, counts.at];
   for (const { timer, delayMs } of timers) account.timers.set(timer, delayMs);

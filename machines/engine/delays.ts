@@ -19,7 +19,7 @@ const LENGTHS = Symbol('lengths');
 type Lengths<Name extends string = string> = Readonly<Record<Name, number | { readonly asIn: string }>>;
 
 /** The `delays` of a machine, as defaults for its hosts. A bare XState actor takes 0 for each that it is not provided
- *  with, as it has in every release.
+ *  with.
  *  @param lengths milliseconds, or the name of the machine whose delay of the same name applies */
 export function hostDefaults<Name extends string>(lengths: Lengths<Name>): Record<Name, number> {
   const zeros = Object.fromEntries(Object.keys(lengths).map((name) => [name, 0])) as Record<Name, number>;

@@ -13,7 +13,7 @@
  *
  *  All five are asserted, also in production: the last in copies.ts, the others here and in entry.ts. Spec:
  *  RFC 6120 §10.1, DESIGN D8, D10, D11; decisions 0036, 0045. @module */
-import type { AnyInboxEvent } from './inbox.ts';
+import type { InboxEvent } from './inbox.ts';
 import { BacklogOf } from './backlog.ts';
 import type { BacklogView, HeldMessageOf, HeldStanzaOf } from './backlog.ts';
 import type { CopyOf, EntryOf, InboxStep, Recipient } from './entry.ts';
@@ -21,13 +21,7 @@ import { invariant } from '../engine/invariant.ts';
 import { OrphanedEntries } from './order/orphaned-entries.ts';
 
 /** The counters of an inbox, for a host that saves it as JSON. */
-export type InboxCounts = readonly [
-  last: number,
-  unused: number,
-  version: number,
-  emptyAt: number,
-  unreceivedAt: number,
-];
+export type InboxCounts = readonly [last: number, unused: number, version: number, emptyAt: number];
 
 export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldStanzaOf> {
   /** The size of what is on its way to the store, to be set aside. */
@@ -46,15 +40,13 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
   #last = 0;
   #version = 0;
   #emptyAt = 0;
-  /** The last `storedVersion` that added an unreceived message; 0 once all those are set aside. */
-  #unreceivedAt = 0;
 
   get counts(): InboxCounts {
-    return [this.#last, 0, this.#version, this.#emptyAt, this.#unreceivedAt];
+    return [this.#last, 0, this.#version, this.#emptyAt];
   }
 
   set counts(counts: InboxCounts) {
-    [this.#last, , this.#version, this.#emptyAt, this.#unreceivedAt] = counts;
+    [this.#last, , this.#version, this.#emptyAt] = counts;
   }
 
   /** How many messages are in memory. */
@@ -124,7 +116,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
 
   /** Applies a step of an entry's machine. This is the only way out of the inbox.
    *  @param copy the one that the event is about */
-  apply(entry: E, event: AnyInboxEvent, step: InboxStep, copy?: CopyOf): void {
+  apply(entry: E, event: InboxEvent, step: InboxStep, copy?: CopyOf): void {
     invariant(!entry.isSettled, 'a message leaves its inbox once');
     if (event.type === 'store.asked' || event.type === 'copy.sent') this.#assertInTurn(entry, event.type);
     entry.follow(event, step, copy);
@@ -249,27 +241,9 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     return this.#version !== this.#emptyAt;
   }
 
-  /** Whether the store may have a message that no client has received, unlike those that are set aside. */
-  get mayHaveUnreceivedStored(): boolean {
-    return this.#unreceivedAt > this.#emptyAt;
-  }
-
-  /** Whether a message in memory has reached no client yet. */
-  get hasUnreceivedEntry(): boolean {
-    let entry = this.#newest;
-    while (entry?.state.hasTag('seen') === true) entry = entry.previous;
-    return entry !== undefined;
-  }
-
   /** Call this in the step that asks the store to append a message, or that finds stored messages. */
-  noteStored(kind: 'unreceived' | 'aside'): void {
+  noteStored(): void {
     this.#version += 1;
-    if (kind === 'unreceived') this.#unreceivedAt = this.#version;
-  }
-
-  /** The store has set aside all that it had at a version. */
-  noteSetAside(version: number): void {
-    if (this.#unreceivedAt <= version) this.#unreceivedAt = 0;
   }
 
   /** The store has nothing left of what it had at a version. */

@@ -23,11 +23,7 @@ export type DeliveryEvent =
   | { readonly type: 'socket.congested' }
   /** The socket has taken all that was written. `isBehind`: the session is due to get stored messages. */
   | { readonly type: 'socket.drained'; readonly isBehind: boolean }
-  | { readonly type: 'route.closed' };
-
-/** All events of the machine. Later releases may add some here, so a `switch` needs a `default`. */
-export type AnyDeliveryEvent =
-  | DeliveryEvent
+  | { readonly type: 'route.closed' }
   /** The client has unacknowledged stanzas, and would be asked for them only after the usual delay. */
   | { readonly type: 'ack.delayed' }
   /** The session takes messages, and its account has an earlier one that it may be owed. */
@@ -40,7 +36,7 @@ export type AnyDeliveryEvent =
   | { readonly type: 'limit.reached' };
 
 /** The events with data, as the checks send them: one for each answer that a guard can give. */
-export const deliveryExamples: readonly AnyDeliveryEvent[] = [
+export const deliveryExamples: readonly DeliveryEvent[] = [
   { type: 'socket.drained', isBehind: false },
   { type: 'socket.drained', isBehind: true },
 ];
@@ -89,7 +85,7 @@ type DeliveryTag =
  *  phone.send({ type: 'socket.drained', isBehind: false });
  *  phone.getSnapshot().value; // 'live' */
 export const deliveryMachine = setup({
-  types: { context: {} as DeliveryContext, events: {} as AnyDeliveryEvent, tags: '' as DeliveryTag, meta: {} as Cite },
+  types: { context: {} as DeliveryContext, events: {} as DeliveryEvent, tags: '' as DeliveryTag, meta: {} as Cite },
   actions: {
     /** Ask the store for the next page of messages. */
     readPage: () => {},

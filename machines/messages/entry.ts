@@ -1,7 +1,7 @@
 /** One message of an inbox, with its machine (inbox.ts) and its copies. A host's subclass has the message itself. Spec:
  *  DESIGN D10, D11. Not here: the order of the messages, and the invariants (account-inbox.ts). @module */
 import { stepInbox } from './inbox.ts';
-import type { AnyInboxEvent } from './inbox.ts';
+import type { InboxEvent } from './inbox.ts';
 import type { Step } from '../engine/step.ts';
 import type { MessageType } from '../vocabulary.ts';
 import { invariant } from '../engine/invariant.ts';
@@ -239,7 +239,7 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
   }
 
   /** Applies a step of the entry's machine. Only the inbox calls this. */
-  follow({ type }: AnyInboxEvent, { state, ignored }: InboxStep, copy: C | undefined): void {
+  follow({ type }: InboxEvent, { state, ignored }: InboxStep, copy: C | undefined): void {
     invariant(!ignored, 'a message of an inbox has an answer to each of its events');
     const isOwnCopy = copy === undefined && (type === 'copy.sent' || type === 'copy.lost');
     const own = (isOwnCopy ? type === 'copy.sent' : this.isPostponed) ? 1 : 0;

@@ -31,11 +31,7 @@ export type InboxEvent =
   /** The message has come from another core, where a client without available presence had received it. */
   | { readonly type: 'receipt.restored' }
   /** A client that has seen the message has become available. */
-  | { readonly type: 'client.available' };
-
-/** All events of the machine. Later releases may add some here, so a `switch` needs a `default`. */
-export type AnyInboxEvent =
-  | InboxEvent
+  | { readonly type: 'client.available' }
   /** A copy is in the transport of a client that doesn't acknowledge. */
   | { readonly type: 'copy.written' }
   /** The only client that has seen the message has ended during its login, so it may have missed it. */
@@ -107,7 +103,7 @@ type InboxTag =
  *  for (const type of ['copy.sent', 'copy.sent', 'copy.lost', 'copy.received'] as const) message.send({ type });
  *  message.getSnapshot().value; // 'received' */
 export const inboxMachine = setup({
-  types: { context: {} as InboxContext, events: {} as AnyInboxEvent, tags: '' as InboxTag, meta: {} as Cite },
+  types: { context: {} as InboxContext, events: {} as InboxEvent, tags: '' as InboxTag, meta: {} as Cite },
   actions: {
     /** Give the message another turn, at its position. */
     requeue: () => {},

@@ -26,19 +26,13 @@ export type AcknowledgedEvent =
   /** Another stream has taken the place of the lost one; `h` was compared before (see {@link isWithin}). */
   | { readonly type: 'stream.resumed'; readonly h: number }
   /** Nobody will acknowledge anything any more. */
-  | { readonly type: 'queue.released' };
-
-/** Every event of the machine. A host that sends only an {@link AcknowledgedEvent} asks after `ackDelay`. */
-export type AnyAcknowledgedEvent =
-  | AcknowledgedEvent
+  | { readonly type: 'queue.released' }
   /** What was written last comes again unless it is acknowledged before the stream ends. The other end is asked at
-   *  once, or as soon as it has answered the open request. */
-  | { readonly type: 'receipt.awaited' }
-  /** The same, but the other end is asked beside an open request too, since it may leave before it reads again. */
+   *  once, also beside an open request, since it may leave before it reads again. */
   | { readonly type: 'receipt.due' };
 
 /** The events with data, as the checks send them: one for each answer that a guard can give. */
-export const acknowledgedExamples: readonly AnyAcknowledgedEvent[] = [
+export const acknowledgedExamples: readonly AcknowledgedEvent[] = [
   { type: 'counting.begun', modulus: 3, window: 2 },
   { type: 'ack.received', h: 0 },
   { type: 'ack.received', h: 1 },
@@ -60,8 +54,6 @@ export interface AcknowledgedContext {
   readonly asked: number;
   /** Stanzas of the other end that were handled here. */
   readonly handled: number;
-  /** A receipt is awaited for something that was written behind the open request. */
-  readonly isAwaited?: boolean;
 }
 
 /** Whether the other end can have handled `h` stanzas: no more than were written, and a count ends before the modulus
@@ -89,7 +81,7 @@ const forgotten = ({
   event,
 }: {
   readonly context: AcknowledgedContext;
-  readonly event: AnyAcknowledgedEvent;
+  readonly event: AcknowledgedEvent;
 }): { count: number } => ({ count: after(context, 'h' in event ? event.h : context.acked) });
 
 /** What the server asks of a state. */
@@ -108,7 +100,7 @@ type AcknowledgedTag = 'off' | 'due' | 'asking' | 'waiting' | 'released';
 export const acknowledgedMachine = setup({
   types: {
     context: {} as AcknowledgedContext,
-    events: {} as AnyAcknowledgedEvent,
+    events: {} as AcknowledgedEvent,
     tags: '' as AcknowledgedTag,
     meta: {} as Cite,
   },
@@ -131,8 +123,7 @@ export const acknowledgedMachine = setup({
     }),
     noteWritten: assign({ sent: ({ context }) => following(context, context.sent) }),
     noteHandled: assign({ handled: ({ context }) => following(context, context.handled) }),
-    noteAcked: assign({ acked: ({ context, event }) => ('h' in event ? event.h : context.acked), isAwaited: false }),
-    noteAwaited: assign({ isAwaited: true }),
+    noteAcked: assign({ acked: ({ context, event }) => ('h' in event ? event.h : context.acked) }),
     noteAsked: assign({ asked: ({ context }) => context.sent }),
   },
   guards: {
@@ -141,13 +132,12 @@ export const acknowledgedMachine = setup({
       !('hasMore' in event && event.hasMore) && after(context, context.sent) + 1 >= (context.range?.window ?? 0),
     /** Nothing was written behind the question, or that has arrived too. */
     isAnswered: ({ context, event }) => context.sent === context.asked || ('h' in event && event.h === context.sent),
-    isAwaited: ({ context }) => context.isAwaited === true,
     isAll: ({ context, event }) => 'h' in event && event.h === context.sent,
   },
   delays: hostDefaults({ ackDelay: 1_000 }),
 }).createMachine({
   id: 'acknowledged',
-  context: { range: null, sent: 0, acked: 0, asked: 0, handled: 0, isAwaited: false },
+  context: { range: null, sent: 0, acked: 0, asked: 0, handled: 0 },
   initial: 'off',
   states: {
     off: {
@@ -215,7 +205,6 @@ export const acknowledgedMachine = setup({
         ],
         'ack.wanted': { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
         'receipt.due': { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
-        'receipt.awaited': { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
         'stream.lost': { target: 'waiting', meta: { spec: 'XEP-0198 §5' } },
         'queue.released': { target: 'released', meta: { spec: 'XEP-0198 §5' }, actions: 'dealOut' },
       },
@@ -244,12 +233,6 @@ export const acknowledgedMachine = setup({
             meta: { spec: 'XEP-0198 §4' },
             actions: [{ type: 'forget', params: forgotten }, 'noteAcked'],
           },
-          // The request goes first, because a receipt may make the host write more, or close the stream.
-          {
-            guard: 'isAwaited',
-            meta: { spec: 'XEP-0198 §4' },
-            actions: ['requestAck', 'noteAsked', { type: 'forget', params: forgotten }, 'noteAcked'],
-          },
           {
             target: 'due',
             meta: { spec: 'XEP-0198 §4' },
@@ -257,7 +240,6 @@ export const acknowledgedMachine = setup({
           },
         ],
         'receipt.due': { meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
-        'receipt.awaited': { meta: { spec: 'XEP-0198 §4' }, actions: 'noteAwaited' },
         'stream.lost': { target: 'waiting', meta: { spec: 'XEP-0198 §5' } },
         'queue.released': { target: 'released', meta: { spec: 'XEP-0198 §5' }, actions: 'dealOut' },
       },

@@ -1,7 +1,11 @@
 /** The names and namespaces that all common XML parsers read. A client whose parser refuses a stored message would end
  *  its stream at each login, so what has another name is left out. Spec: RFC 6120 §11.3; XML 1.0 (fourth edition)
- *  Appendix B; Namespaces in XML §2.2, §3. Not here: what is not XML at all, which ends its sender's stream. @module */
+ *  Appendix B; Namespaces in XML §2.2, §3. The same holds for the values of a stanza that RFC 6121 §4.7.2 and RFC 6120
+ *  Appendix A.5 forbid, and on which Smack disconnects. Not here: what is not XML at all, which ends its sender's
+ *  stream. @module */
+import { textIn } from './element.ts';
 import type { XmlElement } from './element.ts';
+import { priorityOf } from './presence.ts';
 
 /** The letters beyond ASCII of XML's fourth edition, as hexadecimal ranges. Expat knows no later ones. */
 const LETTERS = `
@@ -63,11 +67,29 @@ const isNamespace = (uri: string | undefined): boolean =>
 const isAttribute = (name: string, { attrs }: XmlElement): boolean =>
   isName(name) && ((name !== 'xmlns' && !name.startsWith('xmlns:')) || isNamespace(attrs[name]));
 
+const SHOWS: ReadonlySet<string> = new Set(['away', 'chat', 'dnd', 'xa']);
+
+const hasEmptyId = ({ name, attrs }: XmlElement): boolean =>
+  attrs['id'] === '' && (name === 'message' || name === 'presence');
+
+function isInvalidIn(presence: XmlElement, child: XmlElement | string): boolean {
+  if (!isElement(child) || child.attrs['xmlns'] !== undefined) return false;
+  if (child.name === 'show') return !SHOWS.has(textIn(child)) || child.children.some(isElement);
+  // A client's own priority decides what it gets, so an invalid one is refused, and not taken for 0.
+  const isOwn = presence.attrs['to'] === undefined && presence.attrs['type'] === undefined;
+  return child.name === 'priority' && !isOwn && priorityOf({ ...presence, children: [child] }) === undefined;
+}
+
 /** Whether all common parsers read an element and all that is in it. */
-export function isPortable(element: XmlElement): boolean {
+export const isPortable = (element: XmlElement): boolean =>
+  !hasEmptyId(element)
+  && (element.name !== 'presence' || !element.children.some((child) => isInvalidIn(element, child)))
+  && hasPortableNames(element);
+
+function hasPortableNames(element: XmlElement): boolean {
   if (!isName(element.name)) return false;
   for (const name in element.attrs) if (!isAttribute(name, element)) return false;
-  for (const child of element.children) if (isElement(child) && !isPortable(child)) return false;
+  for (const child of element.children) if (isElement(child) && !hasPortableNames(child)) return false;
   return true;
 }
 
@@ -76,9 +98,17 @@ const isElement = (child: XmlElement | string | null): child is XmlElement =>
   typeof child === 'object' && child !== null;
 
 /** A copy of an element without the elements and attributes that a common parser refuses; undefined if it is such an
- *  element itself.
- *  @param refused the prefixes around it whose declarations are left out */
-export function portableCopyOf(element: XmlElement, refused: readonly string[] = []): XmlElement | undefined {
+ *  element itself. */
+export function portableCopyOf(element: XmlElement): XmlElement | undefined {
+  const { name } = element;
+  const attrs = { ...element.attrs };
+  if (hasEmptyId(element)) delete attrs['id'];
+  const children = element.children.filter((child) => name !== 'presence' || !isInvalidIn(element, child));
+  return withPortableNames({ name, attrs, children }, []);
+}
+
+/** @param refused the prefixes around the element whose declarations are left out */
+function withPortableNames(element: XmlElement, refused: readonly string[]): XmlElement | undefined {
   const { name, attrs, children } = element;
   const declarations = Object.keys(attrs).filter((key) => key.startsWith('xmlns:') && key !== 'xmlns:xml');
   const prefixes = [
@@ -90,7 +120,7 @@ export function portableCopyOf(element: XmlElement, refused: readonly string[] =
   return {
     name,
     attrs: Object.fromEntries(Object.entries(attrs).filter(([key]) => isAttribute(key, element) && isDeclared(key))),
-    children: children.flatMap((child) => (isElement(child) ? (portableCopyOf(child, prefixes) ?? []) : child)),
+    children: children.flatMap((child) => (isElement(child) ? (withPortableNames(child, prefixes) ?? []) : child)),
   };
 }
 
@@ -102,6 +132,7 @@ const DECLARATION = /\sxmlns(?::[^\s=]*)?\s*=\s*(?:"([^"]*)"|'([^']*)')/g;
 /** Whether the text of an element needs to be parsed for {@link isPortable}. Nearly no stored text does. */
 export function mayBeUnportable(xml: string): boolean {
   // Each stored message comes here, so cheap tests go before the slow patterns, and `matchAll` would copy its pattern.
+  if (xml.includes(' id=""') || (xml.startsWith('<presence') && /<(?:show|priority)/.test(xml))) return true;
   if (BEYOND_ASCII.test(xml) && TAG_BEYOND_ASCII.test(xml)) return true;
   if ((xml.length > LONGEST_NAME || xml.includes('__proto__')) && ODD_NAME.test(xml)) return true;
   DECLARATION.lastIndex = 0;

@@ -152,8 +152,7 @@ export class Remote extends Numbering<RemoteState> {
   }
 
   #once(change: string, number: number, next: (state: RemoteState) => number): number {
-    let known = this.#changed.get(change);
-    if (known === undefined) this.#changed.set(change, (known = []));
+    const known = this.#changed.getOrInsert(change, []);
     return (known[number] ??= next(this.state(number)));
   }
 }

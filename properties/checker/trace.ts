@@ -81,9 +81,7 @@ export function systemOf({ check: name, scope: scopeName, control: variant, muta
     const control = controlNamed(variant);
     return new Composed(control.scope, control.variant);
   }
-  // Traces of 0.2.0 have the former name of a scope.
-  const current = scopeName?.replace(', whatever happens', ', any order of events');
-  const scope = check.scopes.find((each) => each.name === current);
+  const scope = check.scopes.find((each) => each.name === scopeName);
   if (scope === undefined) throw new TraceError(`line 1: "${name}" has no scope "${scopeName}"`);
   return scope.system(mutant === undefined ? undefined : substituteOf(mutant));
 }

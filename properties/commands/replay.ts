@@ -16,7 +16,7 @@ export type Replayer = (trace: Trace) => Iterable<TraceStep>;
 
 /** By kind.
  *  @example
- *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10' } as const;
+ *  const config = { domain: 'capulet.lit', ...defaultConfig } as const;
  *  const steps: TraceStep[] = [];
  *  const core = recorded(createCore(config, standardFeatures), (step) => steps.push(step) > 0, { keepBodies: true });
  *  core.step({ type: 'server.stopping' }, 0);

@@ -10,7 +10,6 @@ import { summaryOf } from './campaign/summary.ts';
 import { modelsOf, obligationsOf } from './campaign/tables.ts';
 import { clusterObligationsOf } from '../simulator/cluster/commands.ts';
 import { readCommandLine, refuse } from '../support/command-line.ts';
-import aliases from '../models/aliases.json' with { type: 'json' };
 import { models } from '../models/all.ts';
 import { statements } from '../simulator/check.ts';
 import { areasOf } from '../simulator/coverage/functions.ts';
@@ -48,9 +47,7 @@ const { values } = readCommandLine({
 });
 requireSupportedMachines();
 
-// The name of a deleted model chooses the check that states its rules.
-const only = new Map(Object.entries(aliases)).get(values.only ?? '') ?? values.only;
-const { path, core, judge, traces, runs, thorough: isThorough, seed = Date.now() % 0x7fff_0000 } = values;
+const { only, path, core, judge, traces, runs, thorough: isThorough, seed = Date.now() % 0x7fff_0000 } = values;
 const cores = ['cluster', 'intercepted', ...wrongCores.map(({ name }) => name)];
 if (core !== undefined && !cores.includes(core)) refuse(`--core must be one of ${cores.join(', ')}, not "${core}".`);
 const isOfCoreOnly = core !== undefined || path !== undefined;

@@ -1,15 +1,15 @@
 /** The types of `waystate/guarantees`. They show only a part of the simulation, so that the rest can change. @module */
 import type { Scheduler } from 'fast-check';
 import type { Element } from 'ltx';
-import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
+import type { CoreExtension } from '../../src/core/kernel/async-extension.ts';
 import type { Store } from '../../src/core/store/store.ts';
 
 /** What you add to both simulated servers. */
 export interface SimulatedParts {
   /** Extensions, as for `createServer`. If they keep state, give a function: it is called at each start of a server. */
-  readonly extensions?: readonly AsyncFeature[] | (() => readonly AsyncFeature[]);
+  readonly extensions?: readonly CoreExtension[] | (() => readonly CoreExtension[]);
   /** Opens an empty store. It is called for each server of each history, and the store is closed afterwards. It may
-   *  do real I/O, during which simulated time stands still. It needs the capability `offlineRanges`. */
+   *  do real I/O, during which simulated time stands still. */
   readonly store?: (domain: string) => Store | Promise<Store>;
   /** Makes the servers wrong: each stanza that one sends is replaced by those that this returns. */
   readonly tamper?: (xml: string) => readonly string[];

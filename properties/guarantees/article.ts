@@ -1,6 +1,7 @@
 /** The three cases of the article (docs/explanation/the-bug.md), as histories of the two guarantees. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { delivery, farewell, first, guarantees, second } from '../guarantees.property.ts';
+import { draw } from '../support/fast-check.ts';
 import { tellHistory } from './check.ts';
 import type { Step } from './history.ts';
 
@@ -25,7 +26,7 @@ const cases: readonly (readonly [title: string, judge: typeof ofFirst | typeof o
 /** Plays each case, and gives its title with the story of its failure, or with "holds". */
 export async function* tellArticle(): AsyncGenerator<string> {
   for (const [index, [title, { name, property, obligations }, steps]] of cases.entries()) {
-    const [scheduler] = fc.sample(fc.scheduler(), { seed: 1, numRuns: 1 }) as [fc.Scheduler];
+    const [scheduler] = draw(fc.scheduler(), { seed: 1, numRuns: 1 }) as [fc.Scheduler];
     const history = { traits: {}, rounds: steps.map((step) => [step]) };
     const story = await tellHistory(property(), obligations, [history, scheduler], name, `article-${index + 1}`);
     yield `The article's case ${index + 1}: ${title}\n${story ?? '  holds'}\n`;

@@ -1,8 +1,9 @@
 /** Runs a property of ../guarantees.property.ts, counts its obligations, and tells a counterexample as a story.
  *  @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Ending } from '../random/story/narrator.ts';
+import { runProperty } from '../support/fast-check.ts';
 import type { Guarantee, GuaranteeOptions } from './api.ts';
 import { describe, describePremises } from './history.ts';
 import type { History } from './history.ts';
@@ -20,7 +21,7 @@ const HISTORIES_FOR_ALL_KINDS = 30;
 /** After a failure, so many histories are searched for a plainer one. */
 const PLAINER_HISTORIES = 30;
 
-export type Property = fc.IAsyncPropertyWithHooks<[History, fc.Scheduler]>;
+export type Property = fc.Property<[History, fc.Scheduler]>;
 
 /** A property has failed for a history. */
 export class Refutation extends Error {
@@ -60,17 +61,25 @@ export const tellHistory = (
 
 type Case = [History, fc.Scheduler];
 
+/** A plugin would apply only to the runs of fast-check, and not to the plays of {@link errorOf}. */
+const withRun = (property: Property, run: Property['run']): Property => ({
+  generate: (...given) => property.generate(...given),
+  shrink: (value) => property.shrink(value),
+  run,
+});
+
 /** @returns what the property throws for one case; undefined if it holds */
 async function errorOf(property: Property, values: Case): Promise<Error | undefined> {
-  await property.runBeforeEach();
-  const result = await property.run(values);
-  await property.runAfterEach();
+  const result = await property.run(values, {});
   return result !== null && 'error' in result ? (result.error as Error) : undefined;
 }
 
 /** Draws one case of a run again. Each play needs that, since two clones of a scheduler choose different orders. */
-const caseAt = (property: Property, seed: number, place: number): Case =>
-  fc.sample(property, { seed, path: `${place}`, numRuns: 1, unbiased: true })[0] as Case;
+async function caseAt(property: Property, seed: number, place: number): Promise<Case> {
+  const only = { seed, path: `${place}`, numRuns: 1, noPredicateExecution: true };
+  const [drawn] = await fc.sample(property, { ...only, plugins: [fc.unbiased()] });
+  return drawn as Case;
+}
 
 interface Failure {
   readonly property: Property;
@@ -83,16 +92,16 @@ interface Failure {
 /** Checks a property, and shrinks one counterexample: that of its plainer part, if that has one. */
 async function search(whole: Property, plainer: Property | undefined, runs: number, seed: number) {
   // A bias would keep most of these few histories short.
-  const options = { seed, unbiased: true, endOnFailure: true };
-  const found = await fc.check(whole, { ...options, numRuns: runs });
+  const options = { seed, plugins: [fc.unbiased()], endOnFailure: true };
+  const found = await runProperty(whole, { ...options, numRuns: runs });
   if (!found.failed) return undefined;
   // The histories before the failing one have passed the whole.
   const numRuns = Math.min(PLAINER_HISTORIES, runs - found.numRuns + 1);
-  const plain = plainer && (await fc.check(plainer, { ...options, path: found.counterexamplePath ?? '', numRuns }));
+  const plain = plainer && (await runProperty(plainer, { ...options, path: found.counterexamplePath ?? '', numRuns }));
   const [property, details] = plainer && plain?.counterexample ? [plainer, plain] : [whole, found];
   const place = Number(details.counterexamplePath);
-  const { history, path } = await shrinkHistory(caseAt(whole, seed, place)[0], async (smaller) => {
-    return (await errorOf(property, [smaller, caseAt(whole, seed, place)[1]])) !== undefined;
+  const { history, path } = await shrinkHistory((await caseAt(whole, seed, place))[0], async (smaller) => {
+    return (await errorOf(property, [smaller, (await caseAt(whole, seed, place))[1]])) !== undefined;
   });
   const title = titleOf({ numRuns: place + 1, seed, numShrinks: path.length });
   return { property, history, title, path: [place, ...path] } satisfies Failure;
@@ -101,10 +110,10 @@ async function search(whole: Property, plainer: Property | undefined, runs: numb
 /** Plays only the history that a path leads to. */
 async function replay(whole: Property, plainer: Property | undefined, path: string, seed: number) {
   const [place = 0, ...way] = path.split(':').map(Number);
-  const history = followPath(caseAt(whole, seed, place)[0], way);
+  const history = followPath((await caseAt(whole, seed, place))[0], way);
   const title = `The history of seed ${seed} at the given path fails:`;
   for (const property of plainer === undefined ? [whole] : [plainer, whole])
-    if (await errorOf(property, [history, caseAt(whole, seed, place)[1]]))
+    if (await errorOf(property, [history, (await caseAt(whole, seed, place))[1]]))
       return { property, history, title, path: [place, ...way] } satisfies Failure;
   return undefined;
 }
@@ -134,20 +143,28 @@ export async function check(
   allowances.clear();
   for (const kind of counts.keys()) counts.set(kind, 0);
   print(`${name}\n  `);
-  for (const each of [whole, plainer]) each?.beforeEach(() => obligations.beginPlay()).afterEach(() => print('.'));
-  const failure = await (path === undefined ? search(whole, plainer, runs, seed) : replay(whole, plainer, path, seed));
+  let progress = '.';
+  const counted = (property: Property): Property =>
+    withRun(property, async (...given) => {
+      obligations.beginPlay();
+      const result = await property.run(...given);
+      print(progress);
+      return result;
+    });
+  const parts = [counted(whole), plainer && counted(plainer)] as const;
+  const failure = await (path === undefined ? search(...parts, runs, seed) : replay(...parts, path, seed));
+  progress = '';
   print(failure ? '\n  FAILS\n\n' : '\n\n');
   if (failure !== undefined) {
     const { property, history, title, path: way } = failure;
-    const values = (): Case => [history, caseAt(whole, seed, way[0])[1]];
-    property.afterEach(() => {});
+    const values = async (): Promise<Case> => [history, (await caseAt(whole, seed, way[0]))[1]];
     const file = `guarantee-${/\w{2,}/.exec(name.toLowerCase())?.[0]}-${seed}`;
     const untold = async (): Promise<string> => {
       const fault =
-        (await errorOf(property, values()))?.message ?? 'It holds this time, so something is not repeatable.';
+        (await errorOf(property, await values()))?.message ?? 'It holds this time, so something is not repeatable.';
       return [...describe(history), fault].map((line) => `  ${line}`).join('\n');
     };
-    const story = (await tellHistory(property, obligations, values(), name, file)) ?? (await untold());
+    const story = (await tellHistory(property, obligations, await values(), name, file)) ?? (await untold());
     throw new Refutation(`${title}\n${story}\n  again: ${again(seed, way.join(':'))}`, way.join(':'));
   }
   const unjudged = path === undefined ? [...counts.keys()].filter((kind) => counts.get(kind) === 0) : [];

@@ -1,6 +1,6 @@
 /** The histories of the two guarantees that any server can play: what four clients are like, and what they do.
  *  Not here: what Waystate's own servers play besides (generator/deployed.ts). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addressOf } from '../../src/core/traces/stanza-words.ts';
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Ending, Trait } from './client.ts';

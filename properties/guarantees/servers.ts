@@ -4,7 +4,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { openfireWires } from '../../machines/openfire-wires.ts';
 import { rewire } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
-import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
+import type { CoreExtension } from '../../src/core/kernel/async-extension.ts';
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Plugin } from '../../src/server/plugins/load.ts';
 import { bounds } from '../simulator/bounds.ts';
@@ -123,7 +123,7 @@ async function writeContacts(world: World, contacts: readonly Contact[]): Promis
   }
 }
 
-const passingFilter: AsyncFeature = { name: 'filter', stanza: async () => undefined };
+const passingFilter: CoreExtension = { name: 'filter', stanza: async () => undefined };
 
 /** `startServers` of index.ts, with all that the clients and servers can do. */
 export async function startServers(

@@ -1,6 +1,6 @@
 /** Tells the counterexample of a property on {@link startServers} as a story, and saves it as a trace. @module */
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { saveTrace } from '../simulator/recording.ts';
 import type { Ending, Telling } from '../random/story/narrator.ts';
 import { storyText } from '../random/story/text.ts';
@@ -11,7 +11,7 @@ type Counts = Readonly<Record<'numRuns' | 'seed' | 'numShrinks', number>>;
 export const titleOf = ({ numRuns, seed, numShrinks }: Counts): string =>
   `History ${numRuns} of seed ${seed} fails. Shrunk ${numShrinks} times:`;
 
-export type Replayable<Values> = Pick<fc.IAsyncProperty<Values>, 'runBeforeEach' | 'run' | 'runAfterEach'>;
+export type Replayable<Values> = Pick<fc.Property<Values>, 'run'>;
 
 interface TellOptions {
   /** Of the property, and of its trace file without the ending. */
@@ -31,9 +31,7 @@ export async function tell<Values>(
   { name, file, endingOf, hasPart = () => true, premises = [] }: TellOptions,
 ): Promise<string | undefined> {
   const values = (counterexample as unknown[]).map(fc.cloneIfNeeded) as Values;
-  await property.runBeforeEach();
-  const { result, recording } = await recordLast(() => property.run(values));
-  await property.runAfterEach();
+  const { result, recording } = await recordLast(async () => property.run(values, {}));
   if (recording === undefined || result === null || !('error' in result)) return undefined;
   const ending = endingOf(result.error);
   const situation: Telling['situation'] = (names, count) =>

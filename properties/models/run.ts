@@ -163,8 +163,7 @@ export class ModelRun {
   }
 
   #hear(session: Session, heard: Heard): void {
-    const unread = this.#unread.get(session) ?? [];
-    this.#unread.set(session, unread);
+    const unread = this.#unread.getOrInsert(session, []);
     unread.push(heard);
     if (typeof heard !== 'string' && this.#hasWaited(session, heard)) this.#late.add(heard.attrs.id);
     if (this.#options.onLine === undefined || (typeof heard !== 'string' && /^[ar]$/.test(heard.name))) return;

@@ -5,7 +5,7 @@ import { Element } from 'ltx';
 import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
 import type { AnyOrder } from '../../src/core/input.ts';
 import type { Fate } from '../../src/core/kernel/observer.ts';
-import type { FullStore } from '../../src/core/store/operations.ts';
+import type { Store } from '../../src/core/store/store.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import type { Presence } from '../random/presence/people.ts';
 import { Device } from '../simulator/client/device.ts';
@@ -65,7 +65,7 @@ export class Stage {
   async start(settings: Partial<Settings> = {}, options: StageOptions = {}): Promise<this> {
     const { run, faults } = this;
     const { node, hasGateway, pageSize = Infinity, wrapStore: outer = (store) => store, ...wrappers } = options;
-    const wrapStore = (store: FullStore): FullStore => outer(faults.wrapStore(store));
+    const wrapStore = (store: Store): Store => outer(faults.wrapStore(store));
     faults.pageSize = pageSize;
     this.#node = node;
     this.world = await run.start(settings, { ...wrappers, wrapStore, ...(node && { wrapCore: node.wrapCore }) });
@@ -85,8 +85,8 @@ export class Stage {
   }
 
   /** Juliet's store, without faults and short pages. */
-  get store(): FullStore {
-    return this.faults.stores[0] as FullStore;
+  get store(): Store {
+    return this.faults.stores[0] as Store;
   }
 
   get census(): ReturnType<Server['core']['census']> {

@@ -2,19 +2,19 @@
  *  Spec: src/core/store/store.ts. Not here: a whole disk that stalls or fails (simulator/environment/disk.ts).
  *  @module */
 import type { NoteOperations } from '../../src/core/store/shards.ts';
-import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
+import type { Store, StoreRequest } from '../../src/core/store/store.ts';
 import { DiskFailure } from '../simulator/environment/disk.ts';
 import type { Perform } from '../simulator/environment/disk.ts';
 import { accountsOf } from '../random/world/contents.ts';
 
-type Operation = AnyRequest['op'] | keyof NoteOperations | 'any';
+type Operation = StoreRequest['op'] | keyof NoteOperations | 'any';
 
 /** Which requests of an operation are meant. */
 export interface Choice {
   /** Those of this account or owner; of anybody if it is not given. */
   readonly account?: string;
   /** Only those for which this is true. */
-  readonly where?: (request: AnyRequest) => boolean;
+  readonly where?: (request: StoreRequest) => boolean;
   /** How many pass first; none by default. */
   readonly skip?: number;
   /** How many are meant; one by default. */
@@ -39,16 +39,16 @@ interface Rule {
  *  await run.rest(); */
 export class StoreFaults {
   /** Every request that has been made to fail, in order. */
-  readonly failed: AnyRequest[] = [];
+  readonly failed: StoreRequest[] = [];
   /** The stores without these faults, in the order of the sites if they are memory stores. Read through these:
    *  `disk.direct` is wrapped, and would wait behind what is held. */
-  readonly stores: FullStore[] = [];
+  readonly stores: Store[] = [];
   /** How many messages the store gives at a time, as if they were that long. */
   pageSize = Infinity;
   #rules: Rule[] = [];
-  readonly #held: { readonly request: AnyRequest; readonly proceed: (isFailed: boolean) => void }[] = [];
+  readonly #held: { readonly request: StoreRequest; readonly proceed: (isFailed: boolean) => void }[] = [];
 
-  readonly wrapStore = (store: FullStore): FullStore => {
+  readonly wrapStore = (store: Store): Store => {
     const lastOf = new Map<string, Promise<unknown>>();
     const perform: Perform = (request) => {
       const queues = accountsOf(request as Parameters<typeof accountsOf>[0]);
@@ -63,11 +63,11 @@ export class StoreFaults {
       return answer;
     };
     this.stores.push(store);
-    return { ...store, perform } as FullStore;
+    return { ...store, perform } as Store;
   };
 
   /** The requests that are held now, without those that wait behind them. */
-  get held(): AnyRequest[] {
+  get held(): StoreRequest[] {
     return this.#held.map(({ request }) => request);
   }
 
@@ -94,7 +94,7 @@ export class StoreFaults {
     this.release();
   }
 
-  async #perform(store: FullStore, request: AnyRequest): Promise<unknown> {
+  async #perform(store: Store, request: StoreRequest): Promise<unknown> {
     const size = this.pageSize;
     if (request.op === 'archive.read') return store.perform({ ...request, limit: Math.min(request.limit, size) });
     if (request.op !== 'offline.read') return (store.perform as Perform)(request);
@@ -103,7 +103,7 @@ export class StoreFaults {
   }
 
   /** The oldest rule that is not used up decides. */
-  async #isFailed(request: AnyRequest, queues: readonly string[]): Promise<boolean> {
+  async #isFailed(request: StoreRequest, queues: readonly string[]): Promise<boolean> {
     const rule = this.#rules.find(({ op, account, where, count }) => {
       const isOfAccount = account === undefined || queues.includes(account);
       return count > 0 && (op === request.op || op === 'any') && isOfAccount && where?.(request) !== false;

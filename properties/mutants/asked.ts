@@ -48,8 +48,8 @@ export class Asked {
     this.#questions.set(name, questions);
     const listening = (state: State, event: { readonly type: string }): ReturnType<typeof step> => {
       const key = keyOf(state);
-      const events = questions.get(key) ?? new Map<string, { readonly type: string }>();
-      questions.set(key, events.set(JSON.stringify(event), event));
+      const events = questions.getOrInsertComputed(key, () => new Map());
+      events.set(JSON.stringify(event), event);
       return step(state, event as never);
     };
     return Object.assign(listening, { machine: step.machine, initial: step.initial, initialEffects: step.initialEffects }) as unknown as Stepper<AnyStateMachine>;

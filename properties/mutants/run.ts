@@ -94,8 +94,7 @@ export class Trial {
   /** Whether the mutant does in a scope what the machine does, to the letter. */
   #isSame({ machine, step }: Mutant, { check, scope }: Place): boolean {
     if (isWellFormedness(check)) return false;
-    const asked = this.#asked.get(scope) ?? new Asked(check, scope);
-    this.#asked.set(scope, asked);
+    const asked = this.#asked.getOrInsertComputed(scope, () => new Asked(check, scope));
     return asked.isSame(machine, step);
   }
 }

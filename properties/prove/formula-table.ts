@@ -176,11 +176,9 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
   #behaviourOf(state: string, type: string): string {
     const branches = this.#table.cells[state]?.[type];
     if (branches === undefined) return '[]';
-    const behaviour =
-      this.#behaviours.get(branches)
-      ?? JSON.stringify(branches.map((branch) => ({ ...branch, next: branch.next === state ? '' : branch.next })));
-    this.#behaviours.set(branches, behaviour);
-    return behaviour;
+    return this.#behaviours.getOrInsertComputed(branches, () =>
+      JSON.stringify(branches.map((branch) => ({ ...branch, next: branch.next === state ? '' : branch.next }))),
+    );
   }
 
   /** The same state with another value of one field. */

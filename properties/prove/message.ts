@@ -1,7 +1,7 @@
 /** One message of an inbox of which nothing is known, and everything that can happen to it, with any number of copies.
  *  What it comes to is given as formulas. Not here: what must hold of it (theorems.ts), the store's part of the
  *  inbox, the order of several messages. @module */
-import type { AnyInboxEvent, inboxMachine } from '../../machines/messages/inbox.ts';
+import type { InboxEvent, inboxMachine } from '../../machines/messages/inbox.ts';
 import type { Substitutes } from '../checker/check.ts';
 import { entryOf } from '../checker/machines/alone.ts';
 import { Choices } from './choices.ts';
@@ -34,7 +34,7 @@ const remembered = {
 type Changes = Partial<Readonly<Record<keyof typeof remembered, string>>>;
 
 /** One thing that can happen while the message is in the inbox. */
-type Happening = readonly [label: string, type: AnyInboxEvent['type'], when: string, changes: Changes];
+type Happening = readonly [label: string, type: InboxEvent['type'], when: string, changes: Changes];
 
 const isUndecided = '(or deciding held)';
 const isSent = '(> copies 0)';
@@ -107,11 +107,11 @@ export class AnyMessage {
     for (const event of this.#table.events) {
       const known = happenings.filter(([, type]) => type === event.type);
       if (known.length === 0) unknown(`event ${event.type}`);
-      for (const happening of known) yield* this.#waysOf(happening, event as AnyInboxEvent);
+      for (const happening of known) yield* this.#waysOf(happening, event as InboxEvent);
     }
   }
 
-  *#waysOf([label, , when, changes]: Happening, event: AnyInboxEvent): Generator<Way> {
+  *#waysOf([label, , when, changes]: Happening, event: InboxEvent): Generator<Way> {
     const ways = this.#choices.everyWay(() => {
       const { next, effects, ignored } = this.#table.step(this.#table.any(), event);
       const values = { ...changes, ...this.#valuesOf(next), ...(ignored && { ignored: 'true' }) };

@@ -25,9 +25,9 @@ export function partly(formula: string): (known: Known, last: string) => boolean
   const conjuncts = conjunctsOf(termOf(formula));
   const byVariable = new Map<string, readonly Asked[]>();
   return (known, last) => {
-    let asked = byVariable.get(last);
-    if (asked === undefined)
-      byVariable.set(last, (asked = conjuncts.filter((term) => mentions(term, last)).map(compiled)));
+    const asked = byVariable.getOrInsertComputed(last, () =>
+      conjuncts.filter((term) => mentions(term, last)).map(compiled),
+    );
     return asked.every((ask) => ask(known) !== false);
   };
 }

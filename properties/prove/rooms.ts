@@ -5,7 +5,6 @@ import type { ResourceEvent, ResourceState, ResourceStep, ResourceVisit } from '
 import { dispatch } from '../../machines/resource/composition.ts';
 import type { Host } from '../../machines/resource/composition.ts';
 import { visitsOf } from '../../machines/resource/saved.ts';
-import { farewellOf } from '../../machines/compat/farewell-view.ts';
 import { initialResource, stepResource } from '../../machines/resource/step.ts';
 import { fixedTimers } from '../../machines/resource/timers.ts';
 import { isOwing } from '../../machines/resource/visit.ts';
@@ -117,7 +116,6 @@ function withRooms({ route, ...state }: ResourceState, all: readonly ResourceVis
     ...state,
     route: { ...route, context: { ...route.context, owed } },
     visits: [...owing, ...all.filter((each) => !owing.includes(each))],
-    rooms: owing.map(({ room, directed, visit }) => ({ room, directed, farewell: farewellOf(visit) })),
   };
 }
 
@@ -145,7 +143,6 @@ function statesWithOneRoom(code: Composition): ResourceState[] {
 const only = (room: string, state: ResourceState): ResourceState => ({
   ...state,
   visits: seenBy(room, ONLY, visitsOf(state)),
-  rooms: seenBy(room, ONLY, state.rooms),
 });
 
 /** What happens to a resource and makes a room fare otherwise than alone.

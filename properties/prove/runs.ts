@@ -23,9 +23,7 @@ const explored = new Map<string, Exploration['broken']>();
 
 function brokenIn(walked: Walked): Exploration['broken'] {
   const key = JSON.stringify(walked);
-  const broken = explored.get(key) ?? explore(systemOf(walked), { limit: LIMIT }).broken;
-  explored.set(key, broken);
-  return broken;
+  return explored.getOrInsertComputed(key, () => explore(systemOf(walked), { limit: LIMIT }).broken);
 }
 
 function firstRun(

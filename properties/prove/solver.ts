@@ -56,9 +56,7 @@ export async function startSolver(load = (): Promise<unknown> => import('z3-solv
 export function remembering(solver: Solver): Solver {
   const answers = new Map<string, ReturnType<Solver>>();
   return (question) => {
-    const answer = answers.get(question) ?? solver(question);
-    answers.set(question, answer);
-    return answer;
+    return answers.getOrInsertComputed(question, () => solver(question));
   };
 }
 

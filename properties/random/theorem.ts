@@ -1,18 +1,17 @@
 /** A theorem: what holds, in words and as a formula, over which histories, and how one sees that its
  *  premise occurred. Not here: the exhaustive check (checker/), the trace of a failure
  *  (random-trace.ts). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
+import { runProperty } from '../support/fast-check.ts';
 import { dialogueOf } from './arbitrary/history.ts';
 import type { History } from './arbitrary/history.ts';
-import type { AnyArbitrary } from '../support/portable-arbitrary.ts';
 import { list, shrink } from '../support/shrink.ts';
 import type { Run } from './world/run.ts';
 import { play } from './world/world.ts';
 import type { CoreMaker, Wanted } from './world/world.ts';
 
-/** Something that must hold of every history.
- *  @typeParam Given `fc.Arbitrary<History>` of your fast-check, if that is version 5 and has made `given` */
-export interface Theorem<Given = fc.Arbitrary<History>> {
+/** Something that must hold of every history. */
+export interface Theorem {
   /** Stable: replays and pages refer to it. */
   readonly name: string;
   readonly statement: string;
@@ -21,7 +20,7 @@ export interface Theorem<Given = fc.Arbitrary<History>> {
   readonly bounds: string;
   /** What the core is told beside the usual, for a theorem about something that is not always there. */
   readonly wanted?: Wanted;
-  readonly given: Given;
+  readonly given: fc.Arbitrary<History>;
   /** Histories that are played beside, for a theorem that speaks of more than one. */
   readonly beside?: (history: History) => readonly History[];
   /** What is wrong with a run; undefined when nothing is.
@@ -69,12 +68,19 @@ export interface CheckOptions {
 /** Checks a theorem over random histories of a core.
  *  @example
  *  const oneFate = theorems.find(({ name }) => name === 'every message has one fate')!;
- *  const { runs, failure } = check(oneFate, { runs: 10, seed: 1 });
+ *  const { runs, failure } = await check(oneFate, { runs: 10, seed: 1 });
  *  runs; // 10
  *  failure; // undefined */
-export function check(stated: Theorem<AnyArbitrary<History>>, options: CheckOptions): Verdict {
+export function check(theorem: Theorem, options: CheckOptions): Promise<Verdict> {
+  const get = (): never => {
+    throw new TypeError('check answers with a promise. Await it.');
+  };
+  // In JavaScript, a promise that nobody awaits has no `failure`, and every theorem would seem to hold.
+  return Object.defineProperty(verdictOf(theorem, options), 'failure', { get });
+}
+
+async function verdictOf(theorem: Theorem, options: CheckOptions): Promise<Verdict> {
   const { runs, seed, path, makeCore, progress } = options;
-  const theorem = stated as Theorem;
   let premises = 0;
   let played = 0;
   /** Shrinking comes to the same history again and again. Empty until it begins. */
@@ -89,7 +95,8 @@ export function check(stated: Theorem<AnyArbitrary<History>>, options: CheckOpti
     if (fault !== undefined || tried.size > 0) tried.set(key, fault);
     return fault;
   };
-  const outcome = fc.check(fc.property(theorem.given, (history) => faultOf(history) === undefined), { numRuns: runs, seed, ...(path === undefined ? {} : { path }) });
+  const holds = fc.property(theorem.given, (history) => faultOf(history) === undefined);
+  const outcome = await runProperty(holds, { numRuns: runs, seed, ...(path === undefined ? {} : { path }) });
   const [found] = outcome.counterexample ?? [];
   if (found === undefined) return { theorem, runs: outcome.numRuns, premises, failure: undefined };
   // What fast-check leaves may still have an act to spare.

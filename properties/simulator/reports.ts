@@ -31,6 +31,6 @@ export class Reports {
   }
 
   get waiting(): WaitingMessage[] {
-    return [...this.#cores.values()].flatMap((core) => [...(core.waitingMessages?.() ?? [])]);
+    return [...this.#cores.values()].flatMap((core) => [...core.waitingMessages()]);
   }
 }

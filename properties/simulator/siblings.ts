@@ -35,8 +35,7 @@ export class SharedProcess implements Siblings {
 
   drained(domain: string): Promise<void> {
     const { server } = this.worldOf().sites[0] as Site;
-    const barriers = this.#barriers.get(server) ?? new Barriers(DOMAINS.length);
-    this.#barriers.set(server, barriers);
+    const barriers = this.#barriers.getOrInsertComputed(server, () => new Barriers(DOMAINS.length));
     return barriers.reach('drained', domain);
   }
 

@@ -4,7 +4,6 @@ import type { Element } from 'ltx';
 import { stepSubscription } from '../../machines/account/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
 import type { Transition } from '../../src/core/kernel/observer.ts';
-import type { FullStore } from '../../src/core/store/operations.ts';
 import type { Credentials, RosterRecord, Store } from '../../src/core/store/store.ts';
 import { scramKeys } from '../../src/runtime/sasl/credentials.ts';
 import type { Credential } from './specification/log.ts';
@@ -73,7 +72,7 @@ export const credentials: Credentials = {
 /** What is put around the real parts, to watch them or to make them wrong. */
 export interface Wrappers {
   readonly wrapCore?: CoreWrapper;
-  readonly wrapStore?: (store: FullStore) => FullStore;
+  readonly wrapStore?: (store: Store) => Store;
   /** What an embedding program adds to each server. */
   readonly extensions?: ServerParts['extensions'];
   /** Those of each server's gateway (XEP-0356). */
@@ -186,7 +185,6 @@ export class World implements DeviceHost {
         sizes: settings.sizes,
         guardsLogins: settings.guardsLogins,
         disk,
-        ownStore,
         extensions,
         siblings: wrappers.siblings,
         onRunning: () => this.failures.noteRunning(domain, loop.now),

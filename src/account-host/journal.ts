@@ -19,6 +19,8 @@ export interface Seen {
   readonly resource: string;
   readonly room?: string;
   readonly nick?: string | undefined;
+  /** The stanza host has failed to pass on the goodbye to `room`, which is all that is owed. */
+  readonly isGone?: true;
 }
 
 export interface SavedMessage {

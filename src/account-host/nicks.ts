@@ -9,7 +9,7 @@ const nicks = new WeakMap<SessionRecord, Map<string, string>>();
 export const nickOf = (session: SessionRecord, room: string): string | undefined => nicks.get(session)?.get(room);
 
 export function setNick(session: SessionRecord, room: string, nick: string): void {
-  nicks.set(session, (nicks.get(session) ?? new Map<string, string>()).set(room, nick));
+  nicks.getOrInsertComputed(session, () => new Map()).set(room, nick);
 }
 
 /** Forgets a nick once neither the session nor the room owes a goodbye. */

@@ -1,5 +1,6 @@
 /** What `stop` waits for beside rooms and the store: acknowledgements and returned messages before the sessions end,
  *  and sockets afterwards. Each wait is bounded. Spec: XEP-0198 §4, DESIGN D5, D7. @module */
+import { isDoneWithin } from '../support/deadline.ts';
 import type { Shared, User } from './user.ts';
 
 interface Host extends Pick<Shared, 'clock' | 'initial' | 'isClosed' | 'options'> {
@@ -44,15 +45,15 @@ export class Stopping {
 
   async awaitSockets(): Promise<void> {
     const { closeRoute } = this.#open;
-    if (closeRoute.size > 0) await this.#within(this.#drainTimeout, Promise.all(closeRoute));
+    if (closeRoute.size > 0) await isDoneWithin(this.#host.clock, this.#drainTimeout, Promise.all(closeRoute));
   }
 
   async #prepare(users: readonly User[], ackTimeout: number): Promise<void> {
     const acks = users.map((user) => new Promise<void>((done) => this.#awaited.set(user, done)));
-    if (acks.length > 0) await this.#within(ackTimeout, Promise.all(acks));
+    if (acks.length > 0) await isDoneWithin(this.#host.clock, ackTimeout, Promise.all(acks));
     this.#awaited.clear();
     // The first `drainTimeout` may go to rooms, since a session lets go of its messages only when its route closes.
-    await this.#within(2 * this.#drainTimeout, this.#returnUnsafe());
+    await isDoneWithin(this.#host.clock, 2 * this.#drainTimeout, this.#returnUnsafe());
   }
 
   /** A replaced process returns these messages, and can't store the errors. So their senders' sessions end last. */
@@ -77,12 +78,5 @@ export class Stopping {
 
   get #drainTimeout(): number {
     return this.#host.initial.settings.drainTimeout;
-  }
-
-  async #within(delayMs: number, work: PromiseLike<unknown>): Promise<void> {
-    const { clock } = this.#host;
-    let timer: unknown;
-    await Promise.race([work, new Promise<void>((done) => (timer = clock.setTimeout(done, delayMs)))]);
-    clock.clearTimeout(timer);
   }
 }

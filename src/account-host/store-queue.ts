@@ -5,7 +5,7 @@ import type { CallLimit } from './call-limit.ts';
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 5_000;
-/** Without a `storeTimeout`, a call is only reported after this time. */
+/** With an infinite `storeTimeout`, a call is only reported after this time. */
 const OVERDUE_MS = 30_000;
 
 export interface StoreCall<Result = unknown> {

@@ -62,10 +62,6 @@ export interface StreamManagement {
   resume(h: string | undefined, attach: () => unknown): boolean;
   /** Carries out these two effects. */
   perform(effect: 'requestAck' | 'deliverQueue'): void;
-}
-
-/** What `createStreamManagement` returns. It is a type of its own, since a program may implement `StreamManagement`. */
-export interface StreamManagementHost extends StreamManagement {
   /** Takes the `id` of each iq result or error that the client sends to the server. A client whose count falls short
    *  is pinged, and gets further messages when it has answered. */
   receiveAnswer(id: string | undefined): void;

@@ -37,11 +37,14 @@ export const pingXml = (domain: string | undefined, id: string): string =>
 export const isAnswer = (xml: string): boolean =>
   /^<iq(?:\s+[^\s=>]+=(?:"[^"]*"|'[^']*'))*?\s+type=["'](?:result|error)["']/.test(xml);
 
-/** Adds a delay stamp as the last child of a message.
+const carbonStart = /^<message[^>]*><(?:sent|received) xmlns="urn:xmpp:carbons:2"><forwarded[^>]*>/;
+
+/** Adds a delay stamp as the last child of a message. A carbon also gets it beside the forwarded message, since clients
+ *  differ in where they look.
  *  @param at in milliseconds since the epoch */
 export function withDelay(xml: string, domain: string | undefined, at: number): string {
   const delay = `<delay xmlns="urn:xmpp:delay"${fromOf(domain)} stamp="${new Date(at).toISOString()}"/>`;
   const end = xml.lastIndexOf('</');
   if (end === -1) return `${xml.slice(0, xml.lastIndexOf('/>'))}>${delay}</message>`;
-  return xml.slice(0, end) + delay + xml.slice(end);
+  return xml.slice(0, end).replace(carbonStart, (start) => start + delay) + delay + xml.slice(end);
 }

@@ -22,8 +22,6 @@ const isPublished = (file: string): boolean => !file.startsWith('src/build/');
 /** Read at run time, and not imported. */
 const isAsset = (file: string): boolean =>
   /^src\/(inspector|console)\/page\//.test(file) && !file.endsWith('tsconfig.json');
-/** Declarations of packages that have none, which TypeScript does not copy. */
-const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
 /** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */
 const isRoot = (file: string): boolean =>
   file.endsWith('.ts') && (!file.startsWith('properties/') || /^properties\/(guarantees\/)?index\.ts$/.test(file));
@@ -40,16 +38,15 @@ export function build(out = dist): void {
   const [files, made] = [filesIn(folders).filter(isPublished), digest()];
   rmSync(out, { recursive: true, force: true });
   compile(files.filter(isRoot).map((file) => join(root, file)), out);
-  for (const file of files.filter((name) => isAmbient(name) || (isAsset(name) && /\.[a-z]+$/.test(name)))) cpSync(join(root, file), join(out, file));
+  for (const file of files.filter((name) => isAsset(name) && /\.[a-z]+$/.test(name)))
+    cpSync(join(root, file), join(out, file));
   // A package has the expressions in place of the code that derives them.
   const derived = `const all = ${expressions};\nexport const checkMachines = () => all;\n`;
   writeFileSync(join(out, 'src/machine-formats/source/derived.js'), derived);
-  // Configuration files of 0.3.0 and before name the schema at this place.
-  cpSync(join(out, 'src/config/config.schema.json'), join(out, 'src/cli/config.schema.json'));
   const built = readdirSync(out, { recursive: true, encoding: 'utf8' })
     .map((name) => join(out, name).replaceAll(sep, '/'));
   const declarations = built.filter((file) => file.endsWith('.d.ts'));
-  for (const file of declarations) change(file, (text) => widenTags(nameModules(text)));
+  for (const file of declarations) change(file, nameModules);
   const needed = publicDeclarations(out);
   for (const file of declarations) if (!needed.has(normalize(file))) rmSync(file);
   const play = execFileSync(process.execPath, [join(import.meta.dirname, 'play.ts')], { maxBuffer: 2 ** 24 });
@@ -77,7 +74,7 @@ export function compile(files: readonly string[], out: string): void {
 /** Programs serve the folder of `waystate/machines` to browsers, so it must have all that the entry point imports. */
 function moveHub(out: string): void {
   const moved = (file: string): string =>
-    file.replace(/^src\/(?=hub\/|account-host\/|store-wrappers\.)/, 'machines/');
+    file.replace(/^src\/(?=hub\/|account-host\/|support\/deadline\.)/, 'machines/');
   for (const file of globSync('**/*.{js,ts}', { cwd: out }).map((name) => name.replaceAll(sep, '/'))) {
     const redirected = (target: string): string =>
       posix.relative(dirname(moved(file)), moved(posix.join(file, '..', target))).replace(/^(?!\.)/, './');
@@ -88,30 +85,22 @@ function moveHub(out: string): void {
   for (const folder of ['src/hub', 'src/account-host']) rmSync(join(out, folder), { recursive: true });
 }
 
-/** The declaration files that the entry points lead to. `exports` lets no program import the others. */
+/** The declaration files that the entry points lead to. No program needs the others. */
 export function publicDeclarations(out: string, exported = Object.values(packageFile.exports)): ReadonlySet<string> {
   const entries = exported.flatMap((entry) => (typeof entry === 'string' ? [] : entry.types));
   const reached = new Set(entries.map((file) => join(out, file.replace('./dist/', ''))));
   for (const file of reached) {
-    const { importedFiles, referencedFiles } = ts.preProcessFile(readFileSync(file, 'utf8'));
+    const { importedFiles } = ts.preProcessFile(readFileSync(file, 'utf8'));
     const modules = importedFiles.map(({ fileName }) => fileName).filter((name) => /^\..*\.js$/.test(name));
     for (const name of modules) reached.add(join(dirname(file), name.replace(/\.js$/, '.d.ts')));
-    for (const { fileName } of referencedFiles) reached.add(join(dirname(file), fileName));
   }
   return reached;
 }
 
-/** Declarations name the modules that are there, and the ambient ones beside them: TypeScript rewrites neither. */
+/** Declarations name the modules that are there: TypeScript doesn't rewrite their endings. */
 export function nameModules(text: string): string {
-  return text
-    .replaceAll(/(from |import\(|import )(['"])(\.{1,2}\/[^'"]+)\.ts\2/g, '$1$2$3.js$2')
-    .replaceAll(/(<reference path=")[^"]*\/src\/(\w+\.d\.ts)" preserve="true"/g, '$1../$2"');
+  return text.replaceAll(/(from |import\(|import )(['"])(\.{1,2}\/[^'"]+)\.ts\2/g, '$1$2$3.js$2');
 }
-
-/** A released program may pass any string to `hasTag`, so only the sources have the tags' narrow types. In the type of
- *  a machine or a snapshot, they stand before its input or output. */
-export const widenTags = (text: string): string =>
-  text.replaceAll(/(\w+Tag|"\w+"( \| "\w+")*)(?=, import\("xstate"\)\.NonReducibleUnknown)/g, 'string');
 
 export function change(file: string, by: (text: string) => string): void {
   writeFileSync(file, by(readFileSync(file, 'utf8')));

@@ -11,7 +11,7 @@ import packageFile from '../../package.json' with { type: 'json' };
 const guard = `if (typeof __dirname === 'string' && !__dirname.includes('node_modules')) {
   const load = process.getBuiltinModule('node:module').createRequire(__filename);
   if (load('node:fs').existsSync(__dirname + '/../src/build/node-entries.ts'))
-    load('./src/server/processes/built.js').warnIfOutdated('npx node --conditions=waystate-source FILE');
+    load('./src/server/processes/built.js').warnIfOutdated('node --conditions=waystate-source FILE');
 }
 `;
 

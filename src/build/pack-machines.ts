@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkMachines } from '../machine-formats/source/derived.ts';
 import whole from '../../package.json' with { type: 'json' };
-import { change, compile, nameModules, publicDeclarations, widenTags } from './build.ts';
+import { change, compile, nameModules, publicDeclarations } from './build.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -26,6 +26,7 @@ const manifest = {
   sideEffects: false,
   exports: {
     ...Object.fromEntries(entries.map(([name, entry]) => [name, { types: entry.types, default: entry.default }])),
+    './declarations/*': whole.exports['./declarations/*'],
     './package.json': './package.json',
   },
   engines: whole.engines,
@@ -50,18 +51,20 @@ function assemble(folder: string): void {
   const sources = entries.map(([, entry]) => join(root, entry['waystate-source']));
   compile(sources, join(folder, 'dist'));
   const declarations = globSync('**/*.d.ts', { cwd: folder }).map((name) => join(folder, name));
-  for (const file of declarations) change(file, (text) => renamed(widenTags(nameModules(text))));
+  for (const file of declarations) change(file, (text) => renamed(nameModules(text)));
   const needed = publicDeclarations(
     join(folder, 'dist'),
     entries.map(([, entry]) => entry),
   );
   for (const file of declarations) if (!needed.has(file)) rmSync(file);
   for (const name of globSync('dist/**/*.{js,ts}', { cwd: folder })) change(join(folder, name), withTabs);
+  const features = globSync('examples/host-features/*.ts', { cwd: join(root, 'docs') });
   const copies = {
     LICENSE: 'LICENSE',
     'README.md': 'machines/README.md',
     'examples/xmpp-server.ts': 'docs/examples/xmpp-server.ts',
     'examples/node-xmpp-server.js': 'docs/examples/node-xmpp-server.js',
+    ...Object.fromEntries(features.map((name) => [name, `docs/${name}`])),
   };
   for (const [name, source] of Object.entries(copies)) {
     cpSync(join(root, source), join(folder, name));

@@ -3,17 +3,14 @@
  *  itself. Not here: what counts as built (src/server/processes/built.ts). @module */
 const built = (file) => import(`../../dist/src/${file}`);
 const [, , command] = process.argv;
+// SIGHUP would end a server that is still loading, as in src/cli/main.ts.
+if (command === 'serve') process.on('SIGHUP', () => {});
 
 const isBuilt =
   command === 'serve'
   && (await built('server/processes/built.js')
     .then((module) => module.isBuilt())
     .catch(() => false));
-if (!isBuilt && !process.features.typescript) {
-  console.error(`waystate: This Node (${process.versions.node}) can't run the TypeScript sources.`);
-  console.error('Run "npm ci --ignore-scripts=false", which installs Node 26 here.');
-  process.exit(1);
-}
 if (!isBuilt) await import('./load-machines.ts');
 if (!isBuilt && (command === 'serve' || command === 'inspect') && !process.argv.includes('--help')) {
   // Only the inspector needs these files. The command itself says why a machine is refused.

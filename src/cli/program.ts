@@ -1,5 +1,5 @@
 /** The command line: it puts the commands together, and has those of the server itself. Not here: the others (syntax/),
- *  which Node runs it (main.ts). @module */
+ *  the flags of Node (main.ts). @module */
 import { fileURLToPath } from 'node:url';
 import { Command, CommanderError } from 'commander';
 import { UnsupportedMachineError } from '../machine-formats/source/refusal.ts';
@@ -117,9 +117,14 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
 async function serveWithPlugins(...parameters: Parameters<typeof serveConfig>): Promise<Outcome> {
   const url = import.meta.url;
   const file = isSource ? url : new URL('../../bundle/program.js', url).href;
+  // The configuration has been read, so a SIGHUP during these imports is repeated once the server listens for it.
+  let isReloadDue = false;
+  process.once('SIGHUP', () => (isReloadDue = true));
   const shared = (await import(/* @vite-ignore */ file)) as { readonly serveConfig: typeof serveConfig };
   (await import('../cluster/workers/child.ts')).forkFrom(fileURLToPath(url.replace(/program(?=\.\w+$)/, 'main')));
-  const outcome = await shared.serveConfig(...parameters);
+  const serving = shared.serveConfig(...parameters);
+  if (isReloadDue) process.emit('SIGHUP', 'SIGHUP');
+  const outcome = await serving;
   // A plugin's timers and connections would keep the process alive. The delay lets the last output leave.
   setTimeout(() => process.exit(), 500).unref();
   return outcome;

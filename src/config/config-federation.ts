@@ -1,7 +1,6 @@
 /** The part of the configuration that is about other domains: rooms, components, other servers. What follows
  *  from what was left out, and what contradicts what. @module */
 import { isIP } from 'node:net';
-import type { RoomsConfig } from '../core/config/config.ts';
 import { prepareDomainpart } from '../core/stanzas/jid.ts';
 import { isLoopback } from '../runtime/address.ts';
 import { conflict } from './config-check.ts';
@@ -24,10 +23,7 @@ export interface WrittenDomains {
  *  @param written everything laid together, the domain prepared
  *  @throws ConfigError `config-conflict` */
 export function otherDomains(written: WrittenDomains, sources: readonly ConfigSource[]): OtherDomains {
-  // A limit that an operator has set holds for all rooms, also if it equals the default.
-  const givenRooms = sources.map(({ value }) => value['rooms'] as Partial<RoomsConfig> | undefined);
-  const hasLimit = givenRooms.some((given) => given?.limits?.rooms !== undefined);
-  const rooms = { ...(hasLimit && { countServerRooms: true }), ...written.rooms, domain: roomsDomain(written) };
+  const rooms = { ...written.rooms, domain: roomsDomain(written) };
   const components = written.components.map((component) => ({ ...component, domain: prepared(component.domain) }));
   const { s2s } = written;
   const targets = new Map(Object.entries(s2s.targets).flatMap(([domain, target]) => {

@@ -20,11 +20,11 @@ export function checkPrivileges({ components }: Config, sources: readonly Config
 /** The key `transferProxy`, with the domain of a proxy that is on.
  *  @throws ConfigError `config-conflict` */
 export function transferProxyOf(config: Config, sources: readonly ConfigSource[]): Pick<Config, 'transferProxy'> {
-  const { transferProxy: proxy = {}, domain, rooms, pubsub, files, components, nodes } = config;
+  const { transferProxy: proxy, domain, rooms, pubsub, files, components, nodes } = config;
   const setting = (key: string): ConfigSource | undefined =>
     sources.findLast(({ value }) => (value['transferProxy'] as JsonObject | undefined)?.[key] !== undefined);
   const source = setting('port');
-  if (source === undefined || proxy.port === false) return {};
+  if (source === undefined || proxy.port === false) return { transferProxy: proxy };
   const port = ['transferProxy', 'port'];
   if (nodes !== undefined && proxy.address === undefined)
     conflict(source, port, 'needs transferProxy.address on a node', 'Set it to the address of this node alone.');

@@ -73,7 +73,7 @@ type DefaultsOf<Node> = Node extends { readonly default: infer Value }
     : never;
 type Defaulted = { readonly default: unknown } | { readonly properties: unknown };
 
-/** The default of each key, for code that reads an optional member of `Config`: `defaults.auth.tokenDays`. Its
+/** The default of each key, such as `defaults.auth.tokenDays`. Its
  *  type is left out of the published declarations, which would otherwise import the JSON file.
  *  @internal */
 export const defaults = defaultsOf(configSchema) as DefaultsOf<typeof schema>;

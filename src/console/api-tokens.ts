@@ -9,7 +9,7 @@ import type { ItemRecord } from '../core/store/node-operations.ts';
 import { ServerList } from '../core/store/server-list.ts';
 import type { Store } from '../core/store/store.ts';
 import { serialize } from '../core/xml/writer.ts';
-import { scopesOf, type Scope } from './scopes.ts';
+import type { Scope } from './scopes.ts';
 
 export const maxTokens = 200;
 
@@ -40,14 +40,8 @@ function hashesOf(token: string): Pick<ApiToken, 'id' | 'digest'> {
 export class ApiTokens {
   readonly #items: ServerList;
 
-  private constructor(items: ServerList) {
-    this.#items = items;
-  }
-
-  /** The tokens of a domain; undefined for a program's own store that keeps no nodes. */
-  static of(store: Store, domain: string): ApiTokens | undefined {
-    const items = ServerList.of(store, domain, node, most);
-    return items && new ApiTokens(items);
+  constructor(store: Store, domain: string) {
+    this.#items = new ServerList(store, domain, node, most);
   }
 
   /** Makes a token. Its prefix lets scanners recognize one that has leaked. */
@@ -60,11 +54,7 @@ export class ApiTokens {
 
   /** Stores a token, or replaces the one with its id. */
   async write({ id, digest, name, by, at, grant, scopes }: ApiToken): Promise<void> {
-    // A node of an earlier release takes every token for an administrator's, so it must not recognize another.
-    const proof = scopesOf({ scopes }).includes('admin') ? { digest } : { scopedDigest: digest };
-    const xml = serialize(
-      new Element('token', { xmlns: node, ...proof, scopes: scopes?.join(' '), name, by, ...grant }),
-    );
+    const xml = serialize(new Element('token', { xmlns: node, digest, scopes: scopes?.join(' '), name, by, ...grant }));
     await this.#items.write({ id, at, xml });
   }
 
@@ -84,6 +74,7 @@ export class ApiTokens {
 }
 
 function tokenIn({ id, at, xml }: ItemRecord): ApiToken {
+  // A stored token without the scope `admin` may have `scopedDigest` in place of `digest`.
   const { scopedDigest = '', digest = scopedDigest, scopes, name = '', by = '', ...rest } = parse(xml).attrs;
   const { account, password = '', lockout = '', generation } = rest;
   const grant = account === undefined ? undefined : { account: account as BareJid, password, lockout, generation };

@@ -10,14 +10,14 @@ import { Sessions } from './sessions.ts';
 
 export class Callers {
   readonly #host: ConsoleHost;
-  readonly #tokens: ApiTokens | undefined;
+  readonly #tokens: ApiTokens;
   readonly #sessions = new Sessions();
   readonly #cookie: { readonly name: string; readonly attributes: string };
 
   /** @param origin the console's own */
   constructor(host: ConsoleHost, { protocol, port }: URL) {
     this.#host = host;
-    this.#tokens = ApiTokens.of(host.store, host.domain);
+    this.#tokens = new ApiTokens(host.store, host.domain);
     // Cookies ignore ports, so two consoles on one host need two names. With the prefix, a browser takes the cookie
     // neither from a sibling domain nor over plain HTTP.
     const name = `waystate-console${port === '' ? '' : `-${port}`}`;
@@ -64,7 +64,7 @@ export class Callers {
   }
 
   async #byToken(token: string, address: string): Promise<Caller> {
-    const found = this.#tokens && (await this.#host.awaitStore(this.#tokens.find(token), true));
+    const found = await this.#host.awaitStore(this.#tokens.find(token), true);
     if (found !== undefined && (await this.#isInForce(found.grant)))
       return { by: `token ${found.name}`, tokenId: found.id, grant: found.grant, scopes: found.scopes };
     // A token can't be guessed, so the failure is logged like any other, but delays nothing.

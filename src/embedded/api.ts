@@ -22,7 +22,7 @@ export function apiOf(parts: OperatedServer & Pick<Listened, 'hearsRemoval'>, ad
   const config = parts.config();
   const { domain } = config;
   const { calls, engine, log } = parts;
-  const observe: SharedApi['observe'] = (observer) => engine.driven.core.observe?.(observer) ?? (() => {});
+  const observe: SharedApi['observe'] = (observer) => engine.driven.core.observe(observer);
   // An observer runs within a step of the core, which its error would break off.
   const guarded = (hook: string, method: (seen: unknown) => unknown) => async (seen: unknown) => {
     try {

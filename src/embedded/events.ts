@@ -2,7 +2,6 @@
  *  nobody. @module */
 import { chatEventTypes, type ChatEvent, type ChatEventType } from '../core/application/chat-event.ts';
 import type { Fate, Observer } from '../core/kernel/observer.ts';
-import { keepsArchives } from '../core/store/archive-operations.ts';
 import { pack, unpack } from '../core/xml/packed.ts';
 import type { Log } from '../runtime/log.ts';
 import { onNewAccount } from '../runtime/new-accounts.ts';
@@ -52,7 +51,7 @@ const chatObserver =
       onEvent(event) {
         if (event.type !== type) return;
         const copy = JSON.parse(JSON.stringify(event)) as ChatEvent;
-        if (!hasClaim(copy) || secret === undefined || !keepsArchives(store)) return emit(copy);
+        if (!hasClaim(copy) || secret === undefined) return emit(copy);
         // If the store fails, the listener gets the claim as such.
         emit((lastEdit = lastEdit.then(() => checkedEvent({ store, secret }, copy)).catch(() => copy)));
       },

@@ -4,14 +4,21 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { Server as TlsServer } from 'node:tls';
 import type { SharedHttp } from '../server/data/files.ts';
-import { declineUpgrade } from '../runtime/listeners/declined-upgrade.ts';
+import { defaultPath, isWebSocketAt } from '../runtime/listeners/http-door.ts';
 import type { RunningServer } from '../runtime/server.ts';
 import { refuseOption } from './options.ts';
 
 type Upgrade = [request: IncomingMessage, socket: Duplex, head: Buffer];
 
-/** The listeners for upgrades that are not the program's. */
-const ownListeners = new WeakSet<object>();
+/** Node keeps the option of this name as a property, and reads it for each request. */
+type Upgrading = Server & { shouldUpgradeCallback: (request: IncomingMessage) => boolean };
+
+const hasProgramListener = (http: Server): boolean => http.listeners('upgrade').some((each) => each !== onUpgrade);
+
+/** Node reports upgrades only while somebody listens. */
+function onUpgrade(this: Server, _request: IncomingMessage, socket: Duplex): void {
+  if (!hasProgramListener(this)) socket.destroy();
+}
 
 /** The HTTP servers of XMPP servers that start or run. */
 const reserved = new WeakSet<Server>();
@@ -51,21 +58,20 @@ export function attach(http: Server, server: Pick<RunningServer, 'answer' | 'upg
   };
   const wrapped = (event: string, ...args: unknown[]): boolean =>
     (isAttached && takes(event, args)) || emit(event, ...args);
-  // Node reports upgrades only while somebody listens. Where the program doesn't, they stay ordinary requests for it.
-  const onUpgrade = (...upgrade: Upgrade): void => {
-    const listeners = http.listeners('upgrade');
-    if (listeners[0] !== onUpgrade || !listeners.every((each) => ownListeners.has(each))) return;
-    declineUpgrade(...upgrade, (request, response, proceed) => {
-      proceed?.();
-      return http.emit('request', request, response);
-    });
+  const upgrading = http as Upgrading;
+  const programWants = upgrading.shouldUpgradeCallback;
+  const shouldUpgradeCallback = (request: IncomingMessage): boolean => {
+    if (!isAttached) return programWants.call(http, request);
+    if (isWebSocketAt(defaultPath, request)) return true;
+    // Clients offer HTTP/2 with any request, also with ours, and this server can't speak it (RFC 9110 §7.8).
+    return request.headers.upgrade !== 'h2c' && hasProgramListener(http) && programWants.call(http, request);
   };
-  ownListeners.add(onUpgrade);
-  Object.assign(http.on('upgrade', onUpgrade), { emit: wrapped });
+  Object.assign(http.on('upgrade', onUpgrade), { emit: wrapped, shouldUpgradeCallback });
   return () => {
     isAttached = false;
     http.off('upgrade', onUpgrade);
     // Another wrapper may have come on top, and still calls this one.
+    if (upgrading.shouldUpgradeCallback === shouldUpgradeCallback) upgrading.shouldUpgradeCallback = programWants;
     if (Object.getOwnPropertyDescriptor(http, 'emit')?.value !== wrapped) return;
     if (former === undefined) Reflect.deleteProperty(http, 'emit');
     else Object.defineProperty(http, 'emit', former);

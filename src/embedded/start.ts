@@ -2,7 +2,7 @@
  *  @module */
 import type { Config } from '../config/config.ts';
 import type { ServerSettings } from '../config/settings.ts';
-import type { AsyncExtension } from '../core/kernel/async-extension.ts';
+import { requireContract } from '../core/store/contract.ts';
 import { loadCounterexamples } from '../counterexamples/load.ts';
 import { explainError } from '../server/data/server-error.ts';
 import { cleanUp } from '../server/cleanup.ts';
@@ -38,8 +38,9 @@ interface Started {
 /** One for all servers of the process, so that their lines don't mix. */
 let standardError: LogFile | undefined;
 
-export async function start(options: EmbeddedServerOptions<AsyncExtension>): Promise<EmbeddedServer> {
-  const { own, settings } = splitOptions(options);
+export async function start(options: EmbeddedServerOptions): Promise<EmbeddedServer> {
+  const { own: given, settings } = splitOptions(options);
+  const own = { ...given, store: given.store && (await requireContract(given.store)) };
   const warnings: string[] = [];
   const config = configOf(settings, own, (sentence) => warnings.push(sentence));
   const { log, setLevel } =

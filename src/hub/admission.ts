@@ -47,8 +47,7 @@ export class Admission {
    *  wait in a room whose name she has guessed.
    *  @param join is called at once, and awaits `cleared` in the user's turn */
   async fill(name: string, room: string, join: (cleared: Promise<void> | undefined) => Promise<void>): Promise<void> {
-    const filling = this.#filling.get(room) ?? { count: 0, cleared: this.#clear(room, name) };
-    this.#filling.set(room, filling);
+    const filling = this.#filling.getOrInsertComputed(room, () => ({ count: 0, cleared: this.#clear(room, name) }));
     filling.count += 1;
     // A join that is refused before it waits leaves nobody to hear of a failure.
     filling.cleared?.catch(() => {});

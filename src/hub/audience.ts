@@ -13,13 +13,10 @@ const presenceOf = ({ name, shown }: User, status = shown): string =>
 /** The topic of the statuses that everybody sees. */
 const EVERYBODY = '';
 
-/** A connection whose session has ended has had its last changes.
- *  @param takesBatches tells only the clients that do, or only those that don't */
-function tell(user: User | undefined, text: string, takesBatches?: boolean): void {
-  for (const { channel, lifecycle } of user?.connections ?? []) {
-    const isMeant = takesBatches === undefined || takesBatches === channel?.takesBatches;
-    if (isMeant && lifecycle.stateOf('route').hasTag('open')) channel?.write(text);
-  }
+/** A connection whose session has ended has had its last changes. */
+function tell(user: User | undefined, text: string): void {
+  for (const { channel, lifecycle } of user?.connections ?? [])
+    if (lifecycle.stateOf('route').hasTag('open')) channel?.write(text);
 }
 
 /** What the program has decided about who sees whom. The functions must not throw. */
@@ -31,8 +28,6 @@ export interface Visibility {
 }
 
 export class Audience {
-  /** A client that takes no batches has connected. Until then, a change in a batch needs no look at its listeners. */
-  hasOlderClients = false;
   readonly #users: Users;
   readonly #members: Members;
   readonly #contactsOf: Visibility['contactsOf'];
@@ -52,11 +47,11 @@ export class Audience {
     this.#joins = new Batches(clock, (room, changes) => {
       const who = (type: string): string[] => changes.flatMap(([user, change]) => (change === type ? user : []));
       const text = frameOf({ type: 'members', room, joined: who('joined'), left: who('left') });
-      for (const name of members.of(room)) tell(users.byName.get(name), text, true);
+      for (const name of members.of(room)) tell(users.byName.get(name), text);
     });
     this.#statuses = new Batches(clock, (_, changes) => {
       const text = frameOf({ type: 'statuses', presence: changes.map(([user, shown]) => [user, JSON.parse(shown)]) });
-      for (const user of users.byName.values()) tell(user, text, true);
+      for (const user of users.byName.values()) tell(user, text);
     });
   }
 
@@ -94,9 +89,7 @@ export class Audience {
     const { byName } = this.#users;
     if (this.#contactsOf !== undefined || !this.#statuses.add(EVERYBODY, byName.size, user.name, shown))
       return this.#show(user, this.#contactsInMemory(user), () => true);
-    const text = presenceOf(user);
-    tell(user, text, true);
-    if (this.hasOlderClients) for (const other of byName.values()) tell(other, text, false);
+    tell(user, presenceOf(user));
   }
 
   /** Asks for a user's contacts again, and tells both sides of each change. */
@@ -121,11 +114,11 @@ export class Audience {
     if (!user.isConnected) return;
     if (!user.isHidden) this.#tellOthers(user, 'joined', room);
     const joined = this.#membersSeenBy(user, room);
-    const isBatch = joined.length > SMALL_AUDIENCE;
-    if (isBatch) tell(user, frameOf({ type: 'members', room, joined, left: [] }), true);
-    for (const member of isBatch && !this.hasOlderClients ? [] : joined)
-      if (member !== user.name)
-        tell(user, frameOf({ type: 'joined', room, user: member }), isBatch ? false : undefined);
+    if (joined.length > SMALL_AUDIENCE) tell(user, frameOf({ type: 'members', room, joined, left: [] }));
+    else {
+      const others = joined.filter((member) => member !== user.name);
+      for (const member of others) tell(user, frameOf({ type: 'joined', room, user: member }));
+    }
     tell(user, frameOf({ type: 'joined', room, user: user.name }));
   }
 
@@ -194,10 +187,8 @@ export class Audience {
     const [members, shown] = [this.#members.of(room), this.#shown.get(room)];
     shown?.[type === 'joined' ? 'add' : 'delete'](name);
     if (shown?.size === 0) this.#shown.delete(room);
-    const isBatch = this.#joins.add(room, members.size, name, type);
-    if (isBatch && !this.hasOlderClients) return;
+    if (this.#joins.add(room, members.size, name, type)) return;
     const text = frameOf({ type, room, user: name });
-    for (const member of members)
-      if (member !== name) tell(this.#users.byName.get(member), text, isBatch ? false : undefined);
+    for (const member of members) if (member !== name) tell(this.#users.byName.get(member), text);
   }
 }

@@ -9,7 +9,7 @@ import { createView } from './client/view.ts';
 import type { HubClock } from './platform.ts';
 import type { ClientFrame, HubAddress, ServerFrame, Welcome } from './protocol.ts';
 
-export type { HubClient, HubClientError, HubClientOptions, HubEvent, HubSendOptions } from './client/api.ts';
+export type { HubClient, HubClientError, HubClientOptions, HubEvent } from './client/api.ts';
 export { createHubCaller } from './client/caller.ts';
 export type { HubCaller } from './client/caller.ts';
 
@@ -28,7 +28,7 @@ const newId = (): string => crypto.getRandomValues(new Uint32Array(3)).join('-')
 
 /** Creates a client, which connects at once.
  *  @example
- *  const hub = createHub<string>({ edition: '0.10' });
+ *  const hub = createHub<string>();
  *  const heard: string[] = [];
  *  const romeo = createHubClient<string>({
  *    // In a browser: connect: 'wss://example.org/hub'

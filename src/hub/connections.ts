@@ -41,7 +41,7 @@ export class Connections {
    *  continue the same one, the first gets its connection. */
   async greet(user: User, peer: Peer, hello: Hello): Promise<void> {
     const { users, audience, mail, nextId, emit } = this.#hub;
-    const { client, attempt, earlier = [] } = hello;
+    const { client, attempt, earlier } = hello;
     const own = user.connections.find((each) => each.client === client && isLive(each));
     const known = own ?? user.connections.find((each) => earlier.includes(each.client) && isLive(each));
     const isClosed = (): boolean => peer.state === 'closed';
@@ -82,7 +82,6 @@ export class Connections {
     const { members, mail, audience, terms } = this.#hub;
     const { id, user } = connection;
     const missed = user.state?.missed?.filter((room) => members.has(user.name, room));
-    if (!peer.takesBatches) audience.hasOlderClients = true;
     connection.channel = peer;
     peer.connection = connection;
     peer.missed = user.state?.missed;

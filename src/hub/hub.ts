@@ -18,10 +18,10 @@ type RequestName = 'send' | 'setStatus' | 'join' | 'leave' | 'removeUser';
  *  back.
  *  @throws RangeError if an option is out of range, or `restore` is not a snapshot
  *  @example
- *  const hub = createHub<string, 'online' | 'away'>({ edition: '0.10', defaultStatus: 'online' });
+ *  const hub = createHub<string, 'online' | 'away'>({ defaultStatus: 'online' });
  *  // Romeo is offline: the message waits in the store, and survives a restart in the snapshot.
  *  await hub.send({ user: 'romeo' }, 'Wherefore art thou?');
- *  const next = createHub<string, 'online' | 'away'>({ edition: '0.10', restore: await hub.stop() });
+ *  const next = createHub<string, 'online' | 'away'>({ restore: await hub.stop() });
  *  next.statusOf('romeo'); // null */
 export function createHub<Message = unknown, Status = string, Calls = object>(
   typed: HubOptions<Message, Status, Calls> = {},

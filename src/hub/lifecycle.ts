@@ -1,6 +1,6 @@
 /** The machines of one connection outside XMPP (session, presence, route, acknowledged), joined as in `stepResource`,
- *  and the queue of messages that they govern. `createConnection` and `createHub` both build on it.
- *  Spec: DESIGN D1, D4, D5, D6; XEP-0198 §4, §5. Not here: sockets, users, stores. @module */
+ *  and the queue of messages that they govern. Spec: DESIGN D1, D4, D5, D6; XEP-0198 §4, §5.
+ *  Not here: sockets, users, stores. @module */
 import { createActor } from 'xstate';
 import type { AnyActorRef, AnyStateMachine, EventObject, InspectionEvent, Observer, StateValue } from 'xstate';
 import { fixedTimers, fixedTimersIn, timers } from '../../machines/resource/timers.ts';
@@ -49,8 +49,6 @@ export interface LifecycleSettings {
   readonly clock: Omit<HubClock, 'now'> & Partial<Pick<HubClock, 'now'>>;
   /** Milliseconds, by the names that the machines give their delays. */
   readonly delays: { readonly resumptionTimeout: number; readonly drainTimeout: number };
-  /** A written message stays in the queue until the client has counted it. */
-  readonly isAcknowledged: boolean;
   readonly inspect: Observer<InspectionEvent> | ((event: InspectionEvent) => void) | undefined;
 }
 
@@ -138,11 +136,6 @@ export class Lifecycle<Message> {
     this.#queue.push(message);
   }
 
-  /** Takes back the newest message, which must be unwritten. */
-  withdraw(): void {
-    this.#queue.pop();
-  }
-
   /** Empties the queue, and returns what it held. */
   release(): Message[] {
     this.#written = 0;
@@ -154,10 +147,6 @@ export class Lifecycle<Message> {
   writeNext(write: (message: Message) => void): boolean {
     if (this.unwritten === 0 || !this.stateOf('route').hasTag('open')) return false;
     write(this.#queue[this.#written] as Message);
-    if (!this.#settings.isAcknowledged) {
-      this.#queue.shift();
-      return true;
-    }
     // A message that is written again after a resumption was counted the first time.
     const { sent, acked } = this.#counts.context;
     if (this.#written === sent - acked) this.#counts = stepAcknowledged(this.#counts, { type: 'stanza.written' }).state;

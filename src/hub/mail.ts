@@ -185,7 +185,7 @@ export class Mail {
     if (channel === undefined) return;
     const write = ({ json, isBulk = false }: Queued): void => {
       // A queue that fills must be acknowledged at once.
-      const mayWait = isBulk && channel.takesBatches && lifecycle.queue.length < this.#hub.queueLimit / 10;
+      const mayWait = isBulk && lifecycle.queue.length < this.#hub.queueLimit / 10;
       channel.write(mayWait ? `${json.slice(0, -1)},"ackWithin":${BULK_ACK_MS}}` : json);
     };
     while (lifecycle.queue.length - lifecycle.unwritten < this.#hub.queueLimit && lifecycle.writeNext(write));

@@ -30,8 +30,8 @@ export class Members {
 
   add(user: string, room: string, isRequested: boolean): Membership {
     const membership = { isRequested };
-    this.#byRoom.set(room, (this.#byRoom.get(room) ?? new Set<string>()).add(user));
-    this.#byUser.set(user, (this.#byUser.get(user) ?? new Map<string, Membership>()).set(room, membership));
+    this.#byRoom.getOrInsertComputed(room, () => new Set()).add(user);
+    this.#byUser.getOrInsertComputed(user, () => new Map()).set(room, membership);
     return membership;
   }
 

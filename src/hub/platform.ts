@@ -1,4 +1,4 @@
-/** The defaults that `createConnection` and `createHub` take from the platform: time, ids, and where errors go. Each
+/** The defaults that `createHub` takes from the platform: time, ids, and where errors go. Each
  *  has an option that replaces it, and no machine uses them. @module */
 import { MAX_DELAY_MS } from '../../machines/resource/clock.ts';
 

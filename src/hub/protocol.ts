@@ -95,11 +95,10 @@ export interface Hello {
   /** The connection to resume, and how many of its messages the client has handled. */
   readonly connection: string | null;
   readonly received: number;
-  /** The clients that it continues, and that may have had that connection. A client that names these also counts what
-   *  it reads, and knows volatile messages; that of release 0.3.0 does none of this. */
-  readonly earlier?: readonly string[];
-  /** It reads a {@link Batch}, and `ackWithin`. */
-  readonly batches?: boolean;
+  /** The clients that it continues, and that may have had that connection. */
+  readonly earlier: readonly string[];
+  /** The client reads a {@link Batch}, and `ackWithin`. A hub refuses a hello without this, or without `earlier`. */
+  readonly batches: true;
 }
 
 /** What a client has got. */

@@ -13,6 +13,11 @@ const ID_ROOM = 100;
 /** A character has at most so many bytes in UTF-8. */
 const BYTES_PER_CHARACTER = 3;
 
+const OUTDATED = JSON.stringify({ type: 'end', refusal: 'This page is out of date. Reload it.' });
+
+/** Whether a client reads all frames of this hub. Any other would miss changes without noticing. */
+const isCurrent = ({ earlier, batches }: Partial<Hello>): boolean => earlier !== undefined && batches === true;
+
 const isId = (id: unknown): boolean => typeof id === 'string' && /^[\w-]{1,64}$/.test(id);
 
 /** The frame in a text, if it has the fields that put it in order; undefined otherwise. */
@@ -21,7 +26,7 @@ function frameIn(text: string): Frame | undefined {
   try {
     const frame = JSON.parse(text) as Frame;
     if (frame.type === 'hello') {
-      const { client, attempt, earlier = [] } = frame;
+      const { client, attempt, earlier = [] }: Partial<Hello> = frame;
       const isValid = isId(client) && Number.isSafeInteger(attempt) && earlier.length <= limits.connections;
       return isValid && earlier.every(isId) ? frame : undefined;
     }
@@ -50,7 +55,6 @@ export class Peer implements Channel {
   wanted: string | null = null;
   /** The rooms whose gaps its welcome has named, until the client has answered. */
   missed: readonly string[] | undefined;
-  takesBatches = false;
   /** It was asked for its hello, so that one may come twice. */
   isPrompted = false;
   /** Runs until its first frame. */
@@ -61,11 +65,9 @@ export class Peer implements Channel {
   allowance: number = limits.unreadLength;
   readonly #socket: HubSocket;
   readonly #owner: Owner;
-  /** Its client says how many characters it has read. */
-  #isCounting = false;
   #written = 0;
   #read = 0;
-  /** The highest number of a request, or the highest count of messages of a client that doesn't count characters. */
+  /** The highest number of a request. */
   #highest = 0;
   /** How much may be unread before the messages among it are counted again. */
   #unchecked: number = limits.unreadLength;
@@ -78,23 +80,21 @@ export class Peer implements Channel {
   }
 
   /** Takes the first frame. */
-  greet({ connection, earlier, batches }: Hello): void {
-    this.takesBatches = batches === true;
+  greet({ connection }: Hello): void {
     this.state = 'greeted';
     this.wanted = connection;
-    this.#isCounting = earlier !== undefined;
   }
 
   /** Notes what a frame says of its client. To repeat an old frame is no sign that it reads. */
   hear(frame: Frame): void {
     const isCount = frame.type === 'ack' || frame.type === 'end';
-    const highest = this.#isCounting ? 'seq' in frame && frame.seq : isCount && frame.received;
+    const highest = 'seq' in frame && frame.seq;
     const isNew = typeof highest === 'number' && highest > this.#highest;
-    const read = this.#isCounting ? isCount && frame.read : isNew && this.#written;
+    const read = isCount && frame.read;
     const hasRead = typeof read === 'number' && read > this.#read && read <= this.#written;
     if (isNew) this.#highest = highest;
     if (hasRead) this.#read = read;
-    if (isNew || hasRead || !this.#isCounting) this.isSilent = false;
+    if (isNew || hasRead) this.isSilent = false;
   }
 
   write(text: string): void {
@@ -108,7 +108,7 @@ export class Peer implements Channel {
   }
 
   offer(text: string): void {
-    if (this.#isCounting && this.#written - this.#read < limits.volatileLength) this.write(text);
+    if (this.#written - this.#read < limits.volatileLength) this.write(text);
   }
 
   /** Whether the socket holds more than the client admits. */
@@ -194,6 +194,10 @@ export class Sockets {
         const frame = isText ? frameIn(text) : undefined;
         if (frame === undefined) return peer.drop();
         if (peer.state === 'new') {
+          if (frame.type === 'hello' && !isCurrent(frame)) {
+            peer.write(OUTDATED);
+            return peer.close();
+          }
           this.#clock.clearTimeout(peer.helloTimer);
           peer.helloTimer = undefined;
         } else if (frame.type === 'hello' && peer.isPrompted) {

@@ -46,10 +46,8 @@ export interface Queued extends HubStoredMessage {
 
 /** A socket, as far as a connection needs it. */
 export interface Channel {
-  /** Its client reads changes in batches, and can acknowledge in batches. */
-  readonly takesBatches: boolean;
   write(text: string): void;
-  /** Writes a volatile message, unless the client is behind or doesn't know these. */
+  /** Writes a volatile message, unless the client is behind. */
   offer(text: string): void;
   /** Closes the socket without telling its connection. */
   close(): void;

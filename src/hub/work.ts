@@ -2,19 +2,6 @@
  *  consistent. @module */
 import type { HubClock } from './platform.ts';
 
-/** Waits for some work, at most for a time in milliseconds. @returns whether the work was done by then */
-export async function within(clock: HubClock, timeoutMs: number, work: Promise<unknown>): Promise<boolean> {
-  let timer: unknown;
-  const timeout = new Promise<boolean>((resolve) => {
-    if (timeoutMs < Infinity) timer = clock.setTimeout(() => resolve(false), timeoutMs);
-  });
-  try {
-    return await Promise.race([work.then(() => true), timeout]);
-  } finally {
-    if (timer !== undefined) clock.clearTimeout(timer);
-  }
-}
-
 /** Pauses that can be ended early. */
 export class Sleepers {
   readonly #clock: HubClock;

@@ -14,15 +14,14 @@ import { ownChildren } from '../core/stanzas/stanza.ts';
 import { stampOf } from '../core/stanzas/time.ts';
 import { keysIn } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
-import type { FullStore } from '../core/store/operations.ts';
-import type { ScramKeys } from '../core/store/store.ts';
+import type { ScramKeys, Store } from '../core/store/store.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { attributeXml, serialize } from '../core/xml/writer.ts';
 import { pie } from './formats/namespaces.ts';
 
 /** An account and where its data is. */
 export interface Exported {
-  readonly store: FullStore;
+  readonly store: Store;
   readonly account: BareJid;
   /** The server's secret, with which archived messages get the ids that clients know. */
   readonly secret: string;
@@ -92,7 +91,7 @@ async function* roster({ store, account }: Exported): AsyncGenerator<string> {
 
 /** The next server shows a vCard to everybody (XEP-0054 §3.3), so it gets nothing that a node hides here. An imported
  *  vCard may have such fields. */
-async function publicPartOf(store: FullStore, account: BareJid, xml: string): Promise<string> {
+async function publicPartOf(store: Store, account: BareJid, xml: string): Promise<string> {
   const names = [VCARD4_NODE, ...avatarNodes];
   const items = await store.perform({ op: 'item.last', owners: [account], nodes: names });
   const hiding = items.filter(({ node, record }) => !isPublic(restored(node, record)));

@@ -82,7 +82,6 @@ export function settingsFor(findings: Findings, config: object): Setting[] {
       advise('files.days', days, 'Otherwise uploads are kept as long as messages.');
   }
   if (roomDomain !== undefined) advise('rooms.domain', roomDomain, 'Rooms and bookmarks have this domain.');
-  advise('strangersMayAsk', true, 'The old server delivers requests from people who are not contacts.');
   // People type ß, a final sigma or a ligature, and so have another spelling only of these names.
   const respelled = addresses.find((address) => /^[^@]*(ss|[^\0-\x7f]).*@/.test(address));
   if (respelled !== undefined)

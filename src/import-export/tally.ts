@@ -53,16 +53,14 @@ export class Tally {
 
   /** @param text whole sentences; with subjects it ends with a colon, and the report lists them below it */
   warn(text: string, subject?: string): undefined {
-    const subjects = this.warnings.get(text) ?? new Set();
-    this.warnings.set(text, subjects);
+    const subjects = this.warnings.getOrInsertComputed(text, () => new Set());
     if (subject !== undefined) subjects.add(detached(subject.slice(0, 200)));
   }
 
   /** @param reason a fixed phrase; what varies belongs in `example`, so that the report stays short */
   skip(noun: Noun, reason: string, example: string): undefined {
     const key = `${noun} ${reason}`;
-    const skipped = this.#skipped.get(key) ?? { noun, reason, count: 0, examples: new Set() };
-    this.#skipped.set(key, skipped);
+    const skipped = this.#skipped.getOrInsertComputed(key, () => ({ noun, reason, count: 0, examples: new Set() }));
     skipped.count += 1;
     if (skipped.examples.size < mostExamples) skipped.examples.add(detached(example.slice(0, 200)));
   }

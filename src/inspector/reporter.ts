@@ -35,7 +35,7 @@ const retryMs = 1_000;
 
 /** Connects to the inspector, and again each second after a failure. Each new connection first reports the current
  *  state of every actor, so the inspector may start later than the program, or restart.
- *  @throws Error where there is no global `WebSocket`, as before Node 22, or if the URL is invalid
+ *  @throws Error if the URL is invalid
  *  @example
  *  import { createActor } from 'xstate';
  *  // In place of `waystate inspect --listen`.
@@ -45,8 +45,6 @@ const retryMs = 1_000;
  *  stop();
  *  await inspector.stop(); */
 export function createReporter({ url = 'ws://localhost:8080' }: ReporterOptions = {}): Reporter {
-  if (typeof WebSocket === 'undefined')
-    throw new Error('waystate/reporter needs a global WebSocket: Node 22 or later.');
   const connection = new Connection(url);
   return { inspect: (event) => harmless(() => connection.note(event)), stop: () => connection.stop() };
 }

@@ -33,7 +33,7 @@ export interface SharedInspectorOptions {
   readonly actors?: Source;
   /** Theorems that are held against the core while it runs, to be shown as lights.
    *  @example
-   *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10' } as const;
+   *  const config = { domain: 'capulet.lit', ...defaultConfig } as const;
    *  const monitors = new Monitors(createCore(config, standardFeatures));
    *  const inspector = createInspector({ recorder: new Recorder(monitors.core, { keepBodies: false }), monitors });
    *  inspector.stop(); */
@@ -80,7 +80,7 @@ export interface InspectorOptions extends Omit<SharedInspectorOptions, 'path' | 
  *  @throws when the path does not begin and end with a slash
  *  @example
  *  import { createServer } from 'node:http';
- *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10' } as const;
+ *  const config = { domain: 'capulet.lit', ...defaultConfig } as const;
  *  const recorder = new Recorder(createCore(config, standardFeatures), { keepBodies: false });
  *  const inspector = createInspector({ recorder, path: '/inspector/' });
  *  const http = createServer((request, response) => void (inspector.answer(request, response) || response.writeHead(404).end()));
@@ -119,7 +119,7 @@ export function inspectorBehind(gate: Gate, options: SharedInspectorOptions): Sh
  *  @throws (rejects) when it can't be opened, and when it would be open to other machines: what it shows is for nobody
  *  else, and goes unencrypted; from elsewhere it is reached through a tunnel
  *  @example
- *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10' } as const;
+ *  const config = { domain: 'capulet.lit', ...defaultConfig } as const;
  *  const recorder = new Recorder(createCore(config, standardFeatures), { keepBodies: false });
  *  const inspector = await startInspector({ recorder });
  *  const { hostname, searchParams } = new URL(inspector.address);
@@ -169,10 +169,14 @@ function recorderOf({ recorder, actors }: SharedInspectorOptions): Recorder | un
 /** A core in which nothing happens. */
 const nobody: Core = {
   step: () => [],
+  order: () => [],
   observe: () => () => {},
   standing: () => [],
   places: () => [],
   waiting: () => [],
+  waitingMessages: () => [],
+  sessions: () => [],
+  links: () => [],
   sight: () => undefined,
   census: () => ({ streams: 0, accounts: 0, resources: 0, timers: 0, requests: 0, peers: 0, links: 0, farewells: 0 }),
 };

@@ -24,9 +24,7 @@ const bySessions = new WeakMap<Sessions, Messages>();
 
 /** The messages of a core, which the monitors of the three theorems share. */
 export function messagesOf(sessions: Sessions): Messages {
-  const messages = bySessions.get(sessions) ?? new Messages(sessions);
-  bySessions.set(sessions, messages);
-  return messages;
+  return bySessions.getOrInsertComputed(sessions, () => new Messages(sessions));
 }
 
 /** Each of the three monitors passes on every step; it takes each once. */

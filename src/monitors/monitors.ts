@@ -55,7 +55,7 @@ export interface Light extends Pick<Monitor, 'name' | 'statement' | 'spec'> {
 /** Watches a core.
  *  @public
  *  @example
- *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10' } as const;
+ *  const config = { domain: 'capulet.lit', ...defaultConfig } as const;
  *  const monitors = new Monitors(createCore(config, standardFeatures), {
  *    onViolation: ({ theorem, sentence }) => console.error(theorem, sentence),
  *  });

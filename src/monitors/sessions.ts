@@ -69,9 +69,7 @@ const byCore = new WeakMap<Watched, Sessions>();
 
 /** The sessions of a core, which all its monitors share. */
 export function sessionsOf(core: Watched): Sessions {
-  const sessions = byCore.get(core) ?? new Sessions(core);
-  byCore.set(core, sessions);
-  return sessions;
+  return byCore.getOrInsertComputed(core, () => new Sessions(core));
 }
 
 /** Each monitor that needs it passes on every transition and step; it takes each of them once. */

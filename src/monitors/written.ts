@@ -1,5 +1,6 @@
 /** Reads facts from the stanzas that a core writes, without parsing them: the monitors run for each one. This relies on
  *  the core's writer, which puts attributes in double quotes and escapes `>` in them. @module */
+import { withoutEntities } from '../../machines/stanzas/entities.ts';
 import { attributeXml } from '../core/xml/writer.ts';
 
 /** An attribute of the tag that begins at `start`, as it is written there. */
@@ -17,14 +18,11 @@ export function firstChildAt(xml: string, beginning: `<${string}`): number | und
 
 /** A value as `attributeIn` would return it. */
 export const escaped = (value: string): string =>
-  /["&<>\t\n\r]/.test(value) ? attributeXml('', value).slice(3, -1) : value;
+  /["&<>\t\n\r]/.test(value) ? withoutEntities(attributeXml('', value)).slice(3, -1) : value;
 
 /** The value that was written as this text. */
 export const unescaped = (text: string): string =>
-  text.replace(/&(quot|amp|lt|gt);/g, (_, name: Entity) => entities[name]);
-
-const entities = { quot: '"', amp: '&', lt: '<', gt: '>' } as const;
-type Entity = keyof typeof entities;
+  text.replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code)));
 
 /** Whether `from` and `to` have the same bare JID. Most presence is from others, and is told apart without a copy. */
 export function isOfOneAccount(xml: string): boolean {

@@ -41,7 +41,7 @@ export interface ExpiryClockOptions {
 }
 
 export class ExpiryClock {
-  readonly #list: ServerList | undefined;
+  readonly #list: ServerList;
   readonly #log: Log;
   readonly #clock: () => number;
   #reading: Reading;
@@ -50,7 +50,7 @@ export class ExpiryClock {
   #timer: NodeJS.Timeout | undefined;
 
   private constructor({ store, domain, log, clock = Date.now }: ExpiryClockOptions) {
-    this.#list = ServerList.of(store, domain, clockNode, 1);
+    this.#list = new ServerList(store, domain, clockNode, 1);
     this.#log = log;
     this.#clock = clock;
     this.#reading = { trusted: clock() };
@@ -59,7 +59,7 @@ export class ExpiryClock {
   /** Goes on from the reading that the store has. Without one, the clock is believed; if the store fails, doubted. */
   static async open(options: ExpiryClockOptions): Promise<ExpiryClock> {
     const clock = new ExpiryClock(options);
-    const [item] = (await clock.#list?.read().catch(() => [{ at: 0, xml: '<clock/>' }])) ?? [];
+    const [item] = await clock.#list.read().catch(() => [{ at: 0, xml: '<clock/>' }]);
     if (item !== undefined) {
       const { claimed, ms } = parse(item.xml).attrs;
       const doubt = claimed !== undefined && { doubt: { claimed: Number(claimed), forMs: Number(ms) } };
@@ -106,7 +106,7 @@ export class ExpiryClock {
     }
     const xml = serialize(new Element('clock', doubt && { claimed: `${doubt.claimed}`, ms: `${doubt.forMs}` }));
     void this.#list
-      ?.write({ id: 'reading', at: Math.floor(trusted), xml })
+      .write({ id: 'reading', at: Math.floor(trusted), xml })
       .catch((err: unknown) => this.#log.debug({ err }, 'the reading of the clock could not be stored'));
   }
 }

@@ -137,7 +137,12 @@ export function regimesOf(limits: Limits, peer: PeerKind): { readonly stranger: 
       maxElements: limits.maxElementsUnauthenticated,
     },
     trusted: {
-      reader: { maxStanzaBytes: isClient ? limits.maxStanzaBytes : limits.maxStanzaBytesOfServers, maxDepth, maxAttributes },
+      reader: {
+        maxStanzaBytes: isClient ? limits.maxStanzaBytes : limits.maxStanzaBytesOfServers,
+        maxDepth,
+        maxAttributes,
+        ...(peer === 'server' && { truncates: true }),
+      },
       stanzas: { perSecond: isClient ? limits.stanzasPerSecond : limits.stanzasPerSecondOfServers, burstMs },
       bytes: { perSecond: isClient ? limits.bytesPerSecond : limits.bytesPerSecondOfServers, burstMs },
       maxElements: Infinity,

@@ -10,8 +10,8 @@ const listeners = new WeakMap<Store, Set<Listener>>();
 /** @param listener must not throw
  *  @returns the function that removes it */
 export function onNewAccount(store: Store, listener: Listener): () => void {
-  const ofStore = listeners.get(store) ?? new Set();
-  listeners.set(store, ofStore.add(listener));
+  const ofStore = listeners.getOrInsertComputed(store, () => new Set());
+  ofStore.add(listener);
   return () => void ofStore.delete(listener);
 }
 

@@ -29,7 +29,7 @@ export const reloadableOf = (config: Config): Required<Omit<ReloadableConfig, 'o
   admins: config.admins ?? [],
   contacts: config.contacts ?? {},
   pushText: config.pushText ?? [],
-  strangersMayAsk: config.strangersMayAsk ?? false,
+  strangersMayAsk: config.strangersMayAsk ?? true,
   privacy: config.privacy,
   rosterLimit: config.accounts.rosterLimit,
   resourceLimit: config.accounts.resourceLimit,

@@ -2,7 +2,7 @@
  *  one account on the same terms, as one receipt for many messages makes them. Forgetting what is too old or too much
  *  once, at its end, leaves the same messages as doing so after each. @module */
 import { accountOf, isAsideAppend, type AsideAppend } from '../core/store/aside-appends.ts';
-import type { AnyRequest } from '../core/store/operations.ts';
+import type { StoreRequest } from '../core/store/store.ts';
 
 /** Whether a request belongs to the run of the one before it.
  *  @internal */
@@ -21,8 +21,8 @@ export function continuesRun(before: AsideAppend, request: AsideAppend): boolean
 
 /** A batch in its order, with each run as a list.
  *  @internal */
-export function inRuns(batch: readonly AnyRequest[]): (AnyRequest | AsideAppend[])[] {
-  const parts: (AnyRequest | AsideAppend[])[] = [];
+export function inRuns(batch: readonly StoreRequest[]): (StoreRequest | AsideAppend[])[] {
+  const parts: (StoreRequest | AsideAppend[])[] = [];
   for (const request of batch) {
     const last = parts.at(-1);
     if (!isAsideAppend(request)) parts.push(request);

@@ -5,7 +5,7 @@
  *  allowance, or thousands of them would all be quiet, and established sessions would wait for their huge batches.
  *  Not here: who carries a batch out (sqlite/batched-store.ts, postgres/store.ts). @module */
 import type { ArchiveEntry } from '../core/store/archive-operations.ts';
-import type { AnyRequest } from '../core/store/operations.ts';
+import type { StoreRequest } from '../core/store/store.ts';
 import { accountsIn } from '../core/store/shared-operations.ts';
 
 /** The owner of the list of rooms. It is first read amid the logins after a start; without an owner it would pull all
@@ -15,7 +15,7 @@ const roomList = 'list of rooms';
 /** The accounts and rooms whose data a request reads or changes; the first is the one whose turn it takes. Undefined
  *  where that may be anybody's: such a request overtakes nothing, and nothing overtakes it.
  *  @internal */
-export function ownersOf(request: AnyRequest): readonly string[] | undefined {
+export function ownersOf(request: StoreRequest): readonly string[] | undefined {
   if ('listing' in request) return [request.record.room, roomList];
   const sharing = ownersOfShared(request);
   if (sharing !== undefined) return sharing;
@@ -45,7 +45,10 @@ export function ownersOf(request: AnyRequest): readonly string[] | undefined {
 
 /** A room's texts are an owner of their own, or the room's next message would pull all its events into one batch. An
  *  event for one account takes her turn, as any message does. */
-function ownersOfShared(request: { readonly op: string; readonly room?: string }): readonly string[] | undefined {
+function ownersOfShared(request: {
+  readonly op: string;
+  readonly room?: string | undefined;
+}): readonly string[] | undefined {
   if (request.op === 'missed.writeAll') return accountsIn(request);
   if (request.op !== 'offline.share' && request.op !== 'text.find' && request.op !== 'text.replace') return undefined;
   const [texts, accounts] = [`texts of ${request.room}`, accountsIn(request) ?? []];
@@ -66,7 +69,7 @@ export type Activity = 'login' | 'chat';
 
 /** A login that a directory checks reads no credentials, but its first session reads the roster.
  *  @internal */
-export function activityOf({ op }: AnyRequest): Activity | undefined {
+export function activityOf({ op }: StoreRequest): Activity | undefined {
   if (op === 'credentials.read' || op === 'roster.read') return 'login';
   return op === 'archive.append' ? 'chat' : undefined;
 }
@@ -76,7 +79,7 @@ const accountsPerRequest = 16;
 
 /** For how many ordinary requests one counts in a batch.
  *  @internal */
-export const weightOf = (request: AnyRequest): number =>
+export const weightOf = (request: StoreRequest): number =>
   Math.ceil((accountsIn(request)?.length || 1) / accountsPerRequest);
 
 /** The most accounts that are remembered to log in, since a stranger can try any number of names. */

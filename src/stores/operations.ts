@@ -1,56 +1,31 @@
 /** The shape of an implementation of the store: one function for each operation. Shared by every
- *  store; what the operations mean is said in core/store/store.ts, core/store/archive-operations.ts and core/store/node-operations.ts. @module */
-import type { ConversationOperations } from '../core/store/conversation-operations.ts';
+ *  store; what the operations mean is said in core/store/store.ts. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { PagingOperations } from '../core/store/account-pages.ts';
-import type { BackendOperations } from '../core/store/backend-operations.ts';
-import type { EventOperations } from '../core/store/event-operations.ts';
-import type { SurveyOperations } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
-import type { NoteOperations } from '../core/store/shards.ts';
-import type { OfflineOperations } from '../core/store/offline-operations.ts';
-import type { AllOperations } from '../core/store/operations.ts';
-import type { OriginOperations } from '../core/store/origin.ts';
-import type { RoomOperations } from '../core/store/room-operations.ts';
-import type { SharedOperations } from '../core/store/shared-operations.ts';
-import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
-
-/** The operations of the stores of this package.
- *  @internal */
-export interface KnownOperations
-  extends AllOperations, PagingOperations, SurveyOperations, NoteOperations, OriginOperations, EventOperations,
-    BackendOperations, ConversationOperations, OfflineOperations, RoomOperations, SharedOperations {}
-
-/** The name of an operation, those for archives and nodes included.
- *  @internal */
-export type Operation = keyof KnownOperations;
-
-/** The reply to an operation.
- *  @internal */
-export type Reply<O extends Operation = Operation> = KnownOperations[O]['reply'];
+import type { OfflineMessage, OfflinePage, StoreOperation, StoreOperations, StoreReply } from '../core/store/store.ts';
 
 /** A total table of the operations.
  *  @internal */
 export type Operations = {
-  readonly [O in Operation]: (request: KnownOperations[O]['request']) => Reply<O>;
+  readonly [O in StoreOperation]: (request: StoreOperations[O]['request']) => StoreReply<O>;
 };
 
 /** Those of the operations that begin with a word.
  *  @internal */
-export type OperationsOf<Noun extends string> = Pick<Operations, Extract<Operation, `${Noun}.${string}`>>;
+export type OperationsOf<Noun extends string> = Pick<Operations, Extract<StoreOperation, `${Noun}.${string}`>>;
 
 /** Carries out one request with the function that the table has for it.
  *  @internal */
-export function carryOut<O extends Operation>(
+export function carryOut<O extends StoreOperation>(
   operations: Operations,
-  request: { readonly op: O } & KnownOperations[O]['request'],
-): Reply<O> {
+  request: { readonly op: O } & StoreOperations[O]['request'],
+): StoreReply<O> {
   return operations[request.op](request);
 }
 
 /** Which operations change what is kept.
  *  @internal */
-export const isWrite: Readonly<Record<Operation, boolean>> = {
+export const isWrite: Readonly<Record<StoreOperation, boolean>> = {
   'account.list': false,
   'account.page': false,
   'account.create': true,
@@ -90,8 +65,6 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'archive.expire': true,
   'idempotency.claim': true,
   'idempotency.complete': true,
-  'conversation.peers': false,
-  'conversation.rooms': false,
   'conversation.page': false,
   'conversation.find': false,
   'conversation.position': false,
@@ -115,7 +88,6 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'note.remove': true,
   'note.list': false,
   'note.shards': false,
-  'origin.read': false,
 };
 
 /** The oldest of these messages that fit, and at least one.

@@ -4,17 +4,16 @@
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../core/store/archive-operations.ts';
 import { accountOf, isAsideAppend, type AsideAppend } from '../core/store/aside-appends.ts';
-import type { AnyRequest } from '../core/store/operations.ts';
-import type { Reply } from './operations.ts';
+import type { StoreReply, StoreRequest } from '../core/store/store.ts';
 
 /** What became of one request.
  *  @internal */
-export type Outcome<Failure = unknown> = { readonly reply: Reply } | { readonly error: Failure };
+export type Outcome<Failure = unknown> = { readonly reply: StoreReply } | { readonly error: Failure };
 
 /** A request; or the time and the text of a message, and then the owner and the peer of each of its entries, and
  *  the event of the last entry if it has one.
  *  @internal */
-export type PackedRequest = AnyRequest | [at: number, xml: string, ...addresses: string[]] | PackedAside;
+export type PackedRequest = StoreRequest | [at: number, xml: string, ...addresses: string[]] | PackedAside;
 
 /** A request that sets a message aside, as the core makes it. */
 type PackedAside = [
@@ -35,7 +34,7 @@ type PackedAside = [
 export type PackedOutcome<Failure = unknown> = Outcome<Failure> | number[];
 
 /** @internal */
-export function packRequest(request: AnyRequest): PackedRequest {
+export function packRequest(request: StoreRequest): PackedRequest {
   if (isAsideAppend(request)) return packAside(request) ?? request;
   const first = request.op === 'archive.append' ? request.entries[0] : undefined;
   if (request.op !== 'archive.append' || first === undefined) return request;
@@ -50,7 +49,7 @@ export function packRequest(request: AnyRequest): PackedRequest {
 }
 
 /** @internal */
-export function unpackRequest(packed: PackedRequest): AnyRequest {
+export function unpackRequest(packed: PackedRequest): StoreRequest {
   if (!Array.isArray(packed)) return packed;
   if (isPackedAside(packed)) return unpackAside(packed);
   const [at, xml] = packed;
@@ -74,7 +73,7 @@ function packAside(request: AsideAppend): PackedAside | undefined {
 
 const isPackedAside = (packed: readonly unknown[]): packed is PackedAside => typeof packed[0] === 'string';
 
-function unpackAside([account, source, room, xml, at, asideAt, since, limit, ...had]: PackedAside): AnyRequest {
+function unpackAside([account, source, room, xml, at, asideAt, since, limit, ...had]: PackedAside): StoreRequest {
   const aside = { had, at: asideAt, since, limit };
   const request: AsideAppend =
     typeof source === 'string'
@@ -90,16 +89,16 @@ function unpackAside([account, source, room, xml, at, asideAt, since, limit, ...
           aside,
         }
       : { op: 'offline.append', account, archived: source, at, xml, limit, screened: true, aside };
-  return (room === '' ? request : Object.assign(request, { room })) as AnyRequest;
+  return (room === '' ? request : Object.assign(request, { room })) as StoreRequest;
 }
 
 const isArchived = (outcome: ArchiveOutcome): outcome is { readonly id: number } =>
   typeof outcome === 'object' && !('waits' in outcome);
 
 /** @internal */
-export function packOutcome<Failure>({ op }: AnyRequest, outcome: Outcome<Failure>): PackedOutcome<Failure> {
+export function packOutcome<Failure>({ op }: StoreRequest, outcome: Outcome<Failure>): PackedOutcome<Failure> {
   if (op !== 'archive.append' || !('reply' in outcome)) return outcome;
-  const reply = outcome.reply as Reply<'archive.append'>;
+  const reply = outcome.reply as StoreReply<'archive.append'>;
   return reply.every(isArchived) ? reply.map(({ id }) => id) : outcome;
 }
 

@@ -1,11 +1,12 @@
 /** PostgreSQL as a store. Not here: all of its work (postgres/), which is loaded with the driver when the first one is
  *  opened. @module */
-import type { FullStore } from '../core/store/operations.ts';
+import { markBuiltIn } from '../core/store/contract.ts';
+import type { Store } from '../core/store/store.ts';
 import type { PostgresStoreOptions } from './postgres/options.ts';
 
 /** A store in a PostgreSQL database, which it has to itself.
  *  @public */
-export interface PostgresStore extends FullStore {
+export interface PostgresStore extends Store {
   /** Settles, with the reason, when the store has ended by itself: another process has taken the database, the database
    *  has lost confirmed writes, or it stayed away while a commit was unanswered. Stop the server then: what it has in
    *  memory may differ from what is stored. Never settles otherwise. */
@@ -27,5 +28,5 @@ export interface PostgresStore extends FullStore {
  *  await accountsIn('./data').catch(() => 'refused'); // 'refused' */
 export async function postgresStore(options: PostgresStoreOptions): Promise<PostgresStore> {
   const { GroupedStore } = await import('./postgres/store.ts');
-  return GroupedStore.open(options);
+  return markBuiltIn(await GroupedStore.open(options));
 }

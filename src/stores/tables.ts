@@ -1,6 +1,5 @@
 /** A store as rows. SQLite and PostgreSQL have the same tables with the same columns, so a copy keeps every number that
  *  clients know. Not here: how each reads and writes them (sqlite-tables.ts, postgres/tables.ts). @module */
-import { newOrigin, type StoreOrigin } from '../core/store/origin.ts';
 
 /** The tables, each behind those that it refers to.
  *  @internal */
@@ -54,10 +53,6 @@ export const anyRow = `${tables
   .map((table) => `SELECT 1 FROM ${table}`)
   .join(' UNION ALL ')} LIMIT 1`;
 
-/** Gives one row, the `StoreOrigin`.
- *  @internal */
-export const originQuery = (table = 'origin'): string => `SELECT coalesce(max(defaults), 0) AS defaults FROM ${table}`;
-
 /** The tables of a store that nobody else has, within one transaction.
  *  @internal */
 export interface Tables {
@@ -86,15 +81,3 @@ export async function copyTables(from: Pick<Tables, 'read'>, to: Tables): Promis
   await to.commit();
   return counts;
 }
-
-/** What can be read of a store without opening it.
- *  @internal */
-export interface StoreSummary {
-  /** The addresses of all accounts. */
-  readonly accounts: readonly string[];
-  readonly origin: StoreOrigin;
-}
-
-/** The summary of a store that is yet to be created.
- *  @internal */
-export const noStore: StoreSummary = { accounts: [], origin: newOrigin };

@@ -9,7 +9,7 @@ interface Waiting {
 /** Time in a test.
  *  @public
  *  @example
- *  const server = await startTestServer({ edition: '0.10', now: 0 });
+ *  const server = await startTestServer({ now: 0 });
  *  // Whatever is due within a minute has happened when it comes back.
  *  await server.clock.advance(60_000);
  *  server.clock.now; // 60_000

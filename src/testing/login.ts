@@ -7,7 +7,7 @@ import { Lane } from './lane.ts';
 /** The faults of logging in.
  *  @public
  *  @example
- *  const server = await startTestServer({ edition: '0.10', accounts: { juliet: 'secret' } });
+ *  const server = await startTestServer({ accounts: { juliet: 'secret' } });
  *  // Juliet's next attempt fails, though her password is right.
  *  server.logins.refuseNext('temporary-auth-failure');
  *  await server.stop(); */

@@ -5,7 +5,7 @@ import { Lane } from './lane.ts';
 /** The faults of a store.
  *  @public
  *  @example
- *  const server = await startTestServer({ edition: '0.10', accounts: { juliet: 'secret' } });
+ *  const server = await startTestServer({ accounts: { juliet: 'secret' } });
  *  // The next change of a roster is answered with internal-server-error.
  *  server.store.failNext('roster.write');
  *  await server.stop(); */

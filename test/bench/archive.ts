@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ArchiveEntry, ArchiveQuery, ArchivingStore } from '../../src/core/store/archive-operations.ts';
+import type { ArchiveEntry, ArchiveQuery } from '../../src/core/store/archive-operations.ts';
+import type { Store } from '../../src/core/store/store.ts';
 import { firstAt } from '../../src/stores/archive.ts';
 import { databaseFile, openDatabase } from '../../src/stores/sqlite/sqlite-database.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
@@ -101,7 +102,7 @@ const pages: Readonly<Record<string, (user: number, middle: number | undefined) 
 /** A page of somebody.
  *  @param hasMiddle it may begin in the middle of the archive, which has to be looked for before */
 async function questionOf(
-  store: ArchivingStore,
+  store: Store,
   make: (typeof pages)[string],
   hasMiddle: boolean,
 ): Promise<() => Promise<unknown>> {

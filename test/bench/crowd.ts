@@ -9,7 +9,7 @@ import { start } from './hub/process.ts';
 import { table } from './report.ts';
 
 const { values } = parseArgs({
-  options: { members: { type: 'string' }, rounds: { type: 'string' }, previous: { type: 'boolean' } },
+  options: { members: { type: 'string' }, rounds: { type: 'string' } },
 });
 const [members, rounds] = [Number(values.members ?? 2_000), Number(values.rounds ?? 3)];
 if (![members, rounds].every((each) => Number.isSafeInteger(each) && each > 0))
@@ -98,7 +98,6 @@ const subjects: (readonly [name: string, ...Parameters<typeof measure>])[] = [
   ['hub, members not shown', 'quiet room', hubMember, 1],
   ['hub, members shown', 'room', hubMember, members],
 ];
-if (values.previous) subjects.push(['hub of 741f7705', 'previous room', hubMember, members]);
 type Result = Awaited<ReturnType<typeof measure>>;
 const results = subjects.map((): Result[] => []);
 // In turns, so that a change of the machine's speed concerns all.

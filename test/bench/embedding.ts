@@ -15,7 +15,7 @@ const sizes = values.sizes.split(',').map(Number);
 type Tell = (type: string, more?: object) => void;
 const eventOf = (type: string, more = {}) => ({ type, session: 's', resource: 'phone', ...more }) as never;
 // An older checkout must know the edition too.
-const settings = { edition: '0.8', queueLimit: 1_000_000, window: 100 } as const;
+const settings = { queueLimit: 1_000_000, window: 100 } as const;
 
 const stepped =
   ({ initialAccount, stepAccount }: typeof machines) =>

@@ -1,4 +1,4 @@
-/** `npm run bench -- --only hub`: the hub beside that of 741f7705 and Socket.IO with connection state recovery, in one
+/** `npm run bench -- --only hub`: the hub beside Socket.IO with connection state recovery, in one
  *  run, all over WebSocket on loopback. docs/guides/hub.md has the method. @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -6,8 +6,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { io } from 'socket.io-client';
 import { createHubClient } from '../../src/hub/client.ts';
-import { createHub } from '../../machines/index.ts';
-import { previous } from '../stored/hub.ts';
+import { createHub } from '../../src/hub/index.ts';
 import { start } from './hub/process.ts';
 import { startProxy } from './hub/proxy.ts';
 import { table } from './report.ts';
@@ -136,7 +135,7 @@ async function ownMemory(): Promise<string> {
   const links = Array.from({ length: 5_000 }, (_, user) => hub.accept(`u${user}`, socket));
   for (const [user, { receive }] of links.entries()) {
     const frames = [
-      { type: 'hello', client: `client-${user}`, attempt: 1 },
+      { type: 'hello', client: `client-${user}`, attempt: 1, earlier: [], batches: true },
       { type: 'send', seq: 1, to: { user: `u${user}` }, message: 'x' },
       { type: 'ack', received: 1 },
     ];
@@ -153,7 +152,6 @@ async function ownMemory(): Promise<string> {
 const own = await ownMemory();
 const kinds = [
   ['hub', 'hub', hubClient(createHubClient)],
-  ['hub of 741f7705', 'previous', hubClient(previous.createHubClient)],
   ['Socket.IO, recovery', 'socket.io', socketIoClient(false)],
   ['Socket.IO, recovery and retries', 'socket.io', socketIoClient(true)],
 ] as const;

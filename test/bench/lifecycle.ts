@@ -51,7 +51,7 @@ async function live(count: number, isPolite: boolean): Promise<readonly [started
   const before = handles();
   const begun = performance.now();
   const store = await sqliteStore({ directory });
-  const config = { domain: 'localhost', ...defaultConfig, edition: '0.10', resourceLimit: 10_000 } as const;
+  const config = { domain: 'localhost', ...defaultConfig, resourceLimit: 10_000 } as const;
   const recorder = new Recorder(createCore(config, standardFeatures), { keepBodies: false });
   const server = await startServer({
     core: recorder.core, store, deriveCredentials, log: silent, domain: 'localhost', authenticator: saslAuthenticator({ store }), insecurePlain: true, stopTimeoutMs: 500,

@@ -22,7 +22,6 @@ const quiet = { inspector: { enabled: false }, s2s: { enabled: false } };
 const ports = { c2s: 0, c2sTls: 0, http: 0, https: 0 };
 const embedded = {
   ...quiet,
-  edition: '0.10',
   memory: true,
   logLevel: 'error',
   ports: { c2s: 0, c2sTls: false, http: false, https: false },

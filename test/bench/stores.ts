@@ -2,7 +2,7 @@
  *  whole store, and both wait for the disk. It starts a PostgreSQL of its own, with the default settings, and reaches
  *  it by a Unix socket. @module */
 import { rmSync } from 'node:fs';
-import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
+import type { Store, StoreRequest } from '../../src/core/store/store.ts';
 import { copyStore } from '../../src/cli/commands/copy.ts';
 import { postgresStore } from '../../src/stores/postgres.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
@@ -15,7 +15,7 @@ const user = (number: number) => jid(`user${number % users}@example.org`);
 const xml = `<message type="chat"><body>${'word '.repeat(40)}</body></message>`;
 const page = { isLast: true, limit: 50, maxLength: 262_144, countTo: 1000 };
 
-function chat(turn: number): AnyRequest {
+function chat(turn: number): StoreRequest {
   const [from, to, at] = [user(turn), user(turn + 1 + (turn % 7)), Date.now()];
   return {
     op: 'archive.append',
@@ -30,7 +30,7 @@ const loads: readonly (readonly [
   what: string,
   count: number,
   atOnce: number,
-  request: (turn: number) => AnyRequest,
+  request: (turn: number) => StoreRequest,
 ])[] = [
   [
     'create an account',
@@ -71,7 +71,7 @@ const loads: readonly (readonly [
 ];
 
 /** For each load the requests in a second, and the median time of one in milliseconds. */
-async function measure(store: FullStore): Promise<readonly (readonly string[])[]> {
+async function measure(store: Store): Promise<readonly (readonly string[])[]> {
   const rows = [];
   for (const [, count, atOnce, request] of loads) {
     const times: number[] = [];

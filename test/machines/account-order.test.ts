@@ -20,7 +20,7 @@ const rest: Move = { do: 'rest' };
 /** Plays a history that must hold. In the end all log out, and `tablet` logs in and is available. */
 function play(moves: (Move | Move[])[], { hasSockets = false, settings = {} }: Partial<Setup> = {}) {
   const [lines, allowances] = [[] as string[], new Set<unknown>()];
-  const setup = { settings: { storeRanges: true, ...settings }, hasSockets, isInPlace: false };
+  const setup = { settings, hasSockets, isInPlace: false };
   const broken = replay(
     { ...setup, moves: moves.flat() },
     { functions: realFunctions, onLine: (line) => lines.push(line), onVerdict: (_, each) => allowances.add(each) },
@@ -409,16 +409,6 @@ describe('the limits', () => {
   ])('%s: a chat to the desk alone is late at the phone, if the desk dies', (name, later) => {
     const { read, allowances } = play([...first, chat(later), act('desk', 'loses its stream')]);
     expect([read('phone'), allowances.has(name)]).toEqual(['21', true]);
-  });
-
-  test('other-address: also if the chat is still held for a desk that was detached alone', () => {
-    const moves = [
-      ...[chat(), chat(), answer, logIn('script'), logIn('desk', 'enables resumption', 'is available'), answer],
-      ...[act('script', 'joins a room', 'logs out'), chat(), answer],
-      ...[act('desk', 'loses its stream'), chat({ to: 'phone' }), act('desk', 'resumes')],
-      ...[ack('desk'), logIn('phone', 'enables resumption', 'loses its stream')],
-    ];
-    expect(play(moves, { settings: { queueLimit: 2, pageSize: 1 } }).allowances.has('other-address')).toBe(true);
   });
 
   test('late-after-opt-out: a message that was passed over follows those that were held at the opt-out', () => {

@@ -24,7 +24,7 @@ const seeds = Array.from({ length: Number(process.env['VERSIONS_RUNS'] ?? 8) }, 
 
 test.for(seeds)('the same effects and states as through JSON, in history %i', (seed) => {
   const random = new Random(seed);
-  let state = initialAccount<string>({ pageSize: 2, storeRanges: seed % 4 > 0, window: seed % 2 ? 3 : undefined });
+  let state = initialAccount<string>({ pageSize: 2, window: seed % 2 ? 3 : 100 });
   for (const event of opening) ({ state } = stepAccount(state, event));
   expect(Object.getOwnPropertyDescriptor(state, 'messages')).toHaveProperty('get');
   let world: World = { account: json(state), stored: [], requests: [], written: {}, count: 0, sequence: 0 };

@@ -76,9 +76,9 @@ test('a store that fails returns the message, and is read again later', () => {
 test('a session for which too much waits ends, and loses nothing', () => {
   const { account, client, write } = juliet({ queueLimit: 3, pageSize: 3 });
   client('phone').tell('acks.enabled').show();
-  write('12345');
+  write('12345678');
   expect(account.effects).toContainEqual({ type: 'reportOverflow', session: 'phone' });
-  expect(client('desk').show().read()).toBe('12345');
+  expect(client('desk').show().read()).toBe('12345678');
 });
 
 test('a late goodbye counts for the former session, and one that is lost is forgotten', () => {
@@ -255,7 +255,7 @@ test('a held copy stays behind an earlier message that waits for a new decision 
   account.answer();
   account.take({ type: 'stream.lost', session: 'phone again' });
   account.settle();
-  expect(desk.read()).toBe('012');
+  expect(desk.read()).toBe('12');
 });
 
 test('a chat state whose written copy is lost is decided again, although a login holds another copy', () => {
@@ -291,7 +291,7 @@ test('a chat state for a missing session goes to another client, if the chosen o
 });
 
 test('a copy that is held during a login follows an earlier message that is set aside meanwhile', () => {
-  const { account, client, send, write } = juliet({ storeRanges: true });
+  const { account, client, send, write } = juliet();
   const [desk, script] = [client('desk'), client('script').tell('acks.enabled')];
   write('1');
   send({ type: 'resource.bound', session: 'phone', resource: 'phone', roundTripMs: 1 });

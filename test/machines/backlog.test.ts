@@ -1,9 +1,9 @@
 /** The queues of an inbox: their order beside a sorted list, and their work, counted as reads of positions.
  *  @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stepInbox } from '../../machines/messages/inbox.ts';
-import type { AnyInboxEvent } from '../../machines/messages/inbox.ts';
+import type { InboxEvent } from '../../machines/messages/inbox.ts';
 import { BacklogOf } from '../../machines/messages/backlog.ts';
 import type { HeldMessageOf, HeldStanzaOf } from '../../machines/messages/backlog.ts';
 import { EntryOf } from '../../machines/messages/entry.ts';
@@ -49,7 +49,7 @@ function passOverAll(backlog: Backlog, ...[visit, skipsRepeated]: Parameters<Bac
       visit(held);
 }
 
-test('backlog: a pass visits what a walk through the sorted backlog visits, whatever the visits change', () => {
+test('backlog: a pass visits what a walk through the sorted backlog visits, whatever the visits change', async () => {
   let visits = 0;
   const many = { minLength: 10, maxLength: 30 };
   const property = fc.property(fc.array(anyHeld, many), fc.array(anyTurn, many), (waiting, turns) => {
@@ -76,14 +76,14 @@ test('backlog: a pass visits what a walk through the sorted backlog visits, what
     };
     expect(play((backlog, ...rest) => backlog.pass(...rest))).toEqual(play(passOverAll));
   });
-  fc.assert(property, { numRuns: runs(1_000) });
+  await fc.assert(property, { numRuns: runs(1_000) });
   expect(visits).toBeGreaterThan(500);
 });
 
 /** An inbox whose messages are all in the socket of a session that has ended. */
 function leftInSocket(entries: readonly Entry[]) {
   const inbox = new InboxOf<Entry, HeldMessageOf, HeldStanzaOf>();
-  const advance = (entry: Entry, type: AnyInboxEvent['type'], copy: CopyOf | undefined = entry.copies[0]): void =>
+  const advance = (entry: Entry, type: InboxEvent['type'], copy: CopyOf | undefined = entry.copies[0]): void =>
     inbox.apply(entry, { type }, stepInbox(entry.state, { type }), copy);
   for (const [sequence, entry] of entries.entries())
     advance(inbox.add(entry), 'copy.sent', { session: phone, mark: undefined, receipt: undefined, sequence });

@@ -1,5 +1,5 @@
 /** The delivery decision, its two halves: whether (RFC 6121 §8.5, DESIGN D3) and which. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { MessageType, NonEmpty } from '../../machines/vocabulary.ts';
 import { toNobody, whetherToBare, whetherToFull } from '../../machines/whether.ts';
@@ -41,9 +41,10 @@ describe('whether', () => {
     expect(types.map((type) => letters[toNobody[type].reach]).join(' ')).toBe('E E E S S');
   });
 
-  test('a route that has not opted out and does not drain is eligible, whatever else there is (THEOREMS T1.a)', () => {
+  test('a route that has not opted out and does not drain is eligible, whatever else there is (THEOREMS T1.a)',
+    async () => {
     const route = fc.record({ isDraining: fc.boolean(), hasOptedOut: fc.boolean() });
-    fc.assert(fc.property(fc.array(route), fc.constantFrom('normal', 'chat'), (routes, type) => {
+    await fc.assert(fc.property(fc.array(route), fc.constantFrom('normal', 'chat'), (routes, type) => {
       const eligible = routes.filter(({ isDraining, hasOptedOut }) => !isDraining && !hasOptedOut);
       const reach = whetherToBare(type, routes);
       expect(reach.reach === 'eligible' ? reach.routes : []).toEqual(eligible);
@@ -55,16 +56,16 @@ describe('which', () => {
   const view = fc.record({ isAvailable: fc.boolean(), priority: fc.integer({ min: 0, max: 3 }) });
   const views = fc.array(view, { minLength: 1 }) as unknown as fc.Arbitrary<NonEmpty<PresenceView>>;
 
-  test('given a route, chooses at least one of those given (THEOREMS T1.c)', () => {
-    fc.assert(fc.property(views, fc.constantFrom(...types), (eligible, type) => {
+  test('given a route, chooses at least one of those given (THEOREMS T1.c)', async () => {
+    await fc.assert(fc.property(views, fc.constantFrom(...types), (eligible, type) => {
       const chosen = which(type, eligible);
       expect(chosen.length).toBeGreaterThan(0);
       expect(chosen.every((route) => eligible.includes(route))).toBe(true);
     }), { seed: 1 });
   });
 
-  test('available before connected, then all with the highest priority; a headline goes to all available (RFC 6121 §8.5.2.1.1)', () => {
-    fc.assert(fc.property(views, fc.constantFrom('normal' as const, 'chat' as const, 'headline' as const), (eligible, type) => {
+  test('available before connected, then all with the highest priority; a headline goes to all available (RFC 6121 §8.5.2.1.1)', async () => {
+    await fc.assert(fc.property(views, fc.constantFrom('normal' as const, 'chat' as const, 'headline' as const), (eligible, type) => {
       const available = eligible.filter(({ isAvailable }) => isAvailable);
       const highest = Math.max(...available.map(({ priority }) => priority));
       const expected = available.length === 0 ? eligible : type === 'headline' ? available : available.filter(({ priority }) => priority === highest);

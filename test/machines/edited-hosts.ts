@@ -3,8 +3,9 @@
  *  not resumable ends after an hour. The route's `open` has a child too. @module */
 import assert from 'node:assert/strict';
 import { SimulatedClock, createActor } from 'xstate';
-import { catalogue, createConnection, fromResource, initialAccount, stepAccount } from '../../machines/index.ts';
+import { catalogue, fromResource, initialAccount, stepAccount } from '../../machines/index.ts';
 import type { AccountEvent } from '../../machines/index.ts';
+import { createHub } from '../../src/hub/index.ts';
 import { goldenOf } from '../../src/machine-formats/golden.ts';
 import { scxml } from '../../src/machine-formats/scxml.ts';
 import { chartsOf } from '../src/machine-formats/scion.ts';
@@ -59,15 +60,16 @@ const actor = createActor(
   fromResource(() => {}),
   { clock },
 ).start();
-const connection = createConnection(
-  { say() {}, tellOthers() {}, keep() {}, closed() {} },
-  { clock, resumptionTimeout: 0 },
-);
+const hub = createHub({ clock, resumptionTimeout: 0, heartbeat: Infinity });
+const hello = { type: 'hello', client: 'a', attempt: 1, earlier: [], batches: true };
+hub.accept('juliet', { send() {}, close() {} }).receive(JSON.stringify(hello));
+await hub.settled();
+const connections = (): number => hub.connectionsOf('juliet').length;
 actor.send({ type: 'presence.available', priority: 1 });
 clock.increment(3_000);
-assert.deepEqual([actor.getSnapshot().context.presence.value, connection.route], [{ available: 'idle' }, 'open']);
+assert.deepEqual([actor.getSnapshot().context.presence.value, connections()], [{ available: 'idle' }, 1]);
 clock.increment(3_600_000);
-assert.deepEqual([actor.getSnapshot().status, connection.route], ['done', 'closed']);
+assert.deepEqual([actor.getSnapshot().status, connections()], ['done', 0]);
 
 const presence = catalogue.find(({ name }) => name === 'presence')!;
 const begin = await chartsOf(scxml(presence));

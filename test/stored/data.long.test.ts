@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { wrapStore } from '../../src/core/store/wrap.ts';
 import { createServer } from '../../src/server.ts';
 import { postgresStore } from '../../src/stores/postgres.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
@@ -136,13 +137,20 @@ function setClockOfChildren(at: number): void {
   onTestFinished(() => void vi.unstubAllEnvs());
 }
 
+/** An inventory lists a token's scopes in two fields, and today's API in one. */
+function withAllScopes(_key: string, value: { scopes?: string[]; moreScopes?: string[] } | null): unknown {
+  if (value?.moreScopes === undefined) return value;
+  const { scopes = [], moreScopes, ...token } = value;
+  return { ...token, scopes: [...scopes, ...moreScopes] };
+}
+
 async function expectWhole(release: Release, kind: Kind, data: string, store?: string): Promise<void> {
   const folder = pathOf(release, kind);
   if (release.startsAt !== undefined) setClockOfChildren(release.startsAt(folder));
   const server = await serveStored(pathOf(release), data, { store });
   const found = await release.inventory(server, folder).finally(() => server.stop());
   expect(server.complaints).toEqual([]);
-  const expected = JSON.parse(readFileSync(join(folder, 'inventory.json'), 'utf8')) as object;
+  const expected = JSON.parse(readFileSync(join(folder, 'inventory.json'), 'utf8'), withAllScopes) as object;
   expect(JSON.parse(JSON.stringify(found))).toMatchObject(expected);
   await expectIndexedRooms(await (store ? postgresStore({ url: store }) : sqliteStore({ directory: data })));
 }
@@ -203,14 +211,14 @@ test.each([sixth, seventh, eighth, ninth, tenth])(
   },
 );
 
-test('data: the rooms that 0.5.0 has indexed open through a wrapper, which has no index', async () => {
+test('data: the rooms that 0.5.0 has indexed open through a wrapper', async () => {
   const data = copyOf(sixth, 'sqlite');
   const inner = await sqliteStore({ directory: data });
   onTestFinished(() => inner.close());
   const { server, online } = await embedded({
     data,
     archive: { days: 36_500 },
-    store: { ...inner, perform: (request) => inner.perform(request), close: () => inner.close() },
+    store: wrapStore(inner, (request, next) => next(request)),
   });
   const paris = await online('paris');
   paris.send(joining('loom', 'paris'));

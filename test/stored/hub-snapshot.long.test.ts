@@ -1,9 +1,8 @@
 /** The snapshot that the hub of 0.3.0 has written is restored whole, and the clients that were saved with it resume.
- *  How it was made: hub-snapshot.ts. Not here: that release's code beside today's (test/src/hub/released.test.ts).
- *  @module */
+ *  How it was made: hub-snapshot.ts. @module */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { HubSnapshot } from '../../machines/index.ts';
+import type { HubSnapshot } from '../../src/hub/index.ts';
 import { Network } from '../src/hub/network.ts';
 
 const { snapshot, clients } = JSON.parse(readFileSync(new URL('hub-0.3.0.json', import.meta.url), 'utf8')) as {

@@ -4,7 +4,8 @@ import { DatabaseSync } from 'node:sqlite';
 import pg from 'pg';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import * as today from '../../machines/index.ts';
-import type { AccountsStore, HubStore, StoredStanza } from '../../machines/index.ts';
+import type { AccountsStore, StoredStanza } from '../../machines/index.ts';
+import type { HubStore } from '../../src/hub/index.ts';
 import { SlowStore } from '../../properties/models/decisions/accounts-store.ts';
 import { postgresHubStore } from '../../src/stores/hub/postgres.ts';
 import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
@@ -48,7 +49,7 @@ async function expectHub({ snapshot, clients }: SavedHub, store?: HubStore): Pro
 
 /** Waiting, set-aside and unacknowledged messages arrive, and a room gets its goodbye. */
 async function expectAccounts(store: AccountsStore<string>): Promise<void> {
-  const { send, writtenTo, effects, errors } = await startAccounts(today, store, { edition: '0.10' });
+  const { send, writtenTo, effects, errors } = await startAccounts(today, store);
   expect(await store.load('mércutio', 0, 9)).toMatchObject([{ had: ['script'] }]);
   const users = ['romeo', 'mércutio', 'juliet'];
   for (const user of users) send(user, bound('desk'), available('desk'));

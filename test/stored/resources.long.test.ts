@@ -5,6 +5,9 @@ import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { stepResource } from '../../machines/index.ts';
 import type { ResourceEvent, ResourceState, ResourceStep } from '../../machines/index.ts';
+import { isOwing, visitMachine } from '../../machines/resource/visit.ts';
+import { hasTag } from '../../machines/engine/states.ts';
+import type { StoredRooms } from '../../machines/resource/saved.ts';
 import { throughJson } from '../machines/resource/events.ts';
 
 interface Line {
@@ -13,8 +16,21 @@ interface Line {
 }
 
 /** 0.4.0 passed on the error for a leave, and never said that the client had left. That result was wrong. */
-const isLostLeave = ({ rooms: [room] }: ResourceState, { type }: ResourceEvent): boolean =>
+const isLostLeave = ({ rooms: [room] = [] }: StoredRooms, { type }: ResourceEvent): boolean =>
   type === 'room.refused' && room?.farewell.value === 'present' && room.farewell.context.isLeaving;
+
+/** A state as formats 1 and 2 have it: `rooms` has the visits that owe a goodbye, and less of each. */
+function inFormat(version: number, state: ResourceState): object {
+  if (state.version !== 3) return state;
+  const owing = state.visits.filter(({ visit }) => isOwing(visit));
+  const rooms = owing.map(({ room, directed, visit }) => {
+    const { visits, former, requests, isInside } = visit.context;
+    const isLeaving = hasTag(visitMachine, visit, 'leaving') || hasTag(visitMachine, visit, 'owedToFormer');
+    const farewell = { value: isInside ? 'present' : 'asked', context: { visits, former, isLeaving, requests } };
+    return { room, directed, farewell };
+  });
+  return { ...state, version, rooms };
+}
 
 function linesIn(folder: string): readonly Line[] {
   const text = gunzipSync(readFileSync(new URL(`${folder}/resources.jsonl.gz`, import.meta.url))).toString();
@@ -44,6 +60,8 @@ test.each([
     expect(state.version ?? 1).toBe(format);
     const steps = all.filter(({ event }) => format > 1 || !isLostLeave(state, event));
     const today = steps.map(({ event }) => ({ event, ...throughJson(stepResource(state, event)) }));
-    expect(today, JSON.stringify(state)).toMatchObject(steps);
+    expect(today.filter((step) => !step.ignored && (step.state.version !== 3 || 'rooms' in step.state))).toEqual([]);
+    const asThen = today.map((step) => ({ ...step, state: inFormat(format, step.state) }));
+    expect(asThen, JSON.stringify(state)).toMatchObject(steps);
   }
 });

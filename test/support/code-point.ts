@@ -1,6 +1,6 @@
 /** Any Unicode scalar value, as the `unit` of `fc.string`. The unit `'binary'` draws the same, but first builds a map
  *  of all 1.1 million, which takes a second and stays in the worker's heap. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const FIRST_SURROGATE = 0xd800;
 const SURROGATES = 0x800;

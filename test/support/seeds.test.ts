@@ -1,17 +1,17 @@
 /** Each run plays the same cases: fast-check has a seed (setup.ts), and no test draws from a source without one. Random
  *  bytes for keys and nonces decide no case. @module */
 import { globSync, readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
-test('seeds: a property that names no seed plays the same cases each time', () => {
-  const play = (): readonly number[] => {
+test('seeds: a property that names no seed plays the same cases each time', async () => {
+  const play = async (): Promise<readonly number[]> => {
     const cases: number[] = [];
-    fc.assert(fc.property(fc.integer(), (each) => void cases.push(each)));
+    await fc.assert(fc.property(fc.integer(), (each) => void cases.push(each)));
     return cases;
   };
-  expect(play()).toEqual(play());
-  expect(new Set(play()).size).toBeGreaterThan(1);
+  expect(await play()).toEqual(await play());
+  expect(new Set(await play()).size).toBeGreaterThan(1);
 });
 
 test('seeds: no test draws a number without a seed, or changes the seed of the others', () => {

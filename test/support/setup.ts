@@ -1,6 +1,6 @@
 /** Runs before each test file, gives its random tests a seed, and makes its sources load sooner. @module */
 import { flushCompileCache } from 'node:module';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll } from 'vitest';
 import './resolver.ts';
 

@@ -80,7 +80,7 @@ describe('imports', () => {
   });
 
   test('machines and the hub import no package but xstate; the core none of Node\'s', () => {
-    const own = ['machines', 'src/hub', 'src/account-host', 'src/store-wrappers.ts'];
+    const own = ['machines', 'src/hub', 'src/account-host', 'src/support/deadline.ts'];
     const ofMachines = files.filter((file) => isIn(file, ...own)).flatMap((file) => importsOf(file).filter((target) => !isIn(target, ...own) && target !== 'xstate').map((target) => `${file} → ${target}`));
     const ofCore = files.filter((file) => isIn(file, 'src/core', 'properties') && !isIn(file, ...commands, ...simulation)).flatMap((file) => importsOf(file).filter((target) => target.startsWith('node:')).map((target) => `${file} → ${target}`));
     expect([...ofMachines, ...ofCore]).toEqual([]);
@@ -187,7 +187,7 @@ describe('the centre and its modules (DESIGN D31)', () => {
 describe('purity', () => {
   const impure = /\bDate\.now\b|new Date\(\)|\bMath\.random\b|\bconsole\.|\bprocess\.|\bset(Timeout|Interval|Immediate)\b(?!:)|\bperformance\.|\bcrypto\b|\bfetch\(/;
   test('machines, core and properties touch no clock, entropy, log or process', () => {
-    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges', 'src/store-wrappers.ts')).filter((file) => impure.test(withoutComments(sourceOf(file))));
+    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges')).filter((file) => impure.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
   });
 
@@ -260,8 +260,7 @@ describe('machines', () => {
   test('their hosts ask for tags, and compare no name of a state (DESIGN D21)', () => {
     const hosts = files.filter((file) => isIn(file, 'machines', 'src/hub', 'src/core', 'src/runtime', 'src/cluster'));
     const comparing = hosts.filter((file) => /\.value [!=]== '|\.matches\(['{]/.test(withoutComments(sourceOf(file))));
-    // A program may watch a machine of its own, which has no tags.
-    expect(comparing).toEqual(['machines/compat/watch.ts']);
+    expect(comparing).toEqual([]);
   });
 
   test.each(catalogue)('$name: every state can be reached, and every event of the alphabet means something somewhere (T12)', ({ step, alphabet }) => {

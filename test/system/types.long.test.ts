@@ -1,5 +1,5 @@
 /** Every source has its types, also the scripts of the inspector's and the console's page. @module */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -19,11 +19,21 @@ test("types: the console's page agrees with the operations that it calls", { tim
   expect(compileProject('src/console/page').replaceAll(ofServer, '')).toBe('');
 });
 
-test('types: machines, core and properties use only ES2023, as Node 20 has it', () => {
-  const root = join(import.meta.dirname, '../..');
-  const files = ['machines/index.ts', 'src/core/index.ts', 'properties/index.ts', 'src/ltx.d.ts', 'src/tr46.d.ts'].map(
-    (file) => join(root, file),
-  );
+const root = join(import.meta.dirname, '../..');
+
+test.for([
+  {
+    claim: 'the hub, the core and the properties use nothing of Node',
+    paths: ['machines/index.ts', 'src/core/index.ts', 'properties/index.ts', 'src/ltx.d.ts', 'src/tr46.d.ts'],
+    lib: ['es2025', 'esnext.collection', 'esnext.typedarrays'],
+  },
+  {
+    claim: "the machines and the hub's client use only ES2023, for embedded engines and any browser",
+    paths: [...globSync('machines/**/*.ts', { cwd: root, exclude: ['machines/index.ts'] }), 'src/hub/client.ts'],
+    lib: ['es2023'],
+  },
+])('types: $claim', ({ paths, lib }) => {
+  const files = paths.map((file) => join(root, file));
   const compilerOptions = {
     strict: true,
     exactOptionalPropertyTypes: true,
@@ -32,10 +42,9 @@ test('types: machines, core and properties use only ES2023, as Node 20 has it', 
     allowImportingTsExtensions: true,
     resolveJsonModule: true,
     types: [],
-    // Whatever runs it has TextEncoder, URL and atob, as a worker of a browser does.
+    // Whatever runs it has TextEncoder and URL, as a worker of a browser does.
     module: 'nodenext',
-    target: 'es2023',
-    lib: ['es2023', 'webworker'],
+    lib: [...lib, 'webworker'],
   };
   const folder = mkdtempSync(join(tmpdir(), 'waystate-types-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

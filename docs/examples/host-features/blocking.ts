@@ -1,71 +1,69 @@
-/** The blocking command for a stanza host (XEP-0191), for bare JIDs and domains. The lists are in memory, and have no
- *  limit. A message that was stored before a block is still delivered. @module */
+/** The blocking command (XEP-0191), for bare JIDs and domains. A message that was stored before a block is still
+ *  delivered. @module */
+import type { DatabaseSync } from 'node:sqlite';
 import { Element } from 'ltx';
 import type { StanzaHostContact, StanzaSource } from 'waystate/accounts';
-import { answer, bare, copyOf, errorOf, push } from './stanzas.ts';
+import { answer, bare, copyOf, errorOf, ownRequestIn, tell } from './stanzas.ts';
 import type { Host } from './stanzas.ts';
 
-const BLOCKING = 'urn:xmpp:blocking';
+export const BLOCKING = 'urn:xmpp:blocking';
 
-export class Blocking {
-  readonly #host: () => Host;
-  readonly #rosterOf: (user: string) => readonly StanzaHostContact[];
-  readonly #lists = new Map<string, Set<string>>();
+export function blockingOn(host: () => Host, database: DatabaseSync, rosterOf: (user: string) => StanzaHostContact[]) {
+  database.exec('CREATE TABLE IF NOT EXISTS blocked (user, jid, PRIMARY KEY (user, jid))');
+  const insert = database.prepare('INSERT OR IGNORE INTO blocked VALUES (?, ?)');
+  const remove = database.prepare('DELETE FROM blocked WHERE user = ? AND jid = coalesce(?, jid)');
+  const select = database.prepare('SELECT jid FROM blocked WHERE user = ?');
+  const find = database.prepare('SELECT 1 FROM blocked WHERE user = ? AND jid IN (?, ?)');
+  const blocks = (user: string, other: string) => user !== other && !!find.get(user, other, other.replace(/.*@/, ''));
   /** The sessions that have asked for their list, and so hear of its changes. */
-  readonly interested = new Set<string>();
+  const interested = new Set<string>();
 
-  constructor(host: () => Host, rosterOf: (user: string) => readonly StanzaHostContact[]) {
-    [this.#host, this.#rosterOf] = [host, rosterOf];
-  }
-
-  admit(stanza: Element, source: StanzaSource): boolean | Element {
+  function admit(stanza: Element, source: StanzaSource): boolean | Element {
     const [from, to] = [bare(stanza.attrs.from), bare(stanza.attrs.to)];
-    if (!this.#blocks(from, to)) return !this.#blocks(to, from);
+    if (!blocks(from, to)) return !blocks(to, from);
     // The goodbye that follows a block is the last that he hears of her.
     if (source === 'deliver' && stanza.attrs.type === 'unavailable') return true;
-    return source === 'client' && errorOf('cancel', 'not-acceptable').c('blocked', `${BLOCKING}:errors`).root();
+    return (
+      source === 'client'
+      && errorOf('cancel', 'not-acceptable')
+        .c('blocked', { xmlns: `${BLOCKING}:errors` })
+        .root()
+    );
   }
 
-  #blocks(user: string, other: string): boolean {
-    const list = this.#lists.get(user);
-    return list !== undefined && (list.has(other) || list.has(other.replace(/.*@/, '')));
-  }
-
-  handle(iq: Element): boolean {
-    const [host, { type, from = '', to = from }, [command]] = [this.#host(), iq.attrs, iq.getChildElements()];
-    const user = bare(from);
-    if (command?.attrs.xmlns !== BLOCKING || bare(to) !== user || (type !== 'get' && type !== 'set')) return false;
-    const list = this.#lists.get(user) ?? new Set();
+  function handle(iq: Element): boolean {
+    const [command, { type, from = '' }] = [ownRequestIn(iq, BLOCKING), iq.attrs];
+    if (command === undefined) return false;
+    const [user, jids] = [bare(from), command.getChildren('item').map(({ attrs }) => bare(attrs['jid']))];
     if (command.name === 'blocklist') {
-      this.interested.add(from);
-      for (const jid of list) command.c('item', { jid });
-      return answer(host, iq, command);
+      interested.add(from);
+      for (const { jid } of select.all(user)) command.c('item', { jid: String(jid) });
+      return answer(host(), iq, command);
     }
-    const jids = command.getChildren('item').map(({ attrs }) => bare(attrs['jid']));
     if (type !== 'set' || jids.includes('') || (command.name !== 'unblock' && (command.name !== 'block' || !jids[0])))
-      return answer(host, iq, errorOf('modify', 'bad-request'));
-    const hidden = this.#rosterOf(user).filter(({ jid }) => this.#blocks(user, jid));
-    const rest = jids.length === 0 ? [] : [...list].filter((jid) => !jids.includes(jid));
-    this.#lists.set(user, new Set(command.name === 'block' ? [...list, ...jids] : rest));
-    this.#tellOthers(user, hidden);
-    for (const { jid } of host.sessionsOf(user)) if (this.interested.has(jid)) push(host, jid, command);
-    return answer(host, iq);
+      return answer(host(), iq, errorOf('modify', 'bad-request'));
+    const hidden = rosterOf(user).filter(({ jid }) => blocks(user, jid));
+    const statement = command.name === 'block' ? insert : remove;
+    const changed = (jids.length > 0 ? jids : [null]).filter((jid) => statement.run(user, jid).changes > 0);
+    if (changed.length === 0) return answer(host(), iq);
+    tellOthers(
+      user,
+      hidden.filter(({ jid }) => !blocks(user, jid)),
+    );
+    for (const { jid } of host().sessionsOf(user)) if (interested.has(jid)) tell(host(), jid, command);
+    return answer(host(), iq);
   }
 
-  /** Says goodbye to those who are blocked now, and shows her to the contacts who are not any more.
-   *  @param hidden the contacts who were blocked before */
-  #tellOthers(user: string, hidden: readonly StanzaHostContact[]): void {
-    const host = this.#host();
-    const unblocked = hidden.filter(({ jid }) => !this.#blocks(user, jid));
-    for (const { jid: from, presence, seenBy } of host.sessionsOf(user)) {
-      for (const to of seenBy)
-        if (bare(to) !== user && this.#blocks(user, bare(to)))
-          host.deliver(new Element('presence', { from, to, type: 'unavailable' }));
-      for (const { jid: to, subscription } of unblocked)
-        if (presence && (subscription === 'from' || subscription === 'both')) host.deliver(copyOf(presence, { to }));
+  /** Says goodbye to those who are blocked now, and shows her to the contacts who are not any more. */
+  function tellOthers(user: string, unblocked: StanzaHostContact[]): void {
+    const send = (attrs: Record<string, string>) => host().deliver(new Element('presence', attrs));
+    const having = (side: string) => unblocked.filter(({ subscription }) => [side, 'both'].includes(subscription));
+    for (const { jid: from, presence, seenBy } of host().sessionsOf(user)) {
+      for (const to of seenBy) if (blocks(user, bare(to))) send({ from, to, type: 'unavailable' });
+      for (const { jid: to } of having('from')) if (presence) host().deliver(copyOf(presence, { to }));
     }
-    for (const { jid: to, subscription } of unblocked)
-      if (subscription === 'to' || subscription === 'both')
-        host.deliver(new Element('presence', { from: user, to, type: 'probe' }));
+    for (const { jid: to } of having('to')) send({ from: user, to, type: 'probe' });
   }
+
+  return { admit, handle, onEnded: ({ jid }: { jid: string }) => interested.delete(jid) };
 }

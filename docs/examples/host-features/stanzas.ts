@@ -1,8 +1,8 @@
-/** What the recipes for a stanza host share. @module */
+/** What the features of a stanza host share. @module */
 import { Element, parse } from 'ltx';
-import type { StanzaHostWithSessions } from 'waystate/accounts';
+import type { StanzaHost } from 'waystate/accounts';
 
-export type Host = StanzaHostWithSessions<Element>;
+export type Host = StanzaHost<Element>;
 
 /** In the form in which the host compares addresses. */
 export const bare = (jid = ''): string => jid.replace(/\.?(\/.*)?$/s, '').toLowerCase();
@@ -13,15 +13,26 @@ export const copyOf = (stanza: Element, attrs: object = {}): Element =>
 export const errorOf = (type: string, condition: string): Element =>
   new Element('error', { type }).c(condition, { xmlns: 'urn:ietf:params:xml:ns:xmpp-stanzas' }).root();
 
-/** Answers a request with a result, or with an `<error/>`. */
-export function answer(host: Host, { attrs: { id, from, to } }: Element, child?: Element): true {
-  const iq = new Element('iq', { id, from: to, to: from, type: child?.name === 'error' ? 'error' : 'result' });
-  if (child !== undefined) iq.cnode(child);
-  host.deliver(iq);
+/** The payload of a user's request to her own account, if it has this namespace. */
+export function ownRequestIn(iq: Element, xmlns: string): Element | undefined {
+  const [{ type, from, to = from }, [payload]] = [iq.attrs, iq.getChildElements()];
+  const isRequest = iq.is('iq') && (type === 'get' || type === 'set') && bare(to) === bare(from);
+  return isRequest && payload?.attrs.xmlns === xmlns ? payload : undefined;
+}
+
+/** A result, or with an `<error/>` an error. */
+export function replyTo({ name, attrs: { id, from, to } }: Element, child?: Element): Element {
+  const reply = new Element(name, { id, from: to, to: from, type: child?.name === 'error' ? 'error' : 'result' });
+  return child === undefined ? reply : reply.cnode(child).root();
+}
+
+export function answer(host: Host, request: Element, child?: Element): true {
+  host.deliver(replyTo(request, child));
   return true;
 }
 
-export function push(host: Host, session: string, child: Element): void {
+/** Tells one session of a change in its user's roster or block list. */
+export function tell(host: Host, session: string, child: Element): void {
   const iq = new Element('iq', { id: crypto.randomUUID(), type: 'set', to: session });
   host.sendToSession(iq.cnode(copyOf(child)).root());
 }

@@ -2,7 +2,7 @@
  *  Not here: which tasks there are (tasks.ts). @module */
 import { Comment, DocumentReflection, ReflectionGroup, ReflectionKind } from 'typedoc';
 import type { CommentDisplayPart, DeclarationReflection, ProjectReflection, Reflection } from 'typedoc';
-import { deprecated, taskOf, tasks, uses } from './tasks.ts';
+import { taskOf, tasks, uses } from './tasks.ts';
 import type { Task } from './tasks.ts';
 import { link, sentenceOf, text } from './text.ts';
 
@@ -42,16 +42,12 @@ function fileOf(member: DeclarationReflection): string {
   return member.project.getSymbolIdFromReflection(declared)?.packagePath ?? member.name;
 }
 
-/** What a deprecated export's tag says; undefined for any other export. */
-const successorOf = ({ comment, signatures }: DeclarationReflection): CommentDisplayPart[] | undefined =>
-  (comment?.getTag('@deprecated') ?? signatures?.[0]?.comment?.getTag('@deprecated'))?.content;
-
 /** The exports of a task: those to start with, then what runs, then types. */
 function membersOf(task: Task, exports: readonly DeclarationReflection[]): DeclarationReflection[] {
   const rankOf = (each: DeclarationReflection): number =>
     task.first.includes(each.name) ? task.first.indexOf(each.name) : task.first.length + Number(isType(each));
   return exports
-    .filter((each) => (successorOf(each) ? deprecated : taskOf(fileOf(each))) === task)
+    .filter((each) => taskOf(fileOf(each)) === task)
     .sort((a, b) => rankOf(a) - rankOf(b) || a.name.localeCompare(b.name, 'en'));
 }
 
@@ -91,7 +87,7 @@ function contentOf({ title, about, guide, first }: Task, members: DeclarationRef
     text('- '),
     link(each),
     text(` <small>${each.parent?.name}</small><br>`),
-    ...(successorOf(each) ?? [text(sentenceOf(each))]),
+    text(sentenceOf(each)),
     text('\n'),
   ];
   return [

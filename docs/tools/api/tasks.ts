@@ -45,15 +45,6 @@ Each of the three keeps both guarantees.`,
   },
 ];
 
-/** The page of all that is deprecated, wherever it is declared. */
-export const deprecated: Task = {
-  title: 'Deprecated exports',
-  about: 'These keep working, but new programs use their successors. Import the hub from `waystate/hub`.',
-  guide: 'reference/embedding.md#deprecated-exports',
-  first: [],
-  paths: [],
-};
-
 /** The tasks under their headings, in the order in which they are shown. */
 export const tasks: Readonly<Record<string, readonly Task[]>> = {
   'Recommended ways to embed': [
@@ -214,7 +205,6 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       paths: ['src/runtime/'],
     },
   ],
-  'For older programs': [deprecated],
 };
 
 /** The task of what a file declares.

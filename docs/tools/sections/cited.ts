@@ -22,6 +22,6 @@ export function citedSections(): readonly (Citation & { readonly file: string })
 /** The numbers that are cited of each document. */
 export function numbersCited(): ReadonlyMap<string, ReadonlySet<string>> {
   const found = new Map<string, Set<string>>();
-  for (const { document, number } of citedSections()) found.set(document, (found.get(document) ?? new Set()).add(number));
+  for (const { document, number } of citedSections()) found.getOrInsertComputed(document, () => new Set()).add(number);
   return found;
 }

@@ -1,7 +1,7 @@
 /** Advances the machine of a message. Nothing is decided here: an event that calls for a decision only gives the
  *  message a turn. Spec: RFC 6120 §10.1, DESIGN D10, D11. Not here: the turns (turns.ts), the invariants
  *  (account-inbox.ts). @module */
-import type { AnyInboxEvent } from '../inbox.ts';
+import type { InboxEvent } from '../inbox.ts';
 import { stepInbox } from '../inbox.ts';
 import type { InboxStep } from '../entry.ts';
 import { hold, placeAmongHeld, schedule, scheduleNext, schedulePostponed } from '../order/held.ts';
@@ -15,7 +15,7 @@ const stepEntry = memoized(stepInbox);
 /** Advances a message by one event.
  *  @param copy the one that the event is about
  *  @returns the effects; those of `turn.begun` are left to the caller */
-export function advanceEntry(host: Host, entry: Entry, event: AnyInboxEvent, copy?: Copy): InboxStep['effects'] {
+export function advanceEntry(host: Host, entry: Entry, event: InboxEvent, copy?: Copy): InboxStep['effects'] {
   const { account } = entry;
   const { inbox } = account;
   host.steps.assertRunning(account);

@@ -418,8 +418,7 @@ export function wordsOfRequest(effect: StoreRequest<number>): string {
   if (effect.type === 'load') return `read from row ${effect.after + 1}`;
   if (effect.type === 'store')
     return `keep m${effect.message}${effect.had ? ` as had by ${effect.had.join(' and ')}` : ''}`;
-  const { ranges = [{ after: 0, upTo: effect.upTo }] } = effect;
-  const rows = ranges
+  const rows = effect.ranges
     .map(({ after, upTo: last }) => (after + 1 === last ? `row ${last}` : `rows ${after + 1} to ${last}`))
     .join(' and ');
   return effect.type === 'delete'

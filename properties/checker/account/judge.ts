@@ -51,8 +51,8 @@ export const commonStatements = {
     'The step never throws, takes every answer of the store, ends the waits of a closed route, and comes to rest.',
 } as const;
 
-/** What holds in addition where the store takes ranges of sequences. */
-export const exactStatements = {
+/** What is judged only without sockets. */
+export const socketlessStatements = {
   'T1.f once without presence':
     'Logins follow each other, send no presence, receive what they are sent and log out, while nothing fails. If all '
     + 'have one name, or each has a new one, no message is written twice (DESIGN D19).',
@@ -64,7 +64,8 @@ export const exactStatements = {
     + 'presence, unless it opts out or the store fails (DESIGN D19).',
 } as const;
 
-export type Statement = keyof typeof commonStatements | keyof typeof exactStatements | keyof typeof goodbyeStatements;
+export type Statement =
+  keyof typeof commonStatements | keyof typeof socketlessStatements | keyof typeof goodbyeStatements;
 
 /** Told whenever the premise of a statement occurs: whether it holds, or why it need not. */
 export type Verdict = (statement: Statement, holds: boolean | Allowance) => void;

@@ -1,5 +1,5 @@
 /** Gives the counters of an account their smallest values, and keeps the result of each comparison that the step
- *  makes. It holds for a store with ranges that doesn't fail, and logins without an iq. Not here: the world around
+ *  makes. It holds for a store that doesn't fail, and logins without an iq. Not here: the world around
  *  the account (renumber.ts), the clock and the numbers of requests (counters.ts). @module */
 import { hasTag } from '../../../machines/engine/states.ts';
 import { deliveryMachine } from '../../../machines/messages/delivery.ts';
@@ -58,10 +58,9 @@ export function renumberAccount(account: Saved, names: Names): Saved {
       message: names.message(each.message as number),
       position: counters.position(each.position),
     })),
-    // Only a store without ranges needs the last count.
     counts: {
       ...account.counts,
-      inbox: [positions.length, 0, 1, counters.version(emptyAt), 0],
+      inbox: [positions.length, 0, 1, counters.version(emptyAt)],
       ...(lastGiven && { lastGiven: lastGiven.map(([name, position]) => [name, counters.position(position)]) }),
     },
   };

@@ -120,10 +120,10 @@ function merged(gone: readonly Client[]): Client[] {
 function requestOf(request: PendingRequest, { rows, message }: Names): PendingRequest {
   if (request.type === 'store') return { ...request, message: message(request.message) };
   if (request.type === 'load') return { ...request, after: countUpTo(rows, request.after) * ROW_DISTANCE };
-  const { upTo: last, ranges: given = [{ after: 0, upTo: last }], ...rest } = request;
+  const given = request.ranges;
   const ranges = rows.flatMap((row, index) => {
     const sequence = (index + 1) * ROW_DISTANCE;
     return given.some(({ after, upTo }) => after < row && row <= upTo) ? { after: sequence - 1, upTo: sequence } : [];
   });
-  return { ...rest, upTo: ranges.at(-1)?.upTo ?? 0, ranges };
+  return { ...request, ranges };
 }

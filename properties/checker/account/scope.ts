@@ -1,5 +1,5 @@
 /** The bounds within which one account is explored, and these in words. Not here: the list (scopes.ts). @module */
-import type { AccountOptions, AccountSettings } from '../../../machines/index.ts';
+import type { AccountSettings } from '../../../machines/index.ts';
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import type { CheckScope } from '../check.ts';
 import { GARDEN } from './room.ts';
@@ -95,7 +95,7 @@ export interface AccountScope {
   readonly forgets?: boolean;
   /** A client without acknowledgements has a message when its socket confirms it, as in the server. */
   readonly hasSockets?: boolean;
-  readonly settings?: Partial<AccountSettings> & AccountOptions;
+  readonly settings?: Partial<AccountSettings>;
 }
 
 export function wordsOfMessage(message: Message): string {

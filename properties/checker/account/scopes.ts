@@ -200,7 +200,7 @@ export const accountScopes: readonly AccountScope[] = [
     name: 'a queue that overflows',
     run: 'test',
     logins: [{ resource: 'phone', begins: online }, { resource: 'desk' }],
-    messages: [chat, { type: 'chat', from: 'nurse' }, chat],
+    messages: [chat, { type: 'chat', from: 'nurse' }, chat, chat],
     stored: 1,
     settings: { pageSize: 1, queueLimit: 1 },
   },

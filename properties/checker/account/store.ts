@@ -24,9 +24,8 @@ export function stepStore<Message>(
     const row = { sequence: lastSequence + 1, message: effect.message, had: effect.had };
     return [{ rows: [...rows, row], lastSequence: row.sequence }, done];
   }
-  const { ranges = [{ after: 0, upTo: effect.upTo }] } = effect;
   const changed = rows.flatMap((row) => {
-    if (!ranges.some(({ after, upTo }) => after < row.sequence && row.sequence <= upTo)) return row;
+    if (!effect.ranges.some(({ after, upTo }) => after < row.sequence && row.sequence <= upTo)) return row;
     return effect.type === 'delete' ? [] : { ...row, had: [...new Set([...(row.had ?? []), effect.resource])] };
   });
   return [{ rows: changed, lastSequence }, done];

@@ -1,7 +1,7 @@
 /** `stepAccount` and its world as a system for the explorer. Two states are merged only if their JSON is equal,
  *  apart from counters (counters.ts, renumber.ts). Not here: the moves (options.ts, host.ts). @module */
 import { initialAccount, stepAccount } from '../../../machines/account/step.ts';
-import type { AccountOptions, AccountState } from '../../../machines/index.ts';
+import type { AccountState } from '../../../machines/index.ts';
 import type { Allowance } from '../../support/allowances.ts';
 import type { Move, System } from '../explore.ts';
 import { Numbering } from '../numbering.ts';
@@ -16,9 +16,8 @@ import type { AccountScope } from './scope.ts';
 import { initialWorld, isQuiet } from './world.ts';
 import type { World } from './world.ts';
 
-/** What a host tells `initialAccount` of its store, and what it is promised. */
+/** What a host is promised. */
 export interface HostKind {
-  readonly settings: AccountOptions;
   readonly statements: Readonly<Partial<Record<Statement, string>>>;
 }
 
@@ -73,7 +72,7 @@ export class AccountSystem implements System {
     this.#kind = kind;
     this.#step = step;
     this.#reduce = reduce;
-    this.#idle = initial({ ...kind.settings, ...scope.settings });
+    this.#idle = initial(scope.settings);
     this.#accounts = new Fields(this.#idle);
     this.initial = this.encode(initialWorld, this.#idle);
     this.over = this.encode({ ...initialWorld, stage: 'over' }, this.#idle);
@@ -83,7 +82,6 @@ export class AccountSystem implements System {
     const numbers = new Uint32Array(state.slice().buffer);
     const [world, account] = this.decode(state);
     for (const option of optionsOf(this.#scope, world, account)) visit(this.#play(option, world, account, numbers));
-    // A restart asks for no ranges, so one kind of store is enough.
     if (world.stage === 'running' && 'T3 a crash' in this.#kind.statements)
       visit(this.#play(['the server crashes and restarts', (host) => host.crash()], world, account, numbers));
   }

@@ -8,10 +8,8 @@ import { checkAlone, due, nothing, timesOut } from './alone.ts';
 import type { Due, Memory, Occurrence } from './alone.ts';
 
 /** `acked`: the last count that the other end has said; `left`: stanzas that were written behind it; `isNew`: one of
- *  them was written since the other end was last asked; `isAsked`: it has not answered yet; `isAwaited`: a
- *  receipt has come to be awaited meanwhile. */
-type Field =
-  'hasBegun' | 'isLost' | 'isOver' | 'acked' | 'left' | 'handled' | 'isNew' | 'isAsked' | 'isAwaited' | 'ackDelay';
+ *  them was written since the other end was last asked; `isAsked`: it has not answered yet. */
+type Field = 'hasBegun' | 'isLost' | 'isOver' | 'acked' | 'left' | 'handled' | 'isNew' | 'isAsked' | 'ackDelay';
 
 const statements = {
   'T9.a prefix':
@@ -27,9 +25,7 @@ const statements = {
   'one question':
     'The other end is asked when a few stanzas have come together, after a moment, '
     + 'or when somebody wants to know, and for none of these twice without an answer (XEP-0198 §4).',
-  'at once':
-    'A receipt that is due is asked for at once. So is one that is awaited, '
-    + 'or else with the answer to the open question (XEP-0198 §4).',
+  'at once': 'A receipt that is due is asked for at once (XEP-0198 §4).',
   'a moment':
     'The moment before it is asked runs exactly while something new was written and nobody has asked (XEP-0198 §4).',
   'what the core reads':
@@ -53,11 +49,7 @@ function counting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<key
   switch (occurrence.event.type) {
     case 'receipt.due':
       return before.isNew + before.isAsked > 0 ? due('at once', 'requestAck') : due('at once');
-    case 'receipt.awaited':
-      return before.isNew === 1 && before.isAsked === 0 ? due('at once', 'requestAck') : due('at once');
     case 'ack.received':
-      if (before.isAwaited === 1 && before.isNew === 1 && isTrue(before, h) && newlyHandled(before, h) < before.left)
-        return due('at once', 'requestAck', `forget ${newlyHandled(before, h)}`);
       return isTrue(before, h)
         ? due('T9.a prefix', `forget ${newlyHandled(before, h)}`)
         : due('T9.a too high', `refuseCount ${h} ${(before.acked + before.left) % MODULUS}`);
@@ -110,7 +102,6 @@ export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
     handled: 0,
     isNew: 0,
     isAsked: 0,
-    isAwaited: 0,
     ackDelay: 0,
   },
   occurrences: [
@@ -128,7 +119,6 @@ export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
       event: { type: 'stanza.written', hasMore: true } as { type: string },
       may: ({ left, isLost }) => isLost === 0 && left < MODULUS - 1,
     },
-    { label: 'a receipt is awaited', event: { type: 'receipt.awaited' } },
     { label: 'a receipt is due', event: { type: 'receipt.due' } },
     { label: 'a stanza is handled', event: { type: 'stanza.handled' } },
     { label: 'the other end asks', event: { type: 'ack.requested' } },
@@ -161,7 +151,6 @@ export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
       const left = memory.left - newlyHandled(memory, h);
       Object.assign(memory, { acked: h, left, isAsked: 0, isLost: 0, isNew: left === 0 ? 0 : memory.isNew });
     }
-    if (type === 'receipt.awaited' || memory.isAsked === 0) memory.isAwaited = memory.isAsked;
     if (orders.includes('requestAck')) Object.assign(memory, { isAsked: 1, isNew: 0 });
   },
   due(occurrence, before) {

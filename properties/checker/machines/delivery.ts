@@ -1,7 +1,7 @@
 /** The delivery to one resource, alone: T3 and T4 for what is held back, T1.e for the wait. Spec: RFC 6120 §10.1,
  *  XEP-0160 §2, DESIGN D7, D8, D17. Not here: the held stanzas themselves, which the schedules of the core follow.
  *  @module */
-import type { AnyDeliveryEvent } from '../../../machines/messages/delivery.ts';
+import type { DeliveryEvent } from '../../../machines/messages/delivery.ts';
 import { checkAlone, due, endOf, nothing, timesOut } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 
@@ -36,7 +36,7 @@ const statements = {
 const isReading = ({ isAsked, isUnconfirmed }: Memory<Field>): boolean => isAsked + isUnconfirmed > 0;
 const isPending = (memory: Memory<Field>): boolean => isReading(memory) || memory.isFull === 1;
 
-const occurs = (label: string, event: AnyDeliveryEvent, may?: Occurrence<Field>['may']): Occurrence<Field> => ({
+const occurs = (label: string, event: DeliveryEvent, may?: Occurrence<Field>['may']): Occurrence<Field> => ({
   label,
   event,
   ...(may && { may }),
@@ -87,7 +87,7 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
     const cancel = before.isLimited === 1 ? ['cancelLimit'] : [];
     if (occurrence.event.type === WAIT_OVER)
       return { statement: 'T1.e bounded wait', oneOf: [[...cancel, 'deliverUnreceived']] };
-    const event = occurrence.event as AnyDeliveryEvent;
+    const event = occurrence.event as DeliveryEvent;
     switch (event.type) {
       case 'messages.unreceived':
         return { statement: 'T1.e bounded wait', oneOf: nothing };

@@ -1,6 +1,6 @@
 /** One message of an inbox, alone: whatever its copies and the store do, it is never nowhere. Spec: DESIGN D7, D10,
  *  D11. Not here: the order of several messages, which the schedules of the core follow. @module */
-import type { AnyInboxEvent } from '../../../machines/messages/inbox.ts';
+import type { InboxEvent } from '../../../machines/messages/inbox.ts';
 import { checkAlone, nothing } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 
@@ -27,7 +27,7 @@ const statements = {
 } as const;
 
 type May = Occurrence<Field>['may'] & {};
-const occurs = (label: string, type: AnyInboxEvent['type'], may: May): Occurrence<Field> => ({
+const occurs = (label: string, type: InboxEvent['type'], may: May): Occurrence<Field> => ({
   label,
   event: { type },
   may: (memory) => memory.end === 0 && may(memory),

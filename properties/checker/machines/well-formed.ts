@@ -39,7 +39,6 @@ export const boundedByTheWorld: Readonly<Record<string, string>> = {
   roster: 'each push is a request, and the core limits those (requestLimit)',
   inbox: 'a session has one copy of a message, and the core limits the sessions of an account (resourceLimit)',
   visit: 'each visit and each request is a presence that the client has sent, and the room answers in order',
-  farewell: 'a visit begins only when the client has left before, and the room answers in order',
 };
 
 /** What is wrong with a row, and how, in words. */

@@ -1,7 +1,7 @@
 /** The model of the rooms as a server has it: a component that is connected from the beginning. Spec: XEP-0114 §3.
  *  Not here: what the rooms say (room.ts), when (world.ts). @module */
 import { sha1 } from '@noble/hashes/legacy.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Channel } from '../../../src/core/input.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
@@ -32,7 +32,7 @@ export class RoomComponent {
       header: { wellNamed: true, xmlns: NS.component, to: domain },
     });
     // That it knows the secret: the id of the stream, and the secret behind it.
-    this.say(`<handshake>${bytesToHex(sha1(utf8ToBytes(entropy.slice(0, 24) + componentSecret)))}</handshake>`);
+    this.say(`<handshake>${sha1(utf8ToBytes(entropy.slice(0, 24) + componentSecret)).toHex()}</handshake>`);
   }
 
   /** Says something to the server. */

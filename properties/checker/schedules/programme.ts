@@ -62,7 +62,7 @@ export interface Programme {
   readonly clients: readonly Script[];
   /** One request of this kind may fail. */
   readonly mayFail?: StoreOperation;
-  /** The store sets aside what only resources without available presence have had. Otherwise it knows nothing of that, as a store may. */
+  /** The server sets aside what only resources without available presence have had. Otherwise `asideTime` is 0. */
   readonly setsAside?: true;
   /** The time for the return of a client may run out, at any moment while it is away. */
   readonly mayRunOut?: true;

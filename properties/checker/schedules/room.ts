@@ -33,8 +33,7 @@ export class ModelRooms {
     const idText = id === undefined ? '' : ` id="${id}"`;
     if (name === 'iq') return type === 'get' || type === 'set' ? [`<iq${idText} from="${to}" to="${from}" type="result"/>`] : [];
     if (name !== 'presence') return [];
-    const occupants = this.#occupants.get(room) ?? new Map<string, string>();
-    this.#occupants.set(room, occupants);
+    const occupants = this.#occupants.getOrInsertComputed(room, () => new Map());
     const others = [...occupants].filter(([jid]) => jid !== from);
     if (type === undefined) {
       occupants.set(from, nick);

@@ -30,6 +30,11 @@ interface Waiting {
   isBehind: boolean;
 }
 
+/** Each request with a time of its own multiplies the schedules. A message that is set aside is delivered already, and
+ *  no judge reads when a user was last seen, what she has missed, or which accounts were removed. */
+const isUnrelated = (request: Asked['operation']): boolean =>
+  request.op === 'offline.append' ? request.aside !== undefined : /^(document|missed|item)\./.test(request.op);
+
 /** The requests that wait, and the store itself. */
 export class SlowStore {
   readonly contents: Contents;
@@ -41,8 +46,10 @@ export class SlowStore {
   onCommit?: (request: Asked['operation'], reply: unknown) => void;
   onRefusal?: (request: Asked['operation']) => void;
 
-  constructor(accounts: readonly BareJid[], mayFail: StoreOperation | undefined, leaving: (stream: StreamId) => Leaving, setsAside = false) {
-    this.contents = contentsOf(accounts, setsAside);
+  constructor(
+    accounts: readonly BareJid[], mayFail: StoreOperation | undefined, leaving: (stream: StreamId) => Leaving,
+  ) {
+    this.contents = contentsOf(accounts);
     this.#mayFail = mayFail;
     this.#leaving = leaving;
   }
@@ -94,12 +101,11 @@ export class SlowStore {
     return { type: 'store.failed', request: asked.request };
   }
 
-  /** Answers what nobody waits for, in its order and at no time of its own: a message that is set aside is delivered already.
+  /** Answers what no programme is about, in its order and at no time of its own.
    *  @returns what the core is told; undefined when there is no such request */
   answerInPassing(): Input | undefined {
     for (const { name, asked: { operation } } of this.#waiting) {
-      const isAside = operation.op === 'offline.append' && operation.aside !== undefined;
-      const answer = isAside ? this.make({ turn: 'answer', request: name }) : undefined;
+      const answer = isUnrelated(operation) ? this.make({ turn: 'answer', request: name }) : undefined;
       if (answer !== undefined) return answer;
     }
     return undefined;

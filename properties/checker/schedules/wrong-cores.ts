@@ -46,8 +46,8 @@ const silentWhileAvailable = dropping(
 /** Has the store forget what it is asked to set aside: whoever connects first takes it away from everybody else. */
 const forgetful: CoreMaker = tampered(() => (effects) => effects.map((effect) => {
   if (effect.type !== 'store' || effect.operation.op !== 'offline.remove') return effect;
-  const { op, account, upTo } = effect.operation;
-  return { ...effect, operation: { op, account, upTo } };
+  const { op, account, ranges } = effect.operation;
+  return { ...effect, operation: { op, account, ranges } };
 }));
 
 const withoutFates: CoreMaker = (config) => {

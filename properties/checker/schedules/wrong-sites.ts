@@ -39,9 +39,7 @@ const closesWhen = (mayClose: (leaver: Leaver) => boolean): SiteMaker => tampere
   const leavers = new Map<StreamId, Leaver>();
   const closed = new Set<StreamId>();
   const leaverOf = (stream: StreamId): Leaver => {
-    const leaver = leavers.get(stream) ?? { isLeaving: false, visits: 0, goodbyes: 0, lateGoodbyes: 0 };
-    leavers.set(stream, leaver);
-    return leaver;
+    return leavers.getOrInsertComputed(stream, () => ({ isLeaving: false, visits: 0, goodbyes: 0, lateGoodbyes: 0 }));
   };
   return (effects, input) => {
     const done: Effect[] = [];

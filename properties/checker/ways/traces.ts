@@ -9,14 +9,11 @@ import { accept } from './ways.ts';
 import type { Accepted } from './ways.ts';
 
 /** Follows every core of a trace: the one that a server has recorded, or those of a simulation.
- *  @throws TraceError for another kind: its steps are not those of one core from its start; and for a trace of a
- *  core that has other machines
+ *  @throws TraceError for another kind: its steps are not those of one core from its start
  *  @example
  *  acceptTrace(decodeTrace(text)).map(wordsOf).forEach((words) => console.log(words)); */
 export function acceptTrace(trace: Trace): readonly Accepted[] {
   const { kind } = trace.header;
-  if (trace.steps.some(({ transitions }) => transitions.some(({ machine }) => machine === 'farewell')))
-    throw new TraceError('this trace is of a release without the visit machine; follow it with that release');
   if (kind === 'session') return [accept(trace.steps)];
   if (kind !== 'simulation')
     throw new TraceError(

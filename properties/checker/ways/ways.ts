@@ -113,8 +113,7 @@ class Run {
     if (jid === undefined) return;
     this.#explain(jid);
     const peers = (this.#peers.get(jid) ?? []).map((address) => ({ address, isRoom: this.#rooms.has(address) }));
-    const follower = this.#followers.get(jid) ?? new Follower(peers, this.#cascades);
-    this.#followers.set(jid, follower);
+    const follower = this.#followers.getOrInsertComputed(jid, () => new Follower(peers, this.#cascades));
     for (const [stream, whose] of this.#streams) if (whose === jid) this.#streams.delete(stream);
     this.#streams.set(of, jid);
     if (event.type === 'resume.succeeded') follower.resume(of);

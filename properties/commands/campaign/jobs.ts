@@ -2,7 +2,7 @@
  *  the same job gives the same result. Not here: which jobs a run has (plan.ts), the threads (pool.ts). @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeTrace } from '../../../src/core/traces/trace.ts';
 import type { History as CoreHistory } from '../../random/arbitrary/history.ts';
 import { simulateCluster } from '../../simulator/cluster/commands.ts';
@@ -175,12 +175,12 @@ async function playModel(job: ModelJob, counts: Counts): Promise<Finding[]> {
 }
 
 /** The histories that a job of the core plays. A `path` that is one number skips so many. */
-export function coreHistoriesIn({ theorems: names, seed, runs, path }: CoreJob): CoreHistory[] {
+export function coreHistoriesIn({ theorems: names, seed, runs, path }: CoreJob): Promise<CoreHistory[]> {
   const { given } = allTheorems.find(({ name }) => names.includes(name)) as Theorem;
   return fc.sample(given, { seed, numRuns: runs, ...(path && { path }) });
 }
 
-function playCore(job: CoreJob, counts: Counts): Finding[] {
+async function playCore(job: CoreJob, counts: Counts): Promise<Finding[]> {
   const { theorems: names, seed, runs, core, path, traces } = job;
   const theorems = allTheorems.filter(({ name }) => names.includes(name));
   const makeCore = core === undefined ? undefined : coreNamed(core);
@@ -196,14 +196,14 @@ function playCore(job: CoreJob, counts: Counts): Finding[] {
   const brokenBy = (history: CoreHistory): Theorem =>
     theorems.find((each) => judge(each, history, makeCore).fault !== undefined) ?? together;
   if (job.isUnreduced === true) {
-    for (const history of coreHistoriesIn(job)) {
+    for (const history of await coreHistoriesIn(job)) {
       const { run, fault } = judge(together, history, makeCore);
       if (fault === undefined) continue;
       return [{ name: `${seed}`, cause: run === undefined ? fault : brokenBy(history).name, isThrown: !run }];
     }
     return [];
   }
-  const { failure } = checkCore(together, { seed, runs, ...(path && { path }), ...(makeCore && { makeCore }) });
+  const { failure } = await checkCore(together, { seed, runs, ...(path && { path }), ...(makeCore && { makeCore }) });
   if (failure === undefined) return [];
   const theorem = brokenBy(failure.history);
   const { name, statement, formula, spec, bounds } = theorem;

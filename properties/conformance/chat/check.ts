@@ -10,7 +10,6 @@ import { historiesOf, historyShape } from './history.ts';
 import type { History } from './history.ts';
 import { Host } from './host.ts';
 import { play } from './play.ts';
-import { RoomTrial } from './room-trial.ts';
 import { Stage } from './stage.ts';
 import { statements } from './theorems.ts';
 import type { ChatTheoremName } from './theorems.ts';
@@ -30,8 +29,7 @@ export interface ChatCheckOptions {
   /** How many messages the program sends to the room at once. Up to half as many wait for a user who is away.
    *  Default: 1,200. */
   readonly burst?: number;
-  /** Whether users also visit the room `garden`. By default they do if a first trial finds it to be a room of its own;
-   *  otherwise the report says why not. Set it to true if your server has several rooms. */
+  /** Whether users also visit the room `garden`. Set it to false if your server has only one room. Default: true. */
   readonly secondRoom?: boolean;
 }
 
@@ -71,26 +69,22 @@ const names = Object.keys(statements) as ChatTheoremName[];
  *  failures.map(({ theorem }) => theorem).includes('no loss'); // true */
 export async function checkChat(
   makeServer: (clock: ChatHost) => Awaitable<TestedChat>,
-  { runs = 200, seed = 1, acts = 40, timeoutMs = 120_000, burst = 1_200, secondRoom }: ChatCheckOptions = {},
+  { runs = 200, seed = 1, acts = 40, timeoutMs = 120_000, burst = 1_200, secondRoom = true }: ChatCheckOptions = {},
 ): Promise<ChatVerdict> {
   for (const [name, value] of Object.entries({ runs, acts, timeoutMs, burst })) {
     if (!Number.isSafeInteger(value) || value < 1) throw new RangeError(`${name} must be a whole number, at least 1`);
   }
   if (!Number.isSafeInteger(seed)) throw new RangeError('seed must be a whole number');
-  const run = async (history: History, trial?: RoomTrial): Promise<World> => {
+  const run = async (history: History): Promise<World> => {
     const clock = createClock();
     const host = new Host(clock);
-    return play(new Stage(await makeServer(host.view), clock, host, timeoutMs), history, burst, trial);
+    return play(new Stage(await makeServer(host.view), clock, host, timeoutMs), history, burst);
   };
 
   const premises = Object.fromEntries(names.map((name) => [name, 0])) as Record<ChatTheoremName, number>;
   const found = new Map<ChatTheoremName, ChatFailure>();
-  const trial = new RoomTrial();
-  if (secondRoom === undefined) await run([], trial);
-  const obstacle = secondRoom === false ? 'secondRoom is false' : trial.obstacle;
-  const hasSecondRoom = obstacle === undefined;
   for (const drawn of historiesOf(seed, runs, acts)) {
-    const history = drawn.filter(({ deed }) => hasSecondRoom || deed.do !== 'visit');
+    const history = drawn.filter(({ deed }) => secondRoom || deed.do !== 'visit');
     const world = await run(history);
     for (const [name, count] of world.premises) premises[name] += count;
     for (const [name, fault] of world.faults) {
@@ -109,7 +103,7 @@ export async function checkChat(
   const lines = names.map(
     (name) => `${found.has(name) ? 'FAILS   ' : premises[name] > 0 ? 'holds   ' : 'not seen'}  ${name}`,
   );
-  if (!hasSecondRoom) lines.push(`not seen  a second room, and so whether rooms are kept apart: ${obstacle}`);
+  if (!secondRoom) lines.push('not seen  a second room, and so whether rooms are kept apart: secondRoom is false');
   const stories = failures.map(({ theorem, fault, story }) => `${theorem}: ${fault}\n${story}`);
   return { failures, premises, report: [lines.join('\n'), ...stories].join('\n\n') };
 }

@@ -1,6 +1,7 @@
 /** The random histories of `checkChat`. Any part of a history is a history too, so that one can be shrunk by leaving
  *  acts out: play.ts skips an act that is impossible, and connects a client that is missing. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
+import { draw } from '../../support/fast-check.ts';
 import { list } from '../../support/shrink.ts';
 import type { Shape } from '../../support/shrink.ts';
 import type { ChatStatus } from './adapter.ts';
@@ -168,7 +169,7 @@ const incident: fc.Arbitrary<Act[]> = fc.tuple(someUser, someTab).chain(([user, 
 export function historiesOf(seed: number, runs: number, most: number): readonly History[] {
   const parts = fc.oneof(outage, fc.array(anyAct, { minLength: 1, maxLength: 6 }), incident);
   const histories = fc.array(parts, { minLength: 1, maxLength: Math.ceil(most / 4), size: 'max' });
-  return fc.sample(histories, { seed, numRuns: runs, unbiased: true }).map((each) => each.flat().slice(0, most));
+  return draw(histories, { seed, numRuns: runs, unbiased: true }).map((each) => each.flat().slice(0, most));
 }
 
 export const historyShape: Shape<History, Act> = {

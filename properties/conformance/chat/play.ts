@@ -3,18 +3,15 @@
 import { room, secondRoom } from './history.ts';
 import type { Act, Deed, History } from './history.ts';
 import { SLOW_MS } from './host.ts';
-import type { RoomTrial } from './room-trial.ts';
 import { ServerActs } from './server-acts.ts';
 import type { Stage, Tab } from './stage.ts';
 import type { World } from './world.ts';
 
 /** Plays a history to its end, and stops the server. An error of the adapter is a fault of `no errors`.
- *  @param burst how many messages a burst has
- *  @param trial comes before the history */
-export async function play(stage: Stage, history: History, burst: number, trial?: RoomTrial): Promise<World> {
+ *  @param burst how many messages a burst has */
+export async function play(stage: Stage, history: History, burst: number): Promise<World> {
   const player = new Player(stage, burst);
   try {
-    await trial?.perform(stage);
     for (const act of history) await player.perform(act);
     await player.end();
     stage.world.judge('no errors', undefined);

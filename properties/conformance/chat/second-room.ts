@@ -32,13 +32,13 @@ export class SecondRoomJudge {
     return true;
   }
 
-  hasShown(client: Client, text: string): boolean {
+  #hasShown(client: Client, text: string): boolean {
     return this.#readers.get(text)?.has(client) === true;
   }
 
   /** Nothing is on its way to a visitor. */
   due(client: Client, text: string): void {
     const fault = `${client.name} is connected and in the ${secondRoom}, but does not show ${text}`;
-    this.#world.judge('no loss', !this.hasShown(client, text) && fault);
+    this.#world.judge('no loss', !this.#hasShown(client, text) && fault);
   }
 }

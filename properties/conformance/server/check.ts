@@ -1,11 +1,12 @@
 /** Checks theorems on any server: the same histories and the same judgement as for a core, played on what an adapter gives.
  *  Not here: the theorem about a core's memory, which no client sees. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeTrace } from '../../../src/core/traces/trace.ts';
 import { dialogueOf } from '../../random/arbitrary/history.ts';
 import type { History } from '../../random/arbitrary/history.ts';
 import { inOrder, oneFate, presenceDecidesNothing, reached } from '../../message.property.ts';
 import { goodbyeFirst, noGhosts, noLeak } from '../../presence.property.ts';
+import { runProperty } from '../../support/fast-check.ts';
 import { list, shrinkAsync } from '../../support/shrink.ts';
 import { quoted, storyText } from '../../random/story/text.ts';
 import type { Theorem, Verdict } from '../../random/theorem.ts';
@@ -69,7 +70,7 @@ type ServerMaker = () => Awaitable<TestedServer>;
  *  const silent: TestedServer = { connect: () => ({ send() {}, cut() {} }), advance() {} };
  *  const { failures, unchecked } = await checkServer(() => silent, { runs: 10, seed: 1 });
  *  failures.length > 0; // true
- *  unchecked.at(-1)?.reason; // 'the adapter has no offers.silentRoom' */
+ *  unchecked.at(-1)?.reason; // 'the adapter has no restart' */
 export function checkServer(
   makeServer: () => Awaitable<TestedServer>,
   options: ServerReportOptions,
@@ -110,8 +111,6 @@ async function checkParts(makeServer: ServerMaker, { only, ...options }: ServerR
   if (unknown !== undefined) throw new RangeError(`"${unknown}" is none of: ${[...parts.keys()].join(', ')}.`);
   const outcomes = new Map<ServerPart, readonly Verdict[] | string>();
   for (const [part, offered] of parts) {
-    // Released programs take an empty `unchecked` for a pass, and their adapters can't restart.
-    if (part === 'restarts' && server.restart === undefined && only?.includes(part) !== true) continue;
     const theorems = only?.includes(part) === false ? 'the option only leaves it out' : offered;
     const verdicts: Verdict[] = [];
     if (typeof theorems !== 'string')
@@ -134,8 +133,8 @@ async function checkTheorem(
   };
   const given = theorem.given.map((history) => history.slice(0, acts));
   const examples = (theorem.examples ?? []).map((history): [History] => [history]);
-  const property = fc.asyncProperty(given, async (history) => (await faultOf(history)) === undefined);
-  const outcome = await fc.check(property, { numRuns: examples.length + runs, seed, examples });
+  const property = fc.property(given, async (history) => (await faultOf(history)) === undefined);
+  const outcome = await runProperty(property, { numRuns: examples.length + runs, seed, examples });
   const [found] = outcome.counterexample ?? [];
   if (found === undefined) return { theorem, runs: outcome.numRuns, premises, failure: undefined };
   const history = await shrinkAsync(found, list(), async (smaller) => (await faultOf(smaller)) !== undefined);

@@ -2,7 +2,7 @@
  *  it acts (play.ts). @module */
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { AnyDeed } from '../../random/arbitrary/history.ts';
+import type { Deed } from '../../random/arbitrary/history.ts';
 import { Acknowledging, enableXml, isStanza } from '../../random/world/acknowledging.ts';
 import { closingTag, itemOf } from '../../random/world/parse.ts';
 import type { Session } from '../../random/world/run.ts';
@@ -96,7 +96,7 @@ export class Client implements Session {
 
   /** Sends the stanzas of a deed.
    *  @param id that of its message, if it is one */
-  async perform(deed: AnyDeed, stanzas: readonly string[], id = 0): Promise<void> {
+  async perform(deed: Deed, stanzas: readonly string[], id = 0): Promise<void> {
     if (deed.do === 'message' && this.#counts !== undefined) this.#numbers.set(id, this.#counts.sent + 1);
     if (deed.do === 'available') [this.priority, this.#hasBeenAvailable] = [deed.priority, true];
     if (deed.do === 'unavailable') this.priority = undefined;

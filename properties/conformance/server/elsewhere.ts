@@ -1,12 +1,12 @@
 /** What a server is judged by where there is another one: its users go to rooms there, and write with somebody there.
  *  The other server is played by whoever checks. Not here: what holds between the users of one server (profile.ts).
  *  @module */
-import fc from 'fast-check';
 import type { Element } from 'ltx';
 import { ELSEWHERE, jidOf, occupantOf, visits } from '../../random/arbitrary/history.ts';
-import type { Act, Actor, AnyDeed, Deed, History, RoomManner } from '../../random/arbitrary/history.ts';
+import type { Act, Actor, Deed, History, RoomManner } from '../../random/arbitrary/history.ts';
 import { turnsOf, withClosing } from '../../random/arbitrary/turns.ts';
 import type { Run, Session } from '../../random/world/run.ts';
+import { draw } from '../../support/fast-check.ts';
 import { noRoomGoodbye, noWelcome, notClosed, notRouted, notTold, wayBy } from './discrepancy.ts';
 import type { Way } from './discrepancy.ts';
 import { readHistory } from './notation.ts';
@@ -166,8 +166,8 @@ export const theoremsElsewhere = (
 ];
 
 const juliet: Actor = { name: 'juliet', resource: 'a' };
-const act = (deed: AnyDeed): Act => ({ by: juliet, deed: deed as Deed });
-const stay = (room: RoomManner, wayOut: AnyDeed): History => [
+const act = (deed: Deed): Act => ({ by: juliet, deed });
+const stay = (room: RoomManner, wayOut: Deed): History => [
   act({ do: 'roster' }),
   act({ do: 'enter', room }),
   act(wayOut),
@@ -182,5 +182,5 @@ export const historiesElsewhere = (runs: number, seed: number): readonly History
   stay('answers', { do: 'cut' }),
   stay('silent', { do: 'close' }),
   stay('dies', { do: 'close' }),
-  ...fc.sample(visits({ steps: 8, rooms: ['answers'] }), { numRuns: runs, seed }),
+  ...draw(visits({ steps: 8, rooms: ['answers'] }), { numRuns: runs, seed }),
 ];

@@ -1,7 +1,7 @@
 /** A history as one line of text, such as `juliet/a connect, juliet/a available 0, juliet/a headline juliet`. The text
  *  may come from a stranger's bug report, so it can name nobody but the accounts and rooms of the check. @module */
 import { ELSEWHERE, NAMES, VISITED } from '../../random/arbitrary/history.ts';
-import type { Act, AnyDeed, Deed, History } from '../../random/arbitrary/history.ts';
+import type { Act, Deed, History } from '../../random/arbitrary/history.ts';
 import { turnsOf } from '../../random/arbitrary/turns.ts';
 import type { Turn } from '../../random/arbitrary/turns.ts';
 import { BURST } from './burst.ts';
@@ -24,7 +24,7 @@ function textOf(deed: Turn['deed']): string {
 
 const directedTo = (to: string): Deed[] => [true, false].map((isAvailable) => ({ do: 'directed', to, isAvailable }));
 
-const deeds: readonly AnyDeed[] = [
+const deeds: readonly Deed[] = [
   ...(['close', 'cut', 'unavailable', 'roster', 'enable'] as const).map((each) => ({ do: each })),
   ...[-1, 0, 1].map((priority): Deed => ({ do: 'available', priority })),
   ...(['answers', 'silent', 'dies'] as const).flatMap((room) =>
@@ -41,7 +41,7 @@ const deeds: readonly AnyDeed[] = [
     { do: 'remove', to },
   ]),
   ...NAMES.flatMap((name) =>
-    Array.from({ length: BURST }, (_, index): AnyDeed => ({ do: 'burst', to: `${name}@localhost`, count: index + 1 })),
+    Array.from({ length: BURST }, (_, index): Deed => ({ do: 'burst', to: `${name}@localhost`, count: index + 1 })),
   ),
 ];
 
@@ -59,7 +59,7 @@ export function readHistory(text: string, room?: string): History {
     const does = words.join(' ').replace(/^connect$/, 'roster');
     const known = room === undefined ? deeds : [...deeds, ...directedTo(`${room}/${name}-${resource}`)];
     const deed = known.find((each) => textOf(each) === does);
-    if (deed !== undefined && actors.includes(actor)) return { by: { name, resource }, deed: deed as Deed };
+    if (deed !== undefined && actors.includes(actor)) return { by: { name, resource }, deed };
     const complaint = room === undefined && words[1] === 'room' ? 'needs --room' : 'is no step like "juliet/a connect"';
     throw new SyntaxError(`"${[actor, ...words].join(' ')}" ${complaint}`);
   });

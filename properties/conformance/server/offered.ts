@@ -1,9 +1,9 @@
 /** The theorems about what a server offers beyond the plainest one. All but that of restarts are judged by the same
  *  rules (custody.ts, ends.ts), and differ in their histories: Romeo writes and watches, and Juliet acts with two
  *  resources. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jidOf, racing } from '../../random/arbitrary/history.ts';
-import type { Act, Actor, AnyDeed, Deed, History } from '../../random/arbitrary/history.ts';
+import type { Act, Actor, Deed, History } from '../../random/arbitrary/history.ts';
 import type { Theorem } from '../../random/theorem.ts';
 import { burstOf } from './burst.ts';
 import { isAway } from './client.ts';
@@ -21,7 +21,7 @@ export interface PlayedTheorem extends Theorem {
   readonly examples?: readonly History[];
 }
 
-const act = (by: Actor, deed: AnyDeed): Act => ({ by, deed: deed as Deed });
+const act = (by: Actor, deed: Deed): Act => ({ by, deed });
 const sender: Actor = { name: 'romeo', resource: 'a' };
 
 function actsOf(by: Actor) {

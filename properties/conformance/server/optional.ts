@@ -1,5 +1,5 @@
 /** The theorems of `checkServer`'s optional steps: a client's own presence, and a room's goodbye. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf, presenceOf } from '../../../src/judges/presence.ts';
 import type { Presence } from '../../../src/judges/presence.ts';

@@ -4,8 +4,8 @@
  *  store can be slow and whose memory can be looked into (random/world/world.ts). @module */
 import type { Element } from 'ltx';
 import { bareOf } from '../../../src/judges/presence.ts';
-import { deedOf, isRacing, jidOf, NAMES } from '../../random/arbitrary/history.ts';
-import type { Act, AnyDeed, History } from '../../random/arbitrary/history.ts';
+import { isRacing, jidOf, NAMES } from '../../random/arbitrary/history.ts';
+import type { Act, Deed, History } from '../../random/arbitrary/history.ts';
 import { turnsOf } from '../../random/arbitrary/turns.ts';
 import type { Turn } from '../../random/arbitrary/turns.ts';
 import type { MessageFate, Run, SentMessage, Shown } from '../../random/world/run.ts';
@@ -120,7 +120,7 @@ class Play {
   async run(history: History): Promise<PlayedRun> {
     for (const act of history) await this.#step(() => this.#act(act), isRacing(act));
     const endLabels: string[] = [];
-    const end = (label: string, act: () => Promise<AnyDeed>): Promise<void> => (endLabels.push(label), this.#step(act));
+    const end = (label: string, act: () => Promise<Deed>): Promise<void> => (endLabels.push(label), this.#step(act));
     const close = (session: Client): Promise<void> =>
       end(`${session.jid.replace('@localhost', '')} closes its stream`, () => this.#close(session));
     if (this.#sessions.some(isAway)) await end('time passes, and nobody can come back any more', () => this.#wait());
@@ -165,7 +165,7 @@ class Play {
   }
 
   async #act(act: Act): Promise<Turn['deed']> {
-    const deed = deedOf(act);
+    const deed = act.deed;
     // The store of a server is its own affair: here it answers when it likes.
     if (deed.do === 'hold' || deed.do === 'answer') return deed;
     if (deed.do === 'wait') return this.#wait();
@@ -188,7 +188,7 @@ class Play {
     return { do: 'connect' };
   }
 
-  async #visit(session: Client, deed: AnyDeed, name: string, room: string): Promise<void> {
+  async #visit(session: Client, deed: Deed, name: string, room: string): Promise<void> {
     const before = answersIn(session.heard, room);
     // Rooms differ in whether they answer a second join, or a leave of somebody who is not there.
     if (deed.do === 'directed' && deed.isAvailable === isInside(before)) return;
@@ -208,7 +208,7 @@ class Play {
     for (let round = 0; round < rounds && !isDone(); round += 1) await this.#server.advance(ms);
   }
 
-  async #do(session: Client, deed: AnyDeed, name: string): Promise<void> {
+  async #do(session: Client, deed: Deed, name: string): Promise<void> {
     if (deed.do === 'close') return void (await this.#close(session));
     if (deed.do === 'stall' || deed.do === 'enable' || deed.do === 'acknowledge') return session[deed.do]();
     if (deed.do === 'cut') {
@@ -257,7 +257,7 @@ class Play {
   }
 
   /** The server may have restored sessions, so their time to resume passes too. */
-  async #restart(): Promise<AnyDeed> {
+  async #restart(): Promise<Deed> {
     await this.#server.restart?.();
     // What the server has written before its end may still be on its way.
     await this.#server.advance(settleMs);
@@ -278,7 +278,7 @@ class Play {
     return session;
   }
 
-  async #collect(jid: string): Promise<AnyDeed> {
+  async #collect(jid: string): Promise<Deed> {
     const deed = { do: 'available', priority: 0 } as const;
     await (await this.#connect(jid)).perform(deed, ['<presence/>']);
     await this.#awaitStored(jid);
@@ -301,7 +301,7 @@ class Play {
   }
 
   /** Lets all sessions expire that could resume, and then the wait for stored messages. */
-  async #wait(): Promise<AnyDeed> {
+  async #wait(): Promise<Deed> {
     const away = this.#sessions.filter(isAway);
     for (const session of away) {
       session.state = 'expired';
@@ -319,7 +319,7 @@ class Play {
     return { do: 'wait' };
   }
 
-  async #close(session: Client): Promise<AnyDeed> {
+  async #close(session: Client): Promise<Deed> {
     this.#live.delete(session.jid);
     await session.close();
     if (this.#room !== undefined) await this.#advanceUntil(() => session.heard.includes('closed'));
@@ -330,8 +330,7 @@ class Play {
     const { jid } = session;
     const isBack = type === 'error';
     if (isBack && this.#messages[Number(id) - 1]?.by !== jid) return;
-    const fates = this.#fates.get(id) ?? [];
-    this.#fates.set(id, fates);
+    const fates = this.#fates.getOrInsert(id, []);
     const fate = isBack ? 'bounced' : Number(id) > this.#sentBefore ? 'delivered' : 'stored';
     if (fate === 'delivered' && this.#live.get(jid)?.priority !== undefined) this.#seen.add(id);
     // A server may keep what only resources that had not shown themselves have had, for the first one that does.

@@ -1,11 +1,12 @@
 /** What a server is judged by. RFC 6121 leaves it several choices: `rfc6121` finds out what the server does and holds
  *  it to that, beside every "MUST"; `strict` is the reading of this project, in which presence never decides whether a
  *  message is delivered. Not here: how histories are played. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Element } from 'ltx';
 import { NAMES, actsOf, amongFriends, contact, histories, kind, oneOf } from '../../random/arbitrary/history.ts';
 import type { Actor, Deed, History } from '../../random/arbitrary/history.ts';
 import type { Run, Session } from '../../random/world/run.ts';
+import { draw } from '../../support/fast-check.ts';
 import { burstOf, hasBurst } from './burst.ts';
 import { rewritten, sameEachTime, withoutPresence, wrongOutcome } from './discrepancy.ts';
 import type { Rule } from './discrepancy.ts';
@@ -381,6 +382,6 @@ export function theoremsOf(
  *  @example
  *  historiesFor(3, 1, false).length; // 3 */
 export const historiesFor = (runs: number, seed: number, elsewhere: boolean): readonly History[] => [
-  ...fc.sample(given, { numRuns: runs, seed }),
+  ...draw(given, { numRuns: runs, seed }),
   ...(elsewhere ? historiesElsewhere(runs, seed) : []),
 ];

@@ -34,8 +34,7 @@ export interface ServerReport {
   readonly verdicts: readonly Verdict[];
   /** The verdicts that have a failure. */
   readonly failures: readonly Verdict[];
-  /** The parts that were not played, and those with a theorem that had nothing to judge. For an adapter
-   *  without `restart`, it has `restarts` only if the option `only` names them. */
+  /** The parts that were not played, and those with a theorem that had nothing to judge. */
   readonly unchecked: readonly { readonly part: ServerPart; readonly reason: string }[];
   /** All of this for a terminal, with the story of each failure. */
   readonly text: string;

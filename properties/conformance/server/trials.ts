@@ -1,6 +1,5 @@
 /** The theorems of a profile whose cases random histories seldom or never reach. Each brings its own. @module */
 import { bareOf, presenceOf } from '../../../src/judges/presence.ts';
-import { deedOf } from '../../random/arbitrary/history.ts';
 import type { History } from '../../random/arbitrary/history.ts';
 import { turnsOf } from '../../random/arbitrary/turns.ts';
 import { isOwn } from '../../presence.property.ts';
@@ -112,7 +111,7 @@ export const keptForPresence: ServerTheorem = {
   ),
 };
 
-export const isResuming = (history: History): boolean => history.some((act) => deedOf(act).do === 'enable');
+export const isResuming = (history: History): boolean => history.some((act) => act.deed.do === 'enable');
 
 /** @param elsewhere whether there is another server, whose room is then visited too
  *  @param room the bare JID of a room of the server */

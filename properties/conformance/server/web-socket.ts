@@ -38,7 +38,7 @@ const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
  *  @public
  *  @example
  *  const accounts = { juliet: 'secret', romeo: 'secret', nurse: 'secret' };
- *  const server = await startTestServer({ edition: '0.10', accounts });
+ *  const server = await startTestServer({ accounts });
  *  const { failure } = await checkServer(
  *    serverTheorems[0]!,
  *    webSocketServer(server.webSocketUrl, { password: 'secret' }),

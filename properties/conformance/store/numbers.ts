@@ -1,83 +1,49 @@
-/** The numbers that a store gives: versions of rosters and sequences of messages. Which ones is its own affair; they grow, and none comes
- *  again for the same address, also when its account was removed and made anew (RFC 6121 §2.6). @module */
-import { union } from '../../../machines/messages/ranges.ts';
-import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
-import type { OfflineMessage } from '../../../src/core/store/store.ts';
-import type { Reply } from './model.ts';
+/** The numbers that a store chooses: those of archived messages, the sequences of stored ones, and the versions of
+ *  rosters. They are above 0, grow for each owner, and never come again, also when an account is made anew. @module */
 
-type Kind = 'version' | 'sequence';
+/** Archive numbers are also unique among all owners. */
+export type Kind = 'archive' | 'sequence' | 'version';
 
-/** Turns the store's numbers into the model's, and the model's into the store's. */
+/** 0 is the model, and 1 the checked store. */
+export type Side = 0 | 1;
+
+interface Pair {
+  readonly kind: Kind;
+  readonly owner: string;
+  readonly numbers: readonly [model: number, store: number];
+}
+
+/** Pairs the numbers of the model with those of the store. */
 export class Numbers {
-  /** By kind, address and life: the store's number for each of the model's. */
-  readonly #known = new Map<string, Map<number, number>>();
-  readonly #highest = new Map<string, number>();
-  readonly #lives = new Map<BareJid, number>();
+  readonly #pairs: Pair[] = [];
 
-  /** A request of the model, with the number that it must have for it to mean what was read: of messages that nobody has read nobody knows
-   *  the sequence.
-   *  @returns the same for the model and for the store */
-  ask(request: AnyRequest): { readonly model: AnyRequest; readonly store: AnyRequest } {
-    if (request.op === 'offline.remove') {
-      const [mine, theirs] = this.#read(request.account, request.upTo);
-      const read = (upTo: number, side: 0 | 1): number => this.#read(request.account, upTo)[side];
-      const ranges = (side: 0 | 1) => request.ranges && {
-        ranges: union(request.ranges.map(({ after, upTo }) => ({ after: read(after, side), upTo: read(upTo, side) }))),
-      };
-      return { model: { ...request, upTo: mine, ...ranges(0) }, store: { ...request, upTo: theirs, ...ranges(1) } };
-    }
-    if (request.op !== 'offline.read' || request.after === undefined) return { model: request, store: request };
-    const [mine, theirs] = this.#read(request.account, request.after);
-    return { model: { ...request, after: mine }, store: { ...request, after: theirs } };
+  /** One side's number for the nth of an owner that a reply has shown, from 1; the last if there are fewer; else 0.
+   *  @param owner undefined for any */
+  nth(side: Side, kind: Kind, owner: string | undefined, n: number): number {
+    const own = this.#pairs.filter((pair) => pair.kind === kind && pair.owner === (owner ?? pair.owner));
+    own.sort((one, other) => one.numbers[0] - other.numbers[0]);
+    return own.slice(0, n).at(-1)?.numbers[side] ?? 0;
   }
 
-  /** The last sequence up to this one that was read, as the model and as the store have it. */
-  #read(account: BareJid, upTo: number): readonly [mine: number, theirs: number] {
-    return [...this.#of('sequence', account)].filter(([number]) => number <= upTo).sort(([a], [b]) => b - a)[0] ?? [0, 0];
+  has(kind: Kind, owner: string, ofModel: number): boolean {
+    return this.#pairs.some((pair) => pair.kind === kind && pair.owner === owner && pair.numbers[0] === ofModel);
   }
 
-  /** The store's reply, with the model's numbers where they fit.
-   *  @param expected what the model replies */
-  read(request: AnyRequest, reply: Reply, expected: Reply): Reply {
-    switch (request.op) {
-      case 'account.remove':
-        if (reply === true) this.#lives.set(request.account, (this.#lives.get(request.account) ?? 0) + 1);
-        return reply;
-      case 'roster.write':
-      case 'roster.remove':
-        return typeof reply === 'number' && typeof expected === 'number' ? this.#fit('version', request.account, reply, expected) : reply;
-      case 'roster.read': {
-        const [snapshot, wanted] = [reply, expected] as [Reply<'roster.read'>, Reply<'roster.read'>];
-        // Before the first change any version will do: a client that has an older one gets the whole roster.
-        return { ...snapshot, version: wanted.version === 0 ? 0 : this.#fit('version', request.account, snapshot.version, wanted.version) };
-      }
-      case 'offline.read': {
-        const [page, wanted] = [reply, expected] as [Reply<'offline.read'>, Reply<'offline.read'>];
-        const fitted = (message: OfflineMessage, index: number): OfflineMessage =>
-          ({ ...message, sequence: this.#fit('sequence', request.account, message.sequence, wanted.messages[index]?.sequence ?? 0) });
-        return { ...page, messages: page.messages.map(fitted) };
-      }
-      default:
-        return reply;
-    }
-  }
-
-  /** The model's number when the store's is the one that it has given before for the same, or a new one that is higher than any before. */
-  #fit(kind: Kind, account: BareJid, theirs: number, mine: number): number {
-    const known = this.#of(kind, account);
-    const highest = this.#highest.get(`${kind} ${account}`) ?? 0;
-    if (!known.has(mine) && theirs > highest) {
-      known.set(mine, theirs);
-      this.#highest.set(`${kind} ${account}`, theirs);
-    }
-    return known.get(mine) === theirs ? mine : theirs;
-  }
-
-  #of(kind: Kind, account: BareJid): Map<number, number> {
-    const name = `${kind} ${account} ${this.#lives.get(account) ?? 0}`;
-    const known = this.#known.get(name) ?? new Map<number, number>();
-    this.#known.set(name, known);
-    return known;
+  /** The model's number if the store's may stand for it, and otherwise NaN. 0 and null stand only for themselves. */
+  fit<N extends number | null | undefined>(
+    kind: Kind,
+    owner: string,
+    ofModel: number | null | undefined,
+    ofStore: N,
+  ): N {
+    if (!ofModel || !ofStore) return ofStore;
+    const fits = ({ kind: other, owner: of, numbers: [model, store] }: Pair): boolean =>
+      other !== kind
+      || (of === owner
+        ? Math.sign(ofModel - model) === Math.sign(ofStore - store)
+        : kind !== 'archive' || ofStore !== store);
+    if (!Number.isSafeInteger(ofStore) || ofStore < 0 || !this.#pairs.every(fits)) return NaN as N;
+    if (!this.has(kind, owner, ofModel)) this.#pairs.push({ kind, owner, numbers: [ofModel, ofStore] });
+    return ofModel as N;
   }
 }

@@ -1,150 +1,290 @@
-/** Random requests to a store: few accounts, contacts and keys, so that they meet. @module */
-import fc from 'fast-check';
+/** Random requests for each operation of a store: few accounts, rooms and keys, so that they meet. translation.ts says
+ *  what the numbers of messages in them mean. @module */
+import * as fc from 'fast-check';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
-import type { StoreRequest } from '../../../src/core/store/store.ts';
+import type { ArchiveEntry } from '../../../src/core/store/archive-operations.ts';
+import { missedDocument } from '../../../src/core/store/conversation-operations.ts';
+import type { ItemRecord } from '../../../src/core/store/node-operations.ts';
+import { mostInRecord } from '../../../src/core/store/room-operations.ts';
+import type { StoreOperation, StoreOperations } from '../../../src/core/store/store.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
 import { credentials, listing, record, roomRecord } from './records.ts';
 
 const jid = (text: string): BareJid => text as BareJid;
-const account = fc.constantFrom(jid('a@d.example'), jid('b@d.example'), jid('ü@e.example'));
-const room = fc.constantFrom(jid('r@d.example'), jid('ü@rooms.e.example'));
-const text = fc.oneof(fc.constantFrom('', '<x/>'), fc.string({ unit: 'grapheme', maxLength: 9 }));
-const seed = fc.constantFrom('p', 'q').map(credentials);
-const contact = fc.constantFrom(jid('a@d.example'), jid('c@f.example'));
-const rosterRecord = fc.record({
-  jid: contact, groups: fc.array(text, { maxLength: 2 }), subscription: fc.constantFrom('none', 'both', 'toPendingIn'),
-  approved: fc.boolean(), listed: fc.boolean(), name: text, request: text,
-}, { requiredKeys: ['jid', 'groups', 'subscription', 'approved', 'listed'] }).map(({ jid: of, ...rest }) => record(of, rest));
+const oneOf = fc.constantFrom;
+
+/** Mostly the first value: little happens to what is asked for rarely. */
+const mostly = <T>(usual: T, ...others: readonly T[]): fc.Arbitrary<T> =>
+  fc.oneof({ weight: 4, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: oneOf(...others) });
+
+/** A record with all of some fields, and any of others. */
+const fields = <A extends object, B extends object>(
+  required: { [K in keyof A]: fc.Arbitrary<A[K]> },
+  optional: { [K in keyof B]: fc.Arbitrary<B[K]> },
+): fc.Arbitrary<A & Partial<B>> => {
+  const rare = Object.entries<fc.Arbitrary<unknown>>(optional).map(([key, value]) =>
+    fc.oneof({ weight: 2, arbitrary: fc.constant({}) }, { weight: 1, arbitrary: fc.record({ [key]: value }) }),
+  );
+  return fc.tuple(fc.record(required), ...rare).map((parts) => Object.assign({}, ...parts) as A & Partial<B>);
+};
+
+export const [usualAccount, usualRoom, largeRoom] = [jid('a@d.example'), jid('r@d.example'), jid('large@d.example')];
+const [otherAccount, otherRoom, stranger] = [jid('b@d.example'), jid('ü@rooms.e.example'), jid('c@f.example')];
+
+const account = mostly(usualAccount, otherAccount, jid('ü@e.example'));
+const room = mostly(usualRoom, largeRoom, otherRoom);
+const anyRoom = oneOf(usualRoom, largeRoom, otherRoom);
+const domain = mostly('d.example', 'e.example', 'rooms.e.example', 'example');
+const contact = oneOf(usualAccount, stranger);
+const text = fc.oneof(oneOf('', '<x/>', '<y/>'), fc.string({ unit: 'grapheme', maxLength: 9 }));
+const part = oneOf('', '<x');
 const small = fc.nat({ max: 6 });
-const aside = fc.record({ had: fc.subarray(['balcony', 'chamber', 'ü'], { minLength: 1 }), at: small, since: small, limit: small });
-/** The names that the server's own documents have (StoreOperations), and one of an extension. */
-const documents = [{ space: 'vcard-temp', key: '' }, { space: 'jabber:iq:private', key: 'storage:bookmarks storage' }, { space: 'urn:example:motto', key: '' }] as const;
-const op = <O extends AnyRequest['op']>(value: O) => fc.constant(value);
+const limit = fc.integer({ min: 1, max: 6 });
+const keys = oneOf('p', 'q').map(credentials);
+const key = oneOf('k', 'l');
+const page = { isLast: fc.boolean(), limit: small, maxLength: fc.nat({ max: 20 }) };
 
-const request: fc.Arbitrary<StoreRequest> = fc.oneof(
-  { weight: 4, arbitrary: fc.record({ op: op('account.create'), account, credentials: seed }) },
-  { weight: 1, arbitrary: fc.record({ op: op('account.remove'), account }) },
-  { weight: 1, arbitrary: fc.record({ op: op('account.list'), domain: fc.constantFrom('d.example', 'e.example', 'example') }) },
-  { weight: 2, arbitrary: fc.record({ op: op('account.read'), account }) },
-  { weight: 1, arbitrary: fc.record({ op: op('credentials.read'), account }) },
-  { weight: 1, arbitrary: fc.record({ op: op('credentials.write'), account, credentials: seed }) },
-  { weight: 2, arbitrary: fc.record({ op: op('roster.read'), account }) },
-  { weight: 3, arbitrary: fc.record({ op: op('roster.write'), account, record: rosterRecord }) },
-  { weight: 1, arbitrary: fc.record({ op: op('roster.remove'), account, jid: contact }) },
-  { weight: 5, arbitrary: fc.record({ op: op('offline.append'), account, at: small, xml: text, limit: small, screened: fc.boolean() }) },
-  { weight: 2, arbitrary: fc.record({ op: op('offline.append'), account, at: small, xml: text, limit: small, screened: fc.boolean(), aside }) },
-  { weight: 2, arbitrary: fc.record({ op: op('offline.read'), account, maxBytes: small }) },
-  { weight: 5, arbitrary: fc.record({ op: op('offline.read'), account, maxBytes: small, after: small }) },
-  { weight: 1, arbitrary: fc.record({ op: op('offline.remove'), account, upTo: small }) },
-  { weight: 4, arbitrary: fc.record({ op: op('offline.remove'), account, upTo: small, aside }) },
-  { weight: 1, arbitrary: fc.tuple(account, fc.constantFrom(...documents)).map(([of, name]) => ({ op: 'document.read', account: of, ...name }) as const) },
-  { weight: 2, arbitrary: fc.tuple(account, fc.constantFrom(...documents), text).map(([of, name, xml]) => ({ op: 'document.write', account: of, ...name, xml }) as const) },
-  { weight: 1, arbitrary: fc.record({ op: op('privacy.read'), account }) },
-  { weight: 2, arbitrary: fc.record({ op: op('privacy.write'), account, xml: fc.option(text) }) },
-  { weight: 1, arbitrary: fc.record({ op: op('room.list'), domain: fc.constantFrom('d.example', 'rooms.e.example') }) },
-  { weight: 1, arbitrary: fc.record({ op: op('room.read'), room }) },
-  { weight: 2, arbitrary: fc.tuple(room, text).map(([of, subject]) => ({ op: 'room.write', record: roomRecord(of, subject), listing: listing(of, subject) }) as const) },
-  { weight: 1, arbitrary: fc.record({ op: op('room.remove'), room }) },
+const rosterRecord = fields(
+  {
+    jid: contact,
+    groups: fc.array(text, { maxLength: 2 }),
+    subscription: oneOf('none', 'both', 'toPendingIn'),
+    approved: fc.boolean(),
+    listed: fc.boolean(),
+  },
+  { name: text, request: text },
+).map(({ jid: of, ...rest }) => record(of, rest));
+
+/** The names that the server's own documents have, and one of an extension. */
+const document = mostly<{ readonly space: string; readonly key: string }>(
+  { space: 'vcard-temp', key: '' },
+  { space: 'jabber:iq:private', key: 'storage:bookmarks storage' },
+  { space: 'urn:example:motto', key: '' },
+  missedDocument,
 );
 
-const owner = fc.oneof({ weight: 5, arbitrary: fc.constant(jid('a@d.example')) }, { weight: 1, arbitrary: account }, { weight: 1, arbitrary: room });
-const peer = fc.constantFrom('c@f.example', 'c@f.example/x', 'c@f.example/y', 'a@d.example');
-const offline = fc.record(
-  { limit: small, screened: fc.boolean(), aside, required: fc.boolean() },
-  { requiredKeys: ['limit'] },
-);
-const entry = fc.record({ owner, peer, at: small, xml: text, sender: contact, offline }, { requiredKeys: ['owner', 'peer', 'at', 'xml'] });
-const page = fc.record({ op: op('archive.read'), owner, isLast: fc.boolean(), limit: small, maxLength: fc.nat({ max: 20 }) });
-const condition = fc.oneof(
-  fc.constant({}), fc.record({ with: peer }), fc.record({ start: small }), fc.record({ end: small }), fc.record({ after: small }), fc.record({ before: small }),
-  fc.record({ ids: fc.array(small, { maxLength: 3 }) }), fc.record({ countTo: small }),
-);
-
-/** What is asked of a store that keeps archives; archive-numbers.ts says what message a number means. */
-const archivingRequest: fc.Arbitrary<AnyRequest> = fc.oneof(
-  { weight: 5, arbitrary: request },
-  { weight: 3, arbitrary: fc.record({ op: op('archive.append'), entries: fc.array(entry, { minLength: 1, maxLength: 3 }) }) },
-  { weight: 3, arbitrary: fc.tuple(page, condition, condition).map((parts) => Object.assign({}, ...parts) as typeof parts[0]) },
-  { weight: 1, arbitrary: fc.record({ op: op('archive.replace'), owner, id: small, xml: text }) },
-  { weight: 1, arbitrary: fc.record({ op: op('archive.expire'), before: small, limit: small }) },
-  { weight: 1, arbitrary: fc.record({ op: op('offline.append'), account, at: small, xml: fc.constant(''), limit: small, screened: fc.boolean(), archived: small }) },
+const aside = fc.record({
+  had: fc.subarray(['balcony', 'chamber', 'ü'], { minLength: 1 }),
+  at: small,
+  since: small,
+  limit: small,
+});
+const waiting = { account, at: small, limit: small, screened: fc.boolean() };
+const shared = { room, name: key, xml: oneOf('<x to=""><y to=""/></x>', '<z to=""><y to=""/></z>') };
+const ranges = fc.array(
+  fc.tuple(fc.nat({ max: 3 }), limit).map(([after, length]) => ({ after, upTo: after + length })),
+  { minLength: 1, maxLength: 2 },
 );
 
-const groupsOf = <R>(of: fc.Arbitrary<R>): fc.Arbitrary<readonly (readonly R[])[]> => fc.array(fc.array(of, { maxLength: 12, size: 'max' }), { maxLength: 5, size: 'max' });
+const crowd = Array.from({ length: mostInRecord + 4 }, (_, n) => jid(`${n}@d.example`));
 
-/** Requests in groups; those of a group are made without awaiting one another. */
-const requestGroups: fc.Arbitrary<readonly (readonly StoreRequest[])[]> = groupsOf(request);
-
-/** Most archives have something in them when the rest begins: little can be asked of an empty one. */
-const beginning: fc.Arbitrary<readonly AnyRequest[]> = fc.tuple(fc.array(entry, { minLength: 3, maxLength: 6 }), room).chain(([entries, of]) => fc.subarray<AnyRequest>([
-  { op: 'account.create', account: jid('a@d.example'), credentials: credentials('p') },
-  { op: 'room.write', record: roomRecord(of), listing: listing(of) },
-  ...entries.map((each) => ({ op: 'archive.append', entries: [each] }) as const),
-], { minLength: 1 }));
-
-/** The same, archives included. */
-const archivingGroups: fc.Arbitrary<readonly (readonly AnyRequest[])[]> = fc.tuple(beginning, groupsOf(archivingRequest)).map(([first, rest]) => [first, ...rest]);
-
-const service = jid('pubsub.d.example');
-/** Most requests are for one node: little happens to one that is asked for rarely. */
-const nodeOwner = fc.oneof({ weight: 6, arbitrary: fc.constant(service) }, { weight: 2, arbitrary: account });
-const node = fc.oneof({ weight: 5, arbitrary: fc.constant('motto') }, { weight: 1, arbitrary: fc.constant('urn:example:ü') });
-const itemId = fc.constantFrom('1', '2', '3', 'ü@e.example');
-const named = { owner: nodeOwner, node };
-/** Most nodes have room for some items. */
-const most = fc.oneof({ weight: 4, arbitrary: fc.integer({ min: 2, max: 4 }) }, { weight: 1, arbitrary: small });
-const nodeRecord = fc.record({
-  options: fc.dictionary(fc.constantFrom('access_model', 'title'), fc.array(text, { maxLength: 2 })),
-  affiliations: fc.array(fc.record({ jid: contact, affiliation: fc.constantFrom('publisher', 'outcast') }), { maxLength: 2 }),
-  subscriptions: fc.array(fc.constantFrom('c@f.example', 'c@f.example/x'), { maxLength: 2 }),
-}, { requiredKeys: ['options'] });
-const item = fc.record({ id: itemId, publisher: contact, at: small, xml: text });
-const itemPage = fc.record({ op: op('item.read'), ...named, isLast: fc.boolean(), limit: small, maxLength: fc.nat({ max: 20 }) });
-const itemCondition = fc.oneof(fc.constant({}), fc.record({ after: itemId }), fc.record({ before: itemId }), fc.record({ ids: fc.array(itemId, { maxLength: 3 }) }));
-const write = { op: op('item.write'), item, most };
-
-/** What is asked of a store that keeps nodes. */
-const nodeRequest: fc.Arbitrary<AnyRequest> = fc.oneof(
-  { weight: 3, arbitrary: request },
-  { weight: 1, arbitrary: fc.record({ op: op('account.remove'), account: fc.constant(jid('a@d.example')) }) },
-  { weight: 2, arbitrary: fc.record({ op: op('node.list'), owner: nodeOwner }) },
-  { weight: 3, arbitrary: fc.record({ op: op('node.write'), ...named, record: nodeRecord, most }) },
-  { weight: 2, arbitrary: fc.record({ op: op('node.remove'), ...named }) },
-  { weight: 6, arbitrary: fc.record({ ...write, ...named }) },
-  { weight: 5, arbitrary: fc.tuple(itemPage, itemCondition, itemCondition).map((parts) => Object.assign({}, ...parts) as typeof parts[0]) },
-  { weight: 2, arbitrary: fc.record({ op: op('item.last'), owners: fc.uniqueArray(nodeOwner, { maxLength: 3 }), nodes: fc.uniqueArray(node, { maxLength: 2 }), reader: contact }, { requiredKeys: ['op', 'owners', 'nodes'] }) },
-  { weight: 2, arbitrary: fc.record({ op: op('item.remove'), ...named, ids: fc.array(itemId, { maxLength: 2 }) }, { requiredKeys: ['op', 'owner', 'node'] }) },
-);
-
-/** Most nodes have something in them when the rest begins. */
-const firstNodes: fc.Arbitrary<readonly AnyRequest[]> = fc.tuple(nodeRecord, node, fc.array(fc.record(write), { minLength: 2, maxLength: 5 })).chain(([record, of, items]) => fc.subarray<AnyRequest>([
-  { op: 'account.create', account: jid('a@d.example'), credentials: credentials('p') },
-  ...[jid('a@d.example'), service].flatMap((owner): readonly AnyRequest[] => [{ op: 'node.write', owner, node: of, record, most: 4 }, ...items.map((each) => ({ ...each, owner, node: of }))]),
-], { minLength: 1 }));
-
-/** The same, nodes included. */
-const nodeGroups: fc.Arbitrary<readonly (readonly AnyRequest[])[]> = fc.tuple(firstNodes, groupsOf(nodeRequest)).map(([first, rest]) => [first, ...rest]);
-
-/** Requests in groups, for a store that keeps archives, nodes, both or neither: those of a group are made without awaiting one another. */
-export function groupsFor({ archives, nodes }: { readonly archives: boolean; readonly nodes: boolean }): fc.Arbitrary<readonly (readonly AnyRequest[])[]> {
-  if (archives && nodes) return fc.oneof(archivingGroups, nodeGroups);
-  return archives ? archivingGroups : nodes ? nodeGroups : requestGroups;
-}
-
-type Groups = readonly (readonly AnyRequest[])[];
-
-/** Ends each history with a removal by ranges, of messages that were read, and with what shows its result. */
-export function withRanges(groups: fc.Arbitrary<Groups>): fc.Arbitrary<Groups> {
-  const [of, sequences] = [{ account: jid('ranges@d.example') }, [1, 2, 3, 4]];
-  const read = { op: 'offline.read', ...of, maxBytes: 100, after: 0 } as const;
-  const removal = fc.record({ meant: fc.subarray(sequences, { minLength: 1 }), aside }, { requiredKeys: ['meant'] });
-  const last = removal.map(({ meant, ...rest }): Groups => {
-    const ranges = meant.map((upTo) => ({ after: upTo - 1, upTo }));
-    return [
-      [{ op: 'account.create', ...of, credentials: credentials('p') }],
-      [...sequences.map((at) => ({ op: 'offline.append', ...of, at, xml: 'm', limit: 4 }) as const), read],
-      [{ op: 'offline.remove', ...of, upTo: Math.max(...meant), ranges, ...rest }, read, { op: 'account.read', ...of }],
+/** The large room always has more affiliations than a record keeps. */
+const storedRoom = (of: fc.Arbitrary<BareJid>) =>
+  fc.tuple(of, text, fc.boolean(), mostly(false, true)).map(([address, subject, hasMember, isDestroyed]) => {
+    const base = roomRecord(address, subject);
+    const members = address === largeRoom ? [usualAccount, ...crowd] : hasMember ? [usualAccount] : [];
+    const affiliations = [
+      ...base.affiliations,
+      ...members.map((each) => ({ jid: each, affiliation: 'member' as const })),
     ];
+    const destroyed = isDestroyed && address !== largeRoom && { destroyed: { at: address.length } };
+    return { record: { ...base, affiliations }, listing: { ...listing(address, subject), ...destroyed } };
   });
-  return fc.tuple(groups, fc.option(last)).map(([first, rest]) => [...first, ...(rest ?? [])]);
-}
+
+const owner = fc.oneof(account, account, room);
+const peer = oneOf(stranger, `${stranger}/x`, `${stranger}/y`, otherAccount);
+const offline = fields({ limit: small }, { screened: fc.boolean(), aside, required: fc.boolean() });
+const entry = fc.oneof(
+  { weight: 2, arbitrary: fields({ owner: account, peer, at: small, xml: text }, { sender: contact, offline }) },
+  {
+    weight: 1,
+    arbitrary: fields({ owner: room, at: small, xml: text }, { sender: contact }).map((each) => ({
+      ...each,
+      peer: `${each.owner}/nick`,
+    })),
+  },
+);
+
+/** No event expires: stores may group events in rows differently, and the time is that of the row. */
+const eventTime = fc.constant(100);
+const json = oneOf('{"data":1}', '{"data":"ü"}');
+
+/** Entries that bring an event along. */
+export const entryWithEvent: fc.Arbitrary<ArchiveEntry> = fc.record({
+  owner: account,
+  peer,
+  at: eventTime,
+  xml: text,
+  eventJson: json,
+});
+
+/** Each list of conversations is saved with a row for all of these, as a server's is for all that are due. */
+export const addresses = [usualRoom, largeRoom, otherRoom, stranger, otherAccount];
+const rows = fc.tuple(
+  ...addresses.map((address, rank) =>
+    fields({ summary: text, state: mostly<'current' | 'stale'>('current', 'stale') }, { position: text }).map(
+      (row) => ({
+        ...row,
+        // A store need not watch a room in which she has no affiliation, and may call a new position a change.
+        state: row.position !== undefined || address === usualRoom || address === otherRoom ? 'stale' : row.state,
+        address,
+        version: '',
+        rank: `${rank}`,
+        since: null,
+      }),
+    ),
+  ),
+);
+const terms = mostly('terms', 'others');
+const missed = fc.record({
+  account,
+  rows: fc.uniqueArray(fc.tuple(key, fc.option(json)), { selector: ([each]) => each, minLength: 1 }),
+});
+
+export const usualNode = 'motto';
+const named = {
+  owner: mostly(usualAccount, otherAccount, jid('pubsub.d.example')),
+  node: mostly(usualNode, 'urn:example:ü'),
+};
+const itemId = oneOf('1', '2', '3', 'ü@e.example');
+const most = fc.oneof({ weight: 4, arbitrary: fc.integer({ min: 2, max: 4 }) }, { weight: 1, arbitrary: small });
+const nodeRecord = fields(
+  { options: fc.dictionary(oneOf('access_model', 'title'), fc.array(text, { maxLength: 2 })) },
+  {
+    affiliations: fc.array(fc.record({ jid: contact, affiliation: oneOf('publisher', 'outcast') }), { maxLength: 2 }),
+    subscriptions: fc.array(oneOf(stranger, `${stranger}/x`), { maxLength: 2 }),
+  },
+);
+const item = { publisher: contact, at: small, xml: text };
+
+/** Her read positions (XEP-0490), which a store also keeps with the conversations. */
+export const positions = { owner: usualAccount, node: NS.displayed, most: 9 };
+export const position: fc.Arbitrary<ItemRecord> = fc.record({ ...item, id: oneOf(usualRoom, stranger) });
+
+const batch = fc.tuple(key, json).map(([id, body]) => ({ id, body, at: 100 + id.charCodeAt(0), events: 1, bytes: 9 }));
+const note = { shard: oneOf(0, 1), owner, key };
+
+/** The parameters of each operation. One that is missing here is an error of the compiler. */
+export const parameters: { readonly [O in StoreOperation]: fc.Arbitrary<StoreOperations[O]['request']> } = {
+  'account.list': fields({ domain }, { contact }),
+  'account.page': fc.record({ domain, search: mostly('', 'b'), after: mostly('', usualAccount), limit }),
+  'account.create': fc.record({ account, credentials: keys }),
+  'account.remove': fields({ account }, { onlyFromNodes: fc.constant(true) }),
+  'account.read': fc.record({ account }),
+  'credentials.read': fc.record({ account }),
+  'credentials.write': fields({ account, credentials: keys }, { previous: keys }),
+  'credentials.survey': fc.record({ domain }),
+  'roster.read': fc.record({ account }),
+  'roster.write': fc.record({ account, record: rosterRecord }),
+  'roster.remove': fc.record({ account, jid: contact }),
+  'document.read': fc.tuple(account, document).map(([of, name]) => ({ account: of, ...name })),
+  'document.write': fc.tuple(account, document, text).map(([of, name, xml]) => ({ account: of, ...name, xml })),
+  'privacy.read': fc.record({ account }),
+  'privacy.write': fc.record({ account, xml: fc.oneof(fc.constant(null), text) }),
+  'idempotency.claim': fc.record({
+    account,
+    key,
+    digest: mostly('d', 'e'),
+    id: itemId,
+    at: small,
+    since: fc.constant(0),
+  }),
+  'idempotency.complete': fc.record({ account, key, archived: small }),
+
+  'offline.append': fc.oneof(
+    fields({ ...waiting, xml: text }, { aside, room }),
+    fields({ ...waiting, xml: text }, { isExempt: fc.constant(true), countsExempt: fc.constant(true) }),
+    fc.record({ ...waiting, xml: fc.constant(''), archived: small }),
+  ),
+  'offline.read': fields({ account, maxBytes: oneOf(1_000, 0, 5) }, { after: small }),
+  'offline.remove': fields({ account, ranges }, { aside }),
+  'offline.find': fc.oneof(fc.record({ account, part }), fields({ room, part }, { account })),
+  'offline.replace': fc.record({ account, sequence: small, xml: text }),
+  'offline.share': fields(
+    { ...shared, accounts: fc.subarray([usualAccount, otherAccount], { minLength: 1 }), at: small, limit },
+    { screened: fc.boolean(), aside },
+  ),
+  'text.find': fc.record({ room, part }),
+  'text.replace': fc.record(shared),
+
+  'room.list': fc.record({ domain }),
+  'room.read': fc.record({ room: anyRoom }),
+  'room.find': fc.record({ room: anyRoom }),
+  'room.count': fields(
+    { domain, creators: fc.subarray([listing(usualRoom).creator, '@capulet.example', stranger]) },
+    { isDestroyed: fc.boolean() },
+  ),
+  'room.page': fields({ domain, after: mostly('', largeRoom), limit }, { onlyPublic: fc.boolean() }),
+  'room.tombstones': fields({ domain, limit }, { creator: oneOf(listing(usualRoom).creator, stranger) }),
+  'room.knowing': fc.record({ domain, user: contact, after: mostly('', largeRoom), limit }),
+  'room.write': storedRoom(anyRoom),
+  'room.update': fc.tuple(text, fc.subarray(crowd.slice(0, 2)), fc.boolean()).map(([subject, removed, joins]) => ({
+    record: {
+      ...roomRecord(largeRoom, subject),
+      affiliations: joins ? [{ jid: usualAccount, affiliation: 'admin' as const }] : [],
+    },
+    listing: listing(largeRoom, subject),
+    removed,
+  })),
+  'room.remove': fc.record({ room: anyRoom }),
+
+  'archive.append': fc.record({ entries: fc.array(entry, { minLength: 1, maxLength: 3 }) }),
+  'archive.read': fc
+    .tuple(
+      fc.record({ owner, ...page }),
+      ...Array.from({ length: 2 }, () =>
+        fc.oneof(
+          fc.constant({}),
+          ...['start', 'end', 'after', 'before', 'countTo'].map((name) => fc.record({ [name]: small })),
+          fc.record({ with: peer }),
+          fc.record({ ids: fc.array(small, { maxLength: 3 }) }),
+        ),
+      ),
+    )
+    .map((parts) => Object.assign({}, ...parts) as (typeof parts)[0]),
+  'archive.replace': fc.record({ owner, id: small, xml: text }),
+  'archive.expire': fc.record({ before: small, limit: fc.constant(999) }),
+
+  'conversation.page': fc.record({
+    account,
+    terms,
+    also: fc.subarray([otherRoom]),
+    after: fc.constant(''),
+    limit: fc.constant(addresses.length),
+  }),
+  'conversation.find': fc.record({ account, addresses: fc.constant(addresses) }),
+  'conversation.position': fc.record({ account, address: oneOf(usualRoom, stranger) }),
+  'conversation.save': fc.record({ account: fc.constant(usualAccount), rows, list: fc.record({ terms, upTo: small }) }),
+  'missed.read': fc.record({ account, limit: fc.constant(9) }),
+  'missed.write': missed,
+  'missed.writeAll': fc.record({ writes: fc.uniqueArray(missed, { selector: (each) => each.account, minLength: 1 }) }),
+
+  'node.list': fields({ owner: named.owner }, { person: contact }),
+  'node.write': fc.record({ ...named, record: nodeRecord, most }),
+  'node.remove': fc.record(named),
+  'item.write': fc.record({ ...named, item: fc.record({ ...item, id: itemId }), most }),
+  'item.read': fields(
+    { ...named, ...page },
+    { after: itemId, before: itemId, ids: fc.array(itemId, { maxLength: 3 }) },
+  ),
+  'item.last': fields(
+    { owners: fc.uniqueArray(named.owner, { maxLength: 3 }), nodes: fc.uniqueArray(named.node, { maxLength: 2 }) },
+    { reader: contact },
+  ),
+  'item.remove': fields(named, { ids: fc.array(itemId, { maxLength: 2 }) }),
+
+  'event.append': fc.record({ owner, at: eventTime, json }),
+  'event.read': fc.record({ maxLength: fc.constant(100_000) }),
+  'batch.replace': fc.record({
+    events: oneOf([], [1]),
+    batches: fc.uniqueArray(key),
+    by: fc.uniqueArray(batch, { selector: ({ id }) => id }),
+  }),
+  'batch.list': fc.constant({}),
+  'batch.read': fc.record({ id: key }),
+
+  'note.write': fc.record({ ...note, text: json }),
+  'note.remove': fc.record(note),
+  'note.list': fc.record({ shard: note.shard }),
+  'note.shards': fc.constant({}),
+};

@@ -1,7 +1,7 @@
 /** A fault between two servers as a scenario of two servers (test/scenarios/federated). What Waystate says there is
  *  known by rule: the histories that are left are short. Not here: scenarios of one server (scenario.ts). @module */
-import { deedOf, ELSEWHERE, jidOf, VISITED } from '../../random/arbitrary/history.ts';
-import type { AnyDeed, History } from '../../random/arbitrary/history.ts';
+import { ELSEWHERE, jidOf, VISITED } from '../../random/arbitrary/history.ts';
+import type { Deed, History } from '../../random/arbitrary/history.ts';
 import { stanzaOf } from '../../random/world/stanza.ts';
 
 /** A client of the scenario. */
@@ -20,7 +20,7 @@ export function linesElsewhere(history: History): readonly string[] | undefined 
   const lines: string[] = [];
   let messages = 0;
   for (const act of history) {
-    const [jid, deed] = [jidOf(act.by), deedOf(act)];
+    const [jid, deed] = [jidOf(act.by), act.deed];
     const client = clients.get(jid);
     if (client === undefined) {
       if ([...clients.values()].some(({ name }) => name === act.by.name)) return undefined;
@@ -52,7 +52,7 @@ const goodbyes = ({ who, name, rooms }: Client, isTold: boolean): readonly strin
   return said.length === 0 ? [] : [`${who} receives in any order`, ...said];
 };
 
-function linesOf(client: Client, deed: AnyDeed): readonly string[] | undefined {
+function linesOf(client: Client, deed: Deed): readonly string[] | undefined {
   const { who, name, rooms } = client;
   // Each client gets a room of its own: nobody else is heard there.
   const room = `${name}@{rooms.there}`;
@@ -92,7 +92,7 @@ function linesOf(client: Client, deed: AnyDeed): readonly string[] | undefined {
 
 function messageLines(
   { who }: Client,
-  deed: Extract<AnyDeed, { do: 'message' }>,
+  deed: Extract<Deed, { do: 'message' }>,
   id: number,
   clients: ReadonlyMap<string, Client>,
 ): readonly string[] | undefined {

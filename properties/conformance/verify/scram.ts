@@ -29,9 +29,9 @@ const salted = new Map<string, Promise<Buffer>>();
 
 function saltedOf(hash: HashName, password: string, salt: string, iterations: number): Promise<Buffer> {
   const key = JSON.stringify([hash, password, salt, iterations]);
-  const found = salted.get(key) ?? Hi(hash, password.normalize('NFKC'), Buffer.from(salt, 'base64'), iterations);
-  salted.set(key, found);
-  return found;
+  return salted.getOrInsertComputed(key, () =>
+    Hi(hash, password.normalize('NFKC'), Buffer.from(salt, 'base64'), iterations),
+  );
 }
 
 /** Begins an exchange without channel binding. */

@@ -3,7 +3,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyCall } from '../../../src/core/application/call.ts';
+import type { Call } from '../../../src/core/application/call.ts';
 import type { Input } from '../../../src/core/input.ts';
 import type { Source } from '../../../src/core/kernel/authority.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
@@ -25,7 +25,7 @@ export const senders = {
 };
 
 type Way = keyof typeof senders;
-type Entry = Source | Extract<Input, { element: Element }>['type'] | Extract<AnyCall, { xml: string }>['type'];
+type Entry = Source | Extract<Input, { element: Element }>['type'] | Extract<Call, { xml: string }>['type'];
 
 /** What draws each source, input and call that can carry a stanza. A new one doesn't compile until it is here. */
 export const entries: Readonly<Record<Entry, readonly Way[] | 'a client' | 'an incident' | 'carries no message'>> = {
@@ -100,7 +100,7 @@ export class Backends {
   #submit(way: Way, message: Element): void {
     const { driver, operated } = this.#site.server;
     // The judges go by what clients read, so the answer to a call doesn't matter.
-    const make = (call: AnyCall): Promise<unknown> => operated.calls.make(call).catch(() => {});
+    const make = (call: Call): Promise<unknown> => operated.calls.make(call).catch(() => {});
     const [xml, from] = [message.toString(), senders[way] as BareJid];
     switch (way) {
       case 'stanza.submitted':

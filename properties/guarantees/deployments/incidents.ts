@@ -161,8 +161,7 @@ export function cause(world: World, incident: Incident, clients: readonly Client
     }
     case 'forget': {
       const { core, operated } = site.server;
-      const { device = '' } =
-        [...(core.sessions?.() ?? [])].find(({ jid }) => jid === clientOf(incident.of).address) ?? {};
+      const { device = '' } = [...core.sessions()].find(({ jid }) => jid === clientOf(incident.of).address) ?? {};
       return void operated.calls
         .make({ type: 'device.revoke', address: bareOf(incident.of) as BareJid, device })
         .catch(() => {});

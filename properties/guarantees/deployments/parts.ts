@@ -1,6 +1,6 @@
 /** The parts by which a deployment differs from the simplest one: one process for each domain, the memory store, no
  *  plugin, and the default limits. Not here: the steps that reach their code (../generator). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Settings } from '../../simulator/generator/settings.ts';
 
 interface Definition extends Partial<Pick<Settings, 'config' | 'sizes' | 'store' | 'links' | 'admins' | 'hasJwt'>> {

@@ -2,7 +2,7 @@
  *  share their store and exchange frames. Simulated are the primary and the sockets between them.
  *  Spec: src/cluster/workers. @module */
 import { Node } from '../../../src/cluster/node/node.ts';
-import type { AsyncFeature } from '../../../src/core/kernel/feature.ts';
+import type { CoreExtension } from '../../../src/core/kernel/async-extension.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
 import type { HomeConfig } from '../../../src/core/store/shards.ts';
@@ -41,7 +41,7 @@ function asWorker(worker: Worker, wrappers: WorkerWrappers): CoreWrapper {
   const { wrapCore = (core) => core, wrapHome = (core) => core, extensions = [] } = wrappers;
   return (core, config, settings) => {
     if (config.domain !== DOMAINS[0]) return wrapCore(core, config, settings);
-    const own: readonly AsyncFeature[] = typeof extensions === 'function' ? extensions() : extensions;
+    const own: readonly CoreExtension[] = typeof extensions === 'function' ? extensions() : extensions;
     const features = [...featuresOf(settings), ...own];
     const coreOf = (home: HomeConfig): Core =>
       wrapHome(createCore({ ...config, home }, features), { ...config, home }, settings);
@@ -77,7 +77,6 @@ export class WorldWithWorkers extends World {
       config: first.config,
       sizes: settings.sizes,
       disk: first.disk,
-      ownStore: wrappers.stores?.get(first.domain),
       connect: network.connectorOf(first.domain),
       siblings: wrappers.siblings,
       timerLatenessMs: 0,

@@ -1,6 +1,6 @@
 /** The histories that Waystate's own servers play: each draws its deployment, has scenes among its random rounds, and
  *  has more kinds of client. Not here: the histories that any server can play (../history.ts). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Trait } from '../client.ts';
 import { BUILT_IN, NEED_OWN_STORE, deploymentOf, withPart } from '../deployments/parts.ts';
 import type { Deployment, Deployments, Part } from '../deployments/parts.ts';

@@ -1,6 +1,6 @@
 /** Each way in which a session ends, from each state of its presence. Random steps would meet few of these pairs, so
  *  each history has some. Not here: the parts and clients that a way needs (deployed.ts). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ENDINGS } from '../client.ts';
 import type { Ending } from '../client.ts';
 import { CLIENTS, priority, withContent } from '../history.ts';

@@ -1,5 +1,5 @@
 /** What scenes are made of: steps that wait to be told which client they are about. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bareOf } from '../../../src/judges/presence.ts';
 import { ENDINGS } from '../client.ts';
 import { senders } from '../deployments/backends.ts';

@@ -1,6 +1,6 @@
 /** Short scenes that reach the code of each part of a deployment. Single random steps would seldom line up so.
  *  Not here: the ends of sessions (ends.ts), which steps are possible (possible.ts). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bareOf } from '../../../src/judges/presence.ts';
 import { BACKEND } from '../deployments/backends.ts';
 import { contactActs } from '../deployments/contacts.ts';

@@ -2,7 +2,7 @@
  *  @module */
 import { AssertionError } from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export type Matchers = Record<'toBe' | 'toEqual' | 'toContain' | 'toBeGreaterThan', (expected: unknown) => void>;
 

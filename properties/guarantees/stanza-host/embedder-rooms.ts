@@ -24,10 +24,9 @@ export class Rooms {
     if (type === undefined) this.#occupancy.set(own ?? to, from);
     else this.#occupancy.delete(own ?? to);
     if (type !== undefined && bareOf(to) === this.#silentRoom) return;
-    const x = new Element('presence', { from: own ?? to, to: from, type }).c(
-      'x',
-      'http://jabber.org/protocol/muc#user',
-    );
+    const x = new Element('presence', { from: own ?? to, to: from, type }).c('x', {
+      xmlns: 'http://jabber.org/protocol/muc#user',
+    });
     this.#send(x.c('status', { code: '110' }).root());
     if (own === undefined && bareOf(to) !== this.#silentRoom)
       this.#send(new Element('message', { from: bareOf(to), to: from, type: 'groupchat' }).c('subject').root());

@@ -44,9 +44,9 @@ class Scene extends Stage {
   }
 
   deviceOf(account: BareJid): Device {
-    const device = this.#devices.get(account) ?? this.device(`${account}/phone`, { management: 'resumption' });
-    this.#devices.set(account, device);
-    return device;
+    return this.#devices.getOrInsertComputed(account, () =>
+      this.device(`${account}/phone`, { management: 'resumption' }),
+    );
   }
 
   async ask(account: BareJid, payload: string): Promise<void> {

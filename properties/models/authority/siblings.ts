@@ -2,7 +2,7 @@
  *  Not here: its own domain (removal.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { readRemoval } from '../../../src/core/accounts/stored-removal.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Random } from '../../random/world/random.ts';
 import type { Device } from '../../simulator/client/device.ts';
@@ -50,8 +50,8 @@ class Scene extends Stage {
   }
 
   /** His store, without faults. */
-  get farStore(): FullStore {
-    return this.faults.stores[1] as FullStore;
+  get farStore(): Store {
+    return this.faults.stores[1] as Store;
   }
 
   async exists(): Promise<boolean> {

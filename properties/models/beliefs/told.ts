@@ -70,8 +70,7 @@ class Scene extends Stage {
 
   /** What a session believes to be there in the other domain: the contact's resources, and its own visits. */
   beliefsOf(session: Session): Set<string> {
-    const beliefs = this.#beliefs.get(session) ?? new Set<string>();
-    this.#beliefs.set(session, beliefs);
+    const beliefs = this.#beliefs.getOrInsertComputed(session, () => new Set());
     for (const heard of this.run.take(session)) {
       if (typeof heard === 'string') continue;
       const { id = '', from = '', type } = heard.attrs;

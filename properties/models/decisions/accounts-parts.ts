@@ -19,7 +19,7 @@ export async function judgeStores(run: ModelRun, stores: readonly AccountsStore<
     const ranges = [after, after + 2].map((each) => ({ after: each, upTo: each + 1 }));
     const row = { message: `m${model.lastSequence}`, ...(random.chance(0.3) && { had: [resource] }) };
     run.say(`${type} ${JSON.stringify(type === 'store' ? row : { ranges, resource })}`);
-    [model] = stepStore(model, { type, request: 0, upTo: 0, ranges, resource, ...row });
+    [model] = stepStore(model, { type, request: 0, ranges, resource, ...row });
     for (const store of stores) {
       if (type === 'store') await store.append('juliet', [row]);
       else await store[type]('juliet', ranges, resource);

@@ -50,11 +50,11 @@ export class SlowStore implements AccountsStore<string> {
   }
 
   delete(user: string, ranges: Ranges) {
-    return this.#later(() => this.#step(user, { type: 'delete', request: 0, upTo: 0, ranges }));
+    return this.#later(() => this.#step(user, { type: 'delete', request: 0, ranges }));
   }
 
   setAside(user: string, ranges: Ranges, resource: string) {
-    return this.#later(() => this.#step(user, { type: 'setAside', request: 0, upTo: 0, ranges, resource }));
+    return this.#later(() => this.#step(user, { type: 'setAside', request: 0, ranges, resource }));
   }
 
   save: AccountsStore<string>['save'] = (user, records) =>

@@ -1,4 +1,4 @@
-/** The step function of each machine, and the counts of stream management. Not here: what each machine must do
+/** The step function of each machine. Not here: what each machine must do
  *  (../../checker/machines, ../../checker/subscriptions). @module */
 import { catalogue } from '../../../machines/index.ts';
 import type { CatalogueEntry } from '../../../machines/index.ts';
@@ -43,26 +43,5 @@ export const stepsOfMachines = decision({
     if (this.exports.includes('stepOf')) judgeStep(run, drawn, machines.stepOf(drawn.step.machine));
     for (const entry of catalogue.filter((each) => this.exports.includes(exportOf(each))))
       judgeStep(run, entry, machines[exportOf(entry)] as CatalogueEntry['step']);
-  },
-});
-
-export const possibleCounts = decision({
-  number: 'T9',
-  name: 'a count is possible from the last acknowledgement to the last stanza',
-  statement: '`isWithin` accepts exactly the counts that a peer can have reached, also where they begin again at 0.',
-  spec: ['XEP-0198 §4'],
-  histories: 10,
-  exports: ['isWithin'],
-  judge(run, { isWithin, stepAcknowledged }) {
-    for (const random of run.steps(20)) {
-      const modulus = random.pick([8, 2 ** 32]);
-      const acked = (modulus - 4 + random.below(8)) % modulus;
-      const reached = Array.from({ length: random.between(1, 6) }, (_, index) => (acked + index) % modulus);
-      const range = { modulus, window: 6 };
-      const counts = { ...stepAcknowledged.initial.context, range, acked, sent: reached.at(-1) as number };
-      run.say(JSON.stringify(counts));
-      for (const h of [0, modulus].flatMap((base) => [-4, -3, -2, -1, 0, 1, 2, 3, 4].map((more) => base + more)))
-        if (h >= 0) run.expect(`h=${h} is possible`, isWithin(counts, h), reached.includes(h));
-    }
   },
 });

@@ -5,7 +5,7 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { StanzaError, ask } from '../../../src/core/index.ts';
 import type { Feature, StanzaVerdict, Task } from '../../../src/core/index.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { conditionOf } from '../stanzas.ts';
@@ -46,7 +46,7 @@ export class Witness {
   };
 
   /** Notes what has been added to the archive of an account since the last call. */
-  async noteArchive(store: FullStore, owner: BareJid): Promise<void> {
+  async noteArchive(store: Store, owner: BareJid): Promise<void> {
     const after = this.#lastArchived.get(owner);
     const range = { isLast: false, limit: ALL, maxLength: ALL, ...(after !== undefined && { after }) };
     for (const { id, peer, xml } of (await store.perform({ op: 'archive.read', owner, ...range }))?.messages ?? []) {
@@ -58,7 +58,7 @@ export class Witness {
 
   /** The same for its offline store. Call it before `noteRead`.
    *  @param read what its clients have read meanwhile, which may have been in the store for a moment */
-  async noteStore(store: FullStore, account: BareJid, read: readonly Element[]): Promise<void> {
+  async noteStore(store: Store, account: BareJid, read: readonly Element[]): Promise<void> {
     const before = this.#stored.get(account) ?? [];
     const { messages } = await store.perform({ op: 'offline.read', account, after: 0, maxBytes: ALL });
     const now = messages.map(({ sequence, aside, xml }) => {

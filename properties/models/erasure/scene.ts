@@ -2,7 +2,7 @@
  *  are those of docs/guides/stored-data.md. Not here: the steps (taken-back.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../src/core/store/store.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { serialize } from '../../../src/core/xml/writer.ts';
 import type { Device } from '../../simulator/client/device.ts';
@@ -82,7 +82,7 @@ export class Scene extends State {
       ...[0, 1, 2].map((shard) => ({ op: 'note.list', shard })),
       { op: 'text.find', room, part: '' },
       { op: 'room.read', room },
-    ] as readonly AnyRequest[];
+    ] as readonly StoreRequest[];
     const { direct } = this.site.disk;
     return JSON.stringify(await Promise.all(requests.map((request) => direct.perform(request as never))));
   }

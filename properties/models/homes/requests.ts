@@ -46,7 +46,6 @@ function askedOf(random: Random, id: number, { failing }: Home): Asked {
     [2, { request: { type: 'account.exists', to }, accounts: [to], reply: true }],
     [1, { request: { type: 'account.exists', to: TYBALT }, accounts: [TYBALT], reply: failing ? undefined : false }],
     [1, { request: { ...route, to: JULIET }, accounts: [JULIET], reply: undefined, isReported: true }],
-    [1, { request: { type: 'of a later release', recipients } as never, accounts: [], reply: undefined }],
   ]);
 }
 

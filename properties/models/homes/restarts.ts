@@ -2,15 +2,15 @@
  *  Spec: docs/explanation/failure-model.md. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { HANDOFF_KEY } from '../../../src/core/store/shards.ts';
-import type { Note, NoteRequest } from '../../../src/core/store/shards.ts';
-import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
+import type { Note } from '../../../src/core/store/shards.ts';
+import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
 import { Stage } from '../stage.ts';
 
 export interface Restart {
   readonly signal: 'SIGTERM' | 'SIGKILL';
   /** The operation that fails when the recovery asks for it, and how many times. */
-  readonly fails?: readonly [(AnyRequest | NoteRequest)['op'], number];
+  readonly fails?: readonly [(StoreRequest | StoreRequest)['op'], number];
   /** Overwrites fields of what the stop has saved. */
   readonly damage?: object;
   /** The core is told that it has stopped while it still waits for the store, as an embedding program may do. */
@@ -31,16 +31,16 @@ export class Restarts extends Stage {
   }
 
   /** The store lists notes in reverse, since it may list them in any order. */
-  readonly #wrapStore = (store: FullStore): FullStore => {
+  readonly #wrapStore = (store: Store): Store => {
     const damaged = (note: Note): Note =>
       note.key === HANDOFF_KEY
         ? { ...note, text: JSON.stringify({ ...JSON.parse(note.text), ...this.#damage }) }
         : note;
-    const perform = async (request: AnyRequest | NoteRequest): Promise<unknown> => {
+    const perform = async (request: StoreRequest | StoreRequest): Promise<unknown> => {
       const reply: unknown = await store.perform(request as never);
       return request.op === 'note.list' ? (reply as readonly Note[]).map(damaged).toReversed() : reply;
     };
-    return { ...store, perform } as FullStore;
+    return { ...store, perform } as Store;
   };
 
   /** @param meanwhile is done as soon as the server serves, and takes less than half a second

@@ -2,7 +2,7 @@
  *  Spec: src/cluster/node/cluster.ts. Not here: several nodes, frames and leases (../../simulator/cluster). @module */
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
 import type { Feature } from '../../../src/core/kernel/feature.ts';
-import { keepsNotes, shardOf } from '../../../src/core/store/shards.ts';
+import { shardOf } from '../../../src/core/store/shards.ts';
 import { reshardNotes } from '../../../src/stores/reshard.ts';
 import { nodeWrapper, tellNode } from '../../simulator/cluster/node.ts';
 import type { CoreWrapper } from '../../simulator/environment/server.ts';
@@ -70,7 +70,7 @@ export class SingleNode {
     await world.loop.pass(PHASE_MS);
     await whileDown();
     const { direct } = serverOf(world, 0).disk;
-    if (keepsNotes(direct)) await reshardNotes(direct, this.shards);
+    await reshardNotes(direct, this.shards);
     for (const shard of shards) this.open(world, shard);
   }
 

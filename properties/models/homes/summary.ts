@@ -75,8 +75,7 @@ export class Summaries {
   /** One core may tell a session that somebody has gone whom it does not see; a home remembers whom it sees. */
   #isIdleGoodbye(session: Session, { name, attrs: { type, id, from = '', to } }: Element): boolean {
     if (name !== 'presence' || isOfRoom(from) || from === bareOf(from)) return false;
-    const seen = this.#seen.get(session) ?? new Map<string, boolean>();
-    this.#seen.set(session, seen);
+    const seen = this.#seen.getOrInsertComputed(session, () => new Map());
     if (type === undefined) seen.set(from, seen.get(from) === true || (id === 'directed' && to === session.jid));
     if (type !== 'unavailable') return false;
     return !seen.delete(from) && id === undefined;

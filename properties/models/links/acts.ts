@@ -9,6 +9,7 @@ import { xmlOf } from './outbox.ts';
 import type { Stanza } from './outbox.ts';
 import type { Act, Scene } from './scene.ts';
 import { CLOSING_TAG, OURS, STREAM_ERROR, THEIRS, managementXml } from './wire.ts';
+import type { Wire } from './wire.ts';
 
 export const JULIET = `juliet@${OURS}`;
 export const TYBALT = `tybalt@${THEIRS}/desk`;
@@ -31,7 +32,9 @@ export const sends =
     const from = random.chance(0.8) ? 'phone' : 'desk';
     for (let left = random.between(1, 3); left > 0; left -= 1) {
       const to = random.chance(0.8) ? TYBALT : `paris@${THEIRS}/desk`;
-      submit(scene, { kind: random.pick(kinds), id: `o${scene.world.nextNumber()}`, from, to });
+      const drawn = random.pick(kinds);
+      const kind = drawn === 'large message' && scene.link.outbox.fillsWindow ? 'message' : drawn;
+      submit(scene, { kind, id: `o${scene.world.nextNumber()}`, from, to });
     }
   };
 
@@ -130,8 +133,9 @@ export function acknowledges(scene: Scene, random: Random): void {
   scene.say(managementXml('a', `h="${counts.acknowledged}"`));
 }
 
-/** Without stream management it answers the server's pings, until all that it has read is behind one. */
-export async function answersPings(scene: Scene, random: Random): Promise<void> {
+/** Without stream management it answers the server's pings, until all that it has read is behind one.
+ *  @param over the stream of its answers, by default that of the link */
+export async function answersPings(scene: Scene, random: Random, over?: Wire): Promise<void> {
   const { link, world } = scene;
   const { wire } = link.stream as LinkedStream;
   const error = `<error type="cancel"><service-unavailable xmlns="${NS.stanzas}"/></error>`;
@@ -139,7 +143,7 @@ export async function answersPings(scene: Scene, random: Random): Promise<void> 
   const pauseMs = link.hasStopped ? 10 : PING_MS;
   for (await world.loop.pass(pauseMs); wire.ping !== undefined; await world.loop.pass(pauseMs)) {
     const [type, content] = random.chance(0.7) ? ['result', ''] : ['error', error];
-    scene.say(`<iq type="${type}" id="${wire.ping}" from="${THEIRS}" to="${OURS}">${content}</iq>`);
+    scene.say(`<iq type="${type}" id="${wire.ping}" from="${THEIRS}" to="${OURS}">${content}</iq>`, over);
     wire.ping = undefined;
   }
   do {

@@ -51,10 +51,10 @@ function choicesOf(link: ExpectedLink): Choice[] {
   ];
 }
 
-/** The other server connects, asks for both directions, and proves its domain. */
-async function logIn(scene: Scene): Promise<Wire> {
+/** The other server connects, by default asks for both directions, and proves its domain. */
+export async function logIn(scene: Scene, bidi = `<bidi xmlns="${NS.bidi}"/>`): Promise<Wire> {
   const wire = scene.connect({ transport: 'tls', certified: [THEIRS] });
-  const proof = `<bidi xmlns="${NS.bidi}"/><auth xmlns="${NS.sasl}" mechanism="EXTERNAL">=</auth>`;
+  const proof = `${bidi}<auth xmlns="${NS.sasl}" mechanism="EXTERNAL">=</auth>`;
   scene.say(headerXml({ to: OURS }) + proof, wire);
   wire.due.push('header', 'features', 'success');
   await scene.check();

@@ -15,7 +15,7 @@ export const inputOfLinks: Model = {
   statement:
     'Over a link in both directions the other server may send stanzas of its own domain to a domain here, and ask '
     + 'about keys. They are handled in order, and counted. Any other stanza ends the stream with the error that names '
-    + 'its fault, and nothing is taken after it. A link in one direction takes no stanza.',
+    + 'its fault, and nothing is taken after it. A link in one direction takes no stanza but an error.',
   spec: ['XEP-0288 §2.2', 'RFC 6120 §8.1', 'RFC 6120 §10.1', 'XEP-0220 §2.2.2'],
   histories: 30,
   play: (run) =>

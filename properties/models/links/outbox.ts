@@ -86,6 +86,12 @@ export class Outbox {
     return this.unacknowledged.filter(isLarge).length > 1;
   }
 
+  /** Whether another large message might wait for an answer, by the link's window. The model can't tell, since it
+   *  doesn't know when the link asks. */
+  get fillsWindow(): boolean {
+    return [...this.waiting, ...this.unacknowledged].filter(isLarge).length >= 3;
+  }
+
   /** Notes a new stanza, and gives it its number. */
   admit(stanza: Stanza): Stanza {
     const key = `${stanza.from} ${stanza.to}`;
@@ -138,7 +144,7 @@ export class Outbox {
 
   acknowledge(count: number): void {
     if (count > 0) this.#resends = 0;
-    const reason = { code: 'to-server', domain: THEIRS, isAcknowledged: true };
+    const reason = { code: 'to-server', domain: THEIRS };
     for (const { id } of this.unacknowledged.splice(0, count).filter(isMessage))
       this.dueFates.push({ id, fate: 'routed', condition: undefined, reason });
   }

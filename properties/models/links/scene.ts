@@ -160,7 +160,7 @@ export class Scene extends Stage {
     const isHandedBack = state === 'leaving' && link.stream?.isAdopted === true && link.stream.counts !== undefined;
     const isQueued = isHandedBack || (link.isOpening && !link.lost);
     const unacknowledged = isQueued ? inQueue : waitingAs({ code: 'server-acknowledgement' });
-    const waiting = [...(server.core.waitingMessages?.() ?? [])].map(({ id, wait }): object => ({ id, wait }));
+    const waiting = [...server.core.waitingMessages()].map(({ id, wait }): object => ({ id, wait }));
     run.expect('these messages wait', waiting, [
       ...outbox.unacknowledged.filter(isMessage).map(unacknowledged),
       ...outbox.waiting.filter(isMessage).map(inQueue),

@@ -14,6 +14,7 @@ import {
   submit,
   writes,
 } from './acts.ts';
+import { logIn } from './adoption.ts';
 import type { ExpectedLink, LinkedStream } from './expected-link.ts';
 import { soundOffer } from './negotiation.ts';
 import { play } from './scene.ts';
@@ -87,7 +88,8 @@ export const silentLinks: Model = {
   statement:
     'A server that has been written to and says nothing for `limits.silenceMs` is asked: for an acknowledgement, else '
     + 'about a key, else by a ping over a stream in both directions. Without any input in `limits.answerMs` its '
-    + 'connection counts as lost. A server that can be asked nothing is not given up.',
+    + 'connection counts as lost. A server that can be asked nothing is not given up. Nor is one that has yet to '
+    + 'answer the ping behind its stanzas, which has a deadline of its own.',
   spec: ['RFC 6120 §4.6.1', 'XEP-0198 §4', 'XEP-0220 §2.1.2', 'XEP-0199 §4.3'],
   histories: 25,
   play: (run) =>
@@ -107,6 +109,7 @@ export const silentLinks: Model = {
 async function fallsSilent(scene: Scene, random: Random): Promise<void> {
   const { link, offer, world } = scene;
   const { wire, counts, isBidirectional } = link.stream as LinkedStream;
+  const other = counts === undefined ? await logIn(scene, '') : undefined;
   // The other server's last words leave it nothing to answer, and this server writes once more.
   if (counts === undefined) {
     scene.say(' ');
@@ -118,9 +121,15 @@ async function fallsSilent(scene: Scene, random: Random): Promise<void> {
     link.send(`a ${counts.handled}`);
   }
   await scene.check();
+  const silentSince = world.loop.now;
+  const isBehind = other !== undefined && random.chance(0.25);
+  // An answer over the link itself would be a sign of life.
+  if (other !== undefined && !isBehind) await answersPings(scene, random, other);
+  other?.reset();
+  if (isBehind) return world.loop.pass(SILENCE_MS + ANSWER_MS + 3 * LOOK_MS);
   const question = counts ? 'r' : offer?.dialback ? 'verify alive' : isBidirectional ? 'iq alive get' : undefined;
   wire.readsRequests = true;
-  await scene.awaitEvent(world.loop.now + SILENCE_MS, world.loop.now + SILENCE_MS + 2 * LOOK_MS);
+  await scene.awaitEvent(silentSince + SILENCE_MS, silentSince + SILENCE_MS + 2 * LOOK_MS);
   const askedAt = world.loop.now;
   if (question !== undefined) link.send(question);
   await scene.check();

@@ -1,6 +1,5 @@
 /** Bursts of messages, whose events wait for an endpoint that is in trouble. Not here: who has missed a message
  *  (../../simulator/theorems/application.ts). @module */
-import { keepsEvents } from '../../../src/core/store/event-operations.ts';
 import type { Store } from '../../../src/core/store/store.ts';
 import { DOMAIN, JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
@@ -40,6 +39,6 @@ export const eventsArrive: Model = {
     const told = events.flatMap(({ type, data }) => (type === 'message.sent' ? data.id : []));
     run.expect('the messages that the endpoint knows', told.sort(), sent.sort());
     const store: Store = stage.store;
-    run.expect('the batches that are left', keepsEvents(store) && (await store.perform({ op: 'batch.list' })), []);
+    run.expect('the batches that are left', await store.perform({ op: 'batch.list' }), []);
   },
 };

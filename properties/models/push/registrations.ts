@@ -1,6 +1,6 @@
 /** Which push services an account has: what adds a registration, and what ends one. A call after each step shows them,
  *  since it wakes every registered device at once. Not here: a service that refuses (refusals.ts). @module */
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../src/core/store/store.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { PASSWORD } from '../../simulator/client/login.ts';
@@ -20,7 +20,7 @@ const RETRY_MS = 10_000;
 const SERVICES = [SERVICE, SERVICE, `app@${SERVICE}`, `app@${SERVICE}/2`];
 const NODES = ['a', 'b', ''];
 
-const where = (request: AnyRequest): boolean => 'space' in request && request.space === NS.push;
+const where = (request: StoreRequest): boolean => 'space' in request && request.space === NS.push;
 
 interface Registration {
   readonly service: string;

@@ -1,6 +1,6 @@
 /** What the server remembers of sessions that have ended without their clients' knowledge. Spec: XEP-0198 §5.
  *  @module */
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../src/core/store/store.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../random/world/random.ts';
@@ -17,7 +17,7 @@ const HOURS = 48;
 const MESSAGE = `<message to="${NURSE}" type="chat" id="same"><body>x</body></message>`;
 
 /** A login reads another document first, the mark of a disabled account, and is refused if that fails. */
-const isOfCounts = (request: AnyRequest): boolean => 'space' in request && request.space === NS.streamManagement;
+const isOfCounts = (request: StoreRequest): boolean => 'space' in request && request.space === NS.streamManagement;
 
 interface Ended {
   readonly connection: Connection;

@@ -21,7 +21,7 @@ const BUFFER = 4_096;
 /** A node that dies with its sockets gives nothing back, so the core has only the confirmations (decision 0045). */
 const withoutReturns: CoreWrapper = (core) => ({
   ...core,
-  order: (order, at) => (order.type === 'stream.unsent' ? [] : (core.order?.(order, at) ?? [])),
+  order: (order, at) => (order.type === 'stream.unsent' ? [] : core.order(order, at)),
 });
 
 type Client = Holder & { readonly session: Session };

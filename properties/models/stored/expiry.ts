@@ -1,7 +1,7 @@
 /** Days pass while messages are in the archive, in the store, and in the session of a phone that doesn't read.
  *  @module */
 import { parse } from 'ltx';
-import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
+import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
 import { DiskFailure } from '../../simulator/environment/disk.ts';
@@ -14,13 +14,13 @@ import { Scene } from './scene.ts';
 const REFUSED = [[], [], ['offline.append'], ['offline.append', 'archive.read']] as const;
 
 /** The store refuses a reference to a message that has expired, and the server logs that like a failure of the disk. */
-function wrapStore(store: FullStore): FullStore {
-  const perform = (request: AnyRequest): Promise<unknown> =>
+function wrapStore(store: Store): Store {
+  const perform = (request: StoreRequest): Promise<unknown> =>
     (store.perform as typeof perform)(request).catch((error: unknown) => {
       const isExpired = request.op === 'offline.append' && String(error).includes('has no message');
       throw isExpired ? new DiskFailure(String(error)) : error;
     });
-  return { ...store, perform } as FullStore;
+  return { ...store, perform } as Store;
 }
 
 export const expiry: Model = {
@@ -78,7 +78,7 @@ export const expiry: Model = {
       phone.stream.readAt(0);
     }
 
-    async function end({ stream }: Session, refused: readonly AnyRequest['op'][]): Promise<void> {
+    async function end({ stream }: Session, refused: readonly StoreRequest['op'][]): Promise<void> {
       const [first] = unreceived;
       const isRefused = refused.length > 0 && first !== undefined && archive.has(first);
       run.say(`the phone's session ends${isRefused ? `, and the store refuses ${first}` : ''}`);

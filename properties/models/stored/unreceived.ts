@@ -1,5 +1,5 @@
 /** A phone stops reading, and then its session ends, or its server stops or crashes. Spec: decision 0033. @module */
-import type { NoteStore } from '../../../src/core/store/shards.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../random/world/random.ts';
 import { JULIET } from '../cast.ts';
@@ -231,7 +231,7 @@ export const unreceivedMessages: Model = {
     if (phone !== undefined && isAsleep) await wake(phone);
     await judge();
     await scene.end();
-    const store = scene.store as unknown as NoteStore;
+    const store = scene.store as unknown as Store;
     run.expect('notes are', await store.perform({ op: 'note.list', shard: 0 }), []);
   },
 };

@@ -1,8 +1,6 @@
 /** Histories: what the clients of a few users do, and when the store answers. A history is a list of
  *  small plain things, so that it shrinks to what matters and reads as a dialogue. @module */
-import fc from 'fast-check';
-import { portable } from '../../support/portable-arbitrary.ts';
-import type { PortableArbitrary } from '../../support/portable-arbitrary.ts';
+import * as fc from 'fast-check';
 import { wordsAtNodes } from './deeds-at-nodes.ts';
 import type { DeedAtNodes } from './deeds-at-nodes.ts';
 import type { DeedOfPresence } from './deeds-of-presence.ts';
@@ -14,7 +12,7 @@ export interface Actor {
 }
 
 /** One thing that is done. Whoever is not connected connects instead. */
-export type Deed =
+export type DeedOfChat =
   | { readonly do: 'close' }
   | { readonly do: 'cut' }
   | { readonly do: 'available'; readonly priority: number }
@@ -128,13 +126,13 @@ const address = fc.oneof(contact, actor.map(({ name, resource }) => `${name}@loc
 type Fields<Each> = Each extends unknown ? { readonly [Key in keyof Each]: fc.Arbitrary<Each[Key]> } : never;
 
 /** One kind of deed, for `fc.oneof`. */
-export const kind = (weight: number, fields: Fields<AnyDeed>): fc.WeightedArbitrary<AnyDeed> =>
-  ({ weight, arbitrary: fc.record<object>(fields) as fc.Arbitrary<AnyDeed> });
+export const kind = (weight: number, fields: Fields<Deed>): fc.WeightedArbitrary<Deed> =>
+  ({ weight, arbitrary: fc.record<object>(fields) as fc.Arbitrary<Deed> });
 
 export const oneOf = <const T>(...values: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
 
 /** Histories of up to so many acts. `Act` has the deeds of the first release; who asks for others knows more. */
-export const actsOf = (by: fc.Arbitrary<Actor>, deed: fc.Arbitrary<AnyDeed>, steps: number): fc.Arbitrary<History> =>
+export const actsOf = (by: fc.Arbitrary<Actor>, deed: fc.Arbitrary<Deed>, steps: number): fc.Arbitrary<History> =>
   fc.array(fc.record({ by, deed: deed as fc.Arbitrary<Deed> }), { minLength: 1, maxLength: steps, size: 'max' });
 
 export const slowness = [{ weight: 3, arbitrary: fc.oneof(fc.constant<Deed>({ do: 'hold' }), fc.record({ do: fc.constant('answer' as const), requests: fc.constantFrom<(number | 'all')[]>(1, 2, 'all') })) }];
@@ -142,12 +140,12 @@ export const slowness = [{ weight: 3, arbitrary: fc.oneof(fc.constant<Deed>({ do
 /** Makes histories.
  *  @param options the number of steps at most, and what may be in them
  *  @example
- *  import fc from 'fast-check';
- *  const [history = []] = fc.sample(histories({ steps: 5, slow: false }), { numRuns: 1, seed: 1 });
+ *  import * as fc from 'fast-check';
+ *  const [history = []] = await fc.sample(histories({ steps: 5, slow: false }), { numRuns: 1, seed: 1 });
  *  history.length <= 5; // true */
 export function histories(
   { steps, negative = true, slow = true, privacy }: HistoryOptions,
-): PortableArbitrary<History> {
+): fc.Arbitrary<History> {
   const deed: fc.Arbitrary<Deed> = fc.oneof(
     { weight: 2, arbitrary: fc.constantFrom<Deed>({ do: 'close' }, { do: 'cut' }) },
     { weight: 5, arbitrary: fc.record({ do: fc.constant('available' as const), priority: fc.integer({ min: negative ? -1 : 0, max: 1 }) }) },
@@ -160,7 +158,7 @@ export function histories(
     ...(privacy === undefined ? [] : privacyDeeds(privacy)),
     ...(slow ? slowness : []),
   );
-  return portable(actsOf(actor, deed, steps));
+  return actsOf(actor, deed, steps);
 }
 
 /** Two who see each other, which chance alone seldom brings about; it goes on as it may. */
@@ -187,7 +185,7 @@ function privacyDeeds(privacy: 'blocks' | 'all'): { weight: number; arbitrary: f
 }
 
 /** Whatever may be done. */
-export type AnyDeed = Deed | DeedWithArchive | DeedElsewhere | DeedAtNodes | DeedOfPresence | DeedOfConnection;
+export type Deed = DeedOfChat | DeedWithArchive | DeedElsewhere | DeedAtNodes | DeedOfPresence | DeedOfConnection;
 
 /** Makes histories of users who write to each other, each from two clients, which want copies, read their archives, come back or don't.
  *  @param options the number of steps at most, and what may be in them */
@@ -195,15 +193,15 @@ export function conversations({ steps, negative = true, slow = true, returns = t
   const names = NAMES.slice(0, 2);
   const by = fc.record({ name: fc.constantFrom(...names), resource: fc.constantFrom(...RESOURCES) });
   const to = fc.oneof(fc.constantFrom(...names).map((name) => `${name}@localhost`), by.map(({ name, resource }) => `${name}@localhost/${resource}`));
-  const deed: fc.Arbitrary<AnyDeed> = fc.oneof(
+  const deed: fc.Arbitrary<Deed> = fc.oneof(
     { weight: 12, arbitrary: fc.record({ do: fc.constant('message' as const), to, type: fc.constantFrom('chat', 'chat', 'chat', 'normal', 'headline') }) },
     ...(typing ? [{ weight: 4, arbitrary: fc.record({ do: fc.constant('message' as const), to, type: fc.constant('chat' as const), isTyping: fc.constant(true) }) }] : []),
     { weight: 4, arbitrary: fc.record({ do: fc.constant('available' as const), priority: fc.integer({ min: negative ? -1 : 0, max: 1 }) }) },
     { weight: 1, arbitrary: fc.constant<Deed>({ do: 'unavailable' }) },
-    { weight: 4, arbitrary: fc.constant<AnyDeed>({ do: 'carbons' }) },
-    { weight: 3, arbitrary: fc.constant<AnyDeed>({ do: 'read' }) },
+    { weight: 4, arbitrary: fc.constant<Deed>({ do: 'carbons' }) },
+    { weight: 3, arbitrary: fc.constant<Deed>({ do: 'read' }) },
     { weight: 2, arbitrary: fc.constantFrom<Deed>({ do: 'cut' }, { do: 'close' }) },
-    ...(returns ? [{ weight: 4, arbitrary: fc.constantFrom<AnyDeed>({ do: 'enable' }, { do: 'enable' }, { do: 'acknowledge' }, { do: 'wait' }) }] : []),
+    ...(returns ? [{ weight: 4, arbitrary: fc.constantFrom<Deed>({ do: 'enable' }, { do: 'enable' }, { do: 'acknowledge' }, { do: 'wait' }) }] : []),
     ...(privacy === undefined ? [] : [{ weight: 3, arbitrary: fc.record({ do: fc.constantFrom('block' as const, 'unblock' as const), jid: fc.constantFrom(...names).map((name) => `${name}@localhost`) }) }]),
     ...(slow ? slowness : []),
   );
@@ -216,8 +214,8 @@ export function visits({ steps, rooms }: { readonly steps: number; readonly room
   const here = fc.record({ name: fc.constantFrom(...NAMES.slice(0, 2)), resource: fc.constantFrom(...RESOURCES) });
   const friar: Actor = { name: VISITED, resource: 'a' };
   const messageTo = (to: fc.Arbitrary<string>): fc.Arbitrary<Deed> => fc.record({ do: fc.constant('message' as const), to, type: fc.constantFrom('chat', 'normal') });
-  const visit = (what: 'enter' | 'leave'): fc.Arbitrary<AnyDeed> => fc.record({ do: fc.constant(what), room: fc.constantFrom(...rooms) });
-  const deed: fc.Arbitrary<AnyDeed> = fc.oneof(
+  const visit = (what: 'enter' | 'leave'): fc.Arbitrary<Deed> => fc.record({ do: fc.constant(what), room: fc.constantFrom(...rooms) });
+  const deed: fc.Arbitrary<Deed> = fc.oneof(
     { weight: 8, arbitrary: visit('enter') },
     { weight: 2, arbitrary: visit('leave') },
     { weight: 6, arbitrary: fc.constantFrom<Deed>({ do: 'close' }, { do: 'close' }, { do: 'cut' }, { do: 'unavailable' }, { do: 'unavailable' }, { do: 'available', priority: 0 }) },
@@ -229,9 +227,6 @@ export function visits({ steps, rooms }: { readonly steps: number; readonly room
   );
   return fc.array(act, { minLength: 1, maxLength: steps, size: 'max' }).map((rest) => [{ by: friar, deed: { do: 'roster' } }, ...rest]);
 }
-
-/** What is done in an act, whichever it is. */
-export const deedOf = ({ deed }: Act): AnyDeed => deed;
 
 /** A history as a person reads it.
  *  @example
@@ -250,7 +245,7 @@ export function labelsOf(history: History): readonly string[] {
   const away = new Set<string>();
   return history.map((act) => {
     const { by } = act;
-    const deed = deedOf(act);
+    const deed = act.deed;
     const who = `${by.name}/${by.resource}`;
     if (deed.do === 'hold') return 'the store stops answering';
     if (deed.do === 'answer') return deed.requests === 'all' ? 'the store answers again' : `the store answers ${deed.requests}`;
@@ -289,7 +284,7 @@ export function labelsOf(history: History): readonly string[] {
 }
 
 /** A deed as a person reads it. */
-export function wordsOf(deed: AnyDeed): string {
+export function wordsOf(deed: Deed): string {
   switch (deed.do) {
     case 'available': return `available, priority ${deed.priority}`;
     case 'directed': return `${deed.isAvailable ? 'available' : 'unavailable'} to ${deed.to}`;

@@ -1,8 +1,8 @@
 /** Histories that are about presence alone. Each history has some of the kinds of deed,
  *  since rare ones meet only where few compete. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { oneOf } from './history.ts';
-import type { Act, Actor, AnyDeed, Deed, History } from './history.ts';
+import type { Act, Actor, Deed, History } from './history.ts';
 
 /** The numbers of the privacy lists that these histories activate; `none` declines the active one. */
 export const PRESENCE_LISTS = { out: 0, in: 1, all: 4, none: 5 } as const;
@@ -24,7 +24,7 @@ const address = fc.oneof(contact, resource, resource);
 /** A client need not write an address in its normal form. */
 const written = fc.oneof({ weight: 9, arbitrary: address }, { weight: 1, arbitrary: oneOf('Romeo@localhost/a') });
 
-type Kind = readonly [weight: number, deed: fc.Arbitrary<AnyDeed>];
+type Kind = readonly [weight: number, deed: fc.Arbitrary<Deed>];
 
 const subscription = (...types: readonly Extract<Deed, { do: 'subscription' }>['type'][]): fc.Arbitrary<Deed> =>
   fc.record({ do: oneOf('subscription'), to: contact, type: oneOf(...types) });
@@ -74,7 +74,7 @@ const chosen: fc.Arbitrary<readonly Kind[]> = fc.oneof(
 );
 
 /** Romeo does to Juliet what she would do to him. */
-function actOf(by: Actor, deed: AnyDeed): Act {
+function actOf(by: Actor, deed: Deed): Act {
   const swapped = (address: string): string =>
     by.name === 'romeo'
       ? address.replace(/^(romeo|juliet)/, (name) => (name === 'romeo' ? 'juliet' : 'romeo'))
@@ -85,7 +85,7 @@ function actOf(by: Actor, deed: AnyDeed): Act {
     ...('jid' in deed && { jid: swapped(deed.jid) }),
   };
   // `Act` names the deeds of the first release only.
-  return { by, deed: own as Deed };
+  return { by, deed: own };
 }
 
 const connecting: History = actors.map((by) => ({ by, deed: { do: 'roster' } }));

@@ -1,10 +1,10 @@
 /** Histories of users who publish, read what others have published, and come, go, block and approve each other
  *  meanwhile. Not here: histories without nodes (history.ts). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TYPES } from '../presence/subscription.ts';
 import { MODELS, NODES } from './deeds-at-nodes.ts';
 import { actor, actsOf, contact, kind, oneOf, slowness } from './history.ts';
-import type { AnyDeed, Deed, History } from './history.ts';
+import type { Deed, History } from './history.ts';
 
 /** What of it is in a history. */
 export interface PublicationOptions {
@@ -23,8 +23,8 @@ const nodes = fc.constantFrom<readonly string[]>(NODES, NODES, [NODES[0]], []);
 /** Makes histories.
  *  @param options the number of steps at most, and what may be in them
  *  @example
- *  import fc from 'fast-check';
- *  const [history = []] = fc.sample(publications({ steps: 5 }), { numRuns: 1, seed: 1 });
+ *  import * as fc from 'fast-check';
+ *  const [history = []] = await fc.sample(publications({ steps: 5 }), { numRuns: 1, seed: 1 });
  *  history.length <= 5; // true */
 export function publications({
   steps,
@@ -32,7 +32,7 @@ export function publications({
   access = true,
   follow = true,
 }: PublicationOptions): fc.Arbitrary<History> {
-  const deed: fc.Arbitrary<AnyDeed> = fc.oneof(
+  const deed: fc.Arbitrary<Deed> = fc.oneof(
     kind(9, { do: oneOf('publish'), node }),
     kind(6, { do: oneOf('interested'), nodes, priority: fc.integer({ min: -1, max: 0 }) }),
     kind(2, { do: oneOf('retract'), node }),

@@ -1,13 +1,13 @@
 /** What the acts of a history come to, since whoever is not connected connects instead. Not here: clients that come
  *  back to a session, and accounts that are removed (`labelsOf` in history.ts). @module */
-import { deedOf, jidOf } from './history.ts';
-import type { Act, AnyDeed, History } from './history.ts';
+import { jidOf } from './history.ts';
+import type { Act, Deed, History } from './history.ts';
 
 export interface Turn {
   readonly act: Act;
   readonly jid: string;
   /** What is really done. */
-  readonly deed: AnyDeed | { readonly do: 'connect' };
+  readonly deed: Deed | { readonly do: 'connect' };
   /** The place of the actor's session among those of the run; -1 for a turn of the store. */
   readonly session: number;
   /** The same for each full JID that is connected afterwards. */
@@ -22,7 +22,7 @@ export function turnsOf(history: History): readonly Turn[] {
   return history.map((act) => {
     const jid = jidOf(act.by);
     const isOfStore = act.deed.do === 'hold' || act.deed.do === 'answer';
-    const deed = isOfStore || connected.has(jid) ? deedOf(act) : ({ do: 'connect' } as const);
+    const deed = isOfStore || connected.has(jid) ? act.deed : ({ do: 'connect' } as const);
     if (deed.do === 'connect') connected.set(jid, sessions++);
     const session = isOfStore ? -1 : (connected.get(jid) ?? -1);
     if (deed.do === 'close' || deed.do === 'cut') connected.delete(jid);

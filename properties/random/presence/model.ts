@@ -1,7 +1,7 @@
 /** Plays a history of the core on the oracle of presence. Not here: the comparison with a run
  *  (../../presence-model.property.ts). @module */
-import { NAMES, deedOf, jidOf } from '../arbitrary/history.ts';
-import type { Act, AnyDeed } from '../arbitrary/history.ts';
+import { NAMES, jidOf } from '../arbitrary/history.ts';
+import type { Act, Deed } from '../arbitrary/history.ts';
 import {
   becomeAvailable,
   becomeInvisible,
@@ -30,7 +30,7 @@ export class Model extends People {
 
   /** @returns false where the model can't say what follows, in this act and after it */
   play(act: Act): boolean {
-    const [jid, deed] = [jidOf(act.by), deedOf(act)];
+    const [jid, deed] = [jidOf(act.by), act.deed];
     const session = this.sessions.get(jid);
     if (session === undefined) this.begin(jid);
     else if (deed.do === 'directed' && deed.isAvailable && isPlaceInDoubt(this, session)) return false;
@@ -38,7 +38,7 @@ export class Model extends People {
     return ![...this.sessions.values()].some((each) => hasManyParted(this, each));
   }
 
-  #isRefused(session: Session, deed: AnyDeed): boolean {
+  #isRefused(session: Session, deed: Deed): boolean {
     if (deed.do !== 'directed' && deed.do !== 'subscription' && deed.do !== 'probe' && deed.do !== 'reject')
       return false;
     const to = deed.to.toLowerCase();
@@ -48,7 +48,7 @@ export class Model extends People {
     return true;
   }
 
-  #do(session: Session, deed: AnyDeed): void {
+  #do(session: Session, deed: Deed): void {
     const { user } = session;
     switch (deed.do) {
       case 'available':

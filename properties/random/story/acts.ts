@@ -3,13 +3,13 @@
 import { addressOf } from '../../../src/core/traces/stanza-words.ts';
 import type { Story } from '../../../src/core/traces/story.ts';
 import type { TraceStep } from '../../../src/core/traces/trace.ts';
-import { deedOf, wordsOf } from '../arbitrary/history.ts';
-import type { AnyDeed, History } from '../arbitrary/history.ts';
+import { wordsOf } from '../arbitrary/history.ts';
+import type { Deed, History } from '../arbitrary/history.ts';
 import { endingOfFault } from './fault.ts';
 import { Narrator } from './narrator.ts';
 
 /** For the deeds whose usual words don't follow a name. */
-function verbOf(deed: AnyDeed): string {
+function verbOf(deed: Deed): string {
   switch (deed.do) {
     case 'available':
       return `becomes available${deed.priority === 0 ? '' : `, with priority ${deed.priority}`}`;
@@ -39,7 +39,7 @@ export function storyOfActs(history: History, steps: readonly TraceStep[], fault
     const by = name === undefined ? undefined : `${name}@localhost/${resource}`;
     const act = history[index];
     if (by !== undefined) narrator.meet(by);
-    narrator.begin(act !== undefined && does === wordsOf(deedOf(act)) ? verbOf(deedOf(act)) : does, by);
+    narrator.begin(act !== undefined && does === wordsOf(act.deed) ? verbOf(act.deed) : does, by);
     told.push(step);
     for (const { to, what } of step.shown) narrator.read(to, what);
     narrator.rest();

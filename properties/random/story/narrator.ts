@@ -113,7 +113,7 @@ export class Narrator {
     };
   }
 
-  /** The moves of all machines of a client's resource, since a visit or a farewell may be what moves its route.
+  /** The moves of all machines of a client's resource, since a visit may be what moves its route.
    *  @param states is brought up to date
    *  @returns undefined if none has moved or begun */
   #movesOf(client: string, steps: readonly TraceStep[], states: Record<string, string>) {

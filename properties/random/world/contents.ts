@@ -1,7 +1,8 @@
 /** What a simulated store keeps: the memory store's operations, carried out at once, and what judges read of them. Not
  *  here: when a request is carried out, and whether (checker/schedules/slow-store.ts, world.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ArchivedMessage, ArchivingRequest } from '../../../src/core/store/archive-operations.ts';
+import type { ArchivedMessage } from '../../../src/core/store/archive-operations.ts';
+import type { ItemRecord, NodeRecord } from '../../../src/core/store/node-operations.ts';
 import type {
   Credentials,
   OfflineMessage,
@@ -11,7 +12,6 @@ import type {
 } from '../../../src/core/store/store.ts';
 import { memoryOperations } from '../../../src/stores/memory/memory.ts';
 import { carryOut } from '../../../src/stores/operations.ts';
-import type { KeptNode } from '../../conformance/store/node-model.ts';
 import { accountsIn } from '../../../src/core/store/shared-operations.ts';
 
 /** A write to a node or an account that is gone, which the core must expect: the promise of a real store rejects. */
@@ -22,7 +22,7 @@ export class Refusal extends RangeError {
 /** The durable part of a store; a wrong one can stand in for it. */
 export interface Contents {
   /** Carries out a request, at once and wholly. */
-  perform(request: ArchivingRequest): StoreReply;
+  perform(request: StoreRequest): StoreReply;
   /** Makes an account that has nothing yet. */
   add(account: BareJid): void;
   roster(account: BareJid): readonly RosterRecord[];
@@ -37,12 +37,19 @@ export interface Contents {
 }
 
 /** Simulated clients are let in without a password. */
+/** A node that is there, its items in the order of their publication. */
+export interface KeptNode {
+  readonly owner: BareJid;
+  readonly node: string;
+  readonly record: NodeRecord;
+  readonly items: readonly ItemRecord[];
+}
+
 const noCredentials = {} as Credentials;
 const whole = { isLast: false, limit: Infinity, maxLength: Infinity };
 
-/** Makes the contents of a store with these accounts.
- *  @param setsAside whether it knows how to set messages aside; a store need not */
-export function contentsOf(accounts: readonly BareJid[], setsAside = true): Contents {
+/** Makes the contents of a store with these accounts. */
+export function contentsOf(accounts: readonly BareJid[]): Contents {
   const operations = memoryOperations();
   const owners = new Set<BareJid>();
   const add = (account: BareJid): void => {
@@ -58,13 +65,8 @@ export function contentsOf(accounts: readonly BareJid[], setsAside = true): Cont
   return {
     add,
     perform(request) {
-      if (request.op === 'account.read' && !setsAside) {
-        const { exists, offline, guarded } = carryOut(operations, request);
-        return { exists, offline, ...(guarded && { guarded }) };
-      }
       try {
-        // The core knows whether it has a store of archives and nodes, whose replies are of other types.
-        return carryOut(operations, request) as StoreReply;
+        return carryOut(operations, request);
       } catch (error) {
         throw /^(node|item)\.write$/.test(request.op) ? new Refusal(String(error)) : error;
       }
@@ -105,7 +107,7 @@ export function writeRoom(
 }
 
 /** Among whose requests one has its turn: a store answers those of one account in their order. */
-export function accountsOf(request: ArchivingRequest): readonly string[] {
+export function accountsOf(request: StoreRequest): readonly string[] {
   if ('account' in request) return [request.account];
   const many = accountsIn(request);
   if (many !== undefined) return many;

@@ -57,7 +57,7 @@ export class Driver {
     const { core } = this;
     const at = (this.steps += 1);
     this.clock.now += 1;
-    this.#environment.carryOut(isOrder(input) ? (core.order?.(input, at) ?? []) : core.step(input, at));
+    this.#environment.carryOut(isOrder(input) ? core.order(input, at) : core.step(input, at));
     while (this.#reactions.length > 0) this.#reactions.shift()?.();
   }
 

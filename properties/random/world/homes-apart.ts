@@ -127,6 +127,9 @@ export const homesApart: CoreMaker = (wanted = {}) => {
     standing: (stream) => [...a.standing(stream), ...b.standing(stream)],
     places: () => [...a.places(), ...b.places()],
     waiting: () => [...a.waiting(), ...b.waiting()],
+    waitingMessages: () => [...a.waitingMessages(), ...b.waitingMessages()],
+    sessions: (account) => [...a.sessions(account), ...b.sessions(account)],
+    links: () => [...a.links(), ...b.links()],
     sight: (watcher, contact) => a.sight(watcher, contact),
   };
 };

@@ -5,7 +5,7 @@ import type { Element } from 'ltx';
 import { verificationOf } from '../../../src/core/modules/caps/hash.ts';
 import { GROUP } from '../arbitrary/deeds-at-nodes.ts';
 import type { DeedAtNodes } from '../arbitrary/deeds-at-nodes.ts';
-import type { AnyDeed } from '../arbitrary/history.ts';
+import type { Deed } from '../arbitrary/history.ts';
 
 const PUBSUB = 'http://jabber.org/protocol/pubsub';
 const AVATAR = 'urn:xmpp:avatar:metadata';
@@ -80,7 +80,7 @@ function configuring(node: string, model: string): readonly string[] {
  *  @param published the items that its user has published, by their numbers and nodes, oldest first
  *  @param number of the item that is published now */
 export function stanzasAtNodes(
-  deed: AnyDeed,
+  deed: Deed,
   by: string,
   {
     published,

@@ -5,8 +5,8 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Observer } from '../../../src/core/kernel/observer.ts';
 import { GROUP } from '../arbitrary/deeds-at-nodes.ts';
-import type { AnyDeed } from '../arbitrary/history.ts';
-import type { KeptNode } from '../../conformance/store/node-model.ts';
+import type { Deed } from '../arbitrary/history.ts';
+import type { KeptNode } from './contents.ts';
 import type { Contents } from './contents.ts';
 import type { App } from './app.ts';
 import { itemName, itemsIn } from './node-stanzas.ts';
@@ -46,7 +46,7 @@ const keyOf = ({ owner, node }: Pick<Publication, 'owner' | 'node'>): string => 
 const numbersOf = (node?: KeptNode): readonly number[] => node?.items.flatMap(({ id }) => itemsIn(id)) ?? [];
 
 /** After these a client may be told once more what is newest. */
-const comings: readonly AnyDeed['do'][] = [
+const comings: readonly Deed['do'][] = [
   'interested',
   'available',
   'unavailable',
@@ -68,7 +68,7 @@ export class NodeWatch implements Published {
   #answered = 0;
   #doubts: Doubt[] = [];
   /** Since the store had nothing left to do: what was done, and who was told what. */
-  #deeds: AnyDeed[] = [];
+  #deeds: Deed[] = [];
   #told: Notice[] = [];
   #published = 0;
   /** For each user who has lost a connection since then: the items that the nodes have had from that moment on. */
@@ -90,7 +90,7 @@ export class NodeWatch implements Published {
   }
 
   /** A client is about to do something. */
-  begin(client: App, deed: AnyDeed): void {
+  begin(client: App, deed: Deed): void {
     this.#deeds.push(deed);
     if (deed.do === 'publish') this.#all.push({ number: this.#all.length + 1, owner: bareOf(client), node: deed.node });
   }

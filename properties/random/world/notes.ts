@@ -1,5 +1,8 @@
 /** The notes of a simulated store. Spec: src/core/store/shards.ts. @module */
-import type { Note, NoteRequest } from '../../../src/core/store/shards.ts';
+import type { Note, NoteOperations } from '../../../src/core/store/shards.ts';
+import type { StoreRequest } from '../../../src/core/store/store.ts';
+
+type NoteRequest = StoreRequest<keyof NoteOperations>;
 
 export const isForNotes = (request: { readonly op: string }): request is NoteRequest => request.op.startsWith('note.');
 

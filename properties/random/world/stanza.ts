@@ -1,11 +1,11 @@
 /** What a client sends to do something. @module */
 import { LISTS, occupantOf } from '../arbitrary/history.ts';
-import type { AnyDeed } from '../arbitrary/history.ts';
+import type { Deed } from '../arbitrary/history.ts';
 
 /** The stanzas of a deed, in order; none for one that is done without.
  *  @param id of a message: its place among all of them
  *  @param name of whoever does it, which is its nick in rooms */
-export function stanzaOf(deed: AnyDeed, id: number | string, name = 'nobody'): readonly string[] {
+export function stanzaOf(deed: Deed, id: number | string, name = 'nobody'): readonly string[] {
   switch (deed.do) {
     case 'message': return [`<message to="${deed.to}" type="${deed.type}" id="${id}">${deed.isTyping === true ? '<composing xmlns="http://jabber.org/protocol/chatstates"/>' : '<body>x</body>'}</message>`];
     case 'available': return [`<presence><priority>${deed.priority}</priority></presence>`];

@@ -52,7 +52,7 @@ class Memory {
     if (!available.test(xml)) return;
     const [from, to] = [attributeOf(xml, 'from'), attributeOf(xml, 'to')];
     const owed: Send = { type: 'send', stream, xml: `<presence from="${from}" to="${to}" type="unavailable"/>` };
-    this.#owed.set(from, (this.#owed.get(from) ?? new Map<StreamId, Send>()).set(stream, owed));
+    this.#owed.getOrInsertComputed(from, () => new Map()).set(stream, owed);
   }
 }
 

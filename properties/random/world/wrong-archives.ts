@@ -2,7 +2,7 @@
  *  @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Effect } from '../../../src/core/effect.ts';
-import type { ArchiveEntry, ArchiveOutcome, ArchivingRequest } from '../../../src/core/store/archive-operations.ts';
+import type { ArchiveEntry, ArchiveOutcome } from '../../../src/core/store/archive-operations.ts';
 import type { StoreReply, StoreRequest } from '../../../src/core/store/store.ts';
 import { replacing, rewriting, stepping, without } from './tamper.ts';
 import type { CoreMaker } from './world.ts';
@@ -12,7 +12,7 @@ const bareOf = (jid: string): BareJid => jid.replace(/\/.*/s, '') as BareJid;
 
 /** The entries of a request to archive something; undefined for any other effect. */
 function entriesOf(effect: Effect): readonly ArchiveEntry[] | undefined {
-  const operation = effect.type === 'store' ? (effect.operation as ArchivingRequest) : undefined;
+  const operation = effect.type === 'store' ? (effect.operation as StoreRequest) : undefined;
   return operation?.op === 'archive.append' ? operation.entries : undefined;
 }
 

@@ -19,8 +19,8 @@ const asksOnce: CoreMaker = tampered(() => {
     const more: Effect[] = [];
     for (const notice of notices) {
       const name = nodeIn(notice.xml);
-      const known = hearers.get(name) ?? new Set();
-      hearers.set(name, known.add(notice.stream));
+      const known = hearers.getOrInsertComputed(name, () => new Set());
+      known.add(notice.stream);
       const isTold = (stream: StreamId): boolean =>
         [...notices, ...more].some(
           (each) => each.type === 'send' && each.stream === stream && nodeIn(each.xml) === name,

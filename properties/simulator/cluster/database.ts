@@ -3,7 +3,7 @@
  *  (machine.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
-import type { ArchivingRequest } from '../../../src/core/store/archive-operations.ts';
+import type { StoreRequest } from '../../../src/core/store/store.ts';
 import { contentsOf } from '../../random/world/contents.ts';
 import type { Contents } from '../../random/world/contents.ts';
 import type { Request } from './event.ts';
@@ -73,7 +73,7 @@ export class Database {
         ...request,
         entries: request.entries.map((entry) => ({ ...entry, at: (this.#lastAt = Math.max(this.#lastAt, entry.at)) })),
       });
-    return isForNotes(request) ? this.notes.perform(request) : this.contents.perform(request as ArchivingRequest);
+    return isForNotes(request) ? this.notes.perform(request) : this.contents.perform(request as StoreRequest);
   }
 
   /** A shard goes to this member if that can take it, or else to another. */

@@ -1,13 +1,13 @@
 /** The events that can be observed in a simulated cluster, and their text in a log. @module */
 import type { Element } from 'ltx';
 import type { ShardRequest } from '../../../src/core/kernel/shard-request.ts';
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
-import type { HomeConfig, NoteRequest } from '../../../src/core/store/shards.ts';
+import type { StoreRequest } from '../../../src/core/store/store.ts';
+import type { HomeConfig } from '../../../src/core/store/shards.ts';
 import { unpack } from '../../../src/core/xml/packed.ts';
 import { DOMAIN, wordsOf } from './plan.ts';
 import type { Happening } from './plan.ts';
 
-export type Request = AnyRequest | NoteRequest;
+export type Request = StoreRequest | StoreRequest;
 
 /** A request that a home has sent. Numbers grow in the order of asking. */
 export interface Asked {

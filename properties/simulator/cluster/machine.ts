@@ -1,7 +1,7 @@
 /** A member of a cluster, from its start to its death: a real `Node` in a simulated process, and a model of its lease,
  *  its moves and its way to the database. Spec: src/cluster/node/cluster.ts, src/cluster/node/member.ts. @module */
 import type { Node, NodeOrder } from '../../../src/cluster/node/node.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { DiskFailure } from '../environment/disk.ts';
 import type { CoreWrapper } from '../environment/server.ts';
 import type { Network } from './network.ts';
@@ -47,7 +47,7 @@ export class Machine {
       new Lane(around.simulation),
       new Lane(around.simulation),
     ];
-    const store = { perform: (request: Request) => this.#ask(request), close: async () => {} } as FullStore;
+    const store = { perform: (request: Request) => this.#ask(request), close: async () => {} } as Store;
     this.process = new Process(around.simulation, (task) => this.#run(task), {
       wrapCore,
       disk: { open: () => store, removed: new Set() },

@@ -37,8 +37,6 @@ export class Network {
   }
 
   #way(from = '', to = ''): { readonly lane: Lane; lostUntil: number } {
-    const way = this.#ways.get(`${from} ${to}`) ?? { lane: new Lane(this.#simulation), lostUntil: 0 };
-    this.#ways.set(`${from} ${to}`, way);
-    return way;
+    return this.#ways.getOrInsertComputed(`${from} ${to}`, () => ({ lane: new Lane(this.#simulation), lostUntil: 0 }));
   }
 }

@@ -1,5 +1,5 @@
 /** Watches the cores of a cluster from outside: which home a request to the store comes from, and what becomes of each
- *  request. A request carries its number in a field of its own, as one of a later release might. @module */
+ *  request. A request carries its number in a field of its own. @module */
 import type { Effect } from '../../../src/core/effect.ts';
 import type { HomeRequest, HomeNotice } from '../../../src/core/kernel/shard-request.ts';
 import type { HomeConfig } from '../../../src/core/store/shards.ts';

@@ -75,7 +75,7 @@ export class TrustsTheNetwork extends Node {
 
   override frames(): ReturnType<Node['frames']> {
     return super.frames().filter(({ to, frame }) => {
-      const number = frame.split(' ')[1];
+      const number = frame.split(' ')[0];
       return number === '0' || (!this.#sent.has(`${to} ${number}`) && this.#sent.add(`${to} ${number}`));
     });
   }

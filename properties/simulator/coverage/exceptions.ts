@@ -59,11 +59,6 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
     names: ['residence: occupied / room.used'],
   },
   {
-    kind: 'impossible',
-    reason: 'for a core without `pipelinesAcks`',
-    names: ['acknowledged: due / receipt.awaited → asking', 'acknowledged: asking / receipt.awaited'],
-  },
-  {
     kind: 'elsewhere',
     reason:
       'needs a client that enables acknowledgements late, or leaves before its first, as the account’s vectors do',

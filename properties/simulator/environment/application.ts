@@ -3,7 +3,7 @@
  *  Not here: HTTP and signatures (test/src/server/webhooks). @module */
 import type { WebhookSettings } from '../../../src/config/settings.ts';
 import type { ChatEvent, MissedEvent } from '../../../src/core/application/chat-event.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { disabledMarkOf } from '../../../src/server/webhooks/disabled.ts';
 import type { Failure } from '../../../src/server/webhooks/endpoint.ts';
 import { Sender, type SenderParts } from '../../../src/server/webhooks/sender.ts';
@@ -70,7 +70,7 @@ export class Application {
     const isLeader = (): boolean => server.state !== 'ended';
     const perform: Perform = (request) =>
       isLeader() ? (disk.direct.perform as Perform)(request) : Promise.reject(new Error('the process has ended'));
-    const store = { ...disk.direct, perform } as FullStore & SenderParts['store'];
+    const store = { ...disk.direct, perform } as Store & SenderParts['store'];
     const now = (): number => EPOCH + this.#loop.now + this.#site.clockSkewMs;
     return new Sender({
       settings: this.#settings,

@@ -1,7 +1,7 @@
 /** What a disk keeps from one process to the next: the real operations of the memory store or of SQLite, and a commit
  *  that can be made to fail. Not here: delays, and when it fails (disk.ts). @module */
-import type { DatabaseSync, StatementSync } from 'node:sqlite';
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import { DatabaseSync, type StatementSync } from 'node:sqlite';
+import type { StoreRequest } from '../../../src/core/store/store.ts';
 import { memoryOperations } from '../../../src/stores/memory/memory.ts';
 import { carryOut } from '../../../src/stores/operations.ts';
 import type { Outcome } from '../../../src/stores/packed.ts';
@@ -13,7 +13,7 @@ import { sqliteOperations } from '../../../src/stores/sqlite/sqlite-operations.t
 export interface Database {
   /** Carries out a batch in one transaction.
    *  @param failure the error of its commit: then nothing is kept, and each request has this error */
-  commit(batch: readonly AnyRequest[], failure?: Error): Outcome[];
+  commit(batch: readonly StoreRequest[], failure?: Error): Outcome[];
   /** A new process knows nothing by heart.
    *  @returns whether removals have left something to clear */
   reopen(): boolean;
@@ -23,7 +23,7 @@ export interface Database {
 /** The maps have no rollback, so a batch whose commit fails is not carried out. */
 export function memoryDatabase(): Database {
   const operations = memoryOperations();
-  const attempt = (request: AnyRequest): Outcome => {
+  const attempt = (request: StoreRequest): Outcome => {
     try {
       return { reply: carryOut(operations, request) };
     } catch (error) {
@@ -48,6 +48,9 @@ export function sqliteDatabase(): Database {
   const connection = {
     exec: (sql: string) => database.exec(sql),
     function: database.function.bind(database),
+    get isTransaction() {
+      return database.isTransaction;
+    },
     prepare: (sql: string) => (sql === 'COMMIT' ? { run: commit } : preparedAtFirstUse(database, sql)),
   } as DatabaseSync;
   const operations = sqliteOperations(connection);
@@ -65,15 +68,14 @@ export function sqliteDatabase(): Database {
   };
 }
 
-/** The bytes of a migrated database, where Node can copy one. */
+/** The bytes of a migrated database. */
 let image: Uint8Array | undefined;
 
 function emptyDatabase(): DatabaseSync {
-  // An import would make `waystate/guarantees` warn on Node 22, though it opens no such database.
-  const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(':memory:');
+  const database = new DatabaseSync(':memory:');
   if (image === undefined) {
     migrate(database);
-    if (typeof database.serialize === 'function') image = database.serialize();
+    image = database.serialize();
   } else database.deserialize(image);
   return database;
 }

@@ -2,7 +2,7 @@
  *  destroys. Not here: whether that may lose them (../specification/custody.ts). @module */
 import { parse } from 'ltx';
 import type { ArchiveOutcome } from '../../../src/core/store/archive-operations.ts';
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../src/core/store/store.ts';
 import { bareOf } from '../specification/log.ts';
 import type { Connection, Event, Stanza } from '../specification/log.ts';
 import type { Failure } from '../failures.ts';
@@ -39,7 +39,7 @@ export class Holdings {
   }
 
   /** A store has carried out a request. */
-  committed(site: string, request: AnyRequest, reply: unknown): void {
+  committed(site: string, request: StoreRequest, reply: unknown): void {
     const commit = (stanza: Stanza | undefined, as: 'offline' | 'aside' | 'full' | undefined): void => {
       if (stanza !== undefined) this.#hold({ site }, stanza);
       if (stanza !== undefined && as !== undefined) this.#record({ type: 'committed', site, stanza, as });
@@ -57,7 +57,7 @@ export class Holdings {
 
   /** A store has refused a request. One that names no stanza, such as a note of what waits for an account, or the
    *  removal of a page, touches all that the server has for its accounts. */
-  refused(request: AnyRequest, failure: Failure): void {
+  refused(request: StoreRequest, failure: Failure): void {
     const { at: site, concerns } = failure;
     const named = this.#namedIn(request).filter((stanza) => stanza !== undefined);
     const isConcerned = (stanza: Stanza): boolean => !concerns?.size || concerns.has(ownerOf(stanza));
@@ -67,7 +67,7 @@ export class Holdings {
     this.#record({ type: 'destroyed', failure, stanzas });
   }
 
-  #namedIn(request: AnyRequest): (Stanza | undefined)[] {
+  #namedIn(request: StoreRequest): (Stanza | undefined)[] {
     if (this.#messages.size === 0) return [];
     const stanzaOf = ({ xml }: { readonly xml: string }): Stanza | undefined =>
       messageItemOf(parse(xml), this.#messages);

@@ -8,7 +8,7 @@ import { BoshEndpoint } from '../../../src/runtime/bosh/endpoint.ts';
 import type { EndpointOptions } from '../../../src/runtime/bosh/endpoint.ts';
 import type { Surroundings } from '../../../src/runtime/connection/surroundings.ts';
 import type { FileHandler } from '../../../src/runtime/files/handler.ts';
-import { answerRequests } from '../../../src/runtime/listeners/declined-upgrade.ts';
+import { answerRequests } from '../../../src/runtime/listeners/requests.ts';
 import { HttpDoor } from '../../../src/runtime/listeners/http-door.ts';
 
 /** What becomes of the request that creates a session. */

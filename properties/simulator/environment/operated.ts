@@ -51,8 +51,8 @@ export function operatedOf(process: Process): OperatedServer {
   };
   const engine: Partial<Engine> = { driven: { core }, listings: core };
   const parts = { runtime: runtime as RunningServer, engine: engine as Engine, store, feed, deriveCredentials };
-  const blockList = BlockList.of(store, config.domain);
-  const groups = new GroupRegistry(StoredGroups.of(store, config.domain), log, feed);
+  const blockList = new BlockList(store, config.domain);
+  const groups = new GroupRegistry(new StoredGroups(store, config.domain), log, feed);
   const askNodes = openQueries({
     ...parts,
     certificates: {} as Certificates,

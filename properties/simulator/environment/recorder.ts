@@ -3,7 +3,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyCall } from '../../../src/core/application/call.ts';
+import type { Call } from '../../../src/core/application/call.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input, StreamId } from '../../../src/core/input.ts';
 import type { Kernel } from '../../../src/core/kernel/kernel.ts';
@@ -210,7 +210,7 @@ export class Recorder {
     else if (input.type === 'stream.confirmed') this.#flushed(connection, input.sequence);
   }
 
-  #call(connection: Connection, call: AnyCall): void {
+  #call(connection: Connection, call: Call): void {
     if (call.type === 'room.request') this.record({ type: 'administered', room: call.address });
     if (call.type === 'message.send') this.#element(connection, parse(call.xml));
     const item = call.type === 'message.submit' ? messageItemOf(parse(call.xml), this.#messages) : undefined;

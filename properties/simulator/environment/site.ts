@@ -3,8 +3,6 @@ import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseConfig } from '../../../src/config/config.ts';
 import type { Config } from '../../../src/config/config.ts';
-import { withStoreDefaults } from '../../../src/config/store-defaults.ts';
-import { newOrigin } from '../../../src/core/store/origin.ts';
 import type { Credentials } from '../../../src/core/store/store.ts';
 import { forgetInStore, removeFromStore } from '../../../src/server/control/store-removal.ts';
 import type { Disk } from './disk.ts';
@@ -34,7 +32,7 @@ export function configOf(keys: Readonly<Record<string, unknown>>): Config {
   }
   const text = JSON.stringify(file);
   if (parsed.size > 100) parsed.clear();
-  const config = parsed.get(text) ?? withStoreDefaults(parseConfig(text, 'config.json'), newOrigin);
+  const config = parsed.get(text) ?? parseConfig(text, 'config.json');
   parsed.set(text, config);
   return config;
 }

@@ -1,6 +1,6 @@
 /** All that a client, an operator or the network can do in a history. A new input of the server gets an act here, and
  *  its effect in ../perform; test/properties/simulator/acts.long.test.ts fails until it has. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { contents, presences, requests, roomCommands } from '../client/stanzas.ts';
 import type { Content, Request } from '../client/stanzas.ts';
 import { claimants, deeds } from '../client/claims.ts';

@@ -1,7 +1,7 @@
 /** What a history gains for T18: peers that claim names, logins that expire or are revoked, and names that pass to a
  *  new account. The history's seed decides, so that all other histories stay as they are. @module */
-import fc from 'fast-check';
 import { Random } from '../../random/world/random.ts';
+import { draw } from '../../support/fast-check.ts';
 import { actOf } from './acts.ts';
 import type { Act } from './acts.ts';
 import { LOCAL_ROOM, NURSE, PHONE, ROMEO, join } from './openings.ts';
@@ -25,7 +25,7 @@ function mixed(acts: readonly Act[], runs: readonly (readonly Act[])[], random: 
 export function withClaims({ settings, acts }: Draft): Draft {
   const { seed } = settings;
   if (seed % 29 >= 4) return { settings, acts };
-  const claims = fc.sample(actOf('claim', oneOf('rest', 'rest', 'moment')), { seed, numRuns: 6, unbiased: true });
+  const claims = draw(actOf('claim', oneOf('rest', 'rest', 'moment')), { seed, numRuns: 6, unbiased: true });
   // A post to a room needs somebody who reads it.
   const runs = [[join(PHONE, LOCAL_ROOM)], ...claims.map((claim) => [claim])];
   return { settings: { ...settings, admins: ['admin'] }, acts: mixed(acts, runs, new Random(seed)) };

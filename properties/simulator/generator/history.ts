@@ -1,6 +1,7 @@
 /** The generator of histories. Each history has a few subjects, and only some of their kinds of act, since rare acts
  *  meet only where few kinds compete (swarm testing: Groce and others, ISSTA 2012). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
+import { draw } from '../../support/fast-check.ts';
 import { actOf } from './acts.ts';
 import type { Act, Kind, Pause } from './acts.ts';
 import { withClaims, withJwts, withSuccessor } from './authority.ts';
@@ -330,5 +331,5 @@ function withWebhooks({ settings: drawn, acts }: History): History {
 
 /** The history of a seed. */
 export function historyOf(seed: number, length?: number): History {
-  return fc.sample(histories(length), { seed, numRuns: 1, unbiased: true })[0] as History;
+  return draw(histories(length), { seed, numRuns: 1, unbiased: true })[0] as History;
 }

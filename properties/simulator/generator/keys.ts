@@ -4,7 +4,7 @@
  *  Only the names in base-keys.json take numbers from the generator that the whole history shares, so that list must
  *  never change. Any other name has a generator of its own, and leaves the rest of a seed's history as it is.
  *  @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { configKeys, schemaAt } from '../../../src/config/config-schema.ts';
 import { defaultSizes } from '../../../src/core/config/sizes.ts';
 import { Random } from '../../random/world/random.ts';
@@ -40,8 +40,6 @@ function valuesOfKey(key: string): readonly (boolean | number)[] {
   if (node === undefined || outside.test(key) || needsOtherKeys(key)) return [];
   // The histories set the options of their rooms themselves, and the judges go by those.
   if (key.startsWith('rooms.defaults.')) return [];
-  // The schema has no default for this key; on a new store it is true.
-  if (key === 'strangersMayAsk') return [false];
   if (key === 'offline.waitMs') return [false, 0, 20, 8_000];
   if (node.type === 'boolean') return [node.default !== true];
   if (node.type !== 'integer' || node.default === undefined) return [];

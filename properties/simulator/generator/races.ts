@@ -1,6 +1,6 @@
 /** Short runs of acts in which something falls between a request and its answer. That window is a few milliseconds
  *  wide, and the server's own requests come seconds after their cause, so random pauses seldom hit it. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { actOf } from './acts.ts';
 import type { Act, Cue, Kind } from './acts.ts';
 import { DESK, NURSE, PHONE, REMOTE_ROOM, ROMEO, available, chat, join } from './openings.ts';

@@ -1,6 +1,6 @@
 /** What stays the same throughout a history: the servers' configuration, the network, the store and the devices. Most
  *  histories have the default configuration. Not here: which keys the others change (keys.ts). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Sizes } from '../../../src/core/config/sizes.ts';
 import type { Trouble } from '../environment/application.ts';
 import type { DiskOptions } from '../environment/disk.ts';

@@ -185,7 +185,7 @@ export const byOperator: Performers<OfOperator> = {
     const device = deviceOf(world, by);
     const { account, jid, registration } = device;
     const site = homeOf(world, device);
-    const id = [...(site.server.core.sessions?.() ?? [])].find((session) => session.jid === jid)?.device;
+    const id = [...site.server.core.sessions()].find((session) => session.jid === jid)?.device;
     note(world, 'dismissal', account);
     if (isRevoked !== true || id === undefined) return operate(world, site, 'sessions.end', { session: jid });
     registration.doubt(world.loop.now);
@@ -245,7 +245,7 @@ export const byOperator: Performers<OfOperator> = {
         noteAnswer(world, site, each.type, operated.calls.make(each));
     }
     // An administrator's list of sessions asks the connections too, in whatever state they are.
-    if (act.what === 'sessions') for (const { stream } of core.sessions?.() ?? []) driver.connectionOf(stream);
+    if (act.what === 'sessions') for (const { stream } of core.sessions()) driver.connectionOf(stream);
   },
   announce: (world, act, id) => {
     const element = parse(submissionOf(world, act, act.to, id));

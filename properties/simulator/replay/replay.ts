@@ -6,6 +6,7 @@ import type { AccountEffect, AccountEvent } from '../../../machines/account/api.
 import type { AccountRecord, SessionRecord } from '../../../machines/account/records.ts';
 import { save } from '../../../machines/account/saved.ts';
 import type { Removal } from '../../../machines/messages/host.ts';
+import { prefix } from '../../../machines/messages/ranges.ts';
 import type { ResourceState } from '../../../machines/resource/api.ts';
 import { saveResource } from '../../../machines/resource/saved.ts';
 import type { Reach } from '../../../machines/whether.ts';
@@ -105,7 +106,7 @@ export class AccountReplay {
     const known = event.type === 'resource.bound' ? (event.former as Resource | undefined) : resource;
     const all = [...closed.filter((each) => each !== known), ...account.resources.values(), ...(known ? [known] : [])];
     const sessions = new Map(all.map((each) => [idOf(each), each]));
-    const record = lifecyclesOf(kernel, account, sessions.values());
+    const record = lifecyclesOf(kernel, sessions.values());
     // Only their sockets are left of these, and no new session takes over their rooms.
     for (const each of closed) if (each !== known) record.sessions.get(idOf(each))?.visits?.clear();
     const coming = event.type === 'message.accepted' && entry && isAsEmbedded(entry) ? entry : undefined;
@@ -174,8 +175,8 @@ export class AccountReplay {
         awaitAt(end, { removal });
       },
       readStored: (_: unknown, resource: Resource) => note('load', idOf(resource), resource.cursor.seen),
-      removeStored: (_: unknown, resource: Resource, { upTo, isAside, ranges }: Removal) =>
-        note('remove', idOf(resource), isAside, upTo, JSON.stringify(ranges)),
+      removeStored: (_: unknown, resource: Resource, { upTo, isAside, ranges = prefix(upTo) }: Removal) =>
+        note('remove', idOf(resource), isAside, JSON.stringify(ranges)),
       store: (_: unknown, { position, traits }: Entry) => {
         // The core may tell the message of this only in its next step.
         this.#positions.delete(position);
@@ -287,9 +288,7 @@ function wordsOf(effect: AccountEffect<number>, { requests }: AccountRecord): st
       return `load ${askerOf(effect.request)} ${effect.after}`;
     case 'delete':
     case 'setAside':
-      return ['remove', askerOf(effect.request), effect.type === 'setAside', effect.upTo, JSON.stringify(effect.ranges)]
-        .join(' ')
-        .trim();
+      return ['remove', askerOf(effect.request), effect.type === 'setAside', JSON.stringify(effect.ranges)].join(' ');
     default:
       return `${effect.type} ${effect.session} ${'room' in effect ? effect.room : ''}`.trim();
   }

@@ -36,8 +36,7 @@ export class Visits {
     if (entry.type === 'rest') for (const [session, visitor] of this.#visitors) this.#rest(session, visitor, entry);
     const session = 'connection' in entry ? sessions.on(entry.connection) : undefined;
     if (session === undefined) return;
-    const visitor = this.#visitors.get(session) ?? new Visitor();
-    this.#visitors.set(session, visitor);
+    const visitor = this.#visitors.getOrInsertComputed(session, () => new Visitor());
     if (entry.type === 'consumed') this.#consumed(visitor, entry.item, entry);
     else if (entry.type === 'read') this.#read(session, visitor, entry.item);
     else if (entry.type === 'overrun') this.#overrun.add(entry.connection);

@@ -248,7 +248,7 @@ export const strangers: Theorem = {
           // A user's own server says of whom the user blocks that they have gone.
           const isOwnWord = type === 'unavailable' && world.blocks.mayBlock(session.account, bareOf(from), 0);
           ledger.check(!isOwnWord && !mayKnow(session.account, from) && `${session.jid} reads presence of ${from}`);
-        } else if (heard.name === 'iq' && type === 'get' && world.config.strangersMayAsk !== true) {
+        } else if (heard.name === 'iq' && type === 'get' && world.config.strangersMayAsk === false) {
           ledger.check(!mayKnow(bareOf(from), session.jid) && `${session.jid} reads a request of the stranger ${from}`);
         }
       },

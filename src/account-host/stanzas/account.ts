@@ -11,6 +11,7 @@ import { noteVisited, partFromRoom } from '../../../machines/resource/addresses.
 import type { AddressHost, AddressingResource } from '../../../machines/resource/addresses.ts';
 import { entries, serverTable } from '../../../machines/resource/rules.ts';
 import type { LifecycleEvent, Occupants } from '../../../machines/resource/rules.ts';
+import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import type { HubClock } from '../../hub/platform.ts';
 import { keyOf } from '../journal.ts';
 import type { Seen } from '../journal.ts';
@@ -18,11 +19,11 @@ import type { Tracked } from '../tracked.ts';
 import { User } from '../user.ts';
 import type { Shared } from '../user.ts';
 import { addressOf } from './address.ts';
-import type { StanzaHostLimits, StoredStanza } from './api.ts';
+import type { StanzaHostLimits, StanzaHostOptions, StoredStanza } from './api.ts';
 import { showStep } from './inspection.ts';
 import type { Sessions } from './session.ts';
 
-export type AddressedSession = SessionRecord & AddressingResource;
+export type AddressedSession = SessionRecord & AddressingResource & { hasCarbons?: boolean };
 
 /** One goodbye by broadcast, which the goodbyes by name in the same step must not repeat. */
 export interface Farewell {
@@ -35,11 +36,12 @@ export interface Farewell {
 /** The effects that only such a user has. */
 export type OwnEffect =
   | { readonly type: 'awaitSocket'; readonly session: string; readonly upTo: number }
+  | { readonly type: 'writePresence'; readonly session: string; readonly xml: string }
   | { readonly type: 'reportRouted'; readonly message: StoredStanza; readonly sessions: readonly string[] }
   | { readonly type: 'reportSettled'; readonly message: StoredStanza; readonly fate: 'delivered' | 'stored' };
 
 /** The writes of a session up to a number have left the process. */
-type SocketEvent = { readonly type: 'socket.sent'; readonly session: string; readonly upTo: number };
+export type SocketEvent = { readonly type: 'socket.sent'; readonly session: string; readonly upTo: number };
 
 type AddressEvent = Parameters<AddressHost<unknown>['advance']>[1];
 
@@ -48,19 +50,21 @@ export interface AccountSurroundings {
   readonly limits: StanzaHostLimits;
   readonly clock: HubClock;
   readonly sessions: Sessions;
-  readonly reportsFates: boolean;
+  readonly options: StanzaHostOptions<XmlElement>;
+  readonly goodbyes: { restore(user: string, record: Seen): void };
+  guarded(run: () => unknown): unknown;
 }
 
 export class StanzaAccount extends User {
-  readonly #shared: Shared;
-  readonly #host: AccountSurroundings;
+  protected readonly shared: Shared;
+  protected readonly host: AccountSurroundings;
   readonly #occupants: Occupants;
   /** The sessions without acknowledgements to whose sockets the step at hand has written. */
   readonly #unsent = new Set<SessionRecord>();
 
   constructor(shared: Shared, name: string, host: AccountSurroundings) {
     super(shared, name);
-    [this.#shared, this.#host] = [shared, host];
+    [this.shared, this.host] = [shared, host];
     this.#occupants = { limit: host.limits.directed, keepMs: this.account.settings.drainTimeout };
     const table = serverTable(this.#occupants);
     // A stream resumes its session in one event here, and a former session's wait begins anew.
@@ -74,13 +78,13 @@ export class StanzaAccount extends User {
 
   /** Takes an event that `createAccounts` doesn't know, behind the step at hand. */
   tell({ id: session }: SessionRecord, event: AddressEvent | Omit<SocketEvent, 'session'>): void {
-    this.#shared.events.run(this, event, () => this.advance({ ...event, session } as never));
+    this.shared.events.run(this, event, () => this.advance({ ...event, session } as never));
   }
 
   /** Forgets those who have parted from a session, as far as that is due. */
   forgetParted(session: AddressedSession): void {
     if (session.parted === undefined) return;
-    this.#shared.events.run(this, { type: 'directed.forgotten' }, () =>
+    this.shared.events.run(this, { type: 'directed.forgotten' }, () =>
       forgetParted(this.#addressHost, session, this.#occupants),
     );
   }
@@ -88,7 +92,7 @@ export class StanzaAccount extends User {
   /** For use within a step of `events`. */
   get #addressHost(): AddressHost<SessionRecord> {
     return {
-      at: this.#host.clock.now(),
+      at: this.host.clock.now(),
       advance: ({ id: session }, event) => super.advance({ ...event, session } as never),
     };
   }
@@ -121,9 +125,10 @@ export class StanzaAccount extends User {
   /** A visit has its nick. */
   protected override noteNick(): void {}
 
-  /** 0.9.0 has saved a room apart from its nick. */
+  /** A record may have a room apart from its nick. */
   override restore(seen: Seen): void {
-    const { room, nick } = seen;
+    const { room, nick, isGone } = seen;
+    if (isGone) return this.host.goodbyes.restore(this.name, seen);
     if (room === undefined) return super.restore(seen);
     this.journal.forget(keyOf(seen));
     super.restore({ ...seen, room: nick ? `${room}/${nick}` : room, nick: undefined });
@@ -132,7 +137,7 @@ export class StanzaAccount extends User {
   override step(event: AccountEvent | SocketEvent): readonly AccountEffect[] | undefined {
     const { account } = this;
     // A visit is kept for a time after its end.
-    account.at = Math.max(account.at, this.#host.clock.now());
+    account.at = Math.max(account.at, this.host.clock.now());
     if (event.type !== 'socket.sent') return super.step(event);
     const session = this.#sessionOf(event.session);
     if (session?.isReachable !== true) return undefined;
@@ -147,22 +152,22 @@ export class StanzaAccount extends User {
   }
 
   protected override finish(): readonly AccountEffect[] {
-    for (const { id, written } of this.#unsent) this.#push({ type: 'awaitSocket', session: id, upTo: written });
+    for (const { id, written } of this.#unsent) this.push({ type: 'awaitSocket', session: id, upTo: written });
     this.#unsent.clear();
     return super.finish();
   }
 
-  #push(effect: OwnEffect | (Omit<OwnEffect, 'message'> & { readonly message: unknown })): void {
+  protected push(effect: OwnEffect | (Omit<OwnEffect, 'message'> & { readonly message: unknown })): void {
     this.effects.push(effect as never);
   }
 
   /** Whether a session's messages count as received only when its socket has sent them. */
   #awaitsSocket({ acknowledges, id }: SessionRecord): boolean {
-    return !acknowledges && this.#host.sessions.get(this.name, id)?.connection?.reportsUnsent === true;
+    return !acknowledges && this.host.sessions.get(this.name, id)?.connection?.reportsUnsent === true;
   }
 
   #isWindowFull({ queue }: SessionRecord): boolean {
-    return queue.length >= (this.account.settings.window ?? Infinity);
+    return queue.length >= this.account.settings.window;
   }
 
   override write(session: SessionRecord, copy: MessageCopy): void {
@@ -180,21 +185,21 @@ export class StanzaAccount extends User {
   }
 
   override createCopies(entry: MessageEntry, chosen: readonly SessionRecord[]): readonly MessageCopy[] {
-    if (this.#host.reportsFates)
-      this.#push({ type: 'reportRouted', message: entry.message, sessions: chosen.map(({ id }) => id) });
+    if (this.host.options.onFate !== undefined)
+      this.push({ type: 'reportRouted', message: entry.message, sessions: chosen.map(({ id }) => id) });
     return super.createCopies(entry, chosen);
   }
 
   override left(entry: MessageEntry): void {
     const { state, message } = entry;
     // The effects `return` and `drop` tell of the others.
-    if (this.#host.reportsFates && !state.hasTag('returned'))
-      this.#push({ type: 'reportSettled', message, fate: state.hasTag('stored') ? 'stored' : 'delivered' });
+    if (this.host.options.onFate !== undefined && !state.hasTag('returned'))
+      this.push({ type: 'reportSettled', message, fate: state.hasTag('stored') ? 'stored' : 'delivered' });
     super.left(entry);
   }
 
   override createPerformer(session: AddressedSession, event: LifecycleEvent | undefined): Performer {
-    const { observer } = this.#host.sessions.get(this.name, session.id) ?? {};
+    const { observer } = this.host.sessions.get(this.name, session.id) ?? {};
     if (observer !== undefined && event !== undefined) showStep(observer, session, event);
     const performer = super.createPerformer(session, undefined);
     let farewell: Farewell | undefined;
@@ -212,7 +217,7 @@ export class StanzaAccount extends User {
       },
       performInner: (effect, { room = '', event: cause }) => {
         if (effect !== 'settleAnswer') return;
-        partFromRoom(session, room, { at: this.#host.clock.now(), isKnown: !('isInDoubt' in cause) });
+        partFromRoom(session, room, { at: this.host.clock.now(), isKnown: !('isInDoubt' in cause) });
       },
       moved: (sent, before) => {
         if (sent.to === 'directed') this.#followDirected(session, sent.room ?? '');
@@ -223,7 +228,7 @@ export class StanzaAccount extends User {
   }
 
   #followDirected(session: AddressedSession, address: string): void {
-    const { subscribers, presence, audience } = this.#host.sessions.get(this.name, session.id) ?? {};
+    const { subscribers, presence, audience } = this.host.sessions.get(this.name, session.id) ?? {};
     const isUnknown = presence !== audience?.presence && (session.directed?.size ?? 0) <= 2 * this.#occupants.limit;
     // A withdrawal is worth remembering only where a broadcast would say it again, or has yet to find its subscribers.
     const isSubscriber = subscribers?.has(address) === true || audience?.subscribers.has(address) === true;
@@ -234,7 +239,7 @@ export class StanzaAccount extends User {
   /** Each goodbye that a crash must not lose is a write, and the sessions of this domain end with the process. */
   #outlivesProcess(address: string): boolean {
     const peer = addressOf(address);
-    return peer?.local === undefined || peer.domain !== this.#host.domain;
+    return peer?.local === undefined || peer.domain !== this.host.domain;
   }
 }
 

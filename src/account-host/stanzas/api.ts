@@ -41,18 +41,35 @@ export interface StanzaHostLimits {
   readonly waitingLength: number;
   /** What may wait from all senders together: 67,108,864. */
   readonly totalWaitingLength: number;
-  /** A client that was written to and stays silent for so many milliseconds is asked for a sign of life: 30,000.
-   *  Before the edition '0.10', one without stream management is asked only if you give this. */
-  readonly silenceMs?: number | undefined;
+  /** A client that was written to and stays silent for so many milliseconds is asked for a sign of life: 30,000. */
+  readonly silenceMs: number;
   /** Its connection is destroyed if it doesn't answer within so many: 60,000. */
-  readonly answerMs?: number | undefined;
-  /** A connection is closed that has no session after so many: 30,000. Before the edition '0.10', never. */
-  readonly bindMs?: number | undefined;
+  readonly answerMs: number;
+  /** A connection is closed that has no session after so many: 30,000. */
+  readonly bindMs: number;
 }
 
-/** Who has given the host a stanza: a client, your call of `deliver`, or the host itself. That makes the copies of a
- *  user's presence, her goodbyes, and probes and their answers. */
-export type StanzaSource = 'client' | 'deliver' | 'host';
+/** Who has given the host a stanza: a client, your call of `deliver`, another server by `receive`, or the host itself.
+ *  That makes the copies of a user's presence, her goodbyes, and probes and their answers. */
+export type StanzaSource = 'client' | 'deliver' | 'server' | 'host';
+
+/** A message for one user's archive. */
+export interface StanzaArchiveEntry<Element extends XmlElement> {
+  readonly user: string;
+  /** The address of the other party, as the message names it. For a note to herself it is her own. */
+  readonly peer: string;
+  /** With its `from`. */
+  readonly stanza: Element;
+}
+
+/** A message for which devices are to be woken. */
+export interface StanzaWake<Element extends XmlElement> {
+  readonly user: string;
+  readonly stanza: Element;
+  /** Whether to wake the device that binds this resourcepart. It is true at most once for a message and a device, and
+   *  may be asked later, such as after you have read her registrations. */
+  wakes(resource: string): boolean;
+}
 
 /** A session that has begun or ended. */
 export interface StanzaSessionEvent {
@@ -93,27 +110,37 @@ export interface StanzaHostOptions<Element extends XmlElement> extends Omit<
   /** Whether `rosterOf` is asked only once while a user has sessions. You must then call `rosterChanged` after each
    *  change, or a subscriber who was removed goes on seeing her. False unless given. */
   readonly cachesRosters?: boolean | undefined;
-  /** Takes a stanza for another domain, such as a room's. `false` returns it with `remote-server-not-found`. */
+  /** Takes a stanza for another domain, such as a room's. `false` returns it with `remote-server-not-found`. A goodbye
+   *  at which it fails is given to it again for about an hour, also after a restart. */
   route?(stanza: Element): unknown;
-  /** Takes a stanza for the domain, an iq for a bare JID or without an address, or a client's presence about a
-   *  subscription. Answer with `deliver`. `false` returns it with `service-unavailable`. */
-  handle?(stanza: Element): unknown;
-  /** Decides about each stanza from one bare JID to another, before it is routed or handled. It is not asked about what
-   *  comes from the domain or goes to it, nor about the host's errors.
-   *  @returns `true` to admit it, or an `<error/>` to return it with that. Any other value refuses it as if the
-   *  recipient didn't exist: with `service-unavailable`, or for presence and headlines in silence */
+  /** Takes a stanza for the domain, an iq for a bare JID or without an address, or presence about a subscription that a
+   *  client or another server has sent. Answer with `deliver`. `false` returns it with `service-unavailable`. */
+  handle?(stanza: Element, source: StanzaSource): unknown;
+  /** Decides about each stanza from one bare JID to another, and each that `receive` is given, before it is routed or
+   *  handled. It is not asked about what else comes from the domain or goes to it, nor about the host's errors.
+   *  @param stanza a copy, which you may change and return
+   *  @returns `true` to admit the stanza as it was; a stanza with the same `from`, `to`, `type` and `id` to admit that;
+   *  an `<error/>` to return it with that. `false` refuses it as if the recipient didn't exist: with
+   *  `service-unavailable`, or for presence and headlines in silence. So does any other value, and `onError` is told */
   admit?(stanza: Element, source: StanzaSource): boolean | Element | PromiseLike<boolean | Element>;
-  /** A client has bound a resource. A resumption begins no session. The host waits for none of the three listeners, and
+  /** Keeps a message in one user's archive (XEP-0313): in its sender's if a client has sent it, and then in its
+   *  recipient's. It is called after all checks, and before the message is safe or anybody reads it.
+   *  @returns the id, which each copy for that user then has as its `<stanza-id/>`; undefined if you don't keep it */
+  archive?(entry: StanzaArchiveEntry<Element>): string | undefined | PromiseLike<string | undefined>;
+  /** A message is worth a push notification (XEP-0357). That is told at once for the devices without a session and
+   *  those that wait to be resumed, and later for one that doesn't acknowledge the message within 15 seconds. */
+  onWake?(event: StanzaWake<Element>): unknown;
+  /** A client has bound a resource. A resumption begins no session. The host waits for none of the four listeners, and
    *  tells `onError` what they throw or reject with. */
   onBound?(session: StanzaSessionEvent): unknown;
   /** A session's route has closed. One that is replaced ends before its successor is bound. */
   onEnded?(session: StanzaSessionEvent): unknown;
   /** A message for a user has been routed, or has met its fate. After a crash it may be told again. */
   onFate?(event: StanzaFate<Element>): unknown;
-  /** Whether `deliver` removes a `<stanza-id/>` in the recipient's name, as is always done for a client's message. Turn
-   *  it off if your archive adds these, and removes forged ones itself. True from the edition '0.10' on. */
+  /** Whether `deliver` removes a `<stanza-id/>` in the recipient's name, as is always done for a client's message and
+   *  by `receive`. Turn it off if you add these before `deliver`, and remove forged ones. True unless given. */
   readonly screensStanzaIds?: boolean | undefined;
-  readonly limits?: Partial<StanzaHostLimits> | undefined;
+  readonly limits?: { readonly [Name in keyof StanzaHostLimits]?: number | undefined } | undefined;
   /** XState's option of that name, which is shown the machines of each login. Use it in development. */
   readonly inspect?: Observer<InspectionEvent> | ((event: InspectionEvent) => void) | undefined;
   /** Timers and the time; the platform's unless given. */
@@ -147,10 +174,6 @@ export interface StanzaClient<Element extends XmlElement> {
   end(condition?: string, text?: string): void;
   /** The socket has closed, also after `close` or `destroy`. */
   lost(): void;
-}
-
-/** What `attach` gives. It is a type of its own, since a program may implement `StanzaClient`. */
-export interface AttachedClient<Element extends XmlElement> extends StanzaClient<Element> {
   /** The full JID of its session; undefined until the client has bound a resource, or has resumed a session. */
   readonly jid: string | undefined;
 }
@@ -167,18 +190,27 @@ export interface StanzaHost<Element extends XmlElement> {
    *  @throws TypeError if `user` is no bare JID of the domain, or the connection lacks a function
    *  @throws Error before `start` */
   attach(user: string, connection: StanzaConnection): StanzaClient<Element>;
-  /** Routes a stanza of a room, of another server or of your own. Its `from` is trusted, and is the domain if missing.
+  /** Routes a stanza of your rooms or modules. Its `from` is trusted, and is the domain if missing.
    *  A malformed iq or presence goes back with `bad-request`. An iq result of this domain may be longer than
    *  other stanzas: up to 4,194,304 characters.
    *  @param onSafe called once no crash can lose the stanza, and you may acknowledge it
    *  @returns false if it is not a well-formed stanza with a `to`, or is beyond the limits; `onError` is told why
    *  @throws Error before `start` */
   deliver(stanza: Element, onSafe?: () => void): boolean;
-  /** A user's sessions. One that `isInterested` has asked for the roster, and is owed its pushes. `presence` is what
-   *  her subscribers see of it, which you send to a new one. */
-  sessionsOf(
-    user: string,
-  ): readonly { readonly jid: string; readonly isInterested: boolean; readonly presence: Element | undefined }[];
+  /** Takes a stanza that a link has brought, as `deliver` does. But `admit` is asked about each, and presence about a
+   *  subscription goes to `handle`. Check before that the other server may speak for its `from`.
+   *  @returns false as `deliver` does
+   *  @throws Error before `start` */
+  receive(stanza: Element, onSafe?: () => void): boolean;
+  /** A user's sessions. */
+  sessionsOf(user: string): readonly StanzaSession<Element>[];
+  /** Writes a stanza to the one session that its `to` names, as a roster push needs it. `admit` is not asked. It
+   *  waits for a resumption, but is never stored, and never goes to another session.
+   *  @returns false if that session doesn't exist or is ending, or if `deliver` would refuse the stanza
+   *  @throws Error before `start` */
+  sendToSession(stanza: Element): boolean;
+  /** With `cachesRosters`, has `rosterOf` asked again for a user. */
+  rosterChanged(user: string): void;
   /** Ends a user's sessions with their goodbyes, and deletes her stored messages. Refuse her logins first, and have
    *  `hasUser` deny her. It rejects if the store fails, and may be called again. */
   removeUser(user: string): Promise<void>;
@@ -191,21 +223,12 @@ export interface StanzaHost<Element extends XmlElement> {
 /** One session, as `sessionsOf` gives it. */
 export interface StanzaSession<Element extends XmlElement> {
   readonly jid: string;
+  /** Whether it has asked for the roster, and is owed its pushes. */
   readonly isInterested: boolean;
+  /** Whether its connection is lost, and it waits to be resumed. */
+  readonly isWaiting: boolean;
+  /** What the user's subscribers see of it, which you send to a new one. */
   readonly presence: Element | undefined;
   /** The subscribers and the other addresses that were sent its presence, and are owed its goodbye. */
   readonly seenBy: readonly string[];
-}
-
-/** What `createStanzaHost` gives. It is a type of its own, since a program may implement `StanzaHost`. */
-export interface StanzaHostWithSessions<Element extends XmlElement> extends StanzaHost<Element> {
-  attach(user: string, connection: StanzaConnection): AttachedClient<Element>;
-  sessionsOf(user: string): readonly StanzaSession<Element>[];
-  /** Writes a stanza to the one session that its `to` names, as a carbon or a push needs it. `admit` is not asked. It
-   *  waits for a resumption, but is never stored, and never goes to another session.
-   *  @returns false if that session doesn't exist or is ending, or if `deliver` would refuse the stanza
-   *  @throws Error before `start` */
-  sendToSession(stanza: Element): boolean;
-  /** With `cachesRosters`, has `rosterOf` asked again for a user. */
-  rosterChanged(user: string): void;
 }

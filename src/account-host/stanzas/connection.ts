@@ -2,6 +2,7 @@
  *  has left. Spec: RFC 6120 §4.6, §13.12. Not here: when a peer is asked or given up (machines/streams/pulse.ts), when
  *  its input waits (throttle.ts). @module */
 import { defaultQueueLimits, isTooLong } from '../../../machines/resource/counts.ts';
+import { withoutEntities } from '../../../machines/stanzas/entities.ts';
 import { Pulse } from '../../../machines/streams/pulse.ts';
 import type { LivenessTimes } from '../../../machines/streams/pulse.ts';
 import { scopedClock, unref } from '../../hub/platform.ts';
@@ -67,7 +68,7 @@ export class Connection {
   send(xml: string): void {
     if (xml === requestXml) this.pulse.ackRequested();
     this.pulse.spoke();
-    this.#host.guarded(() => this.#socket.send(xml));
+    this.#host.guarded(() => this.#socket.send(withoutEntities(xml)));
     this.watchPulse();
     if (this.reportsUnsent && this.#buffer === undefined) this.#watchBuffer();
   }

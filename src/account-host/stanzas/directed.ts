@@ -8,9 +8,10 @@ import { answerOf, isJoin, meaningOf } from '../../../machines/stanzas/presence.
 import type { AddressedSession, Farewell } from './account.ts';
 import { addressOf } from './address.ts';
 import type { Address } from './address.ts';
+import type { Envelope } from './envelope.ts';
 import { isStillGone, listenersOf, receiveProbe, sendPresence, writePresence } from './presence.ts';
 import type { Speaker } from './presence.ts';
-import type { Envelope, Router } from './router.ts';
+import type { Router } from './router.ts';
 import type { Session } from './session.ts';
 import { serialize, withAttributes } from './xml.ts';
 

@@ -7,6 +7,7 @@ import { withDelay } from '../stream-xml.ts';
 import type { Farewell, OwnEffect } from './account.ts';
 import { addressOf } from './address.ts';
 import type { StanzaFate, StoredStanza } from './api.ts';
+import { wake } from './client-state.ts';
 import { routeDirected, sendGoodbye } from './directed.ts';
 import { broadcastAvailable, broadcastGoodbye, deliverRequests, sendProbes } from './presence.ts';
 import type { Router } from './router.ts';
@@ -30,6 +31,7 @@ export function perform(router: Router, user: string, effect: Effect, cause: Xml
   if (!('session' in effect)) return performForMessage(router, user, effect);
   const session = router.sessions.get(user, effect.session);
   if (effect.type === 'write') return session && writeMessage(router, session, effect);
+  if (effect.type === 'writePresence') return session?.stream.write(effect.xml);
   if (effect.type === 'awaitSocket') return session && awaitSocket(router, session, effect.upTo);
   const from = `${user}/${effect.resource}`;
   const isOwn = cause?.attrs['from'] === from && cause.attrs['type'] === 'unavailable';
@@ -97,7 +99,7 @@ function awaitSocket(router: Router, session: Session, upTo: number): void {
 function performFor(
   router: Router,
   session: Session,
-  effect: Exclude<SessionEffect, { type: 'write' | 'awaitSocket' | 'sendUnavailable' | 'broadcastUnavailable' }>,
+  effect: Exclude<SessionEffect, { type: `write${string}` | 'awaitSocket' | `${'send' | 'broadcast'}Unavailable` }>,
   cause: XmlElement | undefined,
   goodbye: XmlElement,
 ): unknown {
@@ -106,6 +108,8 @@ function performFor(
     case 'echoAvailable':
       return cause && router.write(session, cause, user);
     case 'echoUnavailable':
+      // From now on nobody tells the client of others, so it must not hear of them afterwards.
+      wake(router, session);
       return router.write(session, goodbye, user);
     case 'broadcastAvailable':
       return cause && broadcastAvailable(router, session, cause);
@@ -133,7 +137,9 @@ function performFor(
       // A client that resumes has read `<enabled/>`, and so all that its lost socket was awaited for.
       if (record && upTo !== undefined) router.accountOf(user)?.tell(record, { type: 'socket.sent', upTo });
       session.socketUpTo = undefined;
-      return session.stream.perform(effect.type);
+      session.stream.perform(effect.type);
+      // Each stream begins with a client that is active (XEP-0352 §5.2).
+      return wake(router, session);
     }
     case 'reportOverflow':
       return noteEnding(session, new StreamFault('resource-constraint', 'Too many messages wait for this client.'));

@@ -1,21 +1,25 @@
 /** `createStanzaHost`: the accounts, with stanzas in and out. This file checks the embedder's calls, and stops.
  *  @module */
 import { defaultQueueLimits } from '../../../machines/resource/counts.ts';
+import { CLIENT_STATE } from '../../../machines/stanzas/deferred.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
+import { isSubscriptionType } from '../../../machines/stanzas/errors.ts';
 import { systemClock } from '../../hub/platform.ts';
 import { createAccounts } from '../accounts.ts';
 import { CREATE_USER } from '../user.ts';
 import type { Shared } from '../user.ts';
 import { addressOf, bareOf } from './address.ts';
 import { admit } from './admission.ts';
-import type { AttachedClient, StanzaConnection, StanzaHostLimits, StanzaHostOptions } from './api.ts';
-import type { StanzaHostWithSessions, StanzaSession, StoredStanza } from './api.ts';
+import type { StanzaClient, StanzaConnection, StanzaHostLimits, StanzaHostOptions } from './api.ts';
+import type { StanzaHost, StanzaSession, StoredStanza } from './api.ts';
 import { Client } from './client.ts';
 import { receivePresence } from './directed.ts';
 import { perform } from './effects.ts';
+import { outside } from './envelope.ts';
+import type { Envelope } from './envelope.ts';
+import { withoutStanzaIds } from './messages.ts';
 import { addressesSeeing, noteSpokenFor } from './presence.ts';
-import { Router, outside } from './router.ts';
-import type { Envelope } from './router.ts';
+import { Router } from './router.ts';
 import { noteEnding } from './session.ts';
 import { BIND, SM, StreamFault, faultOf, isStanza, readElement, requestOf, serialize, withAttributes } from './xml.ts';
 import type { ReadElement } from './xml.ts';
@@ -29,9 +33,9 @@ const defaultLimits: StanzaHostLimits = {
   waitMs: 10_000,
   waitingLength: 4_194_304,
   totalWaitingLength: 67_108_864,
-  silenceMs: undefined,
-  answerMs: undefined,
-  bindMs: undefined,
+  silenceMs: 30_000,
+  answerMs: 60_000,
+  bindMs: 30_000,
 };
 
 /** How long `stop` waits for acknowledgements, without which a message comes again. */
@@ -41,14 +45,15 @@ const ACK_WAIT_MS = 2_000;
 const SOCKET_WAIT_MS = 2_000;
 
 /** Serves the clients of your XMPP server from their login on: binding, stream management, presence, invisibility,
- *  messages, and the goodbyes of rooms. Sockets, logins, rosters, rooms and other servers stay yours.
+ *  messages with their carbons, client state, and the goodbyes of rooms. Sockets, logins, rosters, rooms and other
+ *  servers stay yours.
  *  @typeParam Element the elements of your ltx
  *  @throws TypeError if `domain` is no domain, or `parse`, `hasUser` or a method of the store is missing
  *  @throws RangeError for a limit that is not a whole number from 1 on, and as `createAccounts` does
  *  @example
  *  import { parse } from 'ltx';
  *  const store = memoryAccountsStore<StoredStanza>();
- *  const host = createStanzaHost({ edition: '0.10', domain: 'localhost', store, parse, hasUser: () => true });
+ *  const host = createStanzaHost({ domain: 'localhost', store, parse, hasUser: () => true });
  *  await host.start();
  *  const read: string[] = [];
  *  const client = host.attach('juliet@localhost', {
@@ -60,9 +65,7 @@ const SOCKET_WAIT_MS = 2_000;
  *  client.receive(parse('<message type="chat"><body>A note to herself, without presence</body></message>'));
  *  read.join(); // 'iq,message'
  *  await host.stop(); */
-export function createStanzaHost<Element extends XmlElement>(
-  options: StanzaHostOptions<Element>,
-): StanzaHostWithSessions<Element> {
+export function createStanzaHost<Element extends XmlElement>(options: StanzaHostOptions<Element>): StanzaHost<Element> {
   return stanzaHostOn(createAccounts, options);
 }
 
@@ -70,7 +73,7 @@ export function createStanzaHost<Element extends XmlElement>(
 export function stanzaHostOn<Element extends XmlElement>(
   makeAccounts: typeof createAccounts<StoredStanza, XmlElement>,
   options: StanzaHostOptions<Element>,
-): StanzaHostWithSessions<Element> {
+): StanzaHost<Element> {
   checkOptions(options);
   const clock = options.clock ?? systemClock;
   const accounts = makeAccounts({
@@ -82,20 +85,21 @@ export function stanzaHostOn<Element extends XmlElement>(
   const router: Router = new Router(options, { limits: limitsOf(options.limits), clock, accounts, receivePresence });
   const host = new Host(router);
   return {
-    features: `<bind xmlns="${BIND}"/><sm xmlns="${SM}"/>`,
+    features: `<bind xmlns="${BIND}"/><sm xmlns="${SM}"/><csi xmlns="${CLIENT_STATE}"/>`,
     start: () => host.start(),
     attach: (user, connection) => host.attach(user, connection),
-    deliver: (stanza, onSafe) => host.deliver(stanza, onSafe),
+    deliver: (stanza, onSafe) => host.deliver('deliver', stanza, onSafe),
+    receive: (stanza, onSafe) => host.deliver('receive', stanza, onSafe),
     sendToSession: (stanza) => host.sendToSession(stanza),
     rosterChanged: (user) => router.rosters.forget(bareOf(user)),
     sessionsOf: (user) =>
       router.sessions.of(bareOf(user)).map((session) => {
-        const { jid, isInterested = false, presence } = session;
+        const { jid, isInterested = false, presence, connection } = session;
         const shown = presence && options.parse(serialize(presence));
         // Few callers need it, and it takes time for each subscriber.
         const seenBy = { get: () => addressesSeeing(router, session) };
         return Object.defineProperty(
-          { jid, isInterested, presence: shown },
+          { jid, isInterested, isWaiting: connection === undefined, presence: shown },
           'seenBy',
           seenBy,
         ) as StanzaSession<Element>;
@@ -111,14 +115,15 @@ function checkOptions(options: StanzaHostOptions<XmlElement>): void {
     throw new TypeError('createStanzaHost needs a `domain`, such as example.org.');
   for (const name of ['parse', 'hasUser'] as const)
     if (typeof options[name] !== 'function') throw new TypeError(`createStanzaHost needs the function \`${name}\`.`);
-  for (const name of ['rosterOf', 'route', 'handle', 'admit', 'onBound', 'onEnded', 'onFate'] as const)
+  const listeners = ['onBound', 'onEnded', 'onFate', 'onWake'] as const;
+  for (const name of ['rosterOf', 'route', 'handle', 'admit', 'archive', ...listeners] as const)
     if (options[name] !== undefined && typeof options[name] !== 'function')
       throw new TypeError(`The \`${name}\` of createStanzaHost must be a function.`);
   if (options.clock !== undefined && typeof options.clock.now !== 'function')
     throw new TypeError('The `clock` needs the function `now`.');
 }
 
-function limitsOf(given: Partial<StanzaHostLimits> = {}): StanzaHostLimits {
+function limitsOf(given: StanzaHostOptions<XmlElement>['limits'] = {}): StanzaHostLimits {
   const entries = Object.entries(given).filter(([, value]) => value !== undefined);
   for (const [name, value] of entries) {
     if (!Object.hasOwn(defaultLimits, name))
@@ -159,7 +164,7 @@ class Host {
     if (this.#router.phase === 'new') throw new Error('Await start() before the first attach() or deliver().');
   }
 
-  attach(user: string, given: StanzaConnection): AttachedClient<XmlElement> {
+  attach(user: string, given: StanzaConnection): StanzaClient<XmlElement> {
     const router = this.#router;
     const address = typeof user === 'string' ? addressOf(user) : undefined;
     if (address?.local === undefined || address.resource !== undefined || address.domain !== router.domain)
@@ -183,23 +188,30 @@ class Host {
     };
   }
 
-  deliver(given: XmlElement, onSafe?: () => void): boolean {
+  deliver(caller: 'deliver' | 'receive', given: XmlElement, onSafe?: () => void): boolean {
     const router = this.#router;
-    const read = this.#read('deliver', given);
+    const read = this.#read(caller, given);
     if (read === undefined) return false;
-    const { element, length } = read;
-    const [{ from = router.domain }, to] = [element.attrs, addressOf(element.attrs['to'] ?? '')];
+    const [{ length }, isRemote] = [read, caller === 'receive'];
+    const [{ from = router.domain, type }, to] = [read.element.attrs, addressOf(read.element.attrs['to'] ?? '')];
+    const isScreened = to?.domain === router.domain && (isRemote || router.options.screensStanzaIds !== false);
+    const element = isScreened ? withoutStanzaIds(read.element, to.bare) : read.element;
     // An iq without `from` is the server's word for the user's account (RFC 6120 §8.1.2.1), and clients check that.
     const stanza = element.name === 'iq' && to?.domain === router.domain ? element : withAttributes(element, { from });
-    const [sender, safe, fault] = [outside(from), onSafe && (() => void router.guarded(onSafe)), faultOf(read)];
-    const envelope: Envelope = { stanza, sender, source: 'deliver', length, onSafe: safe };
+    const [sender, safe, fault] = [
+      outside(from, isRemote),
+      onSafe && (() => void router.guarded(onSafe)),
+      faultOf(read),
+    ];
+    const envelope: Envelope = { stanza, sender, source: 'deliver', isRemote, length, onSafe: safe };
     if (router.queues.isFull(sender)) router.refuse(stanza, 'resource-constraint', safe);
     else if (to === undefined) router.refuse(withAttributes(stanza, { to: router.domain }), 'jid-malformed', safe);
     else if (fault !== undefined) router.refuse(withAttributes(stanza, { from }), fault, safe);
     else
-      admit(router, envelope, to, () => {
+      admit(router, envelope, to, (admitted) => {
+        if (stanza.name === 'presence' && isRemote && isSubscriptionType(type)) return router.handle(admitted);
         if (stanza.name === 'presence') noteSpokenFor(router, stanza, to);
-        router.send(envelope, to);
+        router.send(admitted, to);
       });
     return true;
   }

@@ -10,9 +10,10 @@ import type { Farewell } from './account.ts';
 import { addressOf, bareOf } from './address.ts';
 import type { Address } from './address.ts';
 import { admit } from './admission.ts';
+import type { Envelope } from './envelope.ts';
 import { contactIn, contactsWith, isSubscriber } from './rosters.ts';
 import type { Roster } from './rosters.ts';
-import type { Envelope, Router } from './router.ts';
+import type { Router } from './router.ts';
 import { askedAhead } from './sender-queues.ts';
 import type { Session } from './session.ts';
 import { readElement, serialize, stanza, withAttributes } from './xml.ts';
@@ -54,10 +55,10 @@ export function sendPresence(
   const envelope: Envelope = { stanza: addressed, sender: user, source: 'host', session, length: lengthOf(presence) };
   let attempts = 0;
   // Each answer of the hook comes in the user's turn, but a repeated one comes behind her later presence.
-  const send = (): void => {
+  const send = (admitted: Envelope): void => {
     if (attempts > 1 && !isDue()) return;
     onSent?.();
-    router.send(envelope, to);
+    router.send(admitted, to);
   };
   router.retries.run((retry) => ((attempts += 1), admit(router, envelope, to, send, retry)), isDue);
 }
@@ -175,7 +176,7 @@ export function deliverRequests(router: Router, session: Session): void {
       if (isAsking !== true) continue;
       const kept = request && router.guarded(() => readElement(options.parse(request), limits).element);
       const asking = withAttributes(kept || stanza('presence', {}), { from, to: user, type: 'subscribe' });
-      const write = (): void => void (isDue() && router.write(session, asking));
+      const write = (admitted: Envelope): void => void (isDue() && router.write(session, admitted.stanza));
       const envelope: Envelope = { stanza: asking, sender: user, source: 'host' };
       router.retries.run((retry) => admit(router, envelope, addressOf(user) as Address, write, retry), isDue);
     }
@@ -198,7 +199,8 @@ export function receiveProbe(router: Router, sender: string, from: Address, to: 
     const envelope: Envelope = { stanza: withAttributes(presence, { to: address.jid }), sender, source: 'host' };
     // A session that doesn't listen by now would miss the goodbye. It is asked for anew when it begins to listen.
     const isWanted = (): boolean => probe !== undefined || hearsPresence(router, asker);
-    const write = (): void => void (isDue() && isWanted() && (onSent(), router.write(asker, envelope.stanza)));
+    const write = (admitted: Envelope): void =>
+      void (isDue() && isWanted() && (onSent(), router.write(asker, admitted.stanza)));
     router.retries.run((retry) => admit(router, envelope, from, write, retry), isDue);
   };
   const use = (roster: Roster): void => {

@@ -1,5 +1,6 @@
-/** The stanzas of a bound client, as events and as stanzas to route. Spec: RFC 6120 §8, RFC 6121 §4.7, XEP-0186 §3.
- *  @module */
+/** The stanzas of a bound client, as events and as stanzas to route. Spec: RFC 6120 §8, RFC 6121 §4.7, XEP-0186 §3,
+ *  XEP-0280 §4. @module */
+import { CARBONS } from '../../../machines/stanzas/carbons.ts';
 import { childIn } from '../../../machines/stanzas/element.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { isAnswer, isSubscriptionType } from '../../../machines/stanzas/errors.ts';
@@ -10,8 +11,9 @@ import { addressOf } from './address.ts';
 import type { Address } from './address.ts';
 import { admit, submit } from './admission.ts';
 import { sendDirected } from './directed.ts';
-import { withoutStanzaIds } from './router.ts';
-import type { Envelope, Router } from './router.ts';
+import type { Envelope } from './envelope.ts';
+import { withoutStanzaIds } from './messages.ts';
+import type { Router } from './router.ts';
 import type { Session } from './session.ts';
 import type { Throttle } from './throttle.ts';
 import { PING, ROSTER, faultOf, resultOf, withAttributes } from './xml.ts';
@@ -28,10 +30,11 @@ type Received = Envelope & { readonly session: Session };
 
 export function receiveStanza(router: Router, session: Session, read: ReadElement, throttle?: Throttle): void {
   const [{ user, jid, stream }, { element, length }] = [session, read];
-  const stanza = withAttributes(element.name === 'message' ? withoutStanzaIds(element, user) : element, { from: jid });
+  const to = addressOf(element.attrs['to'] ?? user);
+  const recipient = to?.domain === router.domain ? to.bare : user;
+  const stanza = withAttributes(withoutStanzaIds(withoutStanzaIds(element, user), recipient), { from: jid });
   const [counted, released] = [stream.accept(), throttle?.accept(length)];
   const onSafe = released === undefined ? counted : () => (counted(), released());
-  const to = addressOf(stanza.attrs['to'] ?? user);
   take(router, { stanza, sender: user, source: 'client', session, length, onSafe }, to, faultOf(read));
   // A client that is paused can't acknowledge what it sends to its own user.
   throttle?.follow(to === undefined || to.bare === user ? undefined : router.recipientOf(to.bare));
@@ -76,6 +79,9 @@ function receiveIq(router: Router, received: Received, to: Address, isForServer:
   if (!isAnswer(stanza) && !isSession && childIn(stanza, 'ping', PING) === undefined)
     router.tell(session, { type: 'request.received' });
   if (isForServer && type === 'get' && childIn(stanza, 'query', ROSTER)) session.isInterested = true;
+  const carbons = childIn(stanza, 'enable', CARBONS) ?? childIn(stanza, 'disable', CARBONS);
+  if (to.jid === session.user && type === 'set' && carbons !== undefined)
+    return inTurn(router, received, () => switchCarbons(router, received, carbons.name === 'enable'));
   const command = childIn(stanza, 'invisible', INVISIBLE) ?? childIn(stanza, 'visible', INVISIBLE);
   if (!isForServer || type !== 'set' || (!isSession && !command)) return submit(router, received, to);
   inTurn(router, received, () => {
@@ -87,14 +93,20 @@ function receiveIq(router: Router, received: Received, to: Address, isForServer:
   });
 }
 
+/** A repeated request is no error (XEP-0280 §4). */
+function switchCarbons(router: Router, { stanza, session }: Received, hasCarbons: boolean): void {
+  Object.assign(router.recordOf(session) ?? {}, { hasCarbons });
+  router.write(session, resultOf(stanza));
+}
+
 function receivePresence(router: Router, received: Received, to: Address): void {
   const { stanza, session } = received;
   const { type, to: address } = stanza.attrs;
   const act = (run: () => void): void => inTurn(router, received, run);
   if (type === 'probe' || (type === 'error' && address !== undefined)) return submit(router, received, to);
   if (address !== undefined) {
-    const direct = (): void => act(() => sendDirected(router, session, stanza, to));
-    return admit(router, received, to, isSubscriptionType(type) ? () => router.handle(received) : direct);
+    const direct = (admitted: Received): void => act(() => sendDirected(router, session, admitted.stanza, to));
+    return admit(router, received, to, isSubscriptionType(type) ? (admitted) => router.handle(admitted) : direct);
   }
   act(() => {
     const priority = type === 'unavailable' ? 0 : priorityOf(stanza);

@@ -23,16 +23,20 @@ export class Retries {
 
   /** Makes the first attempt at once.
    *  @param isDue whether a further one is still of use */
-  run(attempt: Attempt, isDue: () => boolean, failures = 0): void {
-    attempt(() => {
-      if (failures >= MOST_ATTEMPTS || this.#waiting >= MOST_WAITING) return;
-      const again = (): void => {
-        this.#waiting -= 1;
-        if (isDue()) this.run(attempt, isDue, failures + 1);
-      };
-      this.#waiting += 1;
-      unref(this.#clock.setTimeout(again, Math.min(FIRST_MS * 2 ** failures, LONGEST_MS)));
-    });
+  run(attempt: Attempt, isDue: () => boolean): void {
+    attempt(() => this.runLater(attempt, isDue));
+  }
+
+  /** The same after a first attempt has failed.
+   *  @param onGivenUp called if the last attempt fails too, or too many wait */
+  runLater(attempt: Attempt, isDue: () => boolean, onGivenUp?: () => void, failures = 0): void {
+    if (failures >= MOST_ATTEMPTS || this.#waiting >= MOST_WAITING) return onGivenUp?.();
+    const again = (): void => {
+      this.#waiting -= 1;
+      if (isDue()) attempt(() => this.runLater(attempt, isDue, onGivenUp, failures + 1));
+    };
+    this.#waiting += 1;
+    unref(this.#clock.setTimeout(again, Math.min(FIRST_MS * 2 ** failures, LONGEST_MS)));
   }
 
   end(): void {

@@ -1,11 +1,18 @@
 /** What the stanza host keeps of a session: its stream, and the XML and addresses that the machines leave out.
  *  @module */
+import type { MessageCopy } from '../../../machines/account/records.ts';
 import type { ResourceObserver } from '../../../machines/resource/api.ts';
+import type { Deferrable, DeferredStanzasOf } from '../../../machines/stanzas/deferred.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import type { OpenRequests } from '../../../machines/stanzas/requests.ts';
 import type { MeasuredStream } from '../stream-management.ts';
 import type { Connection } from './connection.ts';
 import type { StreamFault } from './xml.ts';
+
+/** Presence, or the copy of a chat state. Only the account can write a copy, since it numbers its messages. */
+export interface Deferred extends Deferrable {
+  readonly copy?: MessageCopy;
+}
 
 export interface Session {
   readonly id: string;
@@ -25,6 +32,8 @@ export interface Session {
   audience?: { readonly presence: XmlElement; readonly subscribers: ReadonlySet<string> };
   /** It has asked for the roster (RFC 6121 §2.2). */
   isInterested?: true;
+  /** Present while its client is inactive, or it waits to be resumed. */
+  deferred?: DeferredStanzasOf<Deferred> | undefined;
   /** How many of its client's stanzas wait for `route`, and what waits for them. */
   routing: number;
   onRouted?: (() => void) | undefined;
@@ -49,7 +58,7 @@ export class Sessions {
   readonly #users = new Map<string, Map<string, Session>>();
 
   add(session: Session): void {
-    this.#users.set(session.user, (this.#users.get(session.user) ?? new Map()).set(session.id, session));
+    this.#users.getOrInsertComputed(session.user, () => new Map()).set(session.id, session);
   }
 
   delete({ user, id }: Session): void {

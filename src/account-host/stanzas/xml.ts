@@ -154,7 +154,7 @@ export function faultOf({ element, hasLostParts }: ReadElement): StanzaErrorCond
   return isMalformed(element) ? 'bad-request' : undefined;
 }
 
-/** A stored message without what a client's parser would refuse, which earlier releases have let in. */
+/** A stored message without what a client's parser would refuse, since a store may hold such XML. */
 export function readableXml(xml: string, { parse }: Pick<StanzaHostOptions<XmlElement>, 'parse'>): string {
   if (!/xmlns:|\/2000\/xmlns\//.test(xml) && !mayBeUnportable(xml)) return xml;
   const readable = (given: XmlElement): XmlElement | undefined => {

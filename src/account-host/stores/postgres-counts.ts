@@ -1,7 +1,7 @@
 /** How many messages a user has in the table of `postgresAccountsStore`, mostly without reading them. A role may not
  *  be allowed to create triggers, so each append notes the counts for the next one, of whichever process. @module */
 
-/** What the database notes of a user's last append. A release before 0.10 notes no counts. */
+/** What the database notes of a user's last append. A note may lack the counts. */
 export interface LastAppend {
   /** Tells apart two appends that have no ids. `delete` and `setAside` change it too. */
   readonly nonce: string;
@@ -44,7 +44,7 @@ export async function planTrim(
   if (known?.oldest !== undefined) {
     const needed = known.count + added - limit + 1;
     const sequences = await read(known.oldest, needed);
-    // An older release, or the embedder, deletes without a note. The oldest message then shows it.
+    // The embedder may delete without a note. The oldest message then shows it.
     if (sequences[0] === known.oldest && sequences.length === needed) return trimOf(known.count, sequences);
   }
   const all = await read(0);

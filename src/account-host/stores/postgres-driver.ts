@@ -1,4 +1,5 @@
 /** Queries on the embedder's pool or client of `pg`, and their errors. @module */
+import { lastRowsOf } from '../../hub/storage/postgres-timeouts.ts';
 import { markTemporary } from './failures.ts';
 
 /** A `Pool` of `pg`, or a `Client` on which you open no transactions. */
@@ -14,7 +15,7 @@ const lastQueries = new WeakMap<PostgresConnection, Promise<unknown>>();
 
 export async function rowsOf<Row>(connection: PostgresConnection, sql: string, values: unknown[]): Promise<Row[]> {
   try {
-    return (await queryInTurn(connection, sql, values)).rows as Row[];
+    return lastRowsOf(await queryInTurn(connection, sql, values)) as Row[];
   } catch (error) {
     const { code = '' } = Object(error) as { code?: string };
     throw CAUSED_BY_DATA.test(code) ? error : markTemporary(error);

@@ -13,6 +13,11 @@ export const claimOf = (prefix: string, epoch: string): string => `DO $$ BEGIN
   ON CONFLICT (account, key) DO UPDATE SET text = excluded.text;
   END $$`;
 
+/** Deletes the messages whose time is over.
+ *  @param now in milliseconds since the epoch */
+export const expiryOf = (prefix: string, now: number): string =>
+  `DELETE FROM ${prefix}stored WHERE expires <= ${Number(now)}`;
+
 export function statementsOf(prefix: string) {
   const [stored, saved] = [`${prefix}stored`, `${prefix}saved`];
   // Gives the note of her last append the nonce $4, which ends its count of what is set aside. Like `append`, it locks
@@ -56,7 +61,6 @@ export function statementsOf(prefix: string) {
     delete: `WITH ${noted} DELETE FROM ${stored} USING ${ranges}`,
     setAside: `WITH ${noted} UPDATE ${stored} SET had = array_append(had, $5::text) FROM ${ranges}
       AND array_position(had, $5::text) IS NULL`,
-    expire: `DELETE FROM ${stored} WHERE expires <= $1`,
     save: `WITH ${fence},
       given AS (SELECT key, text FROM fence, unnest($3::text[], $4::text[]) AS given (key, text) WHERE allowed),
       gone AS (DELETE FROM ${saved} WHERE account = $1 AND key IN (SELECT key FROM given WHERE text IS NULL)),

@@ -2,6 +2,7 @@
  *  connection of its own. @module */
 import type { Ranges } from '../../../machines/messages/ranges.ts';
 import { randomPrefix } from '../../hub/platform.ts';
+import { withoutTimeouts } from '../../hub/storage/postgres-timeouts.ts';
 import type { AccountsStore } from '../api.ts';
 import { refuseFormerOwner } from './failures.ts';
 import type { Owner } from './failures.ts';
@@ -11,7 +12,7 @@ import { planTrim } from './postgres-counts.ts';
 import type { LastAppend } from './postgres-counts.ts';
 import { rowsOf } from './postgres-driver.ts';
 import type { PostgresConnection } from './postgres-driver.ts';
-import { claimOf, statementsOf } from './postgres-statements.ts';
+import { claimOf, expiryOf, statementsOf } from './postgres-statements.ts';
 import { TakenIds } from './taken.ts';
 
 /** JSON in ASCII, which a database of any encoding takes. */
@@ -31,7 +32,7 @@ const changeOf = (ranges: Ranges): unknown[] => [
  *  @example
  *  // `pool` is a `new pg.Pool()`.
  *  const accountsIn = (pool: PostgresConnection) =>
- *    createAccounts<string>({ edition: '0.10', store: postgresAccountsStore(pool), perform() {} });
+ *    createAccounts<string>({ store: postgresAccountsStore(pool), perform() {} });
  *  typeof accountsIn; // 'function' */
 export function postgresAccountsStore<Message>(
   connection: PostgresConnection,
@@ -44,6 +45,8 @@ export function postgresAccountsStore<Message>(
   let owner: Owner | undefined;
   const query = <Row>(name: keyof typeof statements, ...values: unknown[]): Promise<readonly Row[]> =>
     rowsOf(connection, statements[name], values);
+  /** A statement of the start may wait for a lock or read a whole table, and nothing tries it again. */
+  const atStart = <Row>(sql: string): Promise<readonly Row[]> => rowsOf(connection, withoutTimeouts(sql), []);
 
   async function asOwner<Row>(name: 'append' | 'save', user: string, ...values: unknown[]): Promise<Row> {
     const writer = owner;
@@ -112,15 +115,15 @@ export function postgresAccountsStore<Message>(
       return asOwner('save', user, keys, texts);
     },
     async restore({ onReplaced } = {}) {
-      await query('create');
+      await atStart(statements.create);
       if (onReplaced !== undefined) {
         owner = { epoch: randomPrefix(), onReplaced };
-        await rowsOf(connection, claimOf(tablePrefix, owner.epoch), []);
+        await atStart(claimOf(tablePrefix, owner.epoch));
       }
-      await query('forgetAppends');
+      await atStart(statements.forgetAppends);
       // `load` only passes over expired messages, since it must work while writes fail.
-      await query('expire', clock.now());
-      const rows = await query<{ account: string; key: string; text: string }>('restore');
+      await atStart(expiryOf(tablePrefix, clock.now()));
+      const rows = await atStart<{ account: string; key: string; text: string }>(statements.restore);
       return rows.map(({ account, key, text }) => ({ user: decode(account), key: decode(key), text: decode(text) }));
     },
   };

@@ -1,5 +1,5 @@
-/** When the changes of `sqliteAccountsStore` are committed: each at once, or those of one turn of the event loop
- *  together. Either way a change is answered only when it is durable. @module */
+/** When the changes of `sqliteAccountsStore` are committed: those of one turn of the event loop together. A change
+ *  is answered only when it is durable. @module */
 import type { SqliteDriver } from './sqlite-driver.ts';
 
 interface Waiting {
@@ -13,7 +13,6 @@ const afterThisTurn = (run: () => void): unknown =>
   ((globalThis as { setImmediate?: (run: () => void) => unknown }).setImmediate ?? setTimeout)(run);
 
 export class Commits {
-  areShared = false;
   readonly #driver: SqliteDriver;
   /** By user. */
   readonly #waiting = new Map<string, Waiting>();
@@ -30,7 +29,7 @@ export class Commits {
     answer: (result: Result) => Answer,
   ): Answer | Promise<Answer> {
     this.settle(user);
-    if (!this.areShared) return answer(this.#driver.transaction(change));
+    if (this.#driver.sharesCommits) return answer(this.#driver.transaction(change));
     if (this.#waiting.size === 0) afterThisTurn(() => this.settle());
     return new Promise((resolve, fail) => {
       this.#waiting.set(user, { change, done: (result) => resolve(answer(result as Result)), fail });

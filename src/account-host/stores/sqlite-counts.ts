@@ -1,5 +1,5 @@
 /** How many messages each user has in the table of `sqliteAccountsStore`, without reading them. Triggers keep the
- *  counts, so they are right whoever writes: another process, an older release, or the embedder. @module */
+ *  counts, so they are right whoever writes: another process, or the embedder. @module */
 import type { SqliteConnection } from './sqlite-driver.ts';
 
 function schemaOf(stored: string): string {

@@ -17,7 +17,7 @@ export interface DurableSqliteStorage {
 }
 
 export interface SqliteDriver extends SqliteConnection {
-  /** A Durable Object does that by itself, and holds its output back until the commit. */
+  /** A Durable Object joins transactions into one commit by itself, and holds its output back until the commit. */
   readonly sharesCommits?: true;
   transaction<Result>(change: () => Result): Result;
 }

@@ -26,7 +26,7 @@ interface Row {
 }
 
 /** A store for `createAccounts` in your SQLite database. It creates its tables and their triggers if they are
- *  missing. It answers at once, but with `sharesCommits` of `createAccounts` its writes answer with promises. It
+ *  missing. The changes of one turn of the event loop share a commit, so writes answer with promises. The store
  *  changes no pragma, and its writes fail while you have a transaction open on the same connection.
  *  @throws TypeError for what is not a database; RangeError for a bad option; and what the database throws
  *  @example
@@ -94,9 +94,8 @@ export function sqliteAccountsStore<Message>(
           else statements.save.run(user, key, text);
         }
       }),
-    restore({ onReplaced, sharesCommits = false } = {}) {
+    restore({ onReplaced } = {}) {
       commits.settle();
-      commits.areShared ||= sharesCommits && !driver.sharesCommits;
       if (onReplaced !== undefined) {
         const epoch = randomPrefix();
         driver.transaction(() => statements.save.run(...OWNER, epoch));

@@ -16,7 +16,7 @@ const introduction = `\
  *  @public
  *  @example
  *  const ports = { c2s: false, c2sTls: false, http: false, https: false } as const;
- *  const server = await createServer({ edition: '0.10', memory: true, ports, logLevel: 'warn' });
+ *  const server = await createServer({ memory: true, ports, logLevel: 'warn' });
  *  await server.admin.accounts.add({ account: 'juliet', password: 'r0m30myr0m30' });
  *  const { items } = await server.admin.accounts.list({ search: 'jul' });
  *  items.map(({ account }) => account); // ['juliet@localhost']

@@ -1,5 +1,6 @@
-/** Where the published type `Config` differs from the schema. A new key needs no entry here: it becomes an optional
- *  member with the schema's type. Only one whose value `combine` (src/config/config.ts) converts does. @module */
+/** Where the published type `Config` differs from the schema. A new key needs no entry here: it becomes a
+ *  member with the schema's type, optional unless it has a default. Only one whose value `combine`
+ *  (src/config/config.ts) converts does. @module */
 
 /** The groups whose types are exported under a name. */
 export const interfaces: Readonly<Record<string, { readonly name: string; readonly about: string }>> = {
@@ -83,37 +84,11 @@ export const notes: Readonly<Record<string, string>> = {
   console: 'It is absent where the console is off.',
 };
 
-/** The members that are not optional, by their group. They stay as released: with one more, a program that builds such
- *  a value would no longer compile. */
-export const requiredKeys: Readonly<Record<string, string>> = {
-  '':
-    'domain host componentHost ports rooms s2s components data memory store tls webSocket auth insecurePlain '
-    + 'registration openRegistration accounts privacy limits drainTimeoutMs unauthenticatedTimeoutMs offline record '
-    + 'inspector logLevel',
-  ports: 'c2s c2sTls http https s2s s2sTls component',
-  rooms: 'domain limits',
-  s2s: 'enabled targets deny requireTls dialback queueLimit linkLimit waitMs idleMs',
-  'components[]': 'domain',
-  store: 'synchronous',
-  nodes: 'nats name shards leaseMs',
-  tls: 'minVersion required',
-  webSocket: 'behindProxy',
-  bosh: 'enabled',
-  auth: 'mechanisms anonymous iterations',
-  ldap: 'url startTls base attribute timeoutMs',
-  jwt: 'issuer audience algorithms nameClaim ignoreCase graceSeconds refreshSeconds timeoutMs',
-  invitations: 'enabled days users',
-  resumption: 'seconds longestSeconds pushSeconds sessions queueBytes waitingBytes',
-  accounts: 'registrationsPerHour',
-  offline: 'limit asideDays',
-  archive: 'accounts rooms days',
-  pubsub: 'enabled nodeLimit itemLimit itemLength',
-  files: 'enabled maxBytes accountBytes',
-  calls: 'ports',
-  'calls.ports': 'plain tls',
-  webhooks: 'url events text batchSize concurrency timeoutMs retryDays backlogLimit backlogBytes',
-  record: 'bodies maxBytes',
-  inspector: 'host port bodies',
-  console: 'host port behindProxy',
-  health: 'host port',
-};
+/** The groups that may be absent, though their keys have defaults. */
+export const optionalGroups = ['nodes', 'ldap', 'jwt', 'webhooks', 'console', 'health'];
+
+/** The keys that always have a value, though the schema has no default for them. */
+export const filled = [
+  ...['host', 'componentHost', 'rooms.domain', 's2s.enabled', 'inspector.port', 'console.port'],
+  ...['jwt.issuer', 'jwt.audience', 'jwt.algorithms', 'webhooks.url'],
+];

@@ -2,10 +2,24 @@
  *  (`Config` and its parts). Both have every key of the schema. Not here: where the second differs from the first
  *  (completed.ts). @module */
 import { configSchema, resolved, schemaAt, type SchemaNode } from '../../config/config-schema.ts';
-import { accountLimits, consumed, interfaces, notes, otherDomains, ownTypes, requiredKeys } from './completed.ts';
+import {
+  accountLimits,
+  consumed,
+  filled,
+  interfaces,
+  notes,
+  optionalGroups,
+  otherDomains,
+  ownTypes,
+} from './completed.ts';
 import { blockOf, commentOf, objectOf, typeOf } from './schema-type.ts';
 
 const isPath = (node: SchemaNode): boolean => (node.anyOf ?? [node]).some(({ format }) => format === 'path');
+
+function hasDefault(node: SchemaNode): boolean {
+  const { properties, default: value } = resolved(node);
+  return properties === undefined ? value !== undefined : Object.values(properties).some(hasDefault);
+}
 
 function completedTypeOf(key: string, node: SchemaNode): string {
   const own = ownTypes[key] ?? interfaces[key]?.name;
@@ -15,14 +29,16 @@ function completedTypeOf(key: string, node: SchemaNode): string {
   return node.$ref === '#/$defs/port' ? 'Port' : typeOf(node);
 }
 
-function membersOf(group: string, { properties = {} }: SchemaNode, isWanted?: (name: string) => boolean): string {
-  const required = requiredKeys[group]?.split(' ') ?? [];
+function membersOf(group: string, schema: SchemaNode, isWanted?: (name: string) => boolean): string {
+  const { properties = {}, required = [] } = schema;
   const members = Object.entries(properties).flatMap(([name, written]) => {
     const [key, node] = [group === '' ? name : `${group}.${name}`, resolved(written)];
     if (consumed.includes(key) || isWanted?.(name) === false) return [];
     const description = [node.description, notes[key], isPath(node) && 'The path is absolute.'].filter(Boolean);
     const comment = commentOf({ ...node, description: description.join(' ') });
-    return `${comment}readonly ${name}${required.includes(name) ? '' : '?'}: ${completedTypeOf(key, node)};`;
+    const isSet =
+      required.includes(name) || filled.includes(key) || (hasDefault(node) && !optionalGroups.includes(key));
+    return `${comment}readonly ${name}${isSet ? '' : '?'}: ${completedTypeOf(key, node)};`;
   });
   return blockOf(members);
 }

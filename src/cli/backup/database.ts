@@ -23,8 +23,8 @@ const threadScript = `
 
 /** Runs one statement on a file that is opened read-only. */
 async function query<Row>(file: string, sql: string, ...values: readonly string[]): Promise<readonly Row[]> {
-  const execArgv = ['--disable-warning=ExperimentalWarning'];
-  const thread = new Worker(threadScript, { eval: true, execArgv, workerData: { file, sql, values } });
+  // The flags of this process may be meant for its main script alone.
+  const thread = new Worker(threadScript, { eval: true, execArgv: [], workerData: { file, sql, values } });
   const [rows] = (await once(thread, 'message')) as [readonly Row[]];
   return rows;
 }

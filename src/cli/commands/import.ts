@@ -1,7 +1,7 @@
 /** `waystate import`: brings the accounts and rooms of another server into the store, and reports on that. Not here:
  *  reading and writing them (src/import-export). @module */
 import { statSync } from 'node:fs';
-import type { FullStore } from '../../core/store/operations.ts';
+import type { Store } from '../../core/store/store.ts';
 import { formats } from '../../import-export/formats/detect.ts';
 import { importFrom, type Imported } from '../../import-export/import.ts';
 import { configurationOf } from '../../import-export/settings.ts';
@@ -9,7 +9,7 @@ import { exists, InputError } from '../../import-export/syntax/input.ts';
 import { nouns } from '../../import-export/tally.ts';
 import { memoryStore } from '../../stores/memory/memory.ts';
 import type { Config } from '../../config/config.ts';
-import { hasDefaultRetention } from '../../config/store-defaults.ts';
+import { hasDefaultRetention } from '../../config/old-history.ts';
 import { bindSecret } from '../../server/data/server-secret.ts';
 import { explainStopped, hasStore, openStopped } from '../../server/data/stopped.ts';
 import { placeOf } from '../../server/data/store.ts';
@@ -29,7 +29,7 @@ export async function runImport(
 ): Promise<Outcome> {
   if (config.memory) return misused('With the key memory, nothing is kept. Choose a data directory with --data.');
   const progress = new Progress(output);
-  let store: FullStore | undefined;
+  let store: Store | undefined;
   let stage: 'opening' | 'reading' | 'writing' = 'reading';
   try {
     if (!exists(path)) return failed(`There is no file or folder ${printable(path)}.`);

@@ -2,7 +2,6 @@
  *  recorded. Not here: what a trace is (src/core/traces/trace.ts), how each kind is played again
  *  (properties/commands/replay.ts), how a step looks (trace-text.ts). @module */
 import { isDeepStrictEqual } from 'node:util';
-import { inOwnOrder, withoutDrain } from '../../core/traces/order.ts';
 import { replayers } from '../../../properties/commands/replay.ts';
 import { TraceError, decodeTrace, encodeLine } from '../../core/traces/trace.ts';
 import type { Trace, TraceHeader, TraceStep } from '../../core/traces/trace.ts';
@@ -57,25 +56,11 @@ async function play(trace: Trace, context: ReplayContext): Promise<Outcome> {
   let played = 0;
   let difference: string | undefined;
   let isBroken = false;
-  // Older records have no transitions of these machines and events, or those of an inbox without `written`.
-  const namesOf = ({ machine, event }: TraceStep['transitions'][number]): string[] => [machine, event.type];
-  const known = new Set(steps.flatMap((step) => step.transitions.flatMap(namesOf)));
-  const later = ['shutdown', 'residence', 'missed', 'inbox', 'ack.delayed', 'stall', 'receiver', 'removal'];
-  const lacking = new Set(later.filter((name) => !known.has(name)));
-  const comparable = (step: TraceStep): TraceStep => ({
-    ...step,
-    transitions: step.transitions.filter((each) => !namesOf(each).some((name) => lacking.has(name))),
-    ...(step.begun && { begun: step.begun.filter(({ machine }) => !lacking.has(machine)) }),
-  });
   for (const fresh of replayer(trace)) {
     const line = encodeLine(fresh);
     const step = JSON.parse(line) as TraceStep; // as it would be read, with nothing undefined in it
     context.print(isText ? stepText(step, context) : line.trimEnd());
-    if (!known.has('copy.written') && step.transitions.some(({ to }) => to === 'written')) lacking.add('inbox');
-    const recorded = steps[played];
-    const differenceIn = (view: typeof comparable) => differenceOf(recorded && view(recorded), view(step));
-    const exact = difference ?? differenceIn(comparable);
-    difference ??= exact && differenceIn((each) => inOwnOrder(withoutDrain(comparable(each)))) && exact;
+    difference ??= differenceOf(steps[played], step);
     isBroken ||= step.broken !== undefined && step.broken.length > 0;
     played += 1;
     if (played % Math.ceil(steps.length / 10) === 0) progress?.(`replayed ${played} of ${steps.length} steps`);
@@ -98,10 +83,9 @@ function differenceOf(recorded: TraceStep | undefined, step: TraceStep): string 
     ['its transitions', recorded.transitions, step.transitions],
     ['its output', recorded.shown, step.shown],
     ['the broken theorems', recorded.broken ?? [], step.broken ?? []],
-    // Older records say none of these.
-    ['the new machines', ...both(recorded.begun, step.begun)],
-    ['its decisions', ...both(recorded.decisions, step.decisions)],
-    ['the queues', ...both(recorded.queues, step.queues)],
+    ['the new machines', recorded.begun ?? [], step.begun ?? []],
+    ['its decisions', recorded.decisions ?? [], step.decisions ?? []],
+    ['the queues', recorded.queues ?? [], step.queues ?? []],
   ] as const;
   for (const [what, before, now] of compared) {
     const count = Math.max(before.length, now.length);
@@ -113,7 +97,6 @@ function differenceOf(recorded: TraceStep | undefined, step: TraceStep): string 
   return undefined;
 }
 
-const both = <T>(one: readonly T[] | undefined, other: readonly T[] | undefined): readonly [readonly T[], readonly T[]] => (one === undefined || other === undefined ? [[], []] : [one, other]);
 const wordsOf = (value: unknown): string => (value === undefined ? 'nothing' : printable(JSON.stringify(value)));
 
 interface Played {

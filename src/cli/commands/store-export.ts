@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
-import type { FullStore } from '../../core/store/operations.ts';
+import type { Store } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { exportAccount } from '../../import-export/export.ts';
 import { makeDirectory } from '../../stores/directory.ts';
@@ -35,7 +35,7 @@ export async function exportStore(
       `There is no store in ${config.data}. Use --data or --config to name the data directory of the server.`,
     );
   const progress = new Progress(output);
-  let store: FullStore | undefined;
+  let store: Store | undefined;
   try {
     if (existsSync(folder) && readdirSync(folder).length > 0)
       return failed(`The folder ${resolve(folder)} is not empty. Name a new one.`);

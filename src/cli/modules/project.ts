@@ -96,9 +96,7 @@ export class Project {
 
   #loaderFor(file: string): Jiti {
     const tsconfig = tsconfigOf(dirname(file));
-    const loader = this.#loaders.get(tsconfig) ?? loaderOf(file, tsconfig);
-    this.#loaders.set(tsconfig, loader);
-    return loader;
+    return this.#loaders.getOrInsertComputed(tsconfig, () => loaderOf(file, tsconfig));
   }
 }
 

@@ -49,7 +49,7 @@ export async function admit(
     if (firstSeen.size === 0)
       log.info(
         { node: other.node },
-        'waiting to see whether a node with this name, or with other settings, still runs',
+        'waiting to see whether a node with this name, or with other settings or another release, still runs',
       );
     if (!firstSeen.has(other.id)) firstSeen.set(other.id, other.renewed);
     if (firstSeen.get(other.id) !== other.renewed)

@@ -2,41 +2,39 @@
  *  too, from the column `terms`: a field is never given another meaning. Not here: when they are compared
  *  (admission.ts). @module */
 import { createHmac } from 'node:crypto';
-import { frameVersion } from '../node/cluster.ts';
-import { schemaVersion } from '../../stores/postgres/schema.ts';
 import type { NodeOptions } from './options.ts';
 
 /** @internal */
 export interface SharedSettings extends Pick<NodeOptions, 'domain' | 'shards' | 'files'> {
   /** Tells secrets apart without giving them away. */
   readonly fingerprint: string;
-  readonly frames: { readonly written: number; readonly oldestRead: number };
-  readonly schema: { readonly written: number; readonly oldestBeside: number };
+  /** Absent from the row of a node with schema 15 or lower, which refuses to join in later schemas. */
+  readonly release?: string;
 }
 
 /** @internal */
 export function sharedSettingsOf({
+  release,
   domain,
   shards,
   secret,
   files,
-}: Pick<NodeOptions, 'domain' | 'shards' | 'secret' | 'files'>): SharedSettings {
+}: Pick<NodeOptions, 'release' | 'domain' | 'shards' | 'secret' | 'files'>): SharedSettings {
   const fingerprint = createHmac('sha256', secret).update('waystate nodes fingerprint').digest('base64url');
-  return { domain, shards, fingerprint, frames: frameVersion, schema: schemaVersion, ...(files && { files }) };
+  return { domain, shards, fingerprint, release, ...(files && { files }) };
 }
 
 /** Why this node can't run beside another; undefined where it can.
  *  @internal */
 export function incompatibilityWith(node: string, theirs: SharedSettings, own: SharedSettings): string | undefined {
   const other = `The running node ${node}`;
-  if (theirs.frames.written < own.frames.oldestRead || own.frames.written < theirs.frames.oldestRead) {
+  if (theirs.release !== own.release) {
+    const release = theirs.release === undefined ? 'an earlier release' : `release ${theirs.release}`;
     return (
-      `${other} writes frames of version ${theirs.frames.written} and this release of version `
-      + `${own.frames.written}, which don't work together: upgrade one release at a time, or stop all nodes first.`
+      `${other} has ${release}, and this node has ${own.release}. All nodes must run the same release: `
+      + 'stop all of them, then start them with the new one.'
     );
   }
-  if (theirs.schema.written < own.schema.oldestBeside)
-    return `${other} can't work with the tables of this release: stop all nodes for this upgrade.`;
   if (theirs.domain !== own.domain)
     return `${other} serves ${theirs.domain}, not ${own.domain}: the key domain must be the same on all nodes.`;
   if (theirs.fingerprint !== own.fingerprint)

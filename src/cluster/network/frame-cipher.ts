@@ -2,17 +2,16 @@
  *  between two incarnations has a key of its own (HKDF, RFC 5869), and an incarnation counts its nonces: no incarnation
  *  comes twice, so no nonce does. Spec: RFC 8439.
  *
- *      version (1 byte) · nonce (12) · length of the sender's name (1) · that name · encrypted text · tag (16)
+ *      nonce (12 bytes) · length of the sender's name (1) · that name · encrypted text · tag (16)
  *  @module */
 import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { frameVersion } from '../node/cluster.ts';
 
 /** Unlike AES-GCM, this cipher sets no limit that matters on how much one key may encrypt. */
 const algorithm = 'chacha20-poly1305';
 const authTagLength = 16;
-const lengthAt = 13;
-const nameAt = 14;
+const lengthAt = 12;
+const nameAt = 13;
 /** Keys of ended incarnations, and of names that somebody has made up, must not pile up. */
 const mostKeys = 1024;
 
@@ -28,19 +27,14 @@ export class FrameCipher {
   constructor(secret: string, self: string) {
     this.#secret = secret;
     this.#self = self;
-    this.#header = Buffer.concat([
-      Buffer.of(frameVersion.written),
-      Buffer.alloc(12),
-      Buffer.of(self.length),
-      Buffer.from(self, 'latin1'),
-    ]);
+    this.#header = Buffer.concat([Buffer.alloc(lengthAt), Buffer.of(self.length), Buffer.from(self, 'latin1')]);
   }
 
   encrypt(to: string, text: string): Buffer {
     const header = this.#header;
     header.writeBigUInt64BE((this.#count += 1n), lengthAt - 8);
     const plain = Buffer.from(text);
-    const cipher = createCipheriv(algorithm, this.#keyOf(this.#self, to), header.subarray(1, lengthAt), {
+    const cipher = createCipheriv(algorithm, this.#keyOf(this.#self, to), header.subarray(0, lengthAt), {
       authTagLength,
     }).setAAD(header, { plaintextLength: plain.length });
     return Buffer.concat([header, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
@@ -50,9 +44,9 @@ export class FrameCipher {
   decrypt(data: Uint8Array): { readonly from: string; readonly text: string } | undefined {
     const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
     const [textAt, tagAt] = [nameAt + (bytes[lengthAt] ?? 0), bytes.length - authTagLength];
-    if (tagAt < textAt || (bytes[0] ?? 0) < frameVersion.oldestRead) return undefined;
+    if (tagAt < textAt) return undefined;
     const from = bytes.toString('latin1', nameAt, textAt);
-    const decipher = createDecipheriv(algorithm, this.#keyOf(from, this.#self), bytes.subarray(1, lengthAt), {
+    const decipher = createDecipheriv(algorithm, this.#keyOf(from, this.#self), bytes.subarray(0, lengthAt), {
       authTagLength,
     });
     decipher.setAAD(bytes.subarray(0, textAt), { plaintextLength: tagAt - textAt }).setAuthTag(bytes.subarray(tagAt));

@@ -5,6 +5,8 @@ import type { PostgresStoreOptions } from '../../stores/postgres/options.ts';
 /** @internal */
 export interface NodeOptions {
   readonly name: string;
+  /** The version of the package, which all nodes must share. */
+  readonly release: string;
   readonly domain: string;
   readonly secret: string;
   readonly shards: number;

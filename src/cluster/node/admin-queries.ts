@@ -4,7 +4,7 @@
 import type { AdminQuery } from './envelope.ts';
 
 /** Questions by their names. What each takes and gives is JSON, and no answer is undefined; an answer may be
- *  promised. A release may add questions and fields, and changes none. */
+ *  promised. */
 export type Questions<Q> = Record<keyof Q, (given: never) => unknown>;
 
 /** The replies to a query. */

@@ -1,10 +1,6 @@
 /** The interface between a process and its cluster, whether that is the workers of one machine or nodes on many. The
  *  cluster says who is there and who has which shard, and carries frames; the member does the rest. @module */
 
-/** The frames that this release writes, and the oldest that it reads. A release reads those of the one before, and
- *  writes nothing that this one can't skip. */
-export const frameVersion = { written: 1, oldestRead: 1 } as const;
-
 /** A process as its cluster sees it. */
 export interface Member {
   /** Begins an incarnation without shards, under a name that no member has had or will have: letters, digits, `-`, `_`.

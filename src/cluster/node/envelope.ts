@@ -1,6 +1,5 @@
 /** Envelopes: the messages between nodes, and between the parts of one node. Between two nodes envelopes arrive once
- *  and in order (link.ts). An envelope of a kind that a node doesn't know is skipped, so a release may add kinds and
- *  fields, and changes none. @module */
+ *  and in order (link.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Effect } from '../../core/effect.ts';
 import type { ShardRequest, AuthenticatedStream } from '../../core/kernel/shard-request.ts';

@@ -157,7 +157,7 @@ export class HostedCore {
   feed(told: Input | AnyOrder): void {
     if (this.#isDropped || (this.#state.hasTag('packing') && !isForPacking(told))) return;
     const { at } = this.#context;
-    const effects = isOrder(told) ? (this.core.order?.(told, at) ?? []) : this.core.step(told, at);
+    const effects = isOrder(told) ? this.core.order(told, at) : this.core.step(told, at);
     for (const effect of effects)
       if (effect.type === 'store' && isAwaitedNote(effect)) this.sender.noteAsked(effect.request);
     // The core is not stepped again before the whole batch is under way.

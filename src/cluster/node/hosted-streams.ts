@@ -114,7 +114,7 @@ export class HostedStreams {
         if (input.type === 'stream.confirmed' && input.sequence === hosted.unconfirmed) hosted.unconfirmed = undefined;
         if (input.type === 'stream.unsent') return void (hosted.unsent = [...(hosted.unsent ?? []), ...input.stanzas]);
         if (input.type !== 'stream.lost' && input.type !== 'connect.failed') return host.feed(input);
-        // Without `received` nothing will be returned: the edge is dead, or of an older release.
+        // Without `received` nothing will be returned: the edge is dead.
         const missing = hosted.sent - (message.received ?? hosted.sent);
         if (hosted.isClient && missing > 0) hosted.returning = { missing, returned: [], later: [] };
         else this.#end(stream, hosted, input);

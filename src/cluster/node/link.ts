@@ -1,9 +1,8 @@
 /** A reliable link over frames that may be lost, late, doubled or out of order: each envelope arrives once and in
  *  order, as long as both nodes live. Frames are numbered and kept until acknowledged; after a gap all behind it are
- *  sent again. A frame is `version number acknowledged text`: the text is a list of envelopes in JSON, behind `.`, or a
+ *  sent again. A frame is `number acknowledged text`: the text is a list of envelopes in JSON, behind `.`, or a
  *  part of one that goes on, behind `+`. Number 0 only acknowledges. Not here: who may send frames (the
  *  transport). @module */
-import { frameVersion } from './cluster.ts';
 import type { Envelope } from './envelope.ts';
 
 /** Limits in UTF-16 code units: of one frame, of the frames in flight, and of the backlog at which senders are
@@ -95,11 +94,10 @@ export class Link {
   }
 
   /** @returns the envelopes that are complete with this frame
-   *  @throws Error when the text is no frame, or one of a release that is too old */
+   *  @throws Error when the text is no frame */
   receive(frame: string): readonly Envelope[] {
-    const [head, version, number, acknowledged, mark] = /^(\d+) (\d+) (\d+) ([.+])/.exec(frame) ?? [];
-    if (head === undefined || Number(version) < frameVersion.oldestRead)
-      throw new Error("a node has sent a frame that this release can't read");
+    const [head, number, acknowledged, mark] = /^(\d+) (\d+) ([.+])/.exec(frame) ?? [];
+    if (head === undefined) throw new Error("a node has sent a frame that can't be read");
     this.#forget(Number(acknowledged) - this.#acknowledged);
     if (number !== '0') this.#owedLength += frame.length;
     if (Number(number) !== this.#received + 1) return [];
@@ -111,7 +109,7 @@ export class Link {
 
   #frame(number: number, text: string): string {
     this.#owedLength = 0;
-    return `${frameVersion.written} ${number} ${this.#received} ${text}`;
+    return `${number} ${this.#received} ${text}`;
   }
 
   /** Cuts the envelopes that have gathered into the texts of frames. */

@@ -160,15 +160,15 @@ export class Node implements Core {
   }
 
   *waitingMessages(): Generator<WaitingMessage> {
-    for (const core of this.#cores) yield* core.waitingMessages?.() ?? [];
+    for (const core of this.#cores) yield* core.waitingMessages();
   }
 
   *sessions(account?: BareJid): Generator<SessionStatus> {
-    for (const core of this.#cores) yield* core.sessions?.(account) ?? [];
+    for (const core of this.#cores) yield* core.sessions(account);
   }
 
   *links(): Generator<LinkStatus> {
-    for (const core of this.#cores) yield* core.links?.() ?? [];
+    for (const core of this.#cores) yield* core.links();
   }
 
   /** Each core has these limits for itself, so the fullest counts.

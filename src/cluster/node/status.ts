@@ -53,8 +53,7 @@ export interface Report {
   readonly homes: readonly HomeStatus[];
   /** The number of the node's unanswered shard requests, by shard. */
   readonly errands: readonly number[];
-  /** A node of an earlier release reports none. */
-  readonly removals?: readonly RemovalStatus[];
+  readonly removals: readonly RemovalStatus[];
 }
 
 export const removalsPart = (removals: readonly RemovalStatus[]): Pick<Status, 'removals'> =>
@@ -84,6 +83,6 @@ export function statusOf(
           ? []
           : [`${unserved.length === 1 ? `Shard ${unserved[0]} is` : `Shards ${unserved.join(', ')} are`} not served.`]),
       ];
-  const removals = [...answers.values()].flatMap((report) => report.removals ?? []);
+  const removals = [...answers.values()].flatMap((report) => report.removals);
   return { domain, problems, nodes, silent, shards, ...removalsPart(removals) };
 }

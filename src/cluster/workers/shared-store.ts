@@ -1,9 +1,8 @@
 /** The one store of all workers: the primary has it, and the requests that a worker makes in one turn of its event loop
  *  travel as one batch. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { builtIn } from '../../core/store/capabilities.ts';
-import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
-import type { Store } from '../../core/store/store.ts';
+import { markBuiltIn } from '../../core/store/contract.ts';
+import type { Store, StoreRequest } from '../../core/store/store.ts';
 import { AccountQueue, type AccountLocks } from '../../runtime/account-queue.ts';
 import { packOutcome, packRequest, unpackOutcome, unpackRequest } from '../../stores/packed.ts';
 import type { PackedOutcome, PackedRequest } from '../../stores/packed.ts';
@@ -101,9 +100,9 @@ class WorkerRequests {
     this.#tell = tell;
   }
 
-  begin(number: number, request: AnyRequest): void {
+  begin(number: number, request: StoreRequest): void {
     this.#unsettled.add(1);
-    this.#store.perform(request as never).then(
+    this.#store.perform(request).then(
       (reply) => this.#settle(number, packOutcome(request, { reply })),
       (error: unknown) => this.#settle(number, { error: failureOf(error) }),
     );
@@ -135,10 +134,7 @@ interface Pending {
 const batchLimit = 256;
 
 /** The store in a worker. */
-export class RemoteStore implements FullStore, AccountLocks {
-  declare readonly keepsArchives: true;
-  declare readonly keepsNodes: true;
-  declare readonly keepsRecoveryNotes: true;
+export class RemoteStore implements Store, AccountLocks {
   readonly #call: Call<StoreCalls>;
   readonly #tell: Tell<StoreCalls>;
   readonly #pending = new Map<number, Pending>();
@@ -148,14 +144,14 @@ export class RemoteStore implements FullStore, AccountLocks {
   #numbers = 0;
 
   constructor(call: Call<StoreCalls>, tell: Tell<StoreCalls>) {
-    builtIn(this);
     this.#call = call;
     this.#tell = tell;
+    markBuiltIn(this);
   }
 
-  readonly perform: FullStore['perform'] = (request) =>
+  readonly perform: Store['perform'] = (request) =>
     new Promise<never>((resolve, reject) => {
-      const length = this.#waiting.push(packRequest(request as unknown as AnyRequest));
+      const length = this.#waiting.push(packRequest(request as unknown as StoreRequest));
       this.#pending.set(this.#numbers++, { resolve, reject });
       this.#unsettled.add(1);
       if (length === 1) setImmediate(() => this.#flush());

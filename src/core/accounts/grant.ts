@@ -46,9 +46,7 @@ export function* isInForce(grant: Grant, admins: readonly string[]): Task<boolea
 
 /** The first 96 bits of a hash, in base64url. */
 const fingerprintOf = (text: string): string =>
-  btoa(String.fromCharCode(...sha256(utf8ToBytes(text)).subarray(0, 12)))
-    .replaceAll('+', '-')
-    .replaceAll('/', '_');
+  sha256(utf8ToBytes(text)).subarray(0, 12).toBase64({ alphabet: 'base64url' });
 
 /** One fingerprint for each hash function, since a login may add keys for the same password. */
 function* passwordsOf(account: BareJid): Task<readonly string[]> {

@@ -1,5 +1,5 @@
 /** Who has made an invitation or a password link. The link is stored with its issuer, and ends with the issuer's
- *  authority. The operator's links have no issuer, and neither have those of earlier releases. Not here: what ends
+ *  authority. A link without an issuer counts as the operator's. Not here: what ends
  *  the authority of an account (grant.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';

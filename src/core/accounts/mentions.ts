@@ -6,7 +6,6 @@ import type { CoreConfig } from '../config/config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { readPrivacy } from '../privacy/document.ts';
 import type { Groups } from '../state/groups.ts';
-import { askRoomStore } from '../store/room-operations.ts';
 import type { AffiliationRecord, RoomRecord } from '../store/store.ts';
 import { ask, type Task } from '../store/task.ts';
 import { readRemovals } from './predecessors.ts';
@@ -45,9 +44,8 @@ export const mentionsInGroups = (groups: Groups, account: BareJid): Mentions =>
 
 /** What a domain's configuration and store say of an address. */
 export function* storedMentions(config: CoreConfig, account: BareJid): Task<Mentions> {
-  const { domain, pubsub, recordsRemovals = false } = config;
-  const keepsNodes = recordsRemovals || pubsub !== undefined;
-  const isRemoved = recordsRemovals && (yield* readRemovals(account)).length > 0;
+  const { domain, pubsub } = config;
+  const isRemoved = (yield* readRemovals(account)).length > 0;
   const found = [
     ...(isRemoved ? ['what other servers and clients have granted to a removed account of this name'] : []),
     ...mentionsInKeys(config, account),
@@ -57,7 +55,7 @@ export function* storedMentions(config: CoreConfig, account: BareJid): Task<Ment
   for (const holder of yield* ask({ op: 'account.list', domain, naming: account })) {
     if (found.length >= mostMentions) break;
     found.push(...(yield* mentionsInLists(holder, account)));
-    if (keepsNodes) found.push(...(yield* mentionsInNodes(holder, account)));
+    found.push(...(yield* mentionsInNodes(holder, account)));
   }
   return found;
 }
@@ -76,13 +74,10 @@ function isUriOf(account: BareJid, uri: string): boolean {
   return bare === `xmpp:${account}` || bare === `xmpp:${encoded}`;
 }
 
-function* mentionsInRooms({ rooms, indexesRooms }: CoreConfig, user: BareJid): Task<Mentions> {
+function* mentionsInRooms({ rooms }: CoreConfig, user: BareJid): Task<Mentions> {
   if (rooms === undefined) return [];
   const { domain } = rooms;
-  const addresses =
-    indexesRooms === true
-      ? yield* askRoomStore({ op: 'room.knowing', domain, user, after: '', limit: mostMentions })
-      : (yield* ask({ op: 'room.list', domain })).map(({ room }) => room);
+  const addresses = yield* ask({ op: 'room.knowing', domain, user, after: '', limit: mostMentions });
   const found: string[] = [];
   for (const room of addresses) {
     const record = yield* ask({ op: 'room.read', room });

@@ -97,8 +97,7 @@ function* awaitArrival(kernel: Kernel, to: Jid): Task {
 export function noteSiblingService({ config }: Kernel, user: object, { domain }: Jid): boolean {
   const { siblings } = config.federation ?? {};
   if (siblings === undefined) return false;
-  const known = addressed.get(user) ?? new Set<string>();
-  addressed.set(user, known);
+  const known = addressed.getOrInsertComputed(user, () => new Set());
   const sibling = isSiblingService(config.federation, domain) ? siblings[domain] : undefined;
   if (sibling !== undefined) known.add(sibling);
   return sibling !== undefined;

@@ -4,8 +4,8 @@
 import type { BareJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { SiblingCall } from './sibling-call.ts';
 
-/** A request of backend code. `createServer` offers each as a method. */
-export type Call =
+/** The calls that carry one stanza or name one thing. */
+export type PlainCall =
   /** Sends the message in `xml` to `address`. The value is its `Fate`, or null if it has none after `timeoutMs`. */
   | { readonly type: 'message.send'; readonly address: string; readonly xml: string; readonly timeoutMs: number }
   /** Sends the IQ in `xml` to a room, in the server's name. The value is the result's payload as XML, or null. */
@@ -36,7 +36,7 @@ export type Call =
   /** The value lists the accounts that have a session. `address` is the domain. */
   | { readonly type: 'accounts.online'; readonly address: string };
 
-/** The call of the operation `messages.send`. It is no member of {@link Call}, over which released programs switch. */
+/** The call of the operation `messages.send`. */
 export interface Submission {
   readonly type: 'message.submit';
   /** Whose home carries it out: the room that the message is for, or else its sender. */
@@ -121,7 +121,8 @@ export interface NameCall {
   readonly account: BareJid;
 }
 
-export type AnyCall = Call | Submission | ReadPosition | RoomsCall | WaitingCall | NameCall | SiblingCall;
+/** A request of backend code. `createServer` offers each as a method. */
+export type Call = PlainCall | Submission | ReadPosition | RoomsCall | WaitingCall | NameCall | SiblingCall;
 
 /** What has come of a {@link Call}: its value, or why it was refused. */
 export type CallResult =

@@ -13,7 +13,7 @@ export interface RoomsConfig {
   /** Who may create a room: `anyone` (the default), `local` users and components, or the server's `admins`. Others get
    *  `not-allowed` (XEP-0045 §10.1.1). Administrators and backend code always may. */
   readonly creators?: 'anyone' | 'local' | 'admins';
-  /** Whether the rooms that backend code creates count towards `limits.rooms`; by default, only if that is given. */
+  /** Whether the rooms that backend code creates count towards `limits.rooms`; false unless given. */
   readonly countServerRooms?: boolean;
   /** The options with which a room begins. */
   readonly defaults?: RoomDefaults;
@@ -76,7 +76,7 @@ export interface RoomLimits {
  *  @example
  *  const rooms: RoomsConfig = { domain: 'rooms.capulet.lit', limits: { history: 2 * defaultRoomLimits.history } };
  *  const secret = 'known to nobody else';
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10', secret, rooms }, standardFeatures);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig, secret, rooms }, standardFeatures);
  *  rooms.limits; // { history: 100 } */
 export const defaultRoomLimits: RoomLimits = {
   rooms: 1_000,

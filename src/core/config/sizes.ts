@@ -1,5 +1,6 @@
 /** The sizes of the core's batches, pages and buffers. Every theorem holds at any size from 1 on, so operators have no
  *  key for them. The simulation draws small ones, since three users would never fill these. @module */
+import { DEFERRED_LENGTH } from '../../../machines/stanzas/deferred.ts';
 
 export const defaultSizes = {
   /** Characters of one page of stored or archived messages. Read it with `pageLengthOf`, which knows the limits. */
@@ -27,7 +28,7 @@ export const defaultSizes = {
   /** Messages that a note names one by one. From the next on, a crash repeats also those that were received. */
   notedMessages: 1_000,
   /** Characters that are deferred for an inactive client; beyond it, all are sent. */
-  deferredLength: 262_144,
+  deferredLength: DEFERRED_LENGTH,
   /** Members of groups that are pushed to one client at a time. It gets the rest with its next roster request. */
   groupPushes: 500,
   /** Members of a room whose devices are woken at a time. */

@@ -135,7 +135,7 @@ export function* abandonHandoffState(kernel: Kernel, { config }: Notes, note: No
 function read({ owner, text }: Note): OwnedState {
   const state = withPortableXml(JSON.parse(text) as HandoffState);
   invariant(state.version === version && Number.isFinite(state.at), 'the handoff state is for this release');
-  // Only a session whose client acknowledges is handed over, but releases up to 0.3.0 don't write that down.
+  // Only a session whose client acknowledges is handed over, and some saved states lack the flag.
   for (const { session } of state.account?.resources ?? []) Object.assign(session.context, { isAcknowledged: true });
   return { ...state, owner };
 }

@@ -6,8 +6,7 @@ import { invariant } from '../support/invariant.ts';
 export interface MovedEvent {
   /** It is the event of a room that has gone. */
   readonly hasEnded?: true;
-  /** The sessions that were in the room, each with the message that it reads in place of the event. Absent up to
-   *  0.9.0. */
+  /** The sessions that were in the room, each with the message that it reads in place of the event. */
   readonly occupants?: readonly { readonly resourcepart: string; readonly xml: string }[];
 }
 

@@ -3,7 +3,7 @@
  *  the next core does the rest. Spec: XEP-0077 §3.2, THEOREMS T18. Not here: the removal from the store
  *  (sessions/removal.ts). @module */
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { hearsOfPresence, pushContact, storedRecord } from '../accounts/contacts.ts';
 import { askNode } from '../kernel/home.ts';
@@ -26,7 +26,7 @@ export const isRemovalNote = ({ key }: Note): boolean => key.startsWith(REMOVAL_
  *  An address may be too long for a key. */
 const removalNoteOf = (account: BareJid): Note => ({
   owner: account.slice(account.indexOf('@') + 1) as BareJid,
-  key: REMOVAL_PREFIX + bytesToHex(sha256(utf8ToBytes(account))),
+  key: REMOVAL_PREFIX + sha256(utf8ToBytes(account)).toHex(),
   text: JSON.stringify({ type: 'removed', account } satisfies RecoveryNote),
 });
 

@@ -3,7 +3,6 @@
 import { StoreCursor } from '../../../machines/messages/offline/cursor.ts';
 import type { Stored } from '../../../machines/messages/offline/cursor.ts';
 import type { Session } from '../../../machines/messages/host.ts';
-import { prefixEndOf } from '../../../machines/messages/ranges.ts';
 import { hasJoined } from '../../../machines/messages/sessions/joining.ts';
 import { Fetched } from '../archive/fetched.ts';
 import { Recent } from '../support/recent.ts';
@@ -46,11 +45,10 @@ export class CoreCursor extends StoreCursor implements SessionCursor {
 
   save(session: Session, renumber: (position: number) => number): SavedCursor {
     const { seen, seenAvailable, upTo, since = 0, had, lastHad } = this.state;
-    const end = prefixEndOf(this.had);
     return {
-      seen: end,
-      seenAvailable: Math.min(end, seenAvailable),
-      ...(had && { sparse: { seen, seenAvailable, had } }),
+      seen,
+      seenAvailable,
+      ...(had && { sparse: { had } }),
       lastHad,
       ...(this.firstPageAt !== undefined && { firstPageAt: this.firstPageAt }),
       isUpToDate: upTo === session.account.inbox.storedVersion && !session.isHeldBack,

@@ -19,7 +19,7 @@ export type SavedParcel = Parcel & Pick<Copy, 'ignoresOptOut'> & { readonly isFo
 export const isAnyForAside = (copies: readonly Copy[]): boolean => copies.some(isWithoutPresence);
 
 /** Gives a message its copies and its earlier receipts.
- *  @param isForAside stands in for the copies' own flags, which an earlier release has not saved
+ *  @param isForAside stands in for the copies' own flags, where the saved state has none
  *  @returns each parcel with the copy that takes its place */
 export function restoreCopies(
   kernel: Kernel,

@@ -5,11 +5,11 @@ import { formerStateOf } from '../../../machines/messages/sessions/joining.ts';
 import { stepLogin } from '../../../machines/messages/login.ts';
 import { stepReceiver } from '../../../machines/messages/receiver.ts';
 import { stepPresence } from '../../../machines/presence.ts';
-import { farewellOf, visitOf } from '../../../machines/compat/farewell-view.ts';
-import type { FarewellState } from '../../../machines/compat/farewell-view.ts';
+import { visitOf } from '../../../machines/resource/format-1.ts';
+import type { FarewellState } from '../../../machines/resource/format-1.ts';
 import { stepRoute } from '../../../machines/route.ts';
 import { stepSession } from '../../../machines/session.ts';
-import { isOwing, isWithheld, stepVisit } from '../../../machines/resource/visit.ts';
+import { stepVisit } from '../../../machines/resource/visit.ts';
 import { mapEntries, packState, unpackState } from '../kernel/moved.ts';
 import type { Entries, MovedState } from '../kernel/moved.ts';
 import type { CheckedVisit, Resource } from '../state/resources.ts';
@@ -22,8 +22,8 @@ export interface SavedMachines {
   readonly presence: MovedState;
   readonly route: MovedState;
   readonly visits?: Entries<SavedVisit>;
-  /** The visits again, in the form that releases before 0.5.0 write and read: a cluster is upgraded node by node. */
-  readonly farewells: Entries<SavedVisit & { readonly isSaid?: boolean }>;
+  /** These two are only read, from a state without `visits`. */
+  readonly farewells?: Entries<SavedVisit & { readonly isSaid?: boolean }>;
   readonly unrequestedVisits?: Entries<string> | undefined;
   /** The state of the delivery machine. */
   readonly flush?: Resource['flush'];
@@ -34,21 +34,11 @@ export interface SavedMachines {
 }
 
 export function saveMachines({ session, presence, route, visits = new Map() }: Resource): SavedMachines {
-  const unrequested = [...visits].filter(([, { state }]) => state.hasTag('unrequested'));
   return {
     session: packState(session),
     presence: packState(presence),
     route: packState(route),
     visits: mapEntries(visits, (visit) => ({ ...visit, state: packState(visit.state) })),
-    farewells: mapEntries(
-      [...visits].filter(([, { state }]) => isOwing(state)),
-      ({ state, nick = '' }) => ({
-        state: farewellOf(state),
-        nick,
-        ...(isWithheld(state.context) && { isSaid: true }),
-      }),
-    ),
-    unrequestedVisits: mapEntries(unrequested, ({ nick = '' }) => nick),
   };
 }
 
@@ -80,7 +70,7 @@ export function restoreMachines(session: Resource, saved: SavedMachines & Pick<S
   if (visits.length > 0) session.visits = new Map(visits);
 }
 
-const convert = ({ farewells, unrequestedVisits = [] }: SavedMachines): Entries<SavedVisit> => [
+const convert = ({ farewells = [], unrequestedVisits = [] }: SavedMachines): Entries<SavedVisit> => [
   ...mapEntries(unrequestedVisits, (nick) => ({ nick, state: { value: { outside: 'unrequested' }, context: {} } })),
   ...mapEntries(farewells, ({ isSaid = false, ...visit }) => {
     const { value, context } = visitOf(visit.state as FarewellState);

@@ -1,5 +1,4 @@
-/** Extensions whose hooks may return promises. Released programs read the hooks of an `AsyncFeature` or an `Extension`
- *  as they were, so each type stays as it is. Not here: how the core waits (promised.ts). @module */
+/** Extensions whose hooks may return promises. Not here: how the core waits (promised.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StanzaError } from '../stanzas/error.ts';
@@ -7,17 +6,19 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
 import type { Source } from './authority.ts';
 import type {
-  AsyncFeature,
   Command,
   CommandCall,
   CommandForm,
   CommandResult,
   Discovery,
+  EnteringStanza,
+  Feature,
   Host,
   IqAnswer,
   IqHandler,
   IqRequest,
   PrivateDocument,
+  StanzaVerdict,
 } from './feature.ts';
 import type { Service } from './service.ts';
 
@@ -30,8 +31,14 @@ export interface AsyncIqHandler extends Omit<IqHandler, 'answer'> {
   readonly timeoutMs?: number;
 }
 
-/** An extension whose `stanza` and whose handlers of requests may be `async`. Every {@link AsyncFeature} is one. */
-export interface Extension extends Omit<AsyncFeature, 'iq'> {
+/** What `createCore` takes: a {@link Feature} whose `stanza` and whose handlers of requests may be `async`. */
+export interface CoreExtension extends Omit<Feature, 'stanza' | 'iq'> {
+  /** As that of a {@link Feature}. Until the promise settles, what the sender has sent next waits (RFC 6120 §10.1).
+   *  If it is rejected or late, the sender gets `internal-server-error` and nobody gets the stanza. After the first
+   *  `await`, `host.submit` and `host.request` throw, unless the extension is a plugin's. */
+  stanza?(host: Host, entering: EnteringStanza): StanzaVerdict | Task<StanzaVerdict> | Promise<StanzaVerdict | void>;
+  /** How long the promise may take, in milliseconds; 5,000 unless given. */
+  readonly stanzaTimeoutMs?: number;
   readonly iq?: readonly AsyncIqHandler[];
 }
 
@@ -59,10 +66,10 @@ export interface AsyncService extends Omit<Service, 'forget'> {
 }
 
 /** An extension for a plugin or `createServer`, where each hook that decides or answers may be `async`. Every
- *  {@link Extension} is one. `document`, `vcard` and `beforeAuthentication` return `undefined` at once for a case that
+ *  {@link Feature} is one. `document`, `vcard` and `beforeAuthentication` return `undefined` at once for a case that
  *  is not their own, and a promise only for the others. */
 export interface AsyncExtension extends Omit<
-  Extension,
+  CoreExtension,
   'commands' | 'discover' | 'document' | 'vcard' | 'beforeAuthentication' | 'service'
 > {
   readonly commands?: readonly AsyncCommand[];

@@ -11,8 +11,8 @@ import { isNameOfOthers, parseJid, type Jid } from '../stanzas/jid.ts';
  *  `program` around the core. What an extension sends or asks counts as the program's. A stanza that the server has
  *  made itself, such as an error or a room's copy of a message, has no source, and so no administrative right.
  *  @example
- *  const isLocal = (source: Source | undefined): boolean => source === 'session' || source === 'program';
- *  isLocal('server'); // false */
+ *  const isLocal = ({ source }: EnteringStanza): boolean => source === 'session' || source === 'program';
+ *  // An extension's `stanza` hook may pass what this holds for, and judge the rest. */
 export type Source = 'session' | 'component' | 'server' | 'program';
 
 /** Who the other end of a stream has proved to be. The program needs no proof. */

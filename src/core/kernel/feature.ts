@@ -50,11 +50,11 @@ export interface Host {
    *  are not asked about it.
    *  @throws InvariantViolation when an address is malformed or `from` is somebody else's */
   submit(stanza: Element): void;
-  /** Asks somebody, and goes on with the payload of the result, or with `<error/>`; with neither when there is none, or no answer within `delays.requestTimeout`. Every
-   *  core has it and `run`; those of the first release had not. */
-  request?(question: Question, answered: (result: Element | undefined, error?: Element) => void): void;
+  /** Asks somebody, and goes on with the payload of the result, or with `<error/>`; with neither when there is
+   *  none, or no answer within `delays.requestTimeout`. */
+  request(question: Question, answered: (result: Element | undefined, error?: Element) => void): void;
   /** Does something for which nobody waits. When the store fails it ends there. */
-  run?(task: Task): void;
+  run(task: Task): void;
 }
 
 /** The payload of a result, null for an empty one, or an error. */
@@ -258,14 +258,4 @@ export interface Feature {
    *  @param origin where the peer comes from
    *  @param stream the same object for each iq of one stream, as the key of a `WeakMap` */
   beforeAuthentication?(host: Host, iq: Element, origin: string, stream?: object): Task<IqAnswer> | undefined;
-}
-
-/** An extension whose `stanza` may be `async`. Every {@link Feature} is one. */
-export interface AsyncFeature extends Omit<Feature, 'stanza'> {
-  /** As that of a {@link Feature}. Until the promise settles, what the sender has sent next waits (RFC 6120 §10.1).
-   *  If it is rejected or late, the sender gets `internal-server-error` and nobody gets the stanza. After the first
-   *  `await`, `host.submit` and `host.request` throw, unless the extension is a plugin's. */
-  stanza?(host: Host, entering: EnteringStanza): StanzaVerdict | Task<StanzaVerdict> | Promise<StanzaVerdict | void>;
-  /** How long the promise may take, in milliseconds; 5,000 unless given. */
-  readonly stanzaTimeoutMs?: number;
 }

@@ -4,7 +4,7 @@
 import { STORE_RETRY_MS } from '../../../machines/resource/clock.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { SessionEventData } from '../application/chat-event.ts';
-import type { HomeConfig, Note, NoteRequest } from '../store/shards.ts';
+import type { HomeConfig, Note } from '../store/shards.ts';
 import type { StoreRequest } from '../store/store.ts';
 import type { Home } from './home.ts';
 import type { TaskRunner } from './task-runner.ts';
@@ -55,7 +55,7 @@ export interface UnreceivedNote {
   readonly type: 'unreceived';
   readonly since: number;
   readonly after: number;
-  /** Of those up to this number, only the ones that are `owed`. A release that doesn't know these repeats the rest. */
+  /** Of those up to this number, only the ones that are `owed`. */
   readonly upTo?: number;
   readonly owed?: readonly number[];
 }
@@ -73,7 +73,7 @@ type NoteName = Omit<Note, 'text'>;
 
 /** The latest write of a note that is still owed, until the store has confirmed it. */
 interface Write {
-  readonly request: NoteRequest & NoteName;
+  readonly request: StoreRequest & NoteName;
   /** `needed`: something further depends on the note since it was asked for, so a refusal repeats it at once. */
   state: 'asked' | 'needed' | 'refused';
 }
@@ -239,8 +239,8 @@ export class Notes {
     this.#write(write.request, retryRest);
   }
 
-  #ask(request: NoteRequest, replied: () => void, failed: () => void): void {
-    this.#runner.ask(request as unknown as StoreRequest, replied, failed);
+  #ask(request: StoreRequest, replied: () => void, failed: () => void): void {
+    this.#runner.ask(request, replied, failed);
   }
 }
 

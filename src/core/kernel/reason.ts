@@ -20,7 +20,7 @@ export interface DenyingItem {
 /** Why a message was delivered, stored, routed, bounced or dropped, or an IQ request refused. Later releases may add
  *  codes, so a `switch` needs a `default`.
  *  @example
- *  const core = createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10' }, standardFeatures);
+ *  const core = createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures);
  *  const misspelt: string[] = [];
  *  core.observe({ onFate: ({ to, reason }) => void (reason?.code === 'no-such-account' && misspelt.push(to)) });
  *  misspelt; // [] */
@@ -37,8 +37,8 @@ export type FateReason =
   | { readonly code: 'to-room' }
   /** Routed: it was written to a component, or handed to a service of an extension. */
   | { readonly code: 'to-service'; readonly domain: string }
-  /** Routed: another server has acknowledged it. `isAcknowledged` is false only in traces of 0.3.0 and before. */
-  | { readonly code: 'to-server'; readonly domain: string; readonly isAcknowledged: boolean }
+  /** Routed: another server has acknowledged it. */
+  | { readonly code: 'to-server'; readonly domain: string }
   | { readonly code: 'malformed-address' }
   /** It was sent to the server's own domain, which reads no messages. */
   | { readonly code: 'addressed-to-server' }
@@ -80,13 +80,13 @@ export type FateReason =
     }
   | { readonly code: 'too-many-links'; readonly domain: string; readonly limit: number }
   | { readonly code: 'link-queue-full'; readonly domain: string; readonly limit: number }
-  /** The link could not be brought up: its machine got `event` in `state`. Traces of 0.3.0 have no `cause`. */
+  /** The link could not be brought up: its machine got `event` in `state`. */
   | {
       readonly code: 'link-failed';
       readonly domain: string;
       readonly state: string;
       readonly event: string;
-      readonly cause?: LinkCause;
+      readonly cause: LinkCause;
     }
   /** The link broke twice before the other server had acknowledged it, so it may have arrived. */
   | { readonly code: 'link-lost'; readonly domain: string }

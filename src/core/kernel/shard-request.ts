@@ -1,14 +1,13 @@
 /** Shard requests: what other homes and its node ask of a home, and what a home asks of its node. All of it is JSON. A
  *  request is kept until it is answered, and otherwise goes to the shard's next home, so each kind must be safe to
- *  carry out twice. A release may add kinds and fields, and changes none. In frames and orders a request is under the
- *  key `errand`. Not here: how a request is sent (home.ts), how it is carried out
- *  (homes/request-handlers.ts). @module */
+ *  carry out twice. In frames and orders a request is under the key `errand`. Not here: how a request is sent
+ *  (home.ts), how it is carried out (homes/request-handlers.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Call, CallResult, WaitingCall, WaitingVersion } from '../application/call.ts';
 import type { Channel, Input, StreamId } from '../input.ts';
 import type { NoteOperations } from '../store/shards.ts';
 import type { Packed } from '../xml/packed.ts';
-import type { Credentials, RoomListing } from '../store/store.ts';
+import type { RoomListing } from '../store/store.ts';
 import type { Source } from './authority.ts';
 import type { FilterRefusal } from './filter-refusal.ts';
 import type { Position } from '../state/parcel.ts';
@@ -17,8 +16,7 @@ import type { AuditEntry, Removal } from './observer.ts';
 
 /** A stream at the moment when SASL has identified its account. */
 export interface AuthenticatedStream {
-  /** Absent from a node of an earlier release. */
-  readonly confirms?: boolean;
+  readonly confirms: boolean;
   readonly channel: Channel;
   readonly origin: string;
   readonly entropy: string;
@@ -41,21 +39,19 @@ export interface Survey {
   readonly rooms: number;
   /** The number of rooms of the creator whom the request names. */
   readonly created: number;
-  /** The number of rooms that users of other servers have created. A node of an earlier release leaves it out. */
-  readonly remote?: number;
+  /** The number of rooms that users of other servers have created. */
+  readonly remote: number;
   /** The public rooms, where the request names no creator; all rooms with `isWhole`. */
   readonly listings: readonly RoomListing[];
   /** With the listings: the rooms whose latest change the store has not confirmed. */
   readonly unconfirmed?: readonly BareJid[];
 }
 
-/** What a home wants to know of the rooms of another. */
+/** What a home wants to know of the rooms of another. The asker reads the stored rooms from the store's index. */
 export interface SurveyQuery {
   /** Who is about to make a room; without one the rooms are listed. */
   readonly creator: BareJid | undefined;
   readonly isWhole?: boolean;
-  /** The asker reads the stored rooms from the store's index, so the answer leaves them out. */
-  readonly readsStore?: boolean;
 }
 
 /** One stanza for several addresses of the shard. */
@@ -149,8 +145,8 @@ export interface Profile {
   readonly resources: readonly string[];
   /** The account's roster items, where they were asked for. */
   readonly contacts: readonly Packed[];
-  /** The rooms that its sessions are in. Homes of earlier releases don't say. */
-  readonly rooms?: readonly string[];
+  /** The rooms that its sessions are in. */
+  readonly rooms: readonly string[];
   /** The account is being removed. */
   readonly isLeaving?: true;
 }
@@ -183,9 +179,8 @@ interface AccountRequests {
   /** Whether the account's own home is removing it. */
   'account.leaving': { request: { readonly account: BareJid }; reply: boolean };
   /** An account of another home is being removed: groups, rooms and services forget it. With `removedAt`, the domain's
-   *  home records that time instead. A home of an earlier release would fail a new request, and so the removal.
-   *  With `after`, only one batch of rooms is meant; such a home does them all, and answers null. With
-   *  `isAnonymous`, the session of an anonymous user has ended. */
+   *  home records that time instead. With `after`, only one batch of rooms is meant. With `isAnonymous`, the session of
+   *  an anonymous user has ended. */
   'account.forget': {
     request: {
       readonly account: BareJid;
@@ -201,8 +196,6 @@ interface AccountRequests {
   'account.gone': { request: { readonly account: BareJid }; reply: null };
   /** The account has been removed from the store: its own home ends its sessions. */
   'account.expel': { request: { readonly account: BareJid }; reply: null };
-  /** Gives the account another password, and ends its sessions; false when there is no such account. */
-  'account.rekey': { request: { readonly account: BareJid; readonly credentials: Credentials }; reply: boolean };
   /** An account was added or removed, so the shared groups are computed again. */
   'groups.fill': { request: object; reply: null };
   /** Counts a registration from an origin, for all nodes together; false when it exceeds the limit. */
@@ -266,8 +259,8 @@ interface FeatureRequests {
 
 /** Every kind of shard request, with its reply. */
 export interface ShardRequests extends AccountRequests, FeatureRequests {
-  /** Takes a stanza for an address of the shard; answered once that is durable or on a route. A node of an earlier
-   *  release names no `source`, so its stanzas have no administrative rights. */
+  /** Takes a stanza for an address of the shard; answered once that is durable or on a route. Without a
+   *  `source`, it has no administrative rights. */
   'stanza.route': {
     request: {
       readonly stanza: Packed;

@@ -4,9 +4,8 @@ import { StepQueue } from '../../../machines/engine/queue.ts';
 import { mayLag } from '../store/aside-appends.ts';
 import { Departures } from '../store/departures.ts';
 import type { Effect } from '../effect.ts';
-import type { AllOperations } from '../store/operations.ts';
 import type { StreamId } from '../input.ts';
-import type { Credentials, StoreReply, StoreRequest } from '../store/store.ts';
+import type { Credentials, StoreOperations, StoreReply, StoreRequest } from '../store/store.ts';
 import { StoreFailure } from '../store/task.ts';
 import type { Derivation, Task } from '../store/task.ts';
 import { portableReply } from '../xml/portable.ts';
@@ -101,9 +100,9 @@ export class TaskRunner {
 
   /** Asks the store, and goes on with its reply.
    *  @param after ask only once all that was sent over this stream has left the process */
-  ask<O extends keyof AllOperations>(
-    request: { readonly op: O } & AllOperations[O]['request'],
-    replied: (reply: AllOperations[O]['reply']) => void,
+  ask<O extends keyof StoreOperations>(
+    request: { readonly op: O } & StoreOperations[O]['request'],
+    replied: (reply: StoreOperations[O]['reply']) => void,
     failed: () => void,
     after?: StreamId,
   ): void {

@@ -2,13 +2,13 @@
  *  §3, XEP-0334. Not here: the table of what is for a person (machines/stanzas/content.ts). @module */
 import type { Element } from 'ltx';
 import type { MessageTraits } from '../../../machines/messages/entry.ts';
-import { isForTheMoment, isOfUser, isRoomEvent, isText } from '../../../machines/stanzas/content.ts';
+import { isForTheMoment, isOfUser, isRoomEvent } from '../../../machines/stanzas/content.ts';
 import { noStoreRuleOf, routingTypeOf } from '../../../machines/stanzas/content.ts';
-import { childElements, childIn } from '../stanzas/stanza.ts';
+import { childIn } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 
 export { isInvitation, isPassing, isReceipt, isText, messagesIn } from '../../../machines/stanzas/content.ts';
-export { noStoreRuleOf, routingTypeOf } from '../../../machines/stanzas/content.ts';
+export { hasWords, isArchived, isLasting, noStoreRuleOf, routingTypeOf } from '../../../machines/stanzas/content.ts';
 
 /** Which of the rules of {@link noStoreRuleOf} it is, for observers. */
 export const unstorableKindOf = (message: Element): 'no-store' | 'transient' =>
@@ -33,18 +33,5 @@ export function traitsOf(message: Element): MessageTraits {
 export const markedBy = (message: Element): string | undefined =>
   (childIn(message, 'displayed', NS.markers) ?? childIn(message, 'acknowledged', NS.markers))?.attrs.id;
 
-/** Whether a message belongs in an archive (XEP-0313 §6.1.1, XEP-0334 §4): what would wait for who is not there, and
- *  may stay. */
-export const isArchived = (message: Element): boolean => isOfUser(message) && isLasting(message);
-
 /** Whether a message would wait for who is not there. */
 export const isStorable = (message: Element): boolean => isOfUser(message) && noStoreRuleOf(message) === undefined;
-
-/** Whether what a message says is for later, too. */
-export const isLasting = (message: Element): boolean =>
-  childIn(message, 'no-permanent-store', NS.hints) === undefined && noStoreRuleOf(message) === undefined;
-
-/** Whether there is something to read in a message, and it may be kept for who comes later. */
-export function hasWords(message: Element): boolean {
-  return childIn(message, 'no-store', NS.hints) === undefined && childElements(message).some(isText);
-}

@@ -5,7 +5,7 @@ import { RecentPrivateMessages } from '../archive/private-messages.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';
 import type { SharedMessage } from '../state/resources.ts';
-import { forbidsCopies, isPrivate } from './carbons.ts';
+import { forbidsCopies, isPrivate } from '../../../machines/stanzas/carbons.ts';
 import { isStorable } from './content.ts';
 
 /** A room sends a private message to each client itself, and so does a gateway that forbids carbons. */

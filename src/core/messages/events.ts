@@ -13,7 +13,8 @@ import { childElements, messageTypeOf } from '../stanzas/stanza.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../store/archive-operations.ts';
 import type { Task } from '../store/task.ts';
 import { isPassing, isReceipt, isText } from './content.ts';
-import { contentOf, hasContent, meaningOf } from './meaning.ts';
+import { hasContent } from '../../../machines/stanzas/news.ts';
+import { contentOf, meaningOf } from './meaning.ts';
 
 type MessageEvent = ChatEvent<'message.sent'>;
 

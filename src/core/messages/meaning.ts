@@ -3,10 +3,11 @@
  *  XEP-0447, XEP-0461. Not here: whether the author of a correction or a retraction has written the message that
  *  it names, which only an archive can tell (src/server/conversations/originals.ts). @module */
 import { Element } from 'ltx';
+import { fileIn, hasContent, isLink, jsonIn } from '../../../machines/stanzas/news.ts';
 import type { Attachment, ChatContent } from '../application/chat-event.ts';
 import { childElements, childIn, ownChildren, ownText } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
-import { isReceipt, isText, noStoreRuleOf } from './content.ts';
+import { isReceipt, isText } from './content.ts';
 
 /** `target` is the id by which a message names an earlier one. A `tombstone` is what an archive keeps of an erased
  *  message, and names one if that was a correction. A `custom` message has only elements of an application's own, and
@@ -40,20 +41,6 @@ export function meaningOf(message: Element): Meaning {
 const standardNamespace = /^(urn:xmpp:|urn:ietf:params:xml:ns:xmpp-|jabber:|http:\/\/jabber\.org\/)/;
 
 const isCustom = (child: Element): boolean => !isText(child) && !standardNamespace.test(child.getNS() ?? NS.client);
-
-/** Whether a message has a text, a file or an application's data. */
-export const hasContent = (message: Element): boolean => message.children.some(isContent);
-
-/** The same, and it may be kept for who is not there. Data that may not is a signal between programs. */
-export const hasLastingContent = (message: Element): boolean =>
-  hasContent(message) && noStoreRuleOf(message) === undefined;
-
-/** An OMEMO element without a payload only carries keys (XEP-0384). */
-function isContent(child: Element | string): boolean {
-  if (typeof child === 'string') return false;
-  if (!isText(child)) return fileIn(child) !== undefined || isLink(child) || jsonIn(child) !== undefined;
-  return child.name === 'encrypted' ? child.getChild('payload') !== undefined : child.children.length > 0;
-}
 
 /** The ids that its sender has given a message (XEP-0359 §2.2). */
 export const namesOf = (message: Element): readonly string[] =>
@@ -90,17 +77,6 @@ const mayAddContent = (child: Element | string): boolean =>
 /** Applications put the address into a page, where another scheme could run a stranger's script. */
 export const isWebAddress = (url: string): boolean => /^https?:\/\/[^\s/?#]\S*$/i.test(url);
 
-const is = (element: Element, name: string, xmlns: string): boolean =>
-  element.name === name && element.attrs.xmlns === xmlns;
-
-const isLink = (child: Element): boolean => is(child, 'x', NS.outOfBand);
-
-/** The element with a `<file/>` and its `<sources/>`, in the current form or in that of XEP-0385. */
-function fileIn(child: Element): Element | undefined {
-  if (is(child, 'file-sharing', NS.fileSharing)) return child;
-  return is(child, 'reference', NS.references) ? childIn(child, 'media-sharing', NS.mediaSharing) : undefined;
-}
-
 /** A sender that describes a file repeats its address for older clients. */
 function attachmentsIn(children: readonly Element[]): readonly Attachment[] {
   const files = children.flatMap((child) => describedIn(child) ?? []);
@@ -126,11 +102,6 @@ function describedIn(child: Element): Attachment | undefined {
     ...(/^\d{1,15}$/.test(size) && { size: Number(size) }),
     ...(description && { description }),
   };
-}
-
-function jsonIn(child: Element): Element | undefined {
-  if (is(child, 'payload', NS.jsonMessage)) return childIn(child, 'json', NS.json);
-  return is(child, 'json', NS.json) ? child : undefined;
 }
 
 function dataIn(children: readonly Element[]): Pick<ChatContent, 'data' | 'dataType'> {

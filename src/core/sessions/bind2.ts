@@ -2,7 +2,7 @@
  *  log-in (streams/sasl2.ts), binding after it (binding.ts). @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idsOf } from '../archive/marked.ts';
@@ -65,5 +65,7 @@ export function boundXml(kernel: Kernel, { request, archive }: Login, resource: 
  *  of the account it is random, so that stanzas for the old full JID reach nobody (RFC 6120 §7.7.1). */
 function nameFor(kernel: Kernel, { client, entropy }: Stream, account: BareJid, tag: string): string {
   if (client === undefined || kernel.departures.has(account)) return entropy.slice(16, 32);
-  return bytesToHex(hmac(sha256, utf8ToBytes(client), utf8ToBytes(`${account} ${tag}`))).slice(0, 16);
+  return hmac(sha256, utf8ToBytes(client), utf8ToBytes(`${account} ${tag}`))
+    .toHex()
+    .slice(0, 16);
 }

@@ -1,6 +1,7 @@
 /** What the queues of a session need to know of a stanza. It is read from the element once and goes along with the
  *  text, in which a user's words could pass for markup. Spec: XEP-0203, XEP-0352 §5; decision 0045. @module */
 import type { Element } from 'ltx';
+import { isChatState as hasOnlyChatState } from '../../../machines/stanzas/deferred.ts';
 import { NS } from '../xml/namespaces.ts';
 
 export interface StanzaKind {
@@ -34,22 +35,23 @@ export const kinds = {
 export const OFFLINE_STORAGE = 'Offline Storage';
 
 /** The kind of a stanza that is being routed. */
-export function kindOf({ name, attrs: { type }, children }: Element): StanzaKind {
+export function kindOf(stanza: Element): StanzaKind {
+  const {
+    name,
+    attrs: { type },
+    children,
+  } = stanza;
   if (name === 'iq') return type === 'result' || type === 'error' ? kinds.answer : kinds.iq;
   if (name !== 'message') return kinds.presence;
   let hasState = false;
-  let hasMore = type === 'error';
   let isDelayed = false;
   for (const child of children) {
     if (typeof child === 'string') continue;
-    const { xmlns } = child.attrs;
-    if (xmlns === NS.chatStates) hasState = true;
-    // A sender may forbid that its state is replaced or dropped (XEP-0334 §4.4).
-    else hasMore ||= xmlns === NS.hints ? child.name === 'store' : child.name !== 'thread';
-    isDelayed ||= xmlns === NS.delay;
+    hasState ||= child.attrs.xmlns === NS.chatStates;
+    isDelayed ||= child.attrs.xmlns === NS.delay;
   }
   const isBroadcast = type === 'groupchat' || type === 'headline';
-  const isChatState = hasState && !hasMore;
+  const isChatState = hasState && hasOnlyChatState(stanza);
   if (isChatState || isDelayed) return { name, source: 'live', isBroadcast, isChatState, isDelayed };
   return isBroadcast ? broadcast : plain;
 }

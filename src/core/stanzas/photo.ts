@@ -1,7 +1,6 @@
 /** The picture in a vCard. Spec: XEP-0054, XEP-0153 §4.1. Not here: whose it is (rooms/use-cases/card.ts,
  *  features/pep/avatars.ts). @module */
 import { sha1 } from '@noble/hashes/legacy.js';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import type { Element } from 'ltx';
 import { ownChildren, ownText } from './stanza.ts';
 
@@ -24,8 +23,8 @@ export function photoIn(vcard: Element): Photo | null | undefined {
   const binary = photo === undefined ? '' : ownText(photo, 'BINVAL').replace(/\s/g, '');
   if (photo === undefined || binary === '') return null;
   try {
-    const bytes = Uint8Array.from(atob(binary), (character) => character.charCodeAt(0));
-    return { binary, size: bytes.length, hash: bytesToHex(sha1(bytes)), type: ownText(photo, 'TYPE') || 'image/png' };
+    const bytes = Uint8Array.fromBase64(binary);
+    return { binary, size: bytes.length, hash: sha1(bytes).toHex(), type: ownText(photo, 'TYPE') || 'image/png' };
   } catch {
     return undefined;
   }

@@ -2,7 +2,7 @@
  *  items are never stored. Not here: how it is laid over a user's own roster (accounts/contacts.ts), who is told when
  *  it changes (presence/groups.ts). @module */
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RosterRecord } from '../store/store.ts';
 
@@ -41,7 +41,10 @@ export function applyEdit(target: WantedGroups, { groups, names = {} }: GroupsEd
   }
 }
 
-const hashOf = (content: unknown): string => bytesToHex(sha256(utf8ToBytes(JSON.stringify(content)))).slice(0, 16);
+const hashOf = (content: unknown): string =>
+  sha256(utf8ToBytes(JSON.stringify(content)))
+    .toHex()
+    .slice(0, 16);
 
 const everybody = '@all';
 const none: readonly string[] = [];
@@ -53,8 +56,7 @@ const membersIn = (groups: Groups, group: string): readonly string[] =>
 const memberSets = new WeakMap<readonly string[], ReadonlySet<string>>();
 
 function includes(members: readonly string[], account: BareJid): boolean {
-  const set = memberSets.get(members) ?? new Set(members);
-  memberSets.set(members, set);
+  const set = memberSets.getOrInsertComputed(members, () => new Set(members));
   return set.has(account) || set.has(everybody);
 }
 
@@ -190,16 +192,14 @@ export class SharedGroups implements WantedGroups {
     if (groups.length === 0 || account === contact) return undefined;
     const key = JSON.stringify([contact, groups]);
     const name = this.#names?.[contact];
-    const record = this.#records.get(key) ?? {
+    return this.#records.getOrInsertComputed(key, () => ({
       jid: contact,
       ...(name !== undefined && { name }),
       groups,
       subscription: 'both',
       approved: false,
       listed: true,
-    };
-    this.#records.set(key, record);
-    return record;
+    }));
   }
 }
 

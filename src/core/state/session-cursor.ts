@@ -9,19 +9,17 @@ type Names = readonly (readonly [name: string, true])[];
 
 /** A cursor on its way to another home. What it lacks costs at most another read, or a repetition. */
 export interface SavedCursor {
-  /** These two end before the first message that the session has not had, since a node of 0.5.0 deletes all up
-   *  to them. */
   readonly seen: number;
   readonly seenAvailable?: number;
-  /** Their whole values, where there is such a message. */
-  readonly sparse?: Pick<CursorState, 'seen' | 'seenAvailable' | 'had'>;
+  /** Present if the session has not had some message before `seen`. Its members replace those above. */
+  readonly sparse?: Partial<Pick<CursorState, 'seen' | 'seenAvailable' | 'had'>>;
   readonly lastHad?: number | undefined;
   readonly firstPageAt?: number;
   /** The session has been sent all that is stored. Without this its next message would wait for another read. */
   readonly isUpToDate?: boolean;
   /** Absent or -1 where the session has not joined. */
   readonly since?: number | undefined;
-  /** Of former releases only: more names like those of `copied`. */
+  /** Only read: more names like those of `copied`. */
   readonly had?: Names;
   readonly copied: Names | undefined;
   readonly fetched: Fetched['range'];

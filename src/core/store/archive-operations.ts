@@ -1,7 +1,6 @@
-/** What the core asks of a store that keeps archives (XEP-0313), beside what it asks of every store (store.ts): data
- *  only. Not here: who asks, and what is archived (../archive). @module */
+/** The requests for archives (XEP-0313): data only. Not here: who asks, and what is archived (../archive). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Aside, Store, StoreOperations } from './store.ts';
+import type { Aside } from './records.ts';
 
 /** One message for the archive of one account or room. */
 export interface ArchiveEntry {
@@ -17,11 +16,10 @@ export interface ArchiveEntry {
   /** The id that an imported message had on its former server, by which clients know it. It is unique in its archive,
    *  and has at most 256 characters. A store may ignore it: the message then gets an id of this server. */
   readonly formerId?: string;
-  /** The event for webhooks, which is kept if and only if the entry is. Only a store with `keepsEvents` gets one. */
+  /** The event for webhooks, which is kept if and only if the entry is. */
   readonly eventJson?: string;
   /** It waits for the account as well, as `offline.append` has it. Its text is kept once. With `required` the entry
-   *  is not archived either when `limit` messages wait already. A store may ignore `required`: the core then lets the
-   *  message wait beyond the limit. */
+   *  is not archived either when `limit` messages wait already. */
   readonly offline?: {
     readonly limit: number;
     readonly screened?: boolean;
@@ -96,25 +94,3 @@ export interface ArchiveOperations {
    *  its text and without `archived`. Others wait meanwhile: SQLite needs some 30 ms for 250 messages. */
   'archive.expire': { request: { readonly before: number; readonly limit: number }; reply: number };
 }
-
-/** The name of an operation. */
-export type ArchiveOperation = keyof ArchiveOperations;
-
-/** What a store can be asked that keeps archives. */
-export interface ArchivingOperations extends StoreOperations, ArchiveOperations {}
-
-/** A request: its operation's name beside its parameters. */
-export type ArchivingRequest = {
-  [O in keyof ArchivingOperations]: { readonly op: O } & ArchivingOperations[O]['request'];
-}[keyof ArchivingOperations];
-
-/** A store that keeps archives. It gives `OfflineMessage.archived`, and takes `archived` of `offline.append`. */
-export interface ArchivingStore extends Store {
-  readonly keepsArchives: true;
-  perform<O extends keyof ArchivingOperations>(
-    request: { readonly op: O } & ArchivingOperations[O]['request'],
-  ): Promise<ArchivingOperations[O]['reply']>;
-}
-
-/** Whether a store keeps archives. */
-export const keepsArchives = <S extends object>(store: S): store is S & ArchivingStore => 'keepsArchives' in store;

@@ -1,18 +1,17 @@
 /** Tells the requests that set a new message aside for one account. Spec: DESIGN D10. Not here: who asks
  *  (../messages/offline.ts), when a store commits them (src/stores/pace.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { SharedRequest } from './shared-operations.ts';
-import type { Aside, StoreOperations } from './store.ts';
+import type { Aside, StoreOperations, StoreRequest } from './store.ts';
 
 type Append = { readonly op: 'offline.append' } & StoreOperations['offline.append']['request'];
 
 /** A request that sets a message or a room's event aside from the beginning. */
-export type AsideAppend = (Append | SharedRequest<'offline.share'>) & { readonly aside: Aside };
+export type AsideAppend = (Append | StoreRequest<'offline.share'>) & { readonly aside: Aside };
 
 /** Whether a request is such a one, for one account. */
 export function isAsideAppend(request: { readonly op: string }): request is AsideAppend {
   if (request.op !== 'offline.append' && request.op !== 'offline.share') return false;
-  const append = request as Append | SharedRequest<'offline.share'>;
+  const append = request as Append | StoreRequest<'offline.share'>;
   return append.aside !== undefined && (append.op === 'offline.append' || append.accounts.length === 1);
 }
 

@@ -3,18 +3,19 @@
  *  then the store marks it as stale, once, and the next list renews it. Spec: decision 0054. Not here: who asks
  *  (src/server/conversations/rows.ts, ../missed/storage.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ArchivedRoom } from './backend-operations.ts';
-import type { StoreRequest } from './store.ts';
-import type { Task } from './task.ts';
+import type { RoomRecord } from './records.ts';
 
-/** The document in which a store without rows has all that an account has missed. */
+/** The document in which older stores have all that an account has missed. It is only read. */
 export const missedDocument = { space: 'urn:waystate:missed:0', key: '' } as const;
+
+/** A stored room. Of the affiliations, it has only those of one account and of its domain. */
+export type RoomExcerpt = Pick<RoomRecord, 'room' | 'options' | 'affiliations'>;
 
 /** What a store knows of one conversation of an account. */
 export interface ConversationFacts {
   readonly address: BareJid;
   /** If the address is that of a stored room. */
-  readonly record: ArchivedRoom['record'] | null;
+  readonly record: RoomExcerpt | null;
   /** The numbers of the oldest entry of its archive, and of its own newest one; null where there is none. */
   readonly first: number | null;
   readonly last: number | null;
@@ -54,10 +55,10 @@ export interface ConversationPage {
   readonly total: number;
 }
 
-/** What a store answers if it has `indexesConversations: true`. */
+/** The operations on the rows of conversations. */
 export interface ConversationOperations {
   /** `terms` names the settings on which the rows depend. `also` has rooms that count without an affiliation. Null if
-   *  there is no such account, or while a node of a release without these rows shares the store. */
+   *  there is no such account. */
   'conversation.page': {
     request: {
       readonly account: BareJid;
@@ -90,17 +91,9 @@ export interface ConversationOperations {
     request: { readonly account: BareJid; readonly after?: string; readonly limit: number };
     reply: { readonly rows: readonly (readonly [key: string, state: string])[]; readonly document: string | null };
   };
-  /** Writes rows, removes those whose state is null, and removes the document. While a node of a release without these
-   *  rows shares the store, it does nothing and answers false. */
+  /** Writes rows, removes those whose state is null, and removes the document. It answers true. */
   'missed.write': {
     request: { readonly account: BareJid; readonly rows: readonly (readonly [key: string, state: string | null])[] };
     reply: boolean;
   };
-}
-
-/** Asks such a store, inside a task. */
-export function* askConversationStore<O extends keyof ConversationOperations>(
-  request: { readonly op: O } & ConversationOperations[O]['request'],
-): Task<ConversationOperations[O]['reply']> {
-  return (yield request as unknown as StoreRequest) as ConversationOperations[O]['reply'];
 }

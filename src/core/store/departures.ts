@@ -1,10 +1,10 @@
 /** Recently removed accounts. Work that began before a removal must not affect a new account of the same name. Not
  *  here: the removal (sessions/removal.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyRequest } from './operations.ts';
+import type { StoreRequest } from './store.ts';
 import { sharingIn } from './shared-operations.ts';
 
-const changes: ReadonlySet<AnyRequest['op']> = new Set([
+const changes: ReadonlySet<StoreRequest['op']> = new Set([
   'account.remove',
   'credentials.write',
   'roster.write',
@@ -41,7 +41,7 @@ export class Departures {
 
   /** Whether a request would change an account that was removed after the request's task began.
    *  @param since the last request that was made before that */
-  isOutdated(request: AnyRequest, since: number): boolean {
+  isOutdated(request: StoreRequest, since: number): boolean {
     if (this.#last.size === 0) return false;
     const hasGone = (account: BareJid): boolean => (this.#last.get(account) ?? 0) > since;
     if (request.op === 'archive.append') return request.entries.some(({ owner }) => hasGone(owner));

@@ -58,7 +58,7 @@ export interface EventBatch extends BatchSummary {
   readonly body: string;
 }
 
-/** What a store answers if it has `keepsEvents: true`. It also keeps the `eventJson` of each entry that it archives,
+/** The operations of the outbox. A store also keeps the `eventJson` of each entry that it archives,
  *  and `archive.expire` removes events and batches as it does messages. */
 export interface EventOperations {
   'event.append': { request: Pick<StoredEvent, 'owner' | 'at' | 'json'>; reply: null };
@@ -78,15 +78,3 @@ export interface EventOperations {
   /** The body of a batch. */
   'batch.read': { request: { readonly id: string }; reply: string | null };
 }
-
-/** A store that keeps events, as the package's own stores do. */
-export interface EventStore {
-  readonly keepsEvents: true;
-  perform<O extends keyof EventOperations>(
-    request: { readonly op: O } & EventOperations[O]['request'],
-  ): Promise<EventOperations[O]['reply']>;
-}
-
-/** Whether a store keeps events. */
-export const keepsEvents = <S extends object>(store: S): store is S & EventStore =>
-  'keepsEvents' in store && store.keepsEvents === true;

@@ -18,8 +18,7 @@ export const isOldHistory = (at: number, now: number): boolean => at < now - ret
 /** The id of one note. That of any other is a domain of rooms, which `account move` renames with them. */
 const HISTORY = 'old history';
 
-const listOf = (store: Store, domain: string): ServerList | undefined =>
-  ServerList.of(store, domain, importNode, unbounded);
+const listOf = (store: Store, domain: string): ServerList => new ServerList(store, domain, importNode, unbounded);
 
 /** @param ids those of the list's items, the oldest first */
 export const importNotesOf = (ids: readonly string[]): ImportNotes => ({
@@ -28,18 +27,18 @@ export const importNotesOf = (ids: readonly string[]): ImportNotes => ({
 });
 
 export const readImportNotes = async (store: Store, domain: string): Promise<ImportNotes> =>
-  importNotesOf(((await listOf(store, domain)?.read()) ?? []).map(({ id }) => id));
+  importNotesOf((await listOf(store, domain).read()).map(({ id }) => id));
 
 /** @param at the time of the import, in milliseconds since the epoch */
 export async function noteOldHistory(store: Store, domain: string, at: number): Promise<void> {
-  await listOf(store, domain)?.write({ id: HISTORY, at, xml: '' });
+  await listOf(store, domain).write({ id: HISTORY, at, xml: '' });
 }
 
 /** @param at the time of the import, in milliseconds since the epoch */
 export async function noteRoomDomain(store: Store, domain: string, at: number, id: string): Promise<void> {
-  await listOf(store, domain)?.write({ id, at, xml: '' });
+  await listOf(store, domain).write({ id, at, xml: '' });
 }
 
 export async function forgetRoomDomains(store: Store, domain: string, ids: readonly string[]): Promise<void> {
-  await listOf(store, domain)?.remove(ids);
+  await listOf(store, domain).remove(ids);
 }

@@ -1,6 +1,6 @@
 /** Credentials that have the keys of only some hashes, as other servers export them, and the survey of a domain's keys.
  *  Not here: how keys are derived and checked (runtime/sasl). @module */
-import type { Credentials, ScramKeys } from './store.ts';
+import type { Credentials, ScramKeys } from './records.ts';
 
 /** A SCRAM mechanism for which keys are kept; it shares them with its -PLUS variant. */
 export type ScramFamily = keyof Credentials;
@@ -49,24 +49,6 @@ export interface KeyShape {
 export interface KeyGroup {
   readonly shapes: Readonly<Partial<Record<ScramFamily, KeyShape>>>;
   readonly accounts: number;
-}
-
-/** What a store answers if it has `surveysKeys: true`. */
-export interface SurveyOperations {
-  /** Counts the accounts of a domain by the shapes of their keys; the groups are in no order. */
-  'credentials.survey': { request: { readonly domain: string }; reply: readonly KeyGroup[] };
-}
-
-/** A store that can survey keys. */
-export interface SurveyingStore {
-  readonly surveysKeys: true;
-  perform(request: { readonly op: 'credentials.survey'; readonly domain: string }): Promise<readonly KeyGroup[]>;
-}
-
-/** Surveys the keys of a domain; undefined if the store can't. */
-export function surveyKeys(store: object, domain: string): Promise<readonly KeyGroup[]> | undefined {
-  const surveying = store as Partial<SurveyingStore>;
-  return surveying.surveysKeys === true ? surveying.perform?.({ op: 'credentials.survey', domain }) : undefined;
 }
 
 /** The hashes that every account has keys for. Locked accounts don't count, since no mechanism opens them. */

@@ -1,7 +1,7 @@
-/** What the core asks of a store that keeps nodes (XEP-0060, XEP-0163), beside what it asks of every store
- *  (./store.ts): data only. Not here: who asks, and what a node may do (../pubsub). @module */
+/** The requests for nodes (XEP-0060, XEP-0163): data only.
+ *  Not here: who asks, and what a node may do (../pubsub). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { RosterRecord, Store, StoreOperations } from './store.ts';
+import type { RosterRecord } from './records.ts';
 
 /** What somebody may do at a node beside what its access model says (XEP-0060 §4.1). */
 export type NodeAffiliation = 'owner' | 'publisher' | 'publish-only' | 'member' | 'outcast';
@@ -114,12 +114,4 @@ export interface NodeOperations {
     request: { readonly owner: BareJid; readonly node: string; readonly ids?: readonly string[] };
     reply: number;
   };
-}
-
-/** A store that keeps nodes. */
-export interface NodeStore extends Store {
-  readonly keepsNodes: true;
-  perform<O extends keyof StoreOperations | keyof NodeOperations>(
-    request: { readonly op: O } & (StoreOperations & NodeOperations)[O]['request'],
-  ): Promise<(StoreOperations & NodeOperations)[O]['reply']>;
 }

@@ -1,7 +1,5 @@
 /** The requests that find and change stored messages: data only. Not here: who asks (../erasure). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { StoreRequest } from './store.ts';
-import type { Task } from './task.ts';
 
 /** Names a message that waits or is set aside. */
 export interface OfflineKey {
@@ -14,17 +12,10 @@ export interface OfflineKey {
 export type OfflineScope =
   { readonly room: BareJid; readonly account?: BareJid } | { readonly room?: undefined; readonly account: BareJid };
 
-/** What a store answers if it has `indexesOffline: true`. */
+/** The operations by which stored messages are erased. */
 export interface OfflineOperations {
   /** The messages whose XML contains `part`. Those of one account are in order. */
   'offline.find': { request: OfflineScope & { readonly part: string }; reply: readonly OfflineKey[] };
   /** Gives a message another text; false if it is gone, or if the archive has its text. */
   'offline.replace': { request: OfflineKey & { readonly xml: string }; reply: boolean };
-}
-
-/** Asks such a store, inside a task. */
-export function* askOfflineStore<O extends keyof OfflineOperations>(
-  request: { readonly op: O } & OfflineOperations[O]['request'],
-): Task<OfflineOperations[O]['reply']> {
-  return (yield request as unknown as StoreRequest) as OfflineOperations[O]['reply'];
 }

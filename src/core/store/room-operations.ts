@@ -1,8 +1,7 @@
 /** The requests that spare a server from reading all rooms: data only. None takes longer because a domain has more
  *  rooms. A tombstone is a stored room whose listing has `destroyed`. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { RoomListing, RoomRecord, StoreRequest } from './store.ts';
-import type { Task } from './task.ts';
+import type { RoomListing, RoomRecord } from './records.ts';
 
 /** A page says how many rooms come before it, unless they are more than so many. */
 export const mostCountedBefore = 1_000;
@@ -10,7 +9,7 @@ export const mostCountedBefore = 1_000;
 /** A database keeps up to so many affiliations within a room's record, and more in rows of their own. */
 export const mostInRecord = 32;
 
-/** What a store answers if it has `indexesRooms: true`. */
+/** The operations on the index of rooms. */
 export interface RoomOperations {
   /** A room or tombstone, as it was written. */
   'room.find': {
@@ -18,8 +17,7 @@ export interface RoomOperations {
     reply: { readonly record: RoomRecord; readonly listing: RoomListing } | null;
   };
   /** As `room.write`, but the record has only the affiliations that have changed, and the users in `removed` lose
-   *  theirs. If the room's affiliations are not in rows, it does nothing and answers false. Only a store that also has
-   *  `indexesConversations` is asked this. */
+   *  theirs. If the room's affiliations are not in rows, it does nothing and answers false. */
   'room.update': {
     request: { readonly record: RoomRecord; readonly listing: RoomListing; readonly removed: readonly BareJid[] };
     reply: boolean;
@@ -56,13 +54,6 @@ export interface RoomOperations {
     request: { readonly domain: string; readonly user: BareJid; readonly after: string; readonly limit: number };
     reply: readonly BareJid[];
   };
-}
-
-/** Asks such a store, inside a task. */
-export function* askRoomStore<O extends keyof RoomOperations>(
-  request: { readonly op: O } & RoomOperations[O]['request'],
-): Task<RoomOperations[O]['reply']> {
-  return (yield request as unknown as StoreRequest) as RoomOperations[O]['reply'];
 }
 
 /** Whether a room's address or name contains a text, which is in lower case. */

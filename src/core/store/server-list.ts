@@ -1,7 +1,7 @@
 /** A list that the server keeps for itself, such as its blocked domains: the items of a node that its domain owns and
- *  nobody may read. Every store with nodes keeps it, and several processes can change it at the same time. @module */
+ *  nobody may read. Several processes can change it at the same time. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ItemRecord, NodeOperations, NodeStore } from './node-operations.ts';
+import type { ItemRecord, NodeOperations } from './node-operations.ts';
 import type { Store } from './store.ts';
 
 /** The node of the audit records. */
@@ -35,20 +35,15 @@ export const unbounded = 2 ** 31 - 1;
 type ItemFilter = Pick<NodeOperations['item.read']['request'], 'onlyEmpty' | 'words'>;
 
 export class ServerList {
-  readonly #store: NodeStore;
+  readonly #store: Store;
   readonly #place: { readonly owner: BareJid; readonly node: string };
   readonly #most: number;
 
-  private constructor(store: NodeStore, domain: string, node: string, most: number) {
+  /** @param most beyond so many items the store drops the oldest */
+  constructor(store: Store, domain: string, node: string, most: number) {
     this.#store = store;
     this.#place = { owner: domain as BareJid, node };
     this.#most = most;
-  }
-
-  /** @param most beyond so many items the store drops the oldest
-   *  @returns undefined for a program's own store that keeps no nodes */
-  static of(store: Store, domain: string, node: string, most: number): ServerList | undefined {
-    return 'keepsNodes' in store ? new ServerList(store as NodeStore, domain, node, most) : undefined;
   }
 
   /** The items with these ids, or all; the oldest first. */

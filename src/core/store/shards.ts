@@ -20,7 +20,7 @@ export const PRE_AUTH = -1;
 /** The shard that also has what exists only once: links to other servers, components, the services of extensions. */
 export const FIRST_SHARD = 0;
 
-/** The shard of an account or a room. Nodes of different releases must agree on it, so it never changes: FNV-1a over
+/** The shard of an account or a room. Stored notes are filed by it, so it never changes: FNV-1a over
  *  UTF-16 code units, with the high bits folded in, since its lowest depend on few others. */
 export function shardOf(bare: string, shards: number): number {
   let hash = 0x811c9dc5;
@@ -54,20 +54,3 @@ export interface NoteOperations {
   /** Lists the shards that have notes, in any order. */
   'note.shards': { request: object; reply: readonly number[] };
 }
-
-/** A store that keeps notes, as the package's own stores do. */
-export interface NoteStore {
-  readonly keepsRecoveryNotes: true;
-  perform<O extends keyof NoteOperations>(
-    request: { readonly op: O } & NoteOperations[O]['request'],
-  ): Promise<NoteOperations[O]['reply']>;
-}
-
-/** Whether a store keeps notes. */
-export const keepsNotes = <S extends object>(store: S): store is S & NoteStore =>
-  'keepsRecoveryNotes' in store && store.keepsRecoveryNotes === true;
-
-/** A request about notes: its operation's name beside its parameters. */
-export type NoteRequest = {
-  [O in keyof NoteOperations]: { readonly op: O } & NoteOperations[O]['request'];
-}[keyof NoteOperations];

@@ -2,8 +2,7 @@
  *  (../rooms/subscriptions, ../messages/offline.ts, ../erasure). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ConversationOperations } from './conversation-operations.ts';
-import type { Aside, StoreReply, StoreRequest } from './store.ts';
-import type { Task } from './task.ts';
+import type { AppendOutcome, Aside } from './records.ts';
 
 /** The text of an event, without its recipient. */
 export interface SharedText {
@@ -14,7 +13,7 @@ export interface SharedText {
   readonly xml: string;
 }
 
-/** What a store answers if it has `sharesEvents: true`. */
+/** The operations for many subscribers at once. */
 export interface SharedOperations {
   /** Appends an event to the queue of each account, as `offline.append` does with `isExempt`, `countsExempt` and
    *  `room`, and answers for each. If the store has a text of this name, that one stays: it may have been erased.
@@ -32,7 +31,7 @@ export interface SharedOperations {
       /** The room of the event has gone, though another may have its address by now. It never comes with `aside`. */
       readonly hasEnded?: true;
     };
-    reply: readonly StoreReply<'offline.append'>[];
+    reply: readonly AppendOutcome[];
   };
   /** The texts of a room whose XML contains `part`, oldest first. `offline.find` doesn't find their messages. */
   'text.find': {
@@ -48,26 +47,16 @@ export interface SharedOperations {
   };
 }
 
-/** A request of such a store. */
-export type SharedRequest<O extends keyof SharedOperations = keyof SharedOperations> = {
-  [Each in O]: { readonly op: Each } & SharedOperations[Each]['request'];
-}[O];
-
-/** Asks such a store, inside a task. */
-export function* askSharingStore<O extends keyof SharedOperations>(
-  request: { readonly op: O } & SharedOperations[O]['request'],
-): Task<SharedOperations[O]['reply']> {
-  return (yield request as unknown as StoreRequest) as SharedOperations[O]['reply'];
-}
+type Request<O extends keyof SharedOperations> = { readonly op: O } & SharedOperations[O]['request'];
 
 /** The request, if it appends an event for many accounts. */
-export const sharingIn = (request: { readonly op: string }): SharedRequest<'offline.share'> | undefined =>
-  request.op === 'offline.share' ? (request as SharedRequest<'offline.share'>) : undefined;
+export const sharingIn = (request: { readonly op: string }): Request<'offline.share'> | undefined =>
+  request.op === 'offline.share' ? (request as Request<'offline.share'>) : undefined;
 
 /** The accounts that a request writes for; undefined unless it is one for many. */
 export function accountsIn(request: { readonly op: string }): readonly BareJid[] | undefined {
   if (request.op !== 'missed.writeAll') return sharingIn(request)?.accounts;
-  return (request as SharedRequest<'missed.writeAll'>).writes.map(({ account }) => account);
+  return (request as Request<'missed.writeAll'>).writes.map(({ account }) => account);
 }
 
 /** What stands for the recipient in a shared text. */

@@ -1,7 +1,6 @@
 /** Work that waits for the store: a generator that yields requests and is resumed with the replies.
  *  Not here: who resumes it (server.ts). @module */
-import type { AllOperations } from './operations.ts';
-import type { Credentials, StoreReply, StoreRequest } from './store.ts';
+import type { Credentials, StoreOperation, StoreOperations, StoreReply, StoreRequest } from './store.ts';
 
 /** To have the salted keys of a password derived, which takes a while. */
 export interface Derivation {
@@ -41,10 +40,11 @@ export class StoreFailure extends Error {
  *  }
  *  const task = isKnown(parseBare('juliet@capulet.lit')!);
  *  task.next().value; // { op: 'account.read', account: 'juliet@capulet.lit' }
- *  task.next({ exists: true, offline: 0 }).value; // true */
-export function* ask<O extends keyof AllOperations>(request: { readonly op: O } & AllOperations[O]['request']): Task<AllOperations[O]['reply']> {
-  // What a task asks of an archive, it asks of an `ArchivingStore`; and of nodes, a `NodeStore`.
-  return (yield request as unknown as StoreRequest) as AllOperations[O]['reply'];
+ *  task.next({ exists: true, offline: 0, aside: 0 }).value; // true */
+export function* ask<O extends StoreOperation>(
+  request: { readonly op: O } & StoreOperations[O]['request'],
+): Task<StoreReply<O>> {
+  return (yield request as unknown as StoreRequest) as StoreReply<O>;
 }
 
 /** Derives the salted keys of a password, inside a task.

@@ -20,12 +20,15 @@ export function featuresXml(kernel: Kernel, stream: Stream): string {
     return `<stream:features>${offers}${limitsXml(kernel.config, 'client')}</stream:features>`;
   }
   if (!channel.secure && channel.startTls) offers += `<starttls xmlns="${NS.tls}">${channel.tlsRequired ? '<required/>' : ''}</starttls>`;
+  const sasl2 = sasl2Feature(kernel, stream);
   if (channel.secure || !channel.tlsRequired) {
-    offers += `<mechanisms xmlns="${NS.sasl}">${mechanismsXml(channel.mechanisms)}</mechanisms>${sasl2Feature(kernel, stream)}`;
+    offers += `<mechanisms xmlns="${NS.sasl}">${mechanismsXml(channel.mechanisms)}</mechanisms>${sasl2}`;
     if (channel.channelBindings.length > 0) {
       offers += `<sasl-channel-binding xmlns="${NS.saslCb}">${channel.channelBindings.map((type) => `<channel-binding type="${type}"/>`).join('')}</sasl-channel-binding>`;
     }
     for (const feature of kernel.features) offers += feature.streamFeatures?.unauthenticated ?? '';
   }
-  return `<stream:features>${offers}${limitsXml(kernel.config, 'stranger')}</stream:features>`;
+  // No features follow a resumption in SASL2 (XEP-0198 §9.2), so these have the limit that holds after the login.
+  const limits = limitsXml(kernel.config, sasl2 === '' ? 'stranger' : 'client');
+  return `<stream:features>${offers}${limits}</stream:features>`;
 }

@@ -3,7 +3,7 @@
  *  (machines/streams/stream.ts), mechanisms and tokens (runtime). @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element } from 'ltx';
 import type { CoreConfig } from '../config/config.ts';
 import type { UserAgent } from '../effect.ts';
@@ -80,7 +80,9 @@ export function userAgentOf({ config: { secret = '' } }: Kernel, login: Login): 
   const tokenFor = childIn(request, 'request-token', NS.fast)?.attrs.mechanism;
   const name = clientNameOf(login);
   return {
-    digest: bytesToHex(hmac(sha256, utf8ToBytes(secret), utf8ToBytes(`client ${id.toLowerCase()}`))).slice(0, 32),
+    digest: hmac(sha256, utf8ToBytes(secret), utf8ToBytes(`client ${id.toLowerCase()}`))
+      .toHex()
+      .slice(0, 32),
     ...(fast !== undefined && { fast: { invalidate: isTrue(fast.attrs.invalidate) } }),
     ...(tokenFor !== undefined && { tokenFor }),
     ...(tokenFor !== undefined && name !== undefined && { name }),

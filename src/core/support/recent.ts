@@ -1,12 +1,12 @@
 /** A bounded map that drops its oldest entry, so that no peer can make it grow. @module */
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { detached } from '../xml/detached.ts';
 
 /** Characters of a key that is kept as it is. A longer one, such as one made of an `id` that a client has chosen, is kept as its hash. */
 const MOST_CHARACTERS = 256;
 
-const kept = (key: string): string => (key.length <= MOST_CHARACTERS ? key : bytesToHex(sha256(utf8ToBytes(key))));
+const kept = (key: string): string => (key.length <= MOST_CHARACTERS ? key : sha256(utf8ToBytes(key)).toHex());
 
 /** Values by key, as many as the limit says; the oldest gives way. */
 export class Recent<V> {

@@ -21,7 +21,7 @@ import { wrapCore } from './wrapper.ts';
 type Told = Input | AnyOrder;
 
 /** Tells a core something, whichever it is. */
-export const tell = (core: Pick<Core, 'step' | 'order'>, told: Told, at: number): readonly Effect[] => (isOrder(told) ? core.order?.(told, at) ?? [] : core.step(told, at));
+export const tell = (core: Pick<Core, 'step' | 'order'>, told: Told, at: number): readonly Effect[] => (isOrder(told) ? core.order(told, at) : core.step(told, at));
 
 /** Told of each step; it answers whether it wants to hear of the next. */
 export type StepListener = (step: TraceStep) => boolean;
@@ -29,8 +29,8 @@ export type StepListener = (step: TraceStep) => boolean;
 /** Makes a core tell of its steps. Once the listener wants no more, it is the core inside and nothing else.
  *  @example
  *  const lines: string[] = [];
- *  const inner = createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10' }, standardFeatures);
- *  const core = recorded(inner, (step) => lines.push(encodeLine(step)) < 1000, { keepBodies: false });
+ *  const inner = createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures);
+ *  const core = recorded(inner, (step) => lines.push(JSON.stringify(step)) < 1000, { keepBodies: false });
  *  core.step({ type: 'server.stopping' }, 0);
  *  lines.length; // 1 */
 export function recorded(core: Core, listen: StepListener, redaction: Redaction): Core {
@@ -165,7 +165,7 @@ function sentBy({ name, attrs: { type, to } }: Element): string {
   return [name, ...(type === undefined ? [] : [type]), ...(to === undefined ? [] : ['to', to])].join(' ');
 }
 
-/** A trace has no items of privacy lists in its decisions: a replay compares them with those that 0.2.0 recorded. */
+/** A trace has no items of privacy lists in its decisions, since those name a user's contacts. */
 function forTrace(decision: Decision): Decision {
   const routes = decision.routes.map(({ jid, isDraining, hasOptedOut, isAvailable, priority }) => {
     return { jid, isDraining, hasOptedOut, isAvailable, priority };

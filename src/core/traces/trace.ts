@@ -25,7 +25,7 @@ export interface TraceHeader {
   readonly theorem?: { readonly name: string; readonly statement: string; readonly formula?: string; readonly spec?: readonly string[] };
   /** What is wrong, with names in it. */
   readonly fault?: string;
-  /** The failure with one step for each action of a user; absent from older traces, and where nothing fails. */
+  /** The failure with one step for each action of a user; absent where nothing fails. */
   readonly story?: Story;
   /** All that is needed to play it again, by kind. */
   readonly replay: Readonly<Record<string, unknown>>;
@@ -108,7 +108,7 @@ function refuseNonFinite(key: string, value: unknown): unknown {
 /** Writes a whole trace.
  *  @throws TraceError as {@link encodeLine} does
  *  @example
- *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10' } as const;
+ *  const config = { domain: 'capulet.lit', ...defaultConfig } as const;
  *  const header = sessionHeader({ config: config, features: standardFeatures, keepBodies: false });
  *  const text = encodeTrace({ header, steps: [{ step: 1, label: 's1 connects', transitions: [], shown: [] }] });
  *  text.endsWith('"label":"s1 connects","transitions":[],"shown":[]}\n'); // true */

@@ -1,5 +1,5 @@
-/** Redacts shard requests and notes. They contain bodies, tokens and session secrets, in shapes that each release
- *  extends, so only the fields listed here are shown, whether or not bodies are wanted. @module */
+/** Redacts shard requests and notes. They contain bodies, tokens and session secrets, in many shapes,
+ *  so only the fields listed here are shown, whether or not bodies are wanted. @module */
 
 /** The placeholder for a secret. */
 export const REDACTED = 'redacted';

@@ -13,12 +13,12 @@ import { hasFate, messageNameOf } from '../messages/report.ts';
 import type { Parcel } from '../state/parcel.ts';
 import type { Account, Entry, Resource } from '../state/resources.ts';
 import { isCopy } from '../state/resources.ts';
-import type { AnyRequest } from '../store/operations.ts';
+import type { StoreRequest } from '../store/store.ts';
 import { unpack } from '../xml/packed.ts';
 import { sharingIn } from '../store/shared-operations.ts';
 
 /** A request to the store, or to the node of a home. */
-type Request = AnyRequest | { readonly op: 'home.ask'; readonly errand: ShardRequest };
+type Request = StoreRequest | { readonly op: 'home.ask'; readonly errand: ShardRequest };
 
 /** All waiting messages of a core. Those come first that may wait for long, since a caller may stop early.
  *  @param federated those to and from other servers and components */

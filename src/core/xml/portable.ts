@@ -1,20 +1,29 @@
 /** Leaves out what a common parser refuses, wherever XML enters the core: from a stream, from a program, or from the
- *  store, which earlier releases and imports have filled. So no stanza is checked for each of its receivers. Spec: RFC
+ *  store, which may hold any XML. So no stanza is checked for each of its receivers. Spec: RFC
  *  6120 §11.3; DESIGN D30. Not here: the rule (machines/stanzas/portable.ts). @module */
 import { Element, parse } from 'ltx';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { isPortable, mayBeUnportable, portableCopyOf } from '../../../machines/stanzas/portable.ts';
 import type { LastItem } from '../store/node-operations.ts';
 import type { OfflinePage } from '../store/store.ts';
+import { TRUNCATED } from './reader.ts';
 import { serialize } from './writer.ts';
 
 const changed = new WeakSet<Element>();
+const truncated = new WeakSet<Element>();
+
+/** Whether the reader of another server's stream has left something out of a stanza. */
+export const isTruncated = (element: Element): boolean => truncated.has(element);
 
 /** Whether {@link makePortable} has left something out of an element. */
 export const hasLostParts = (element: Element): boolean => changed.has(element);
 
 /** Changes an element in place. One whose own name is refused is no stanza, and stays as it is. */
 export function makePortable(element: Element): void {
+  if (element.attrs[TRUNCATED] !== undefined) {
+    delete element.attrs[TRUNCATED];
+    truncated.add(element);
+  }
   const copy = isPortable(element) ? undefined : portableCopyOf(element);
   if (copy !== undefined) changed.add(fill(element, copy));
 }

@@ -2,13 +2,13 @@
  *  first-level element, and of its end. Spec: RFC 6120 §4, §11. The same bytes give the same events,
  *  however they are cut, and no more of them is kept than the limits allow. Not here: what a token
  *  is (tokens.ts), what a tag says (tag.ts), what a prefix means (tree.ts). @module */
-import type { Element } from 'ltx';
+import { Element } from 'ltx';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import type { StreamHeader } from '../input.ts';
 import { malformed, StreamFault } from '../../../machines/stanzas/names.ts';
 import { dataOf, isSpace, sectionOf } from './characters.ts';
 import { NS } from './namespaces.ts';
-import { readStartTag } from './tag.ts';
+import { readStartTag, type StartTag } from './tag.ts';
 import { TokenReader } from './tokens.ts';
 import { appendText, openChild, openRoot } from './tree.ts';
 import type { OpenElement } from './tree.ts';
@@ -37,7 +37,22 @@ export interface ReaderLimits {
   readonly maxDepth: number;
   /** Attributes of one tag, namespace declarations included. */
   readonly maxAttributes: number;
+  /** A child of a stanza that breaks a limit or a rule of namespaces is left out, and the stanza gets the attribute
+   *  {@link TRUNCATED}. Another server writes what its users have sent, over a stream that all of them share (DESIGN
+   *  D30). `maxStanzaBytes` then counts a reference as its character, and eight times as many bytes end the stream.
+   *  @internal */
+  readonly truncates?: boolean;
 }
+
+/** The attribute that marks a stanza of which a part is left out. */
+export const TRUNCATED = 'waystate-truncated';
+
+/** ejabberd writes a quotation mark in six bytes. */
+const MOST_GROWTH = 8;
+/** The attributes of a stanza's own tag among which its addresses are looked for. */
+const MOST_SEARCHED = 256;
+/** A fault costs far more than its bytes, so after so many the other children of a stanza are left out unread. */
+const MOST_FAULTS = 4;
 
 const space = '[ \\t\\r\\n]';
 const is = `${space}*=${space}*`;
@@ -75,6 +90,12 @@ export class StreamReader extends TokenReader {
   #used = 0;
   /** Where in the piece at hand that begins; negative when it began before. */
   #begin = -1;
+  /** How many elements are open within a part that is left out. */
+  #skipped = 0;
+  #faults = 0;
+  /** With `truncates`, the bytes that are kept of the open stanza; and those before its open child. */
+  #size = 0;
+  #sizeBeforeChild = 0;
 
   constructor(limits: ReaderLimits) {
     super();
@@ -110,6 +131,7 @@ export class StreamReader extends TokenReader {
     this.#closed = true;
     this.#open = undefined;
     this.#depth = 0;
+    this.#skipped = 0;
     this.#partial = noBytes;
     this.#used = 0;
   }
@@ -117,7 +139,7 @@ export class StreamReader extends TokenReader {
   /** Cuts what arrives where the limit falls: what lies beyond it is never looked at. */
   #read(bytes: Uint8Array): void {
     for (let from = 0; from < bytes.length && !this.#closed;) {
-      const room = this.limits.maxStanzaBytes - this.#used;
+      const room = this.limits.maxStanzaBytes * (this.limits.truncates === true ? MOST_GROWTH : 1) - this.#used;
       if (room <= 0) throw new StreamFault('policy-violation', TOO_LARGE);
       const piece = from === 0 && bytes.length <= room ? bytes : bytes.subarray(from, from + room);
       from += piece.length;
@@ -151,6 +173,56 @@ export class StreamReader extends TokenReader {
   }
 
   protected startTag(text: string, from: number, end: number, plain: boolean): void {
+    if (this.limits.truncates !== true || this.#depth === 0) return this.#openElement(text, from, end, plain);
+    const isEmpty = text[end - 1] === '/';
+    const isUnread = this.#skipped > 0 || (this.#depth > 1 && this.#faults >= MOST_FAULTS);
+    if (isUnread) return void (this.#skipped += Number(!isEmpty));
+    const [depth, open, declared] = [this.#depth, this.#open as OpenElement, this.#declared];
+    if (depth === 1) this.#size = this.#faults = 0;
+    if (depth === 2) this.#sizeBeforeChild = this.#size;
+    const children = open.element?.children.length ?? 0;
+    try {
+      this.#count(end - from + 1);
+      this.#openElement(text, from, end, plain);
+    } catch (fault) {
+      if (!(fault instanceof StreamFault)) throw fault;
+      if (depth === 1) return this.#openHead(readStartTag(text, from, end, plain, MOST_SEARCHED), open, fault);
+      [this.#open, this.#declared] = [open, declared];
+      open.element?.children.splice(children);
+      this.#skipChild(Number(!isEmpty));
+    }
+  }
+
+  #count(bytes: number): void {
+    this.#size += bytes;
+    if (this.#size > this.limits.maxStanzaBytes) throw new StreamFault('policy-violation', TOO_LARGE);
+  }
+
+  /** Leaves out the open child of the stanza.
+   *  @param more how many of its elements are open beside those in the tree */
+  #skipChild(more: number): void {
+    this.#skipped = more + this.#depth - 2;
+    this.#faults += 1;
+    const hasChild = this.#depth > 2;
+    for (; this.#depth > 2; this.#depth -= 1) this.#open = this.#open?.parent;
+    const stanza = this.#open?.element as Element;
+    if (hasChild) stanza.children.pop();
+    stanza.attrs[TRUNCATED] = 'true';
+    this.#size = this.#sizeBeforeChild;
+  }
+
+  /** Opens a stanza whose own tag is at fault, with what an error for it needs. */
+  #openHead({ name, attrs: { from, to, id, type }, empty }: StartTag, root: OpenElement, fault: StreamFault): void {
+    const head = { from, to, id, type, [TRUNCATED]: 'true' };
+    const attrs = Object.entries(head).filter(([, value]) => value !== undefined);
+    this.#size = attrs.reduce((sum, [, value = '']) => sum + value.length, 0);
+    if (!['message', 'presence', 'iq'].includes(name) || this.#size > this.limits.maxStanzaBytes) throw fault;
+    const element = Object.assign(new Element(name), { attrs: Object.fromEntries(attrs) });
+    [this.#open, this.#depth, this.#declared] = [{ ...root, tagName: name, element, parent: root }, 2, 0];
+    if (empty) this.#closeElement(this.#open);
+  }
+
+  #openElement(text: string, from: number, end: number, plain: boolean): void {
     this.#fresh = false;
     const tag = readStartTag(text, from, end, plain, this.limits.maxAttributes);
     if (this.#open === undefined) {
@@ -171,6 +243,7 @@ export class StreamReader extends TokenReader {
   }
 
   protected endTag(text: string, from: number, end: number): void {
+    if (this.#skipped > 0) return void (this.#skipped -= 1);
     const open = this.#open;
     if (open === undefined || !text.startsWith(open.tagName, from + 2)) throw malformed();
     for (let at = from + 2 + open.tagName.length; at < end; at += 1) {
@@ -191,13 +264,22 @@ export class StreamReader extends TokenReader {
   }
 
   protected characterData(raw: string, plain: boolean): void {
-    if (this.#open !== undefined) appendText(this.#open, plain ? raw : dataOf(raw));
+    if (this.#open !== undefined && this.#skipped === 0) this.#append(this.#open, plain ? raw : dataOf(raw));
+  }
+
+  #append(open: OpenElement, data: string): void {
+    if (this.limits.truncates === true) {
+      if (this.#depth === 2) this.#sizeBeforeChild = this.#size;
+      this.#size += byteLength(data, 0);
+      if (this.#size > this.limits.maxStanzaBytes) return this.#skipChild(0);
+    }
+    appendText(open, data);
   }
 
   protected section(raw: string): void {
     if (this.#open === undefined) throw malformed();
     if (!this.inside) throw new StreamFault('bad-format');
-    appendText(this.#open, sectionOf(raw));
+    if (this.#skipped === 0) this.#append(this.#open, sectionOf(raw));
   }
 
   protected declaration(raw: string): void {

@@ -1,5 +1,6 @@
 /** Writes elements as they go over a stream: what is read again is what was written. Spec: RFC 6120
- *  §11.1, §11.3; XML 1.0 §2.4, §2.11, §3.3.3. Not here: what the content namespace is (the framing). @module */
+ *  §11.1, §11.3; XML 1.0 §2.4, §2.11, §3.3.3. Not here: what the content namespace is (the framing), and the references
+ *  that replace named entities when an element is sent (machines/stanzas/entities.ts). @module */
 import type { Element } from 'ltx';
 import { flat } from './detached.ts';
 

@@ -14,7 +14,6 @@ export type HubCaller<Calls> = <Name extends keyof Calls & string>(
  *  @example
  *  interface Calls { length(text: string): number }
  *  const hub = createHub<string, string, Calls>({
- *    edition: '0.10',
  *    handlers: { length: (text) => String(text).length },
  *  });
  *  const romeo = createHubClient<string>({

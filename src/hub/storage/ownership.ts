@@ -7,7 +7,7 @@ import { HubError } from '../hub-api.ts';
 import type { HubOptions, HubRole, HubSnapshot } from '../hub-api.ts';
 import { report, systemClock } from '../platform.ts';
 import type { HubClock } from '../platform.ts';
-import { within } from '../work.ts';
+import { isDoneWithin } from '../../support/deadline.ts';
 import type { HubOwnership } from './capabilities.ts';
 import type { HubStore } from './contract.ts';
 import { snapshotOf } from './handover.ts';
@@ -75,7 +75,7 @@ export class Ownership {
 
   async stop(timeoutMs: number): Promise<HubSnapshot> {
     const end = this.#clock.now() + timeoutMs;
-    if (this.attempt !== undefined) await within(this.#clock, Math.max(timeoutMs, SILENCE_MS), this.attempt);
+    if (this.attempt !== undefined) await isDoneWithin(this.#clock, Math.max(timeoutMs, SILENCE_MS), this.attempt);
     // A claim whose answer has failed may have taken the store.
     if (this.role === 'standby') void this.#release();
     this.#retire();
@@ -89,7 +89,7 @@ export class Ownership {
     const released = this.#release();
     // A failure is reported already, and the time for waiting is over then.
     if (this.#isOwner && snapshot.unsaved === undefined)
-      await within(this.#clock, Math.max(leftMs(), SILENCE_MS), released);
+      await isDoneWithin(this.#clock, Math.max(leftMs(), SILENCE_MS), released);
     return snapshot;
   }
 

@@ -16,7 +16,7 @@ export class Share {
   #hasEnded = false;
 
   constructor(store: HubStore) {
-    const key = originalOf(store)?.store ?? store;
+    const key = originalOf(store);
     this.#sharers = byStore.get(key) ?? { count: 0 };
     this.#sharers.count += 1;
     this.#sharers.newest = this;

@@ -5,7 +5,7 @@ import { HubError } from '../hub-api.ts';
 import type { HubSnapshot, HubUnsaved } from '../hub-api.ts';
 import type { HubClock } from '../platform.ts';
 import type { Requests } from '../requests.ts';
-import { within } from '../work.ts';
+import { isDoneWithin } from '../../support/deadline.ts';
 import { referencesOf, storeReferenced } from './handover.ts';
 import type { Tenure } from './tenure.ts';
 import type { HandoverForm } from './wrappers.ts';
@@ -44,7 +44,7 @@ export async function shutDown(hub: Shutdown, timeoutMs: number, handOver?: Hand
   const begun = clock.now();
   const leftOf = (share: number): number => Math.max(0, begun + share * timeoutMs - clock.now());
   hub.outage.wake();
-  await within(clock, leftOf(hasDefaultStore ? 1 : REQUESTS_SHARE), hub.requests.drain());
+  await isDoneWithin(clock, leftOf(hasDefaultStore ? 1 : REQUESTS_SHARE), hub.requests.drain());
   hub.requests.abandon();
   const hasReferences = handOver?.form === 'references';
   const writingMs = hasDefaultStore ? Infinity : Math.max(leftOf(WRITES_SHARE), begun + SILENCE_MS - clock.now());
@@ -85,7 +85,7 @@ async function saveAndHalt(hub: Shutdown, timeoutMs: number, hasReferences: bool
   };
   const saving = save();
   let waitMs = timeoutMs;
-  while (!(await within(clock, waitMs, saving))) {
+  while (!(await isDoneWithin(clock, waitMs, saving))) {
     hub.refuseRequests();
     waitMs = tenure.answeredAt + SILENCE_MS - clock.now();
     if (waitMs <= 0) break;
@@ -98,7 +98,7 @@ async function succeeds(clock: HubClock, timeoutMs: number, call: () => Promise<
   const end = clock.now() + timeoutMs;
   for (;;) {
     try {
-      return await within(clock, Math.max(0, end - clock.now()), call());
+      return await isDoneWithin(clock, Math.max(0, end - clock.now()), call());
     } catch (error) {
       if (error instanceof HubError || clock.now() + RETRY_MS >= end) return false;
       await new Promise<void>((resolve) => clock.setTimeout(resolve, RETRY_MS));

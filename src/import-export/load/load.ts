@@ -4,8 +4,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { keyOf, occupantIdElement, occupantIdOf } from '../../core/modules/rooms/state/identifiers.ts';
 import type { ArchiveEntry } from '../../core/store/archive-operations.ts';
 import { isOldHistory, noteOldHistory, noteRoomDomain } from '../../core/store/imported.ts';
-import type { FullStore } from '../../core/store/operations.ts';
-import type { RoomRecord } from '../../core/store/store.ts';
+import type { RoomRecord, Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import type { Collector } from '../collect/collector.ts';
 import { Peaks } from '../settings.ts';
@@ -21,7 +20,7 @@ import { Writer } from './writer.ts';
 
 /** Where an import is written. */
 export interface Target {
-  readonly store: FullStore;
+  readonly store: Store;
   /** The server's secret, from which rooms derive the ids of their occupants. */
   readonly secret: string;
 }

@@ -46,7 +46,7 @@ function readPrivacyLists(source: Source): void {
   const { collector, tables } = source;
   const usernames = new Map<BareJid, Set<string>>();
   source.readOwned('ofprivacylist', 'privacy list', (account, { username = '' }) => {
-    usernames.set(account, (usernames.get(account) ?? new Set<string>()).add(username));
+    usernames.getOrInsertComputed(account, () => new Set()).add(username);
   });
   for (const [account, spellings] of usernames) {
     const query = new Element('query');

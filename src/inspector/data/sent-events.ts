@@ -18,8 +18,7 @@ export class SentEvents<Sender> {
   #count = 0;
 
   add(actor: object, event: object, sender: Sender): void {
-    const waiting = this.#mailboxes.get(actor) ?? [];
-    this.#mailboxes.set(actor, waiting);
+    const waiting = this.#mailboxes.getOrInsert(actor, []);
     this.#count += 1;
     if (waiting.push({ event, sender, order: this.#count }) > MOST_EVENTS) waiting.shift();
   }

@@ -21,6 +21,6 @@ export function wiresFrom(wiring: Wiring, from: string): ListedWire[] {
   );
 }
 
-/** The wires that a core follows. Those of `farewell` are the visit's again, for programs that join that machine. */
-export const coreWiresOf = (wiring: Wiring): ListedWire[] =>
-  Object.keys(wiring).flatMap((from) => (from === 'farewell' ? [] : wiresFrom(wiring, from)));
+/** The wires of all machines. */
+export const allWiresOf = (wiring: Wiring): ListedWire[] =>
+  Object.keys(wiring).flatMap((from) => wiresFrom(wiring, from));

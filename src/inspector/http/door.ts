@@ -1,9 +1,9 @@
 /** What the inspector answers to a request, by whosever HTTP server it came in, and to whom. Not here: the token and the
  *  rules of origin (gate.ts), what stands where (site.ts). @module */
-import type { IncomingMessage } from 'node:http';
-import type { Socket } from 'node:net';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { ServerResponse, STATUS_CODES } from '../../support/node-http.ts';
+import { STATUS_CODES } from '../../support/node-http.ts';
+import { isForWebSocket } from '../../support/upgrade.ts';
 import type { Feed } from './feed.ts';
 import { forwardingPage, isNear, isOfOneHost, isOwn, safeHeaders } from './gate.ts';
 import type { Gate } from './gate.ts';
@@ -97,25 +97,10 @@ export class Door {
 
   /** A WebSocket for a page, or for another inspector; that has no cookie, and gives the token. */
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
+    if (!isForWebSocket(request)) return false;
     if (this.#path !== '/' && !addressOf(request).startsWith(this.#path)) return false;
-    if (/\bwebsocket\b/i.test(request.headers.upgrade ?? '')) this.#join(request, socket, head);
-    else this.#answerOn(socket as Socket, request);
+    this.#join(request, socket, head);
     return true;
-  }
-
-  /** Who offers another protocol, such as HTTP/2, is answered as if nothing had been offered (RFC 9110 §7.8). */
-  #answerOn(socket: Socket, request: IncomingMessage): void {
-    const response = new ServerResponse(request);
-    response.shouldKeepAlive = false;
-    socket.on('error', () => socket.destroy());
-    response.once('finish', () => socket.end(() => socket.destroy()));
-    try {
-      response.assignSocket(socket);
-    } catch {
-      // The request is pipelined, and an earlier response has the socket.
-      return void socket.end(() => socket.destroy());
-    }
-    this.#let(request, response);
   }
 
   #join(request: IncomingMessage, socket: Duplex, head: Buffer): void {

@@ -5,6 +5,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createServer } from '../../support/node-http.ts';
+import { isForWebSocket } from '../../support/upgrade.ts';
 import { Gate } from './gate.ts';
 import { isLoopback } from './loopback.ts';
 
@@ -40,7 +41,8 @@ export async function openPort(
 ): Promise<Inspector> {
   if (!isLoopback(host))
     throw new Error(`The inspector is for this machine only, but ${host} is not a loopback address.`);
-  const server = createServer({ maxHeaderSize: 8_192, headersTimeout: 10_000, requestTimeout: 15_000 });
+  const limits = { maxHeaderSize: 8_192, headersTimeout: 10_000, requestTimeout: 15_000 };
+  const server = createServer({ ...limits, shouldUpgradeCallback: isForWebSocket });
   server.maxConnections = 64;
   const origin = await listenOn(server, { host, port });
   const inspector = make();

@@ -3,7 +3,7 @@
  *  machine keeps in its context is not among it. Not here: who gets them (stately.ts). @module */
 import { catalogue } from '../../../machines/catalogue.ts';
 import { wires } from '../../../machines/wires.ts';
-import { coreWiresOf } from '../data/wiring.ts';
+import { allWiresOf } from '../data/wiring.ts';
 import { isFinal, stateValue } from '../data/sheets.ts';
 import type { Subject, TransitionEntry } from '../record/subject.ts';
 
@@ -52,7 +52,7 @@ export function snapshotMessage(actor: Actor, event: { readonly type: string }, 
  *  nobody else has. */
 export const orderedBy = (event: object): string | undefined => wired.get(event);
 
-const wired: ReadonlyMap<object, string> = new Map(coreWiresOf(wires).map(({ from, event }) => [event, from]));
+const wired: ReadonlyMap<object, string> = new Map(allWiresOf(wires).map(({ from, event }) => [event, from]));
 
 const common = ({ rootId }: Actor, at: number): { rootId: string; id: null; createdAt: string; _version: string } => ({ rootId, id: null, createdAt: String(at), _version: '0.7.2' });
 

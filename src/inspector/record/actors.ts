@@ -157,8 +157,11 @@ export class Actors implements Source {
   /** Actions come before the microstep that ordered them, and the snapshot when all is done. */
   #note(event: Exclude<InspectionEvent, { type: '@xstate.actor' }>): void {
     const actor = event.actorRef as Inner;
-    const running = this.#running.get(actor) ?? { path: pathOf(actor.getSnapshot()), effects: [], transitions: [] };
-    this.#running.set(actor, running);
+    const running = this.#running.getOrInsertComputed(actor, () => ({
+      path: pathOf(actor.getSnapshot()),
+      effects: [],
+      transitions: [],
+    }));
     if (event.type === '@xstate.event') this.#sent.add(actor, event.event, event.sourceRef as Inner | undefined);
     // Of a step that fails there is no word: what has come of the event is looked at when all of it is over.
     if (event.type === '@xstate.event') return queueMicrotask(() => harmless(() => this.#noteFailure(actor, event.event)));

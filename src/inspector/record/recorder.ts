@@ -42,7 +42,7 @@ export interface RecorderLimits extends RollLimits, FateLimits, PaceLimits {
 /** Some 30 MB at the most, with entries of the usual size.
  *  @example
  *  const limits = { ...recorderLimits, total: 10_000 };
- *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10' } as const;
+ *  const config = { domain: 'capulet.lit', ...defaultConfig } as const;
  *  const recorder = new Recorder(createCore(config, standardFeatures), { keepBodies: false }, limits);
  *  recorder.isLooking; // false */
 export const recorderLimits: RecorderLimits = { subjects: 20_000, ended: 500, entries: 200, total: 50_000, fates: 1_000, stanza: 4_000, id: 200, entriesAtOnce: 200, fatesAtOnce: 1_000, stretchMs: 250 };
@@ -52,7 +52,7 @@ const inboxShare = 5_000;
 
 /** Makes a core that can be looked at.
  *  @example
- *  const config = { domain: 'capulet.lit', ...defaultConfig, edition: '0.10' } as const;
+ *  const config = { domain: 'capulet.lit', ...defaultConfig } as const;
  *  const recorder = new Recorder(createCore(config, standardFeatures), { keepBodies: false });
  *  // Whoever drives the core drives this one instead.
  *  recorder.core.step({ type: 'server.stopping' }, Date.now());
@@ -123,7 +123,7 @@ export class Recorder {
       },
       order: (order, at) => {
         this.#at = at;
-        return this.#leave === undefined ? core.order?.(order, at) ?? [] : this.#step(order, at);
+        return this.#leave === undefined ? core.order(order, at) : this.#step(order, at);
       },
     });
     core.observe({
@@ -216,7 +216,7 @@ export class Recorder {
     this.waiting = waiting;
     this.waitingFor = waitingFor;
     this.#safely(() => {
-      if (this.messages.refresh(this.#inner.waitingMessages?.() ?? [], this.#at)) this.version += 1;
+      if (this.messages.refresh(this.#inner.waitingMessages(), this.#at)) this.version += 1;
     });
     if (waiting.size !== before.size || [...waiting].some(([subject, number]) => before.get(subject) !== number)) this.version += 1;
   }

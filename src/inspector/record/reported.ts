@@ -220,8 +220,7 @@ export class Reported implements Source {
     program.actors.set(sessionId, actor);
     program.senders.meet(sessionId, actor);
     if (parent !== undefined) {
-      const siblings = program.newChildren.get(String(said.parentId)) ?? [];
-      program.newChildren.set(String(said.parentId), siblings);
+      const siblings = program.newChildren.getOrInsert(String(said.parentId), []);
       siblings.push(sessionId);
     }
     return actor;

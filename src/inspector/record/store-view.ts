@@ -1,8 +1,8 @@
 /** What the store has now, for the inspector's pages. It is read only while a page is open, a few accounts at a time.
  *  Not here: the comparison (stored-account.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { readAccountPage, type AccountPage } from '../../core/store/account-pages.ts';
-import type { Store } from '../../core/store/store.ts';
+import { readAccountPage } from '../../core/store/account-pages.ts';
+import type { AccountPage, Store } from '../../core/store/store.ts';
 import type { Fates } from './fates.ts';
 import { clippedName, preparedBareOf, type FateEntry, type MessageEntry, type StoredState } from './message-entry.ts';
 import { compare, readStoredAccount, type StoreConfig, type StoredAccount } from './stored-account.ts';

@@ -41,9 +41,9 @@ export class Cast {
 
   /** Makes sure that an account is there, and gives its name. */
   account({ bare, local = '' }: Jid): string {
-    const name = this.#accounts.get(bare) ?? (plain.test(local) ? local : `person${this.#accounts.size + 1}`);
-    this.#accounts.set(bare, name);
-    return name;
+    return this.#accounts.getOrInsertComputed(bare, () =>
+      plain.test(local) ? local : `person${this.#accounts.size + 1}`,
+    );
   }
 
   /** A client that has connected. */

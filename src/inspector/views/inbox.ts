@@ -21,8 +21,7 @@ export function inboxesOf(core: Core, longestId = Infinity): ReadonlyMap<string,
     // A core lists its inboxes first, and the other machines are many.
     if (!isInboxPlace(place)) break;
     const { account, size, undelivered, message, state } = place;
-    const inbox = inboxes.get(account) ?? { account, size, undelivered, messages: [] };
-    inboxes.set(account, inbox);
+    const inbox = inboxes.getOrInsertComputed(account, () => ({ account, size, undelivered, messages: [] }));
     inbox.messages.push({ ...message, id: message.id?.slice(0, longestId), state: String(state) });
   }
   return inboxes;

@@ -56,10 +56,9 @@ const reasons: Table<FateReason, string> = {
   ],
   'to-room': (_, to) => ['', `The room ${bareOf(to)} has accepted it. Each copy has its own fate.`, 'XEP-0045 §7.4'],
   'to-service': ({ domain }) => ['', `It was handed to the service ${domain}.`, 'RFC 6120 §10'],
-  'to-server': ({ domain, isAcknowledged }) => [
+  'to-server': ({ domain }) => [
     '',
-    `${isAcknowledged ? `${domain} has acknowledged it` : `It was written to ${domain}, which acknowledges nothing`}.`
-      + ' Only that server knows whether a client got it.',
+    `${domain} has acknowledged it. Only that server knows whether a client got it.`,
     'RFC 6120 §10.4',
   ],
   'malformed-address': () => ['malformed address', 'An address of it is not a valid JID.', 'RFC 6120 §8.3.3.8'],
@@ -158,12 +157,12 @@ const reasons: Table<FateReason, string> = {
   ],
   'link-queue-full': ({ domain, limit }) => [
     'queue of the link is full',
-    `As many stanzas wait for the link to ${domain} as the key s2s.queueLimit allows: ${limit}.`,
+    `As much waits for the link to ${domain} as the key s2s.queueLimit or s2s.unacknowledgedLimit allows: ${limit}.`,
     '',
   ],
   'link-failed': ({ domain, cause }) => [
-    cause === undefined ? 'other server is unreachable' : `no link: ${cause.code.replaceAll('-', ' ')}`,
-    cause === undefined ? `No link to ${domain}.` : linkFailureText(domain, cause) + (linkKeys[cause.code] ?? ''),
+    `no link: ${cause.code.replaceAll('-', ' ')}`,
+    linkFailureText(domain, cause) + (linkKeys[cause.code] ?? ''),
     'RFC 6120 §10.4.3',
   ],
   'link-lost': ({ domain }) => [

@@ -30,7 +30,7 @@ export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   presence: 'green', 'directed-presence': 'green',
   subscription: 'purple', roster: 'purple',
   route: 'violet', delivery: 'violet', inbox: 'violet', receiver: 'violet', login: 'violet',
-  room: 'sky', occupant: 'sky', residence: 'sky', subscriber: 'sky', visit: 'sky', farewell: 'sky',
+  room: 'sky', occupant: 'sky', residence: 'sky', subscriber: 'sky', visit: 'sky',
   iq: 'grey', home: 'grey', shutdown: 'grey',
 };
 

@@ -1,7 +1,7 @@
 /** What happens to a user with three devices and a store, in words. An action becomes the event of `stepAccount` that
  *  it is in the present state, so any list of actions is a history. Not here: the vectors (account.ts). @module */
 import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from '../../../machines/account/api.ts';
-import { includes, prefix } from '../../../machines/messages/ranges.ts';
+import { includes } from '../../../machines/messages/ranges.ts';
 
 type Request = Extract<AccountEffect<string>, { request: number }>;
 
@@ -127,9 +127,6 @@ export const actions = new Map<string, EventOf>([
   ['server restarts', () => ({ type: 'server.restarted' })],
 ]) as ReadonlyMap<Action, EventOf>;
 
-const isNamed = ({ upTo, ranges }: Extract<Request, { upTo: number }>, { sequence }: AccountStoredMessage): boolean =>
-  includes(ranges ?? prefix(upTo), sequence);
-
 /** The store after it has carried out its oldest request. */
 function storeAfter({ requests: [request], stored, sequence }: World): Pick<World, 'stored' | 'sequence'> {
   switch (request?.type) {
@@ -138,10 +135,12 @@ function storeAfter({ requests: [request], stored, sequence }: World): Pick<Worl
       return { stored: [...stored, { sequence: sequence + 1, message, ...(had && { had }) }], sequence: sequence + 1 };
     }
     case 'delete':
-      return { stored: stored.filter((each) => !isNamed(request, each)), sequence };
+      return { stored: stored.filter((each) => !includes(request.ranges, each.sequence)), sequence };
     case 'setAside': {
       const marked = (each: AccountStoredMessage<string>) =>
-        !isNamed(request, each) ? each : { ...each, had: [...new Set([...(each.had ?? []), request.resource])] };
+        includes(request.ranges, each.sequence)
+          ? { ...each, had: [...new Set([...(each.had ?? []), request.resource])] }
+          : each;
       return { stored: stored.map(marked), sequence };
     }
     default:

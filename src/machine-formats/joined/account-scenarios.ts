@@ -5,6 +5,8 @@ import type { Action } from './account-actions.ts';
 const answer = 'store answers';
 const stored = (count: number): Action[] => Array.from({ length: count }, (): Action[] => ['chat', answer]).flat();
 
+const chats = (count: number): Action[] => Array.from({ length: count }, () => 'chat');
+
 /** An available device that acknowledges. */
 const online = (device: 'phone' | 'desk'): Action[] => [
   `${device} binds`,
@@ -25,7 +27,7 @@ const seen: Action[] = [
   'chat',
 ];
 
-export const scenarios: Readonly<Record<string, readonly Action[]>> = {
+const basicScenarios: Readonly<Record<string, readonly Action[]>> = {
   'nobody is there': ['chat', answer, 'chat', 'store fails', 'chat state', 'headline', 'groupchat', 'normal to desk'],
   'stored messages come page by page': [
     ...stored(3),
@@ -60,7 +62,7 @@ export const scenarios: Readonly<Record<string, readonly Action[]>> = {
   'a device resumes': [...phoneOnline, 'chat', 'chat', 'phone is lost', 'phone resumes', 'phone acks all but one'],
   'a device does not resume': [...phoneOnline, 'chat', 'phone is lost', 'resumptionTimeout ends', answer],
   'a new device gets what is not received': [...phoneOnline, 'chat', 'desk binds', 'desk is preferred'],
-  'too much waits for a device': [...phoneOnline, 'chat', 'chat', 'chat', 'chat', 'chat'],
+  'too much waits for a device': [...phoneOnline, ...chats(10)],
   'a seen message is set aside': [...seen, 'phone acks', 'desk acks', answer],
   'a seen message loses its other copies': [...seen, 'phone closes', 'desk closes', answer],
   'a seen message is received by an available device': [...seen, 'phone is available', 'phone acks'],
@@ -92,8 +94,8 @@ const postponed: Action[] = [...stored(1), 'phone binds', 'phone asks', 'phone a
 const visit = (device: 'phone' | 'desk'): Action[] => [`${device} binds`, 'offlineWait ends', answer, answer];
 const kept: Action[] = [...stored(1), ...visit('phone'), 'phone closes', ...stored(1)];
 
-/** Those that need `storeRanges` or `request.received`. */
-export const rangeScenarios: Readonly<Record<string, readonly Action[]>> = {
+/** Those about messages that are set aside, and about the wait for stored ones. */
+const asideScenarios: Readonly<Record<string, readonly Action[]>> = {
   'a new name passes over what is kept, until it is available': [...kept, ...visit('desk'), 'desk is available'],
   'a name goes on behind what it has had': [...kept, ...visit('desk'), 'desk closes', ...visit('phone')],
   'a part of a page is acknowledged': [...stored(2), ...phoneOnline, 'phone acks all but one', 'phone closes'],
@@ -136,7 +138,7 @@ const besideDesk: Action[] = [
 const duringLogin = ['sends <session/>', 'sends an element', 'is available', 'enables acks', 'is lost'] as const;
 
 /** Those with a binding by iq: each stage of a login, and each way out of it. */
-export const loginScenarios: Readonly<Record<string, readonly Action[]>> = Object.fromEntries([
+const loginScenarios: Readonly<Record<string, readonly Action[]>> = Object.fromEntries([
   ...loginStages.flatMap(([stage, before, own]) =>
     [own, ...duringLogin.map((each): Action => `phone ${each}`)].map((next) => [
       `${stage}: ${next}`,
@@ -156,8 +158,85 @@ export const loginScenarios: Readonly<Record<string, readonly Action[]>> = Objec
 const unacknowledged: Action[] = [...stored(3), ...phoneOnline, 'chat', 'phone reads'];
 
 /** Those in which a client has read a page without acknowledging it. */
-export const readScenarios: Readonly<Record<string, readonly Action[]>> = {
+const readScenarios: Readonly<Record<string, readonly Action[]>> = {
   'the next page follows, and nothing is deleted': [...unacknowledged, answer, 'phone reads', 'phone closes'],
   'the receipt comes while the next page is read': [...unacknowledged, 'phone acks', answer, answer],
   'one receipt covers both pages': [...unacknowledged, answer, 'phone acks'],
+};
+
+const acking: Action[] = ['phone binds', 'phone enables acks'];
+const full: Action[] = [...acking, 'chat', answer, ...chats(3)];
+const behindDesk: Action[] = [
+  'desk binds',
+  'phone binds',
+  'desk is available',
+  answer,
+  'desk enables acks',
+  ...chats(3),
+  'phone enables acks',
+  'chat',
+];
+const optingOut: Action[] = ['chat', 'phone opts out', 'chat'];
+
+/** Those in which the window of four messages fills, in each state of the delivery. */
+const windowScenarios: Readonly<Record<string, readonly Action[]>> = {
+  'a full window is read': [...full, 'phone reads'],
+  'a full window is acknowledged': [...full, 'phone acks', 'chat'],
+  'a client with a full window leaves': [...full, 'phone closes'],
+  'the window fills during the wait': [...behindDesk, 'desk is unavailable'],
+  'the window fills during a longer wait': [...behindDesk, 'phone asks', 'desk is unavailable'],
+  'the window is still full after the last page': [
+    ...stored(2),
+    ...acking,
+    ...optingOut,
+    'phone is unavailable',
+    answer,
+    answer,
+    answer,
+    answer,
+  ],
+  'the window opens while a page is read': [
+    ...stored(2),
+    ...acking,
+    ...chats(3),
+    'desk binds',
+    'chat',
+    answer,
+    answer,
+    'chat',
+    'phone acks all but one',
+    'phone acks',
+  ],
+  'the window is full while a page awaits its receipt': [
+    ...stored(2),
+    ...acking,
+    ...stored(1),
+    'phone is available',
+    ...optingOut,
+    'chat',
+    answer,
+    answer,
+    'phone is available',
+    answer,
+    answer,
+    answer,
+  ],
+  'a window opens with nothing stored': [
+    ...stored(1),
+    'phone binds',
+    'headline',
+    'chat',
+    'phone enables acks',
+    answer,
+    'chat',
+    'phone acks',
+  ],
+};
+
+export const scenarios = {
+  ...basicScenarios,
+  ...asideScenarios,
+  ...loginScenarios,
+  ...readScenarios,
+  ...windowScenarios,
 };

@@ -1,5 +1,5 @@
 /** The files of the export that concern several machines together, by format and name. @module */
-import { accountVectors, loginVectors, readVectors } from './account.ts';
+import { accountVectors } from './account.ts';
 import { compositionOf } from './composition.ts';
 import { recipientVectors } from './recipients.ts';
 import { resourceVectors } from './resource.ts';
@@ -9,9 +9,6 @@ export const joinedFiles: Readonly<Partial<Record<string, Readonly<Record<string
   golden: {
     'resource.golden.jsonl': resourceVectors,
     'recipients.golden.jsonl': recipientVectors,
-    'account.golden.jsonl': () => accountVectors(),
-    'account-ranges.golden.jsonl': () => accountVectors(true),
-    'account-logins.golden.jsonl': loginVectors,
-    'account-read.golden.jsonl': readVectors,
+    'account.golden.jsonl': accountVectors,
   },
 };

@@ -5,7 +5,6 @@ import { routeMachine } from '../../../machines/route.ts';
 import { fixedTimers } from '../../../machines/resource/timers.ts';
 import { hasTag, pathOf } from '../../../machines/engine/states.ts';
 import type { ResourceEffect, ResourceEvent, ResourceState } from '../../../machines/resource/api.ts';
-import { visitsOf } from '../../../machines/resource/saved.ts';
 import type { AnyPlainState } from '../../../machines/resource/saved.ts';
 import { MOST_ANSWERED, entries } from '../../../machines/resource/rules.ts';
 import { initialResource, stepResource, takeEvent } from '../../../machines/resource/step.ts';
@@ -71,8 +70,8 @@ export const resourceInputs = [...ofPresence, ...inRoom('garden'), ...inRoom('ha
 const scopeOf = (inputs: readonly ResourceInput[], most: number): Scope<ResourceState, ResourceInput> => ({
   inputs: () => inputs,
   keyOf(state) {
-    const counts = visitsOf(state).map(({ visit: { context } }) => context.visits + context.former + context.requests);
-    return counts.some((count) => count > most) ? undefined : JSON.stringify({ ...state, rooms: undefined });
+    const counts = state.visits.map(({ visit: { context } }) => context.visits + context.former + context.requests);
+    return counts.some((count) => count > most) ? undefined : JSON.stringify(state);
   },
 });
 
@@ -91,7 +90,7 @@ export function resourceSystem(): System<ResourceState, ResourceInput> {
     step(before, input) {
       if (input === 'rebind') {
         if (!hasTag(routeMachine, before.route, 'closed')) return undefined;
-        return { state: initialResource(before), marks: visitsOf(before).map(({ visit }) => pathOf(visit.value)) };
+        return { state: initialResource(before), marks: before.visits.map(({ visit }) => pathOf(visit.value)) };
       }
       const { state, taken } = takeEvent(before, input);
       const branches = taken.map(({ machine, event, before: { value, context } }) =>
@@ -105,12 +104,12 @@ export function resourceSystem(): System<ResourceState, ResourceInput> {
 
 const shownMachine = ({ value, context }: AnyPlainState): object => ({ state: pathOf(value), context });
 
-/** A state without what only earlier releases need, and with the names that the tables have. */
+/** A state with the names that the tables have. */
 const shown = (state: ResourceState): Readonly<Record<string, unknown>> => ({
   session: shownMachine(state.session),
   presence: shownMachine(state.presence),
   route: shownMachine(state.route),
-  rooms: visitsOf(state).map(({ room, directed, visit }) => ({
+  rooms: state.visits.map(({ room, directed, visit }) => ({
     room,
     directed: shownMachine(directed),
     visit: shownMachine(visit),

@@ -3,6 +3,7 @@
  *  Spec: DESIGN D21. Not here: the inputs (inputs.ts). @module */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import type * as t from '@babel/types';
+import type { Property, RunDetails } from 'fast-check';
 import { and } from 'xstate';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { pathOf } from '../../../machines/engine/states.ts';
@@ -89,17 +90,25 @@ function compareCell(cell: Cell, all: MachineExpressions, first: Input): void {
   }
 }
 
+/** The callers of `checkMachines` can't await. fast-check has run a synchronous property before `assert` returns. */
+function detailsOf<Values>(property: Property<Values>): RunDetails<Values> {
+  let details: RunDetails<Values> | undefined;
+  const observer = () => ({ onAllRunsComplete: (given: RunDetails<Values>) => void (details = given) });
+  void fastCheck().assert(property, { ...sampling, plugins: [observer], noDefaultPlugins: true });
+  if (details === undefined) throw new Error('fast-check has not run a synchronous property at once.');
+  return details;
+}
+
 /** @param entry a machine without other violations
  *  @param program the syntax tree of its file, whose types tell which fields an event must have */
 export function* differencesOf(entry: CatalogueEntry, all: MachineExpressions, program: t.Node): Generator<Violation> {
-  const fc = fastCheck();
   const inputs = inputsOf(entry, all, declaredFields(program));
   for (const cell of cellsOf(entry.step.machine)) {
     const hasCode = ({ definition, actions }: WrittenTransition): boolean =>
       definition.guard !== undefined || actions.some((each) => computationOf(cell, all, each));
     if (!cell.branches.some(hasCode)) continue;
-    const agrees = fc.property(inputs(cell), (input) => compareCell(cell, all, input));
-    const { failed, errorInstance } = fc.check(agrees, sampling);
+    const agrees = fastCheck().property(inputs(cell), (input) => compareCell(cell, all, input));
+    const { failed, errorInstance } = detailsOf(agrees);
     if (errorInstance instanceof Difference) yield [errorInstance.path, errorInstance.message];
     else if (failed) throw errorInstance;
   }

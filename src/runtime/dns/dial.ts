@@ -3,6 +3,7 @@
 import { connect, isIP } from 'node:net';
 import type { Socket } from 'node:net';
 import type { ConnectCause } from '../../core/input.ts';
+import { isDoneWithin } from '../../support/deadline.ts';
 import type { Endpoint } from './endpoint.ts';
 
 /** What dialling needs. */
@@ -84,28 +85,27 @@ async function prepared<T>(socket: Socket, prepare: (socket: Socket) => Promise<
   }
 }
 
-function reach({ host, port, timeoutMs, signal }: { readonly host: string; readonly port: number; readonly timeoutMs: number; readonly signal: AbortSignal }): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveDelayMs, allowHalfOpen: true });
-    const give = (reason: unknown): void => void socket.destroy(reason instanceof Error ? reason : undefined);
-    const abort = (): void => give(signal.reason);
-    const deadline = setTimeout(() => give(new Error('no answer')), timeoutMs);
-    const settle = (): void => {
-      clearTimeout(deadline);
-      signal.removeEventListener('abort', abort);
-      socket.off('close', refused).off('connect', connected);
-    };
-    let reason: unknown;
-    const refused = (): void => {
-      settle();
-      reject(reason instanceof Error ? reason : new Error('no connection'));
-    };
-    const connected = (): void => {
-      settle();
-      resolve(socket);
-    };
-    signal.addEventListener('abort', abort, { once: true });
+interface Reach {
+  readonly host: string;
+  readonly port: number;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+async function reach({ host, port, timeoutMs, signal }: Reach): Promise<Socket> {
+  const options = { noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveDelayMs, allowHalfOpen: true };
+  const socket = connect({ host, port, ...options });
+  const abort = (): void => void socket.destroy(signal.reason instanceof Error ? signal.reason : undefined);
+  const connecting = new Promise<Socket>((resolve, reject) => {
+    let reason = new Error('no connection');
     socket.on('error', (error) => void (reason = error));
-    socket.once('close', refused).once('connect', connected);
+    socket.once('close', () => reject(reason)).once('connect', () => resolve(socket));
   });
+  signal.addEventListener('abort', abort, { once: true });
+  try {
+    if (!(await isDoneWithin(globalThis, timeoutMs, connecting))) socket.destroy(new Error('no answer'));
+    return await connecting;
+  } finally {
+    signal.removeEventListener('abort', abort);
+  }
 }

@@ -30,10 +30,8 @@ export class FairQueue {
    *  @throws (rejects) what the task rejects with. */
   run<T>(network: string, wanted: () => boolean, task: () => Promise<T>): Promise<T | undefined> {
     return new Promise((resolve, reject) => {
-      const jobs = this.#byNetwork.get(network);
       const job: Job = { wanted, drop: () => resolve(undefined), begin: () => settle(task, resolve, reject) };
-      if (jobs === undefined) this.#byNetwork.set(network, [job]);
-      else jobs.push(job);
+      this.#byNetwork.getOrInsert(network, []).push(job);
       this.#fill();
     });
   }

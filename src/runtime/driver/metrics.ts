@@ -69,7 +69,7 @@ type Counter = keyof typeof counters;
 
 /** Counts what a server does, from its making on. Hand it to {@link startServer}, and ask it as often as you like.
  *  @example
- *  const core = createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10' }, standardFeatures);
+ *  const core = createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures);
  *  const metrics = new Metrics(core);
  *  metrics.text().includes('waystate_resources 0'); // true
  *  metrics.values().find(({ name }) => name === 'waystate_streams')?.samples; // [{ labels: {}, value: 0 }]

@@ -17,14 +17,11 @@ export class Removals {
   /** @returns false when there was no such account
    *  @throws (rejects) when the store fails, or the server stops before it is done */
   remove(account: BareJid): Promise<boolean> {
-    const { order, observe } = this.#core;
-    if (order === undefined || observe === undefined)
-      return Promise.reject(new Error("this core can't remove accounts"));
     return new Promise((resolve, reject) => {
-      const leave = this.#core.observe?.({
+      const leave = this.#core.observe({
         onRemoval: (removal) => {
           if (removal.account !== account) return;
-          leave?.();
+          leave();
           this.#waiting.delete(reject);
           if (removal.outcome === 'failed')
             reject(new Error(`the store has failed; the account ${account} has not been removed`));

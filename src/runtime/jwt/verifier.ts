@@ -101,8 +101,8 @@ export class JwtVerifier implements BearerVerifier {
 
   onRevoked({ signer }: BearerProof): OnRevoked {
     return (listener) => {
-      const listeners = this.#logins.get(signer) ?? new Set();
-      this.#logins.set(signer, listeners.add(listener));
+      const listeners = this.#logins.getOrInsertComputed(signer, () => new Set());
+      listeners.add(listener);
       return () => void listeners.delete(listener);
     };
   }

@@ -8,7 +8,7 @@ const items = /(?<=^|\()([\w.;-]+)[^)]*/g;
 /** A name or an OID, and its options (RFC 4512 §2.5). */
 const attributeDescription = /^(?:\d+(?:\.\d+)+|[\w-]+)(?:;[\w-]+)*$/;
 
-/** @throws Error when the filter is malformed */
+/** @throws Error when the filter is malformed, or has bytes that are not UTF-8 in anything but an equality */
 export function parseFilter(text: string): Filter {
   for (const [item, attribute = ''] of text.matchAll(items))
     if (!attributeDescription.test(attribute)) throw new Error(`Invalid attribute name: ${item}`);
@@ -19,13 +19,13 @@ export function parseFilter(text: string): Filter {
   try {
     return decoded(FilterParser.parseString(latin1));
   } catch (error) {
-    throw new Error(textOf((error as Error).message), { cause: error });
+    throw new Error(bytesOf((error as Error).message).toString(), { cause: error });
   }
 }
 
 function decoded(filter: Filter): Filter {
-  if (filter instanceof EqualityFilter) return equalityOf(filter.attribute, String(filter.value));
-  if (filter instanceof AndFilter || filter instanceof OrFilter) filter.filters = filter.filters.map(decoded);
+  if (filter instanceof EqualityFilter) filter.value = bytesOf(String(filter.value));
+  else if (filter instanceof AndFilter || filter instanceof OrFilter) filter.filters = filter.filters.map(decoded);
   else if (filter instanceof NotFilter) filter.filter = decoded(filter.filter);
   else if (filter instanceof SubstringFilter) {
     filter.initial = textOf(filter.initial);
@@ -35,18 +35,10 @@ function decoded(filter: Filter): Filter {
   return filter;
 }
 
-/** Bytes that are not UTF-8 are a binary value, or text in Latin-1. Only the directory knows which the attribute has,
- *  so it is asked for both. ldapts can send such bytes only in an equality. */
-function equalityOf(attribute: string, latin1: string): Filter {
-  const bytes = Buffer.from(latin1, 'latin1');
-  const exact = new EqualityFilter({ attribute, value: bytes });
-  if (isUtf8(bytes) || /\p{Control}/u.test(textOf(latin1))) return exact;
-  return new OrFilter({ filters: [exact, new EqualityFilter({ attribute, value: textOf(latin1) })] });
-}
+const bytesOf = (latin1: string): Buffer => Buffer.from(latin1, 'latin1');
 
-/** Reads bytes as UTF-8, and those that are none as Latin-1, in which filters of 0.3.0 have their escapes. */
-const textOf = (latin1: string): string =>
-  latin1.replace(/[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/g, (sequence) => {
-    const bytes = Buffer.from(sequence, 'latin1');
-    return isUtf8(bytes) ? bytes.toString() : sequence;
-  });
+/** ldapts can send a binary value only in an equality. */
+function textOf(latin1: string): string {
+  if (!isUtf8(bytesOf(latin1))) throw new Error('An escape is not UTF-8. Write the letter itself.');
+  return bytesOf(latin1).toString();
+}

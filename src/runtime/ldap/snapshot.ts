@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { NodeStore } from '../../core/store/node-operations.ts';
+import type { Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import type { Listing } from './listing.ts';
 
@@ -57,7 +57,7 @@ const sorted = <T>(map: ReadonlyMap<string, T>): [string, T][] =>
 /** Stores a snapshot, unless it is the one with the id `known`.
  *  @returns whether it has been written */
 export async function writeSnapshot(
-  store: NodeStore,
+  store: Store,
   domain: string,
   snapshot: Snapshot,
   known: string | undefined,
@@ -74,7 +74,7 @@ export async function writeSnapshot(
 
 /** Reads the stored snapshot; undefined if there is none, or it is the one with the id `known`. */
 export async function readSnapshot(
-  store: NodeStore,
+  store: Store,
   domain: string,
   known: string | undefined,
 ): Promise<StoredSnapshot | undefined> {

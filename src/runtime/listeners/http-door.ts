@@ -10,6 +10,7 @@ import { domainToASCII } from 'node:url';
 import { escapeXML } from 'ltx';
 import { WebSocketServer } from 'ws';
 import { STATUS_CODES } from '../../support/node-http.ts';
+import { isForWebSocket } from '../../support/upgrade.ts';
 import type { BoshEndpoint } from '../bosh/endpoint.ts';
 import { boshPath, isBoshPath, screen } from '../bosh/http.ts';
 import { channelBindings } from '../tls/channel-binding.ts';
@@ -20,7 +21,6 @@ import type { FileRoutes } from '../files/common-path.ts';
 import type { FileHandler } from '../files/handler.ts';
 import { certificateOf } from '../tls/tls.ts';
 import { WebSocketConnection } from '../connection/websocket.ts';
-import { declineUpgrade } from './declined-upgrade.ts';
 import { TrustedProxies } from './proxies.ts';
 
 /** Where WebSockets are, and who may open one.
@@ -139,16 +139,10 @@ export class HttpDoor {
     return true;
   }
 
-  /** Makes a stream of a WebSocket, or refuses it. An offer of another protocol, such as HTTP/2, is none to a server that doesn't
-   *  speak it: the request is answered as any other (RFC 9110 §7.8).
-   *  @returns false, with nothing done, when it is under another path */
+  /** Makes a stream of a WebSocket, or refuses it.
+   *  @returns false, with nothing done, when it is under another path or offers another protocol */
   upgrade(request: IncomingMessage, duplex: Duplex, head: Buffer): boolean {
-    if (!isForWebSocket(request)) {
-      if (!this.#takes(request)) return false;
-      declineUpgrade(request, duplex, head, (...given) => this.answer(...given));
-      return true;
-    }
-    if (pathOf(request) !== (this.#options.webSocket.path ?? defaultPath)) return false;
+    if (!isWebSocketAt(this.#options.webSocket.path ?? defaultPath, request)) return false;
     // A handshake has no body. Until one has come, Node hands out a stream that is no socket.
     if (duplex !== request.socket && hasBody(request)) {
       refuse(duplex, 400);
@@ -269,7 +263,8 @@ function documentOf(path: string, links: readonly Link[]): { readonly type: stri
   }
 }
 
-const isForWebSocket = ({ headers: { upgrade = '' } }: IncomingMessage): boolean => /(^|,)\s*websocket\s*(,|$)/i.test(upgrade);
+export const isWebSocketAt = (path: string, request: IncomingMessage): boolean =>
+  isForWebSocket(request) && pathOf(request) === path;
 
 const hasBody = ({ headers }: IncomingMessage): boolean =>
   Number(headers['content-length']) > 0 || headers['transfer-encoding'] !== undefined;

@@ -66,9 +66,7 @@ export class Site {
   /** The same object for all connections of a kind. */
   surroundings(peer: PeerKind, loopback: boolean): TcpSurroundings {
     const key = `${peer} ${loopback}`;
-    const made = this.#made.get(key) ?? this.#make(peer, loopback);
-    this.#made.set(key, made);
-    return made;
+    return this.#made.getOrInsertComputed(key, () => this.#make(peer, loopback));
   }
 
   #make(peer: PeerKind, loopback: boolean): TcpSurroundings {

@@ -1,6 +1,6 @@
 /** Which keys the accounts of a domain have. That decides which SCRAM mechanisms are offered, and what the keys of an
  *  unknown name look like (decoys.ts). @module */
-import { isLocked, surveyKeys } from '../../core/store/keys.ts';
+import { isLocked } from '../../core/store/keys.ts';
 import type { KeyGroup } from '../../core/store/keys.ts';
 import type { Store } from '../../core/store/store.ts';
 
@@ -67,6 +67,7 @@ export class KeyMix {
   }
 
   async #survey(domain: string): Promise<readonly KeyGroup[]> {
-    return ((await surveyKeys(this.#options.store, domain)) ?? []).filter((group) => !isLocked(group));
+    const groups = await this.#options.store.perform({ op: 'credentials.survey', domain });
+    return groups.filter((group) => !isLocked(group));
   }
 }

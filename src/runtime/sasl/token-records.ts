@@ -36,7 +36,7 @@ export const fingerprintOf = (storedKey: string): string =>
   encodeBase64(H('sha256', Buffer.from(storedKey)).subarray(0, 12));
 
 /** The fingerprint after a login with a bearer token: it changes with the password, but equals that of no password. So
- *  a release that ignores `bearer` refuses the token, and doesn't take it for an unlimited one. */
+ *  a reader that ignores `bearer` refuses the token, and doesn't take it for an unlimited one. */
 export const bearerFingerprintOf = (credentials: Credentials | null): string =>
   fingerprintOf(`bearer ${Object.values(keysIn(credentials))[0]?.storedKey ?? ''}`);
 

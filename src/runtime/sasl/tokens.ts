@@ -53,9 +53,7 @@ const queues = new WeakMap<Store, AccountQueue>();
 
 /** The one queue for the tokens of a store: a renewal must not write back a token that was revoked meanwhile. */
 function queueOf(store: Store): AccountQueue {
-  const queue = queues.get(store) ?? new AccountQueue(store);
-  queues.set(store, queue);
-  return queue;
+  return queues.getOrInsertComputed(store, () => new AccountQueue(store));
 }
 
 /** The devices of an account whose tokens are of its present password, expired ones included. */

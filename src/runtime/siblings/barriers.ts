@@ -34,8 +34,10 @@ export class Barriers {
   }
 
   #named(name: string): Barrier {
-    const barrier = this.#barriers.get(name) ?? { arrived: new Set<string>(), passed: Promise.withResolvers<void>() };
-    this.#barriers.set(name, barrier);
+    const barrier = this.#barriers.getOrInsertComputed(name, () => ({
+      arrived: new Set<string>(),
+      passed: Promise.withResolvers<void>(),
+    }));
     if (this.#isReleased) barrier.passed.resolve();
     return barrier;
   }

@@ -1,8 +1,7 @@
 /** Whose word on a certificate counts: the authorities that Node trusts, and the operator's. Spec: RFC 6120 §13.7.2.
  *  Not here: whether they have given it (certificate-path.ts). @module */
 import { X509Certificate } from 'node:crypto';
-// As a whole: an older Node, which lacks the one function, is to hear from node-version.ts what it lacks.
-import * as tls from 'node:tls';
+import { getCACertificates } from 'node:tls';
 
 /** Authorities that are trusted.
  *  @example
@@ -28,8 +27,8 @@ export class Authorities {
 /** Those that Node trusts. With `--use-openssl-ca`, and in many distributions always, they are OpenSSL's, of which Node's own list has
  *  none; on Linux the system's are the same files. What `NODE_EXTRA_CA_CERTS` names is in either. */
 function ofNode(): readonly string[] {
-  const listed = tls.getCACertificates('default');
-  return listed.length > tls.getCACertificates('extra').length ? listed : [...tls.getCACertificates('system'), ...listed];
+  const listed = getCACertificates('default');
+  return listed.length > getCACertificates('extra').length ? listed : [...getCACertificates('system'), ...listed];
 }
 
 /** The certificates in a text.

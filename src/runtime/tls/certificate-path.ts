@@ -6,7 +6,7 @@
 import { X509Certificate } from 'node:crypto';
 import { BasicConstraints, Certificate, ExtKeyUsage } from 'pkijs';
 import type { Authorities } from './authorities.ts';
-import { pssHashOf, signatureAlgorithmOf } from './signature-algorithm.ts';
+import { pssHashOf } from './signature-algorithm.ts';
 
 /** Certificates of a peer that are looked at, its own included. */
 const maxPath = 8;
@@ -72,7 +72,7 @@ function mayBeAbove(certificate: X509Certificate, below: number): boolean {
 function isSound(certificate: X509Certificate): boolean {
   const { asymmetricKeyType, asymmetricKeyDetails } = certificate.publicKey;
   if (asymmetricKeyType?.startsWith('rsa') === true && (asymmetricKeyDetails?.modulusLength ?? 0) < leastRsaBits) return false;
-  if (!signatures.has(signatureAlgorithmOf(certificate)) && !pssHashes.has(pssHashOf(certificate.raw))) return false;
+  if (!signatures.has(certificate.signatureAlgorithm) && !pssHashes.has(pssHashOf(certificate.raw))) return false;
   return extensionsOf(certificate).every(({ extnID, critical, parsedValue }) => {
     if (extnID === id.nameConstraints || (critical && !understood.has(extnID))) return false;
     return extnID !== id.extKeyUsage || ((parsedValue as unknown) instanceof ExtKeyUsage && (parsedValue as ExtKeyUsage).keyPurposes.some((purpose) => fitting.has(purpose)));

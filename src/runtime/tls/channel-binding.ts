@@ -3,7 +3,7 @@
  *  `tls-unique` is never offered: it isn't defined for TLS 1.3 nor safe in a resumed session (RFC 7677 §4). @module */
 import { X509Certificate, hash } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
-import { pssHashOf, signatureAlgorithmOf } from './signature-algorithm.ts';
+import { pssHashOf } from './signature-algorithm.ts';
 
 /** The channel bindings of an established TLS connection, by type; the same at both of its ends.
  *  @param socket The connection, after its handshake.
@@ -62,7 +62,7 @@ export function serverEndPoint(certificateDer: Buffer): Buffer | undefined {
 }
 
 function hashOf(certificateDer: Buffer): Buffer | undefined {
-  const name = hashBySignature.get(signatureAlgorithmOf(new X509Certificate(certificateDer)));
+  const name = hashBySignature.get(new X509Certificate(certificateDer).signatureAlgorithm);
   const found = name ?? pssHashOf(certificateDer)?.replace('sha1', 'sha256');
   return found === undefined ? undefined : hash(found, certificateDer, 'buffer');
 }

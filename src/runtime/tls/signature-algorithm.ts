@@ -1,22 +1,8 @@
-/** How a certificate is signed. Spec: RFC 5280 §4.1.1.2, RFC 4055. Node names the algorithm from 24.9 on, and never the
- *  hash function of RSASSA-PSS, which is among its parameters. What Node doesn't say is read at its place here, since
- *  what reads certificates whole is too large to be loaded for each server. @module */
-import type { X509Certificate } from 'node:crypto';
+/** The hash function of a certificate's signature by RSASSA-PSS, which is among its parameters. Node doesn't tell it,
+ *  and what reads certificates whole is too large to be loaded for each server. Spec: RFC 5280 §4.1.1.2, RFC 4055.
+ *  @module */
 
-/** Object identifiers in DER, under the names that OpenSSL has for them (RFC 3279 §2.2, RFC 4055 §5, RFC 5758 §3.2,
- *  RFC 8410 §3). */
-const names: ReadonlyMap<string, string> = new Map([
-  ['2a864886f70d010104', 'md5WithRSAEncryption'],
-  ['2a864886f70d010105', 'sha1WithRSAEncryption'],
-  ['2a864886f70d01010b', 'sha256WithRSAEncryption'],
-  ['2a864886f70d01010c', 'sha384WithRSAEncryption'],
-  ['2a864886f70d01010d', 'sha512WithRSAEncryption'],
-  ['2a8648ce3d0401', 'ecdsa-with-SHA1'],
-  ['2a8648ce3d040302', 'ecdsa-with-SHA256'],
-  ['2a8648ce3d040303', 'ecdsa-with-SHA384'],
-  ['2a8648ce3d040304', 'ecdsa-with-SHA512'],
-  ['2b6570', 'ED25519'],
-]);
+/** Object identifiers in DER. */
 const pss = '2a864886f70d01010a';
 const hashes: ReadonlyMap<string, string> = new Map([
   ['2b0e03021a', 'sha1'],
@@ -24,18 +10,6 @@ const hashes: ReadonlyMap<string, string> = new Map([
   ['608648016503040202', 'sha384'],
   ['608648016503040203', 'sha512'],
 ]);
-
-/** The name of the algorithm.
- *  @example
- *  signatureAlgorithmOf(new X509Certificate(pem)); // 'ecdsa-with-SHA256' */
-export const signatureAlgorithmOf = (certificate: X509Certificate): string | undefined =>
-  certificate.signatureAlgorithm ?? signatureAlgorithmIn(certificate.raw);
-
-/** The same from the certificate itself.
- *  @param certificate in DER, as OpenSSL has read it
- *  @returns undefined for one that nothing here asks for */
-export const signatureAlgorithmIn = (certificate: Buffer): string | undefined =>
-  names.get(identifierIn(signatureIn(certificate)) ?? '');
 
 /** The hash function of a signature by RSASSA-PSS, as `node:crypto` calls it (RFC 4055 §3.1).
  *  @param certificate in DER, as OpenSSL has read it

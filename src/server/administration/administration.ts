@@ -67,17 +67,17 @@ export class Administration {
   constructor(config: Config, parts: AdministeredParts) {
     const { store, engine, log, order, atStop } = parts;
     const throttle = loginThrottle(throttleOptionsOf(config), () => performance.now(), parts.siblings?.failures);
-    const blockList = config.s2s.enabled ? BlockList.of(store, config.domain) : undefined;
+    const blockList = config.s2s.enabled ? new BlockList(store, config.domain) : undefined;
     this.countLogin = parts.countLogin ?? throttle;
     this.blocked = new BlockedDomains(blockList, (domains) => order({ type: 'domains.blocked', domains }));
-    this.groups = new GroupRegistry(StoredGroups.of(store, config.domain), log, order);
+    this.groups = new GroupRegistry(new StoredGroups(store, config.domain), log, order);
     this.#parts = parts;
     this.#config = config;
     this.#machine = parts.machine ?? { warnings: () => log.warnings.list(), clearLoginDelay: throttle.clear };
     this.#lastLogins = new LastLogins(store, log);
-    engine.driven.core.observe?.({ ...this.#lastLogins.observer, ...reportKeeper(store, config.domain, log) });
+    engine.driven.core.observe({ ...this.#lastLogins.observer, ...reportKeeper(store, config.domain, log) });
     this.#audit = new AuditTrail(store, config.domain, log);
-    engine.driven.core.observe?.({ ...this.#audit.observer, ...this.groups.observer });
+    engine.driven.core.observe({ ...this.#audit.observer, ...this.groups.observer });
     atStop(() => this.#lastLogins.flush());
   }
 

@@ -10,8 +10,7 @@ import type { OperatedServer } from '../operations/operation.ts';
  *  @throws (rejects) when the store fails */
 export async function revokeFormerAdmins({ store, config, audit }: OperatedServer, by: string): Promise<void> {
   const { domain, admins = [], ldap } = config();
-  const tokens = ApiTokens.of(store, domain);
-  if (tokens === undefined) return;
+  const tokens = new ApiTokens(store, domain);
   const revoke = async ({ id, name }: ApiToken): Promise<void> => {
     if (await tokens.revoke(id)) audit.record({ by }, { action: 'revoke-token', targets: [name], details: { id } });
   };
@@ -21,7 +20,7 @@ export async function revokeFormerAdmins({ store, config, audit }: OperatedServe
     if (grant === undefined) continue;
     if (!admins.includes(grant.account)) await revoke(token);
     else if (grant.password === '' && grant.generation === undefined) {
-      // A token of an earlier release lacks the generation, and so would outlast the removal of its account.
+      // A stored token that lacks the generation would outlast the removal of its account.
       const { generation } = await runTask(store, grantFor(grant.account, Date.now()));
       if (generation !== undefined) await tokens.write({ ...token, grant: { ...grant, generation } });
       else if (ldap !== undefined) await revoke(token);

@@ -5,7 +5,7 @@ import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
  *  @public
  *  @example
  *  const ports = { c2s: false, c2sTls: false, http: false, https: false } as const;
- *  const server = await createServer({ edition: '0.10', memory: true, ports, logLevel: 'warn' });
+ *  const server = await createServer({ memory: true, ports, logLevel: 'warn' });
  *  const error = await server.rooms.post('nowhere', { body: 'Hello?' }).catch((thrown: unknown) => thrown);
  *  error instanceof BackendError && error.condition; // 'item-not-found'
  *  await server.stop(); */

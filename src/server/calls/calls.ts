@@ -1,7 +1,7 @@
 /** Turns the calls of backend code into orders for the core, and their results into promises. Not here: what the core
  *  does with them (src/core/modules/backend). @module */
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import type { AnyCall, Call, CallResult } from '../../core/application/call.ts';
+import type { Call, CallResult } from '../../core/application/call.ts';
 import type { Driver } from '../../runtime/driver/driver.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
 import { BackendError } from './backend-error.ts';
@@ -27,15 +27,15 @@ export class Calls {
 
   /** @returns the value that src/core/application/call.ts describes for the call
    *  @throws (rejects) BackendError */
-  async make<Value>(call: AnyCall): Promise<Value> {
+  async make<Value>(call: Call): Promise<Value> {
     this.requireRunning();
     const id = (this.#lastId += 1);
     // Most servers never make a call, and their cores need no observer.
     if (id === 1)
-      this.#parts.engine.driven.core.observe?.({ onCallResult: (done) => this.#waiting.get(done.id)?.(done.result) });
+      this.#parts.engine.driven.core.observe({ onCallResult: (done) => this.#waiting.get(done.id)?.(done.result) });
     const result = await new Promise<CallResult>((resolve) => {
       this.#waiting.set(id, resolve);
-      this.#parts.feed({ type: 'call.made', id, call: call as Call });
+      this.#parts.feed({ type: 'call.made', id, call });
     });
     this.#waiting.delete(id);
     if ('value' in result) return result.value as Value;

@@ -1,13 +1,12 @@
 /** Deadlines for calls, so that nobody waits for ever for a silent worker or node. @module */
+import { isDoneWithin } from '../../support/deadline.ts';
 import { BackendError } from './backend-error.ts';
 
 /** A call waits for the home of its address however long that takes; an administrator gets an error instead.
  *  @throws (rejects) BackendError with `sentence` after `deadlineMs` */
-export function within<T>(deadlineMs: number, call: Promise<T>, sentence: string): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const deadline = setTimeout(() => reject(new BackendError('remote-server-timeout', sentence)), deadlineMs);
-    void call.then(resolve, reject).finally(() => clearTimeout(deadline));
-  });
+export async function within<T>(deadlineMs: number, call: Promise<T>, sentence: string): Promise<T> {
+  if (await isDoneWithin(globalThis, deadlineMs, call)) return call;
+  throw new BackendError('remote-server-timeout', sentence);
 }
 
 /** The same with the deadline of a backend's requests. */

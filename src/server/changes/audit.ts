@@ -32,10 +32,10 @@ function merged(one: readonly ItemRecord[], other: readonly ItemRecord[]): reado
 }
 
 export class AuditTrail {
-  readonly #records: ServerList | undefined;
+  readonly #records: ServerList;
   /** Lists of their own, so that neither a busy gateway nor a busy program pushes an administrator's record out. */
-  readonly #ofComponents: ServerList | undefined;
-  readonly #ofPrograms: ServerList | undefined;
+  readonly #ofComponents: ServerList;
+  readonly #ofPrograms: ServerList;
   readonly #writes = new Set<Promise<void>>();
   readonly #log: Log;
 
@@ -43,9 +43,9 @@ export class AuditTrail {
   readonly observer: Observer = { onAudit: (entry) => void (isAbuseReport(entry) || this.#store(recordOf(entry))) };
 
   constructor(store: Store, domain: string, log: Log) {
-    this.#records = ServerList.of(store, domain, auditNode, mostRecords);
-    this.#ofComponents = ServerList.of(store, domain, componentAuditNode, mostRecords);
-    this.#ofPrograms = ServerList.of(store, domain, programAuditNode, mostRecords);
+    this.#records = new ServerList(store, domain, auditNode, mostRecords);
+    this.#ofComponents = new ServerList(store, domain, componentAuditNode, mostRecords);
+    this.#ofPrograms = new ServerList(store, domain, programAuditNode, mostRecords);
     this.#log = log;
   }
 
@@ -60,11 +60,10 @@ export class AuditTrail {
     await Promise.all(this.#writes);
   }
 
-  /** The records, the oldest first; undefined for a program's own store that keeps no nodes. */
-  async read(): Promise<readonly StoredRecord[] | undefined> {
+  /** The records, the oldest first. */
+  async read(): Promise<readonly StoredRecord[]> {
     const lists = [this.#records, this.#ofComponents, this.#ofPrograms];
-    const [items, ofComponents = [], ofPrograms = []] = await Promise.all(lists.map(async (list) => list?.read()));
-    if (items === undefined) return undefined;
+    const [items = [], ofComponents = [], ofPrograms = []] = await Promise.all(lists.map((list) => list.read()));
     return merged(merged(items, ofComponents), ofPrograms).map(({ id, at, xml }) => ({
       id,
       at,
@@ -77,7 +76,6 @@ export class AuditTrail {
     const xml = serialize(new Element('record', { xmlns: auditNode }).t(JSON.stringify(record)));
     const isOfComponent = record.action.startsWith('privileged-');
     const list = isOfComponent ? this.#ofComponents : isOfProgram ? this.#ofPrograms : this.#records;
-    if (list === undefined) return;
     const write = list
       .write({ id: randomUUID(), at: Date.now(), xml })
       .catch((error: unknown) => this.#log.warn({ err: error }, 'an audit record is only in the log'))

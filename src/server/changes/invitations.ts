@@ -31,7 +31,7 @@ export function invitationsOf(server: ChangedServer, caller: Caller): Invitation
       // The command that has drafted it may have read another configuration than the server's.
       if (config().invitations?.enabled !== true) throw new BackendError('not-allowed', invitationsOff);
       const { group, name } = invitation;
-      if (group !== undefined && (await StoredGroups.of(store, domain)?.readGroup(group)) === undefined)
+      if (group !== undefined && (await new StoredGroups(store, domain).readGroup(group)) === undefined)
         throw new BackendError('item-not-found', `There is no group ${group} that an administrator has created.`);
       // Without a running server nobody has checked the clock, so nothing is deleted for its age.
       const refusal = await runTask(store, issue(domain, invitation, Infinity, server.runtime.expiryTime?.() ?? 0));

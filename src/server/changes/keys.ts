@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Status } from '../../cluster/node/status.ts';
 import { readEach } from '../../core/store/account-pages.ts';
-import { isLocked, keysIn, surveyKeys } from '../../core/store/keys.ts';
+import { isLocked, keysIn } from '../../core/store/keys.ts';
 import type { KeyGroup, ScramFamily } from '../../core/store/keys.ts';
 import type { Store } from '../../core/store/store.ts';
 import { familiesFor } from '../../runtime/sasl/credentials.ts';
@@ -15,7 +15,7 @@ const surveyMs = 3_000;
 /** The part of a status that counts accounts without keys; empty if there are none, or the store doesn't tell. */
 export async function keyStatus(store: Store, { domain, auth, ldap, jwt }: Config): Promise<Pick<Status, 'keys'>> {
   if (ldap !== undefined) return {};
-  const survey = surveyKeys(store, domain)?.catch(() => undefined);
+  const survey = store.perform({ op: 'credentials.survey', domain }).catch(() => undefined);
   const groups = (await Promise.race([survey, sleep(surveyMs, undefined, { ref: false })])) ?? [];
   const count = (isMeant: (group: KeyGroup) => boolean): number =>
     groups.filter(isMeant).reduce((sum, { accounts }) => sum + accounts, 0);

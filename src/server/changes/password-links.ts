@@ -25,8 +25,8 @@ const hashOf = (token: string, credentials: Credentials): string =>
     .digest('hex');
 
 /** The accounts that may have a link, each with its expiry as the time: a store can't search documents. */
-const indexOf = (store: Store, domain: string): ServerList | undefined =>
-  ServerList.of(store, domain, passwordLinkNode, unbounded);
+const indexOf = (store: Store, domain: string): ServerList =>
+  new ServerList(store, domain, passwordLinkNode, unbounded);
 
 /** Stores a new link, in the place of the account's former one.
  *  @param expires in milliseconds since the epoch
@@ -44,7 +44,7 @@ export async function issuePasswordLink(
   // A list has no token, and recognizes a new password by `keys`.
   const xml = serialize(withIssuer(new Element('link', { ...attributes, keys: hashOf('', credentials), by }), issuer));
   const [localpart = '', domain = ''] = account.split('@');
-  await indexOf(store, domain)?.write({ id: `${account}/${expires}`, at: expires, xml: '' });
+  await indexOf(store, domain).write({ id: `${account}/${expires}`, at: expires, xml: '' });
   await store.perform({ op: 'document.write', account, ...document, xml });
   // In base64url, since a name may be `..`, or have characters at which a messenger ends a link.
   const name = Buffer.from(localpart).toString('base64url');
@@ -92,7 +92,7 @@ async function openLinkOf(store: Store, config: Config, account: BareJid): Promi
   ]);
   if (xml === null || credentials === null) return undefined;
   const record = parse(xml);
-  // The link of an earlier release has no `keys`.
+  // A stored link may lack `keys`.
   const { keys, by = '', expires } = record.attrs;
   const isOpen = Date.now() < Number(expires) && (keys === undefined || keys === hashOf('', credentials));
   if (!isOpen || !(await runTask(store, hasAuthority(config, issuerIn(record))))) return undefined;
@@ -115,7 +115,6 @@ export async function openPasswordLinks(
 
 async function candidatesIn(store: Store, domain: string, expiryTime: number): Promise<readonly BareJid[]> {
   const index = indexOf(store, domain);
-  if (index === undefined) return store.perform({ op: 'account.list', domain });
   const { open = [], expired } = Object.groupBy(await index.read(), ({ at }) => (at > expiryTime ? 'open' : 'expired'));
   // A full disk must not prevent the list, and the next one tries again.
   if (expired !== undefined) await index.remove(expired.map(({ id }) => id)).catch(() => {});

@@ -1,5 +1,5 @@
-/** Finds the removals that a former server has left in a store without notes, by a look at each account. Not here: a
- *  store with notes, from which the core recovers them (src/core/homes/recovery.ts). @module */
+/** Finds the removals that a former server has left in a program's store, by a look at each account. Only a server
+ *  with `memory: true` needs this: any other recovers them from notes (src/core/homes/recovery.ts). @module */
 import { setImmediate } from 'node:timers/promises';
 import { readRemoval } from '../../core/accounts/stored-removal.ts';
 import type { Log } from '../../runtime/log.ts';

@@ -86,7 +86,8 @@ async function probeWebSocket(url: string, origin: string | undefined, dns: Publ
 async function probeFiles(url: string, config: Config, dns: PublicDns): Promise<Finding> {
   const maxBytes = config.files?.maxBytes ?? 0;
   // The address of a file that doesn't exist. Without the token of an upload slot nothing can be stored there.
-  const file = `${url}/${'0'.repeat(36)}/check`;
+  // The name is a picture's, since many sites have a rule of their own for those.
+  const file = `${url}/${'0'.repeat(36)}/check.jpg`;
   try {
     const { status, domain } = await answerOf(file, 'OPTIONS', { [domainHeader]: domainToASCII(config.domain) }, dns);
     if (status !== 204) return error(`${url} answers ${status}.`, `Forward it to /files/ on ports.http: ${guide}`);
@@ -117,15 +118,10 @@ async function probePages(origin: string, config: Config, dns: PublicDns): Promi
 const passHost = 'Have the proxy pass Host on (nginx: proxy_set_header Host $host)';
 const forwardHere = 'Forward it to /files/ on ports.http of this server';
 
-/** A running server of an earlier release names no domain. With it, only the first domain is sure to be reached. */
-const isOwn = (domain: string | undefined, config: Config): boolean =>
-  domain === undefined ? !isFurther(config) : domain === domainToASCII(config.domain);
+const isOwn = (domain: string | undefined, config: Config): boolean => domain === domainToASCII(config.domain);
 
 const misdirected = (url: string, domain: string | undefined, config: Config, fix: string): Finding =>
-  error(
-    `${url} leads to ${domain ?? 'another server, or an earlier release'}, not to ${config.domain}.`,
-    `${fix}: ${guide}`,
-  );
+  error(`${url} leads to ${domain ?? 'another server'}, not to ${config.domain}.`, `${fix}: ${guide}`);
 
 /** No error, because behind a router a machine often can't reach its own public address. */
 const unreachable = (url: string, failure: unknown): Finding =>

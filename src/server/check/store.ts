@@ -5,15 +5,12 @@ import { dirname } from 'node:path';
 import { parseBare } from '../../core/stanzas/jid.ts';
 import { existingAmong, readAccountPage } from '../../core/store/account-pages.ts';
 import { importNotesOf } from '../../core/store/imported.ts';
-import { readOrigin, type StoreOrigin } from '../../core/store/origin.ts';
 import { importNode } from '../../core/store/server-list.ts';
 import { counted } from '../../support/counted.ts';
-import type { StoreSummary } from '../../stores/tables.ts';
 import { peekSqlite } from '../../stores/sqlite/peek.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import type { Config } from '../../config/config.ts';
 import { isExposed } from '../../config/secret.ts';
-import { withStoreDefaults } from '../../config/store-defaults.ts';
 import { refusalOfImport } from '../data/imported.ts';
 import { refusalToServe } from '../data/ownership.ts';
 import { peekList } from '../data/peek.ts';
@@ -43,12 +40,11 @@ export async function checkStore(
     : await refusalToServe(config, served);
   if (problem !== undefined) return [...ofDirectory, error(problem)];
   try {
-    const { accounts, total, origin } = await read(config, opened);
+    const { accounts, total } = await read(config, opened);
     return [
       ok(`${placeOf(config)} has ${counted(total, 'account')} of ${config.domain}`),
       ...ofDirectory,
       ...(opened ? [] : await checkStart(config, served)),
-      ...checkDefaults(config, origin),
       ...checkAccounts(config, accounts),
     ];
   } catch (failure) {
@@ -94,19 +90,19 @@ async function checkDirectory(data: string): Promise<readonly Finding[]> {
   ];
 }
 
-interface Summary extends StoreSummary {
+interface Summary {
+  readonly accounts: readonly string[];
   /** How many accounts the domain has. `accounts` may have only those that the configuration names. */
   readonly total: number;
 }
 
 async function read(config: Config, opened: OpenedStore | undefined): Promise<Summary> {
   if (opened !== undefined) return summaryOf(opened, config);
-  const { accounts: all, origin } = await peek(config);
-  const accounts = all.filter((account) => account.endsWith(`@${config.domain}`));
-  return { accounts, total: accounts.length, origin };
+  const accounts = (await peek(config)).filter((account) => account.endsWith(`@${config.domain}`));
+  return { accounts, total: accounts.length };
 }
 
-async function peek({ data, store }: Config): Promise<StoreSummary> {
+async function peek({ data, store }: Config): Promise<readonly string[]> {
   if (store.url === undefined) return peekSqlite(data);
   // Loaded only here: the modules bring the PostgreSQL driver with them.
   const { databaseOptions } = await import('../data/postgres.ts');
@@ -120,7 +116,7 @@ async function summaryOf(store: OpenedStore, config: Config): Promise<Summary> {
   const named = [...admins, ...Object.values(groupsIn(config)).flat()].flatMap((name) => parseBare(name) ?? []);
   const accounts = await existingAmong(store, new Set(named.filter((account) => account.endsWith(`@${domain}`))));
   const { total } = await readAccountPage(store, { domain, search: '', after: '', limit: 1 });
-  return { accounts, total, origin: await readOrigin(store) };
+  return { accounts, total };
 }
 
 function groupsIn(config: Config): ReturnType<typeof groupsOf> {
@@ -130,17 +126,6 @@ function groupsIn(config: Config): ReturnType<typeof groupsOf> {
     // A mistake in the file with groups is a finding about the configuration.
     return {};
   }
-}
-
-function checkDefaults(config: Config, origin: StoreOrigin): readonly Finding[] {
-  if (config.strangersMayAsk !== undefined || withStoreDefaults(config, origin).strangersMayAsk === true) return [];
-  return [
-    warning(
-      'An earlier release has created this store, so the server refuses requests between users who share no presence. '
-        + 'That can break calls, file transfers and bots.',
-      'Set strangersMayAsk to true to deliver them, as a new server does, or to false to keep refusing them.',
-    ),
-  ];
 }
 
 function checkAccounts(config: Config, accounts: readonly string[]): readonly Finding[] {

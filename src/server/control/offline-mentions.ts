@@ -38,7 +38,7 @@ export async function mentionsOffline(
 
 /** A command with only `--data` has no configuration, so the store says which domains it has. */
 async function mentionsInStore(account: BareJid, store: OpenedStore, config: Config): Promise<Mentions> {
-  const configured = coreConfigWith(config, {}, store);
+  const configured = coreConfigWith(config, {});
   const found = [...(await runTask(store, storedMentions(configured, account)))];
   for (const { domain, accounts } of await domainsOf(store, config.data)) {
     if (domain === configured.domain || domain === configured.rooms?.domain) continue;

@@ -8,7 +8,7 @@ import { meaningOf, namesOf, tombstoneOf, type Meaning } from '../../core/messag
 import { defaultSizes } from '../../core/config/sizes.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { childIn } from '../../core/stanzas/stanza.ts';
-import type { ArchivedMessage, ArchiveQuery, ArchivingStore } from '../../core/store/archive-operations.ts';
+import type { ArchivedMessage, ArchiveQuery } from '../../core/store/archive-operations.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
@@ -20,7 +20,7 @@ export type Conversation = Pick<ArchiveQuery, 'owner' | 'with'>;
 
 /** The archives of a server. */
 export interface Archives {
-  readonly store: ArchivingStore;
+  readonly store: Store;
   /** What the ids of archived messages are made with. */
   readonly secret: string;
 }
@@ -70,7 +70,7 @@ export function identityOf(entry: Unchecked, owner: BareJid): string {
 
 /** When accounts with the address of an author were removed. */
 export const removalsIn = async ({ store }: { readonly store: Store }, author: BareJid): Promise<RemovalTimes> =>
-  'keepsNodes' in store ? runTask(store, readRemovals(author)) : [];
+  runTask(store, readRemovals(author));
 
 /** The conversation to which an entry belongs. */
 export const conversationOf = (entry: Unchecked, owner: BareJid): Conversation =>
@@ -78,7 +78,7 @@ export const conversationOf = (entry: Unchecked, owner: BareJid): Conversation =
 
 /** The entries of a range: the newest first, or with `isLast: false` the oldest first. */
 export async function* scan(
-  store: ArchivingStore,
+  store: Store,
   range: Conversation & Partial<Pick<ArchiveQuery, 'before' | 'after' | 'start' | 'end' | 'isLast'>>,
 ): AsyncGenerator<Unchecked, undefined> {
   let query: ArchiveQuery = { isLast: true, ...range, limit: pageLimits.first, maxLength: defaultSizes.pageLength };
@@ -95,7 +95,7 @@ export async function* scan(
 }
 
 /** The entry of a conversation with this number, unless it has expired. */
-export async function entryAt(store: ArchivingStore, conversation: Conversation, id: number) {
+export async function entryAt(store: Store, conversation: Conversation, id: number) {
   const wanted = { ids: [id], isLast: false, limit: 1, maxLength: defaultSizes.pageLength };
   const archived = (await store.perform({ op: 'archive.read', ...conversation, ...wanted }))?.messages[0];
   return archived && entryOf(archived, conversation.owner);

@@ -6,11 +6,11 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { readPrivacy } from '../../core/privacy/document.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { denialBy, subscriptionOf, unknownContact, type PrivacyList } from '../../core/state/privacy-list.ts';
-import type { ArchivedRoom } from '../../core/store/backend-operations.ts';
+import type { RoomExcerpt } from '../../core/store/conversation-operations.ts';
 import type { AffiliationRecord, RosterSnapshot, Store } from '../../core/store/store.ts';
 
 /** An account's affiliation, if another user has given it to her and she has not entered since. */
-export const unaskedIn = ({ affiliations }: ArchivedRoom['record'], account: BareJid): AffiliationRecord | undefined =>
+export const unaskedIn = ({ affiliations }: RoomExcerpt, account: BareJid): AffiliationRecord | undefined =>
   affiliations.find(({ jid, exit, grantedBy }) => jid === account && (exit === 'never-entered' || grantedBy));
 
 /** The default privacy list of one account, which has her blocks. */
@@ -42,9 +42,9 @@ export class Blocks {
     return hash('sha256', JSON.stringify([this.#list, this.#roster?.version]), 'base64url');
   }
 
-  /** Whether she has blocked who has added her to a room unasked. A membership from 0.6.0 or earlier doesn't say who
-   *  that was, so the room's creator stands in. */
-  async hides(record: ArchivedRoom['record']): Promise<boolean> {
+  /** Whether she has blocked who has added her to a room unasked. Where the membership doesn't say who that was,
+   *  the room's creator stands in. */
+  async hides(record: RoomExcerpt): Promise<boolean> {
     const unasked = unaskedIn(record, this.#account);
     if (unasked === undefined) return false;
     const by = unasked.grantedBy ?? (await this.#store.perform({ op: 'room.read', room: record.room }))?.creator;

@@ -1,6 +1,5 @@
-/** The summaries of an account's last list of conversations, as a document of the account. It has addresses and
- *  numbers, and no text. Each version says up to which entries it holds, so it doesn't matter which of two processes
- *  writes last, or that a write is lost. @module */
+/** The summaries of an account's conversations, as older stores have them in one document of the account. Her first
+ *  list takes them over into rows, and empties the document. @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Store } from '../../core/store/store.ts';
@@ -10,7 +9,7 @@ import type { Summary } from './summary.ts';
 const space = 'urn:waystate:conversations:0';
 
 /** Summaries by the address of their peer or room. */
-export type Summaries = readonly (readonly [BareJid, Summary])[];
+type Summaries = readonly (readonly [BareJid, Summary])[];
 
 export interface Cache {
   /** Whose it is. After a change of the domain this differs, and the other addresses are void too. */
@@ -21,7 +20,7 @@ export interface Cache {
   readonly rooms: Summaries;
 }
 
-export const emptyCache = (account: BareJid): Cache => ({ account, upTo: 0, chats: [], rooms: [] });
+const emptyCache = (account: BareJid): Cache => ({ account, upTo: 0, chats: [], rooms: [] });
 
 export async function readCache(store: Store, account: BareJid): Promise<Cache> {
   const xml = await store.perform({ op: 'document.read', account, space, key: '' });
@@ -29,10 +28,10 @@ export async function readCache(store: Store, account: BareJid): Promise<Cache> 
   return cache?.account === account ? cache : emptyCache(account);
 }
 
-/** Writes a cache, unless it equals the one that was read. */
-export async function writeCache(store: Store, cache: Cache, read: Cache): Promise<void> {
-  const json = JSON.stringify(cache);
+/** Empties a cache that was read, unless it is empty. */
+export async function clearCache(store: Store, read: Cache): Promise<void> {
+  const json = JSON.stringify(emptyCache(read.account));
   if (json === JSON.stringify(read)) return;
   const xml = serialize(new Element('conversations', { xmlns: space }).t(json));
-  await store.perform({ op: 'document.write', account: cache.account, space, key: '', xml });
+  await store.perform({ op: 'document.write', account: read.account, space, key: '', xml });
 }

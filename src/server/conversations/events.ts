@@ -41,9 +41,7 @@ export async function checkedEvent(archives: Archives, event: ChatEvent): Promis
 function withoutBlockers({ store }: Archives, events: readonly StoredEvent[]): Promise<StoredEvent[]> {
   const lists = new Map<string, Promise<Blocks | undefined>>();
   const blocksOf = (user: string): Promise<Blocks | undefined> => {
-    const blocks = lists.get(user) ?? Blocks.read(store, user as BareJid);
-    lists.set(user, blocks);
-    return blocks;
+    return lists.getOrInsertComputed(user, () => Blocks.read(store, user as BareJid));
   };
   return Promise.all(
     events.map(async (stored) => {

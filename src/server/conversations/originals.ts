@@ -4,7 +4,8 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
 import { claimsModeration } from '../../core/modules/rooms/use-cases/messages.ts';
-import type { ArchivedMessage, ArchivingStore } from '../../core/store/archive-operations.ts';
+import type { ArchivedMessage } from '../../core/store/archive-operations.ts';
+import type { Store } from '../../core/store/store.ts';
 import { conversationOf, entryAt, identityOf, isOfRoom, numberOf, scan, removalsIn } from './archived.ts';
 import type { Archives, Conversation, Unchecked } from './archived.ts';
 import { isSameAccount, type RemovalTimes } from '../../core/accounts/predecessors.ts';
@@ -57,7 +58,7 @@ class Search {
   readonly #waiting = new Map<string, Version[]>();
   #depth = 0;
 
-  constructor(store: ArchivingStore, conversation: Conversation, ids: ArchiveIds, first: Unchecked) {
+  constructor(store: Store, conversation: Conversation, ids: ArchiveIds, first: Unchecked) {
     this.#ids = ids;
     this.#owner = conversation.owner;
     this.#entries = scan(store, { ...conversation, before: first.archived.id });

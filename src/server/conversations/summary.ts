@@ -13,7 +13,7 @@ export interface Summary {
   readonly upTo: number;
   /** The oldest entry that is counted or shown. The summary is void once that has expired. */
   readonly oldest: number;
-  /** The time of that entry. Summaries of 0.5.0 and earlier lack it. */
+  /** The time of that entry. Summaries in a document (cache.ts) lack it. */
   readonly since?: number | undefined;
   /** The entry up to which she has read; 0 if none is known. */
   readonly readUpTo: number;

@@ -1,7 +1,8 @@
 /** Finds a message that a backend names, with its corrections, in each archive that has it. Not here: what makes an
  *  entry a correction (originals.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { contentOf, hasContent } from '../../core/messages/meaning.ts';
+import { hasContent } from '../../../machines/stanzas/news.ts';
+import { contentOf } from '../../core/messages/meaning.ts';
 import { childElements } from '../../core/stanzas/stanza.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { entryAt, isErased, markOf, numberOf, scan } from './archived.ts';

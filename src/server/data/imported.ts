@@ -1,7 +1,7 @@
 /** Starts a server on a store that has had an import. Not here: what an import notes (core/store/imported.ts).
  *  @module */
 import type { Config } from '../../config/config.ts';
-import { hasDefaultRetention, withOldHistory } from '../../config/store-defaults.ts';
+import { hasDefaultRetention, withOldHistory } from '../../config/old-history.ts';
 import { forgetRoomDomains, readImportNotes, type ImportNotes } from '../../core/store/imported.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';

@@ -10,8 +10,7 @@ import { listIdsIn } from '../../stores/sqlite/peek.ts';
  *  @throws (rejects) when the store can't be read */
 export async function peekList(config: Config, node: string, opened?: Store): Promise<readonly string[]> {
   const { data, domain, store } = config;
-  if (opened !== undefined)
-    return ((await ServerList.of(opened, domain, node, unbounded)?.read()) ?? []).map(({ id }) => id);
+  if (opened !== undefined) return (await new ServerList(opened, domain, node, unbounded).read()).map(({ id }) => id);
   if (store.url === undefined) return listIdsIn(data, domain, node);
   const [{ databaseOptions }, { listIdsAt }] = await postgresModules();
   return listIdsAt(await databaseOptions(store.url, store), domain, node);

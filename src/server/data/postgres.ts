@@ -1,6 +1,6 @@
 /** PostgreSQL for the server and the commands. Not here: the choice of a store (store.ts). @module */
-import { builtIn } from '../../core/store/capabilities.ts';
-import type { FullStore } from '../../core/store/operations.ts';
+import type { Store } from '../../core/store/store.ts';
+import { markBuiltIn } from '../../core/store/contract.ts';
 import type { Log } from '../../runtime/log.ts';
 import { own } from '../../stores/sqlite/owner.ts';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
@@ -43,7 +43,7 @@ async function passwordReader(url: string, file: string, log: Log | undefined): 
   };
 }
 
-type OpenedDatabase = FullStore & Pick<GroupedStore, 'failure' | 'domains' | 'problem'>;
+type OpenedDatabase = Store & Pick<GroupedStore, 'failure' | 'domains' | 'problem'>;
 
 /** Opens a database, and owns the data directory while it is open: files and the secret are still there, and that is
  *  where commands find the server. */
@@ -60,7 +60,7 @@ export async function openPostgres(
     throw error;
   });
   let closed: Promise<void> | undefined;
-  return builtIn<OpenedDatabase>({
+  return markBuiltIn<OpenedDatabase>({
     failure: store.failure,
     perform: (request) => store.perform(request),
     domains: () => store.domains(),

@@ -29,8 +29,7 @@ const dependents = 'login tokens and the ids of archived messages';
 const secretFileOf = ({ data }: Config): string => join(data, 'secret');
 /** An empty file by which the operator gives up the former secret. Unlike a key, it holds for only one start. */
 const consentFileOf = ({ data }: Config): string => join(data, 'accept-new-secret');
-const listOf = (store: Store, { domain }: Config): ServerList | undefined =>
-  ServerList.of(store, domain, secretNode, 1);
+const listOf = (store: Store, { domain }: Config): ServerList => new ServerList(store, domain, secretNode, 1);
 const fingerprintOf = (secret: string): string =>
   createHmac('sha256', secret).update('waystate store fingerprint').digest('hex');
 
@@ -104,8 +103,8 @@ export async function bindSecret(owner: SecretOwner, store: Store, log?: Log): P
   const secret = await secretOf(owner);
   const [list, id] = [listOf(store, owner.config), fingerprintOf(secret)];
   try {
-    const recorded = (await list?.read()) ?? [];
-    if (recorded.length !== 1 || recorded[0]?.id !== id) await list?.write({ id, at: Date.now(), xml: '' });
+    const recorded = await list.read();
+    if (recorded.length !== 1 || recorded[0]?.id !== id) await list.write({ id, at: Date.now(), xml: '' });
     await rm(consentFileOf(owner.config), { force: true });
   } catch (err) {
     // A full disk must not prevent the start.

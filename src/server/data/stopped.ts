@@ -1,6 +1,6 @@
 /** The store of a server that is stopped, for the commands that import and export accounts. @module */
 import { existsSync } from 'node:fs';
-import type { FullStore } from '../../core/store/operations.ts';
+import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';
 import { isOwned } from '../../stores/sqlite/owner.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
@@ -16,9 +16,9 @@ const silent: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: ()
 /** Whether there is a store to open; a database counts as one. */
 export const hasStore = ({ data, store }: Config): boolean => store.url !== undefined || existsSync(databaseFile(data));
 
-/** Opens the store, and creates it if there is none. All of the package's stores keep archives and nodes.
+/** Opens the store, and creates it if there is none.
  *  @throws (rejects) when the store can't be read, or a server has it */
-export const openStopped = async (config: Config): Promise<FullStore> => (await openStore(config, silent)) as FullStore;
+export const openStopped = (config: Config): Promise<Store> => openStore(config, silent);
 
 /** Opens the store as tables.
  *  @throws (rejects) as {@link openStopped} does */

@@ -110,12 +110,11 @@ function warnings(config: Config): readonly string[] {
   return sentences.length > 0 ? [...sentences, ''] : [];
 }
 
-/** An installed program has a name, which in a project only npx finds.
- *  The sources need the Node of the package, which npm and npx find. */
+/** An installed program has a name, which in a project only npx finds. */
 function programOf(script: string): string {
   if (!script.endsWith('.ts')) return script.startsWith('node_modules/') ? 'npx waystate' : 'waystate';
   // `npm run` would resolve relative paths from the top of the checkout, wherever it is typed.
-  return script === 'src/cli/main.ts' ? 'npm run waystate --' : `npx node ${shellWord(script)}`;
+  return script === 'src/cli/main.ts' ? 'npm run waystate --' : `node ${shellWord(script)}`;
 }
 
 /** How this process was started.

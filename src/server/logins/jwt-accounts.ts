@@ -22,7 +22,7 @@ export async function admitByJwt(
   const { store } = server;
   // A removal is recorded before its account is deleted, so in this order no removal passes between the two reads.
   const { exists } = await store.perform({ op: 'account.read', account });
-  const removals = 'keepsNodes' in store ? await runTask(store, readRemovals(account)) : [];
+  const removals = await runTask(store, readRemovals(account));
   if (removals.some((at) => issuedAt === undefined || issuedAt < at)) return outdated;
   if (!exists) await ensureAccount(server, account);
   return undefined;

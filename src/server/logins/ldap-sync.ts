@@ -2,12 +2,10 @@
  *  groups in step with it. One process reads the directory and stores a snapshot; every process takes its groups from
  *  that snapshot. Not here: the searches (ldap-review.ts), the snapshot (src/runtime/ldap), what groups do
  *  (src/core/presence/groups.ts). @module */
-import { defaults } from '../../config/config-schema.ts';
 import type { LdapSettings } from '../../config/settings.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { lockOut } from '../../core/accounts/changes.ts';
 import { credentialsFrom } from '../../core/store/keys.ts';
-import type { NodeStore } from '../../core/store/node-operations.ts';
 import { ServerList } from '../../core/store/server-list.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Directory } from '../../runtime/ldap/directory.ts';
@@ -46,8 +44,6 @@ const ofReplaced =
 
 export class DirectorySync {
   readonly #review: DirectoryReview;
-  /** Where the snapshot is stored. With a program's store that keeps no nodes, it is in memory only. */
-  readonly #nodes: NodeStore | undefined;
   readonly #settings: LdapSettings;
   readonly #host: SyncHost;
   readonly #intervalMs: number;
@@ -55,7 +51,7 @@ export class DirectorySync {
   /** Makes every process load the stored snapshot. */
   readonly #announce: (() => Promise<void>) | undefined;
   /** The absent users who have logged in since the last round, at any process. */
-  readonly #returned: ServerList | undefined;
+  readonly #returned: ServerList;
   #server: ChangedServer | undefined;
   #snapshot: StoredSnapshot | undefined;
   #isListed = new Map<string, boolean>();
@@ -71,12 +67,10 @@ export class DirectorySync {
 
   constructor(directory: Directory, settings: LdapSettings, host: SyncHost) {
     this.#review = new DirectoryReview(directory, settings, host);
-    // With `ldap.sync`, a store that keeps no nodes has been refused with the configuration.
-    this.#nodes = settings.sync || 'keepsNodes' in host.store ? (host.store as NodeStore) : undefined;
     this.#settings = settings;
     this.#host = host;
-    this.#intervalMs = (settings.syncSeconds ?? defaults.ldap.syncSeconds) * 1000;
-    this.#returned = ServerList.of(host.store, host.domain, 'urn:waystate:ldap#returned', mostReturned);
+    this.#intervalMs = settings.syncSeconds * 1000;
+    this.#returned = new ServerList(host.store, host.domain, 'urn:waystate:ldap#returned', mostReturned);
     this.#announce = host.engine.openSignal?.('directory', () => void this.#enqueue());
   }
 
@@ -94,7 +88,7 @@ export class DirectorySync {
   /** Takes the stored snapshot, if it is a new one.
    *  @throws (rejects) when the store fails */
   async load(): Promise<void> {
-    const snapshot = this.#nodes && (await readSnapshot(this.#nodes, this.#host.domain, this.#snapshot?.id));
+    const snapshot = await readSnapshot(this.#host.store, this.#host.domain, this.#snapshot?.id);
     if (snapshot === undefined) return;
     this.#snapshot = snapshot;
     if (!this.#settings.sync) return;
@@ -124,8 +118,7 @@ export class DirectorySync {
   async noteLogin(account: BareJid): Promise<void> {
     const id = account.slice(0, account.indexOf('@'));
     if (this.#snapshot?.absent.includes(id) !== true) return;
-    if (this.#returned !== undefined) await this.#returned.write({ id, at: Date.now(), xml: '' });
-    else this.#snapshot = { ...this.#snapshot, absent: this.#snapshot.absent.filter((name) => name !== id) };
+    await this.#returned.write({ id, at: Date.now(), xml: '' });
   }
 
   #enqueue(isForced = false): Promise<void> {
@@ -158,7 +151,7 @@ export class DirectorySync {
     const jids = await store.perform({ op: 'account.list', domain });
     const accounts = new Set(jids.map((account) => account.slice(0, account.indexOf('@'))));
     const hasAccount = (name: string): boolean => accounts.has(name);
-    const returned = new Set((await this.#returned?.read())?.map(({ id }) => id));
+    const returned = new Set((await this.#returned.read()).map(({ id }) => id));
     const former = this.#snapshot && {
       ...this.#snapshot,
       absent: this.#snapshot.absent.filter((name) => !returned.has(name)),
@@ -189,11 +182,10 @@ export class DirectorySync {
     this.#replaced = new Set(listing.replaced);
     if (replaced.length > 0) log.warn({ count: replaced.length, accounts: replaced.slice(0, mostNamed) }, ofReplaced);
 
-    if (this.#nodes === undefined) this.#snapshot = { ...snapshot, id: '' };
-    const isNew = this.#nodes !== undefined && (await writeSnapshot(this.#nodes, domain, snapshot, this.#snapshot?.id));
+    const isNew = await writeSnapshot(this.#host.store, domain, snapshot, this.#snapshot?.id);
     if (isNew) await Promise.all([this.#announce?.(), this.load()]);
     else if (joined.length > 0) server.runtime.setGroups();
-    for (const name of returned) await this.#returned?.remove(name);
+    for (const name of returned) await this.#returned.remove(name);
     if (!this.#settings.sync) return void (this.#said = undefined);
     const gap = listing.usersGap ?? listing.groupsGap;
     if (gap !== undefined)

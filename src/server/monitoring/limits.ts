@@ -55,7 +55,7 @@ async function roomUsesOf({ config, calls }: MeasuredServer): Promise<readonly L
   if (counts === undefined) return [];
   const remote = {
     key: 'rooms.limits.roomsOfRemoteUsers',
-    used: counts.remote ?? 0,
+    used: counts.remote,
     limit: remoteLimitOf(rooms.limits),
   };
   return [

@@ -48,7 +48,7 @@ export interface SessionsWanted {
   readonly limit?: number | undefined;
 }
 
-/** The admin queries. A release may add queries and fields, and changes none. */
+/** The admin queries. */
 export interface NodeQueries {
   /** The first sessions of the node's homes behind `after`. */
   'sessions.page'(wanted: SessionsWanted): Page<SessionStatus>;

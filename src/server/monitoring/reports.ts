@@ -24,8 +24,7 @@ export interface Report {
 
 /** The observer that stores each report. A report that can't be stored is still in the log. */
 export function reportKeeper(store: Store, domain: string, log: Log): Observer {
-  const reports = ServerList.of(store, domain, node, mostReports);
-  if (reports === undefined) return {};
+  const reports = new ServerList(store, domain, node, mostReports);
   return {
     onAudit({ by, action, targets: [reported] }) {
       const reason = /^report-(spam|abuse)$/.exec(action)?.[1];
@@ -38,9 +37,9 @@ export function reportKeeper(store: Store, domain: string, log: Log): Observer {
   };
 }
 
-/** The reports that are kept, oldest first; undefined for a program's own store that has no nodes. */
-export async function readReports(store: Store, domain: string): Promise<readonly Report[] | undefined> {
-  return (await ServerList.of(store, domain, node, mostReports)?.read())?.map(({ id, at, xml }) => {
+/** The reports that are kept, oldest first. */
+export async function readReports(store: Store, domain: string): Promise<readonly Report[]> {
+  return (await new ServerList(store, domain, node, mostReports).read()).map(({ id, at, xml }) => {
     const { reporter = '', reported = '', reason } = parse(xml).attrs;
     return { id, at, reporter, reported, reason: reason === 'spam' ? reason : 'abuse' };
   });

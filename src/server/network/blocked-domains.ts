@@ -22,14 +22,8 @@ export interface Block {
 export class BlockList {
   readonly #items: ServerList;
 
-  private constructor(items: ServerList) {
-    this.#items = items;
-  }
-
-  /** @returns undefined for a program's store that keeps no nodes */
-  static of(store: Store, domain: string): BlockList | undefined {
-    const items = ServerList.of(store, domain, node, most);
-    return items && new BlockList(items);
+  constructor(store: Store, domain: string) {
+    this.#items = new ServerList(store, domain, node, most);
   }
 
   async read(): Promise<readonly Block[]> {

@@ -11,7 +11,6 @@ import { deriveCredentials } from '../../runtime/sasl/credentials.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
 import { httpHostOf } from '../../config/addresses.ts';
 import { authoritiesOf } from './certificates.ts';
-import { defaults } from '../../config/config-schema.ts';
 import type { Config } from '../../config/config.ts';
 import { makeSecret } from '../../config/secret.ts';
 import type { Addresses } from '../running-server.ts';
@@ -52,16 +51,16 @@ export async function runtimeOptionsOf(
 }
 
 export function throttleOptionsOf({ auth }: Config): ThrottleOptions {
-  const { freeFailures, maxDelayMs } = { ...defaults.auth, ...auth };
+  const { freeFailures, maxDelayMs } = auth;
   return { freeFailures, maxDelayMs };
 }
 
 /** How long a login token is good, in milliseconds; 0 where there are none. */
-export const tokenLifetimeOf = ({ auth }: Config): number => (auth.tokenDays ?? defaults.auth.tokenDays) * 86_400_000;
+export const tokenLifetimeOf = ({ auth }: Config): number => auth.tokenDays * 86_400_000;
 
 export function saslOptionsOf(config: Config, store: Store, secret: string | undefined): SaslOptions {
   const tokenLifetimeMs = tokenLifetimeOf(config);
-  const { anonymous, mechanisms, iterations, downgradeProtection, tokenLimit } = { ...defaults.auth, ...config.auth };
+  const { anonymous, mechanisms, iterations, downgradeProtection, tokenLimit } = config.auth;
   return {
     store,
     anonymous,

@@ -1,6 +1,5 @@
 /** Starts the proxy for file transfers, and connects it to the core's service. Not here: the sockets
  *  (src/runtime/transfer-proxy). @module */
-import { defaults } from '../../config/config-schema.ts';
 import type { Config } from '../../config/config.ts';
 import type { TransferProxyConfig } from '../../core/config/config.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
@@ -28,7 +27,7 @@ export async function startTransferProxy(
   log: Log,
   listens: boolean,
 ): Promise<StartedProxy | undefined> {
-  const settings = { ...defaults.transferProxy, ...config.transferProxy };
+  const settings = config.transferProxy;
   if (typeof settings.port !== 'number') return undefined;
   const { domain = `proxy.${config.domain}`, address: host = config.domain.replace(/^\[(.*)\]$/, '$1') } = settings;
   const proxy = new TransferProxy(settings, log);

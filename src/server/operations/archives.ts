@@ -1,8 +1,6 @@
 /** What the operations on archived messages share. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
-import { keepsArchives } from '../../core/store/archive-operations.ts';
-import type { FullStore } from '../../core/store/operations.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { userOf } from '../calls/addresses.ts';
 import type { ArchiveServer } from '../conversations/list.ts';
@@ -12,9 +10,9 @@ import type { Context } from './operation.ts';
 /** @throws BackendError if the server has no archives */
 export function archivesOf({ store, secret, config, log }: Context): ArchiveServer {
   const { archive } = config();
-  if (secret === undefined || !keepsArchives(store) || !(archive?.accounts || archive?.rooms))
+  if (secret === undefined || !(archive?.accounts || archive?.rooms))
     throw new BackendError('feature-not-implemented', 'Archives are off.');
-  return { store: store as FullStore, secret, config, log };
+  return { store, secret, config, log };
 }
 
 /** The server itself, or a gateway, can be the other side too.

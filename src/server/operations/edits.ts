@@ -98,7 +98,7 @@ export function submitRetraction(context: Context, found: Found, target: string)
   const { from, to, copy } = found;
   const children = [new Element('retract', { xmlns: NS.retraction, id: target })];
   const own = retractionIdOf(found);
-  const idempotency = 'servesBackends' in context.store ? { key: own, digest: own } : undefined;
+  const idempotency = { key: own, digest: own };
   return submit(context, { from, to, id: own, nick: nickOf(copy), children, idempotency });
 }
 

@@ -135,7 +135,7 @@ async function eraseWaiting(context: Context, { from, to, found, name, waiting }
   if (!isSameAccount(await removalsIn(context, from), first.archived.at)) return;
   // A client without presence, or a session that has not acknowledged it, may show the message.
   const children = [new Element('retract', { xmlns: NS.retraction, id: target })];
-  const idempotency = 'servesBackends' in context.store ? { key: own, digest: own } : undefined;
+  const idempotency = { key: own, digest: own };
   await succeeds(submit(context, { from, to, id: own, children, idempotency }), ...refusals);
 }
 

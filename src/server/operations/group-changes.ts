@@ -12,7 +12,7 @@ import { noAccount } from './addresses.ts';
 import type { Context } from './operation.ts';
 import { roomIn, roomsOf } from './rooms.ts';
 import type { Source } from '../shared-groups/registry.ts';
-import type { GroupRoom, StoredGroup, StoredGroups } from '../shared-groups/stored.ts';
+import type { GroupRoom, StoredGroup } from '../shared-groups/stored.ts';
 import { inTime } from '../calls/deadline.ts';
 import type { Profile } from '../../core/kernel/shard-request.ts';
 
@@ -50,12 +50,12 @@ async function editableGroup({ groups }: Context, group: string, account?: BareJ
 
 export async function setDisplayName(context: Context, account: BareJid, name: string): Promise<void> {
   if (context.groups.nameOf(account)?.nameSource === 'directory') throw readOnly(`The name of ${account}`, 'directory');
-  await storeOf(context).setName(account, name);
-  await undoIfRemoved(context, account, () => storeOf(context).setName(account, ''));
+  await context.groups.store.setName(account, name);
+  await undoIfRemoved(context, account, () => context.groups.store.setName(account, ''));
 }
 
 export async function createGroup(context: Context, group: string, roomName: string | undefined): Promise<RoomOutcome> {
-  const store = storeOf(context);
+  const { store } = context.groups;
   if (group === '') throw new BackendError('bad-request', 'A group needs a name.');
   const { groups, leftovers } = await context.groups.catchUp();
   if (groups.size >= groupLimits.groups)
@@ -73,7 +73,7 @@ export async function setRoom(context: Context, group: string, roomName: string 
   const provided = await provideRoom(context, group, roomName, members);
   const room = await withCreator(context, provided);
   const admitted = await admit(context, room, members);
-  await storeOf(context).setRoom(group, room);
+  await context.groups.store.setRoom(group, room);
   const warning = [provided.warning, admitted.warning].filter(Boolean).join(' ');
   return { ...provided, ...(warning && { warning }) };
 }
@@ -84,7 +84,7 @@ export async function removeGroup(context: Context, group: string): Promise<void
   const { members } = await editableGroup(context, group);
   for (const invitation of await runTask(context.store, listOpen(domain, Date.now())))
     if (invitation.group === group) await invitationsOf(context, context).revoke(domain, invitation.id);
-  await storeOf(context).remove(group, members);
+  await context.groups.store.remove(group, members);
 }
 
 export async function addMember(context: Context, group: string, account: BareJid): Promise<RoomOutcome> {
@@ -92,9 +92,9 @@ export async function addMember(context: Context, group: string, account: BareJi
   if (members.length >= groupLimits.members && !members.includes(account))
     throw new BackendError('resource-constraint', `The group has ${groupLimits.members} members already.`);
   const outcome = await admit(context, room, [account]);
-  await storeOf(context).addMember(group, account);
+  await context.groups.store.addMember(group, account);
   await undoIfRemoved(context, account, async () => {
-    await storeOf(context).removeMember(group, account);
+    await context.groups.store.removeMember(group, account);
     if (outcome.room !== undefined)
       await roomsOf(context).setMembers(outcome.room, [{ jid: account, affiliation: 'none' }]);
   });
@@ -112,7 +112,7 @@ export async function removeMember(context: Context, group: string, account: Bar
   const isAdmitted = room !== undefined && affiliation !== undefined && affiliation !== 'outcast';
   const stays = affiliation !== 'member' || own.some((part) => part.group !== group && part.room === room);
   if (isAdmitted && !stays) await roomsOf(context).setMembers(room, [{ jid: account, affiliation: 'none' }]);
-  await storeOf(context).removeMember(group, account);
+  await context.groups.store.removeMember(group, account);
   if (!isAdmitted) return {};
   return stays ? { warning: `${account} stays in ${room} as ${affiliation}.` } : { room };
 }
@@ -127,11 +127,6 @@ async function undoIfRemoved(context: Context, account: BareJid, undo: () => Pro
   // The removal had every process read the groups, perhaps with the entry.
   await context.askNodes('groups.read', { account });
   throw noAccount(account);
-}
-
-function storeOf({ groups: { store } }: Context): StoredGroups {
-  if (store !== undefined) return store;
-  throw new BackendError('feature-not-implemented', 'Groups and display names need a store that keeps nodes.');
 }
 
 /** Creates a private room, unless it exists. */

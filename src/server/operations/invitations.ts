@@ -16,7 +16,7 @@ import { boolean, integer, object, text, time } from '../calls/schema.ts';
 const id = text('Names the invitation in lists. Nobody can accept it with this.');
 const expires = time('When the invitation expires.');
 
-/** A server without invitations may have a store that can't keep any. */
+/** While invitations are off, none is open. */
 async function openInvitations(server: OperatedServer): Promise<readonly Invitation[]> {
   const { domain, invitations } = server.config();
   return invitations?.enabled === true ? runTask(server.store, listOpen(domain, Date.now())) : [];

@@ -16,6 +16,5 @@ export async function issuerOf(context: Context): Promise<Issuer | undefined> {
   const grant = await grantOf(context);
   if (tokenId !== undefined) return { type: 'token', id: tokenId, grant };
   if (grant === undefined) return undefined;
-  if (!('keepsNodes' in store)) return { type: 'admin', grant };
   return runTask(store, registerAdmin(context.config().domain, grant, Date.now()));
 }

@@ -38,7 +38,5 @@ export function explainFailure(
   cause: LastFailure['cause'],
 ): { readonly step: Step; readonly message: string } {
   if (cause === 'lost') return { step: 'connection', message: `The link to ${domain} broke after it was up.` };
-  // A node of a later release may know more causes.
-  if (!Object.hasOwn(steps, cause.code)) return { step: 'connection', message: `No link to ${domain}: ${cause.code}.` };
   return { step: steps[cause.code], message: linkFailureText(domain, cause) };
 }

@@ -59,12 +59,7 @@ function domainIn(server: OperatedServer, written: string): string {
   return domain;
 }
 
-/** @throws BackendError */
-function blockListOf(server: OperatedServer): BlockList {
-  const list = BlockList.of(server.store, server.config().domain);
-  if (list !== undefined) return list;
-  throw new BackendError('feature-not-implemented', 'The store keeps no nodes, so it keeps no blocks. Use s2s.deny.');
-}
+const blockListOf = ({ store, config }: OperatedServer): BlockList => new BlockList(store, config().domain);
 
 /** Why the configuration rules a domain out, if it does. */
 function configuredRefusal({ s2s: { enabled, allow, deny } }: Config, domain: string): string | undefined {
@@ -195,7 +190,7 @@ export const linkOperations = {
     ),
     async run(context, page) {
       const { domain: own, s2s } = context.config();
-      const stored = (await BlockList.of(context.store, own)?.read()) ?? [];
+      const stored = await new BlockList(context.store, own).read();
       const items = [
         ...stored.map(({ domain, at }) => ({ domain, source: 'administrator' as const, since: timeText(at) })),
         ...[...new Set(s2s.deny)].map((domain) => ({ domain, source: 'configuration' as const })),

@@ -80,8 +80,6 @@ async function prepare(
     const same = numbers.get(account);
     if (same !== undefined) throw new BackendError('bad-request', `${account} is entry ${same} too.`);
     numbers.set(account, numbers.size + 1);
-    if (name !== '' && context.groups.store === undefined)
-      throw new BackendError('feature-not-implemented', 'Display names need a store that keeps nodes.');
     return { account, name, password };
   });
   return inTurn(context, checked, nothing, async ({ account, name, password }) => {

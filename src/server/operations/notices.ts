@@ -3,7 +3,6 @@
 import { Element } from 'ltx';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
-import { BackendError } from '../calls/backend-error.ts';
 import { within } from '../calls/deadline.ts';
 import { mostRecords, type StoredRecord } from '../changes/audit.ts';
 import { mostReports, readReports } from '../monitoring/reports.ts';
@@ -44,7 +43,6 @@ export const noticeOperations = {
     ),
     async run({ store, config }, page) {
       const all = await readReports(store, config().domain);
-      if (all === undefined) throw new BackendError('feature-not-implemented', 'The store keeps no reports.');
       const { items, ...rest } = cutPage(all, ({ at, id }) => `${Number.MAX_SAFE_INTEGER - at}-${id}`, page);
       return {
         items: items.map(({ at, reporter, reported, reason }) => ({
@@ -75,7 +73,6 @@ export const noticeOperations = {
     ),
     async run({ audit }, { search = '', after, limit = defaultPageLength }) {
       const all = await audit.read();
-      if (all === undefined) throw new BackendError('feature-not-implemented', 'The store keeps no audit records.');
       const wanted = search.trim().toLowerCase();
       // The store's order holds, since clocks may differ. A record that has been dropped has no older ones.
       const found = all.filter((record) => searchedTextOf(record).includes(wanted)).reverse();

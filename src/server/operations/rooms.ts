@@ -165,10 +165,7 @@ export const roomOperations = {
         }),
         affiliation: oneOf('"none" removes a member, and "outcast" bans the user.', affiliations),
       },
-      {
-        allowMissing: boolean('Has no effect: a user without an account is always taken, with a warning.'),
-        confirm: confirmTo('lift a ban, to demote an owner or an admin, or to remove the last owner'),
-      },
+      { confirm: confirmTo('lift a ban, to demote an owner or an admin, or to remove the last owner') },
     ),
     output: object({ room: address, account: user }, { warning: text('Why this may not be whom you meant.') }),
     audit: { action: 'set-room-member' },

@@ -93,10 +93,8 @@ export function submitContent(
   content: ChatContent,
   { key, replaces }: { readonly key: string | undefined; readonly replaces?: string },
 ): Promise<Submitted> {
-  if (key !== undefined && !('servesBackends' in context.store))
-    throw new BackendError('feature-not-implemented', "The program's own store keeps no idempotency keys.");
   const { body, ...others } = content;
-  // A plain text has the digest that released versions have stored for it.
+  // A plain text has a digest of its body and nick alone, which stored keys rely on.
   const more = Object.entries({ ...others, replaces }).filter(([, value]) => value !== undefined);
   const digest = digestOf(key, body, nickOf(context, outgoing), ...more.map(sorted));
   const children = [

@@ -91,7 +91,7 @@ async function storageOf(config: Config): Promise<ValueOf<typeof storage>> {
 }
 
 function certificateProblems({ certificateBegins: begins, certificateExpires: expires }: NodeHealth): string[] {
-  if (expires === undefined || !isOverdue({ begins, expires }, expiryWarningDays)) return [];
+  if (begins === undefined || expires === undefined || !isOverdue({ begins, expires }, expiryWarningDays)) return [];
   return [`The certificate ${expires < Date.now() ? 'expired' : 'expires'} on ${timeText(expires).slice(0, 10)}.`];
 }
 

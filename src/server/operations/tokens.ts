@@ -1,7 +1,7 @@
 /** Operations on the tokens with which programs use the HTTP API. Not here: how they are stored
  *  (src/console/api-tokens.ts). @module */
 import { ApiTokens, maxTokens } from '../../console/api-tokens.ts';
-import { allScopes, scopesOf, type Scope } from '../../console/scopes.ts';
+import { allScopes, scopesOf } from '../../console/scopes.ts';
 import { isInForce } from '../../core/accounts/grant.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from '../calls/backend-error.ts';
@@ -16,19 +16,9 @@ const name = text('What the log calls the program: up to 64 letters, digits, spa
   examples: ['billing'],
 });
 const scopes = listOf(`What the token may do: ${allScopes.join(', ')}.`, oneOf('A scope.', allScopes));
-/** Released programs switch over the values of a listed token's `scopes`, so later ones have a field of their own. */
-const firstScopes = ['admin', 'messages:send', 'messages:read', 'contacts'] as const;
-
-function listedScopes(all: readonly Scope[]) {
-  const first = firstScopes.filter((scope) => all.includes(scope));
-  const more = all.filter((scope) => !first.some((each) => each === scope));
-  return { scopes: first, ...(more.length > 0 && { moreScopes: more }) };
-}
 
 function tokensOf({ store, config }: Pick<Context, 'store' | 'config'>): ApiTokens {
-  const tokens = ApiTokens.of(store, config().domain);
-  if (tokens === undefined) throw new BackendError('feature-not-implemented', 'Tokens need a store that keeps nodes.');
-  return tokens;
+  return new ApiTokens(store, config().domain);
 }
 
 export const tokenOperations = {
@@ -73,17 +63,14 @@ export const tokenOperations = {
     description: 'Lists the tokens by name, without their secrets.',
     input: object({}, paging),
     output: pageOf(
-      object(
-        {
-          id,
-          name,
-          scopes: listOf(`Its scopes among ${firstScopes.join(', ')}.`, oneOf('A scope.', firstScopes)),
-          by: text('Who has created it.'),
-          created: time('When it was created.'),
-          isValid: boolean('False if its administrator has been removed or disabled, or has another password.'),
-        },
-        { moreScopes: listOf('Its other scopes, if it has any.', text('A scope.')) },
-      ),
+      object({
+        id,
+        name,
+        scopes,
+        by: text('Who has created it.'),
+        created: time('When it was created.'),
+        isValid: boolean('False if its administrator has been removed or disabled, or has another password.'),
+      }),
     ),
     async run(context, input) {
       const { admins = [] } = context.config();
@@ -91,7 +78,7 @@ export const tokenOperations = {
       const items = page.items.map(async (token) => ({
         id: token.id,
         name: token.name,
-        ...listedScopes(scopesOf(token)),
+        scopes: scopesOf(token),
         by: token.by,
         created: new Date(token.at).toISOString(),
         isValid: token.grant === undefined || (await runTask(context.store, isInForce(token.grant, admins))),

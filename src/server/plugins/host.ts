@@ -23,9 +23,7 @@ export function submitOf(blame: Blame, send: (stanza: Element) => Promise<void>)
 export function hostsOf(blame: Blame, submit: Submit | undefined): (kernel: Kernel) => Host {
   const hosts = new WeakMap<Kernel, Host>();
   return (kernel) => {
-    const host = hosts.get(kernel) ?? hostOf(kernel, blame, submit);
-    hosts.set(kernel, host);
-    return host;
+    return hosts.getOrInsertComputed(kernel, () => hostOf(kernel, blame, submit));
   };
 }
 

@@ -1,6 +1,7 @@
 /** Loads the modules that the key `plugins` names. Not here: what they may export (extensions.ts), why a server with
  *  plugins doesn't run from its bundle (src/cli/program.ts). @module */
 import { accessSync, constants } from 'node:fs';
+import { registerHooks, type ModuleHooks } from 'node:module';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Log } from '../../runtime/log.ts';
@@ -68,11 +69,10 @@ function optionsIn(exported: Record<string, unknown>): Plugin['exports'] {
 }
 
 /** Makes `waystate` mean the running package, wherever a plugin lies. The core knows a `StanzaError` by its class, and
- *  would not know that of another copy. Without Node's hooks, or inside a program's bundle, the usual rules apply. */
-function resolveOwnPackage(): { deregister(): void } | undefined {
-  const { registerHooks }: Partial<typeof import('node:module')> = process.getBuiltinModule('node:module');
+ *  would not know that of another copy. Inside a program's bundle, the usual rules apply. */
+function resolveOwnPackage(): ModuleHooks {
   const own = import.meta.url;
-  return registerHooks?.({
+  return registerHooks({
     resolve(specifier, context, next) {
       if (!/^waystate(\/|$)/.test(specifier)) return next(specifier, context);
       const usual = { ...context };

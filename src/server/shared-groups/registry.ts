@@ -4,7 +4,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Groups } from '../../core/state/groups.ts';
-import type { Order } from '../../core/input.ts';
+import type { AnyOrder } from '../../core/input.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { GroupRoom, Stored, StoredGroups, Subject } from './stored.ts';
@@ -33,7 +33,7 @@ export interface DisplayName {
   readonly nameSource: Source;
 }
 
-type GroupsOrder = Extract<Order, { type: 'groups.changed' }>;
+type GroupsOrder = Extract<AnyOrder, { type: 'groups.changed' }>;
 
 /** How often a process checks the store, in case it was unreachable when that changed. */
 const rereadMs = 60_000;
@@ -42,8 +42,7 @@ const partsOf = (groups: Groups, source: Source): GroupPart[] =>
   Object.entries(groups).map(([group, members]) => ({ group, source, members }));
 
 export class GroupRegistry {
-  /** Undefined for a program's own store that keeps no nodes. */
-  readonly store: StoredGroups | undefined;
+  readonly store: StoredGroups;
   readonly #apply: (order: GroupsOrder) => void;
   readonly #log: Log;
   #configured: Groups = {};
@@ -62,7 +61,7 @@ export class GroupRegistry {
   };
 
   /** @param apply is given the order for the cores whenever a source has changed */
-  constructor(store: StoredGroups | undefined, log: Log, apply: (order: GroupsOrder) => void) {
+  constructor(store: StoredGroups, log: Log, apply: (order: GroupsOrder) => void) {
     this.store = store;
     this.#log = log;
     this.#apply = apply;
@@ -128,13 +127,13 @@ export class GroupRegistry {
 
   /** @throws (rejects) when the store fails */
   async readName(account: BareJid): Promise<DisplayName | undefined> {
-    return this.nameOf(account, await this.store?.readNames([account]));
+    return this.nameOf(account, await this.store.readNames([account]));
   }
 
   /** At least the display names that contain some words, as for `StoredGroups.searchNames`, by address.
    *  @throws (rejects) when the store fails */
   async searchNames(words: readonly string[]): Promise<ReadonlyMap<string, string>> {
-    return this.#withDirectory((await this.store?.searchNames(words)) ?? []);
+    return this.#withDirectory(await this.store.searchNames(words));
   }
 
   #withDirectory(stored: Iterable<readonly [string, string]>): ReadonlyMap<string, string> {
@@ -166,7 +165,7 @@ export class GroupRegistry {
   }
 
   #inTurn(read: (store: StoredGroups) => Promise<void>): Promise<Stored> {
-    const reading = this.#reading.then(() => this.store && read(this.store)).then(() => this.#stored);
+    const reading = this.#reading.then(() => read(this.store)).then(() => this.#stored);
     this.#reading = reading.catch(() => (this.#version = undefined));
     return reading;
   }

@@ -43,17 +43,10 @@ export class StoredGroups {
   readonly #groups: ServerList;
   readonly #entries: ServerList;
 
-  private constructor(domain: string, groups: ServerList, entries: ServerList) {
+  constructor(store: Store, domain: string) {
     this.#domain = domain;
-    this.#groups = groups;
-    this.#entries = entries;
-  }
-
-  /** @returns undefined for a program's own store that keeps no nodes */
-  static of(store: Store, domain: string): StoredGroups | undefined {
-    const listOf = (node: string): ServerList | undefined => ServerList.of(store, domain, node, unbounded);
-    const [groups, entries] = [listOf(groupNodes.groups), listOf(groupNodes.entries)];
-    return groups && entries && new StoredGroups(domain, groups, entries);
+    this.#groups = new ServerList(store, domain, groupNodes.groups, unbounded);
+    this.#entries = new ServerList(store, domain, groupNodes.entries, unbounded);
   }
 
   /** Reads all groups with their members. A membership is an empty item, which a display name never is. */

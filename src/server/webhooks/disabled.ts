@@ -3,7 +3,6 @@
 import { hash } from 'node:crypto';
 import { ServerList } from '../../core/store/server-list.ts';
 import type { Store } from '../../core/store/store.ts';
-import { invariant } from '../../core/support/invariant.ts';
 
 const node = 'urn:waystate:disabled-webhooks';
 
@@ -16,8 +15,7 @@ export interface DisabledMark {
 }
 
 export function disabledMarkOf(store: Store, domain: string, url: string): DisabledMark {
-  const list = ServerList.of(store, domain, node, 1);
-  invariant(list !== undefined, 'a store that keeps events keeps nodes');
+  const list = new ServerList(store, domain, node, 1);
   // The address may have a secret.
   const id = hash('sha256', new URL(url).href);
   return {

@@ -4,8 +4,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { defaults } from '../../config/config-schema.ts';
 import type { ChatEvent } from '../../core/application/chat-event.ts';
 import { withoutText } from '../../core/kernel/events.ts';
-import { keepsArchives } from '../../core/store/archive-operations.ts';
-import { eventsOf, keepsEvents, type BatchSummary, type EventStore } from '../../core/store/event-operations.ts';
+import { eventsOf, type BatchSummary } from '../../core/store/event-operations.ts';
 import type { Store } from '../../core/store/store.ts';
 import { AccountQueue } from '../../runtime/account-queue.ts';
 import type { Archives } from '../conversations/archived.ts';
@@ -19,7 +18,7 @@ const toleranceMs = 60_000;
 /** The times of the first and the last event of a batch. */
 type Span = readonly [first: number, last: number];
 
-type Outbox = Archives & { readonly store: EventStore };
+type Outbox = Archives & { readonly store: Store };
 
 export class EventEraser {
   readonly #outbox: Outbox;
@@ -85,7 +84,7 @@ const hasText = (data: object): boolean => Object.keys(withoutText).some((name) 
 /** Lets a server without webhooks erase from the events that an earlier configuration has left. No process sends, so
  *  they take turns under the lock of the domain. */
 export function withEventEraser(engine: Engine, store: Store, { coreConfig: { secret, domain } }: EngineParts): Engine {
-  if (!keepsEvents(store) || !keepsArchives(store) || secret === undefined) return engine;
+  if (secret === undefined) return engine;
   const [eraser, queue] = [new EventEraser({ store, secret }, defaults.webhooks.batchSize), new AccountQueue(store)];
   return {
     ...engine,

@@ -3,7 +3,8 @@
  *  one that sends. Not here: when a batch is tried (backlog.ts), which process sends (start.ts). @module */
 import type { WebhookSettings } from '../../config/settings.ts';
 import { eventsOf } from '../../core/store/event-operations.ts';
-import type { EventBatch, EventPage, EventStore, StoredEvent } from '../../core/store/event-operations.ts';
+import type { EventBatch, EventPage, StoredEvent } from '../../core/store/event-operations.ts';
+import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { Archives } from '../conversations/archived.ts';
 import { checkedEvents } from '../conversations/events.ts';
@@ -18,7 +19,7 @@ import { howToEnable } from './status.ts';
 
 export interface SenderParts {
   readonly settings: WebhookSettings;
-  readonly store: EventStore & Archives['store'];
+  readonly store: Store & Archives['store'];
   readonly endpoint: Endpoint;
   readonly disabledMark: DisabledMark;
   /** The core's secret. */

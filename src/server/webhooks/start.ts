@@ -3,8 +3,6 @@
 import { signingKeysOf } from '../../config/config-webhooks.ts';
 import type { WebhookSettings } from '../../config/settings.ts';
 import { invariant } from '../../core/support/invariant.ts';
-import { keepsArchives } from '../../core/store/archive-operations.ts';
-import { keepsEvents } from '../../core/store/event-operations.ts';
 import type { Store } from '../../core/store/store.ts';
 import { within } from '../calls/deadline.ts';
 import type { Engine, EngineParts, ErasedMessage } from '../engine/engine.ts';
@@ -35,10 +33,7 @@ export async function startWebhooks(
   store: Store,
   { coreConfig: { secret, domain }, log, expiryTime, atStop }: EngineParts,
 ): Promise<Engine> {
-  invariant(
-    keepsEvents(store) && keepsArchives(store) && secret !== undefined,
-    'webhooks have a full store and a secret',
-  );
+  invariant(secret !== undefined, 'webhooks have a secret');
   const endpoint = httpEndpoint(settings.url, await signingKeysOf(settings), settings.timeoutMs);
   const disabledMark = disabledMarkOf(store, domain, settings.url);
   const isLeader = (): boolean => engine.isFirst?.() !== false;

@@ -14,8 +14,8 @@ const RENEWAL_MS = 1_000;
  *  pooler tells one of its own making, and its server processes say nothing of its clients. */
 const RENEWED = `jsonb_build_object('renewed', ${now}, 'backend', CASE WHEN pg_backend_pid() = $3 THEN $3 END)`;
 
-/** A restart of the database ends all processes, and says nothing of their clients: it gives the owner a whole lease.
- *  A hub of 0.4.0 renews the same lease, and names no process. */
+/** A restart of the database ends all processes, and says nothing of their clients: it gives the owner a whole
+ *  lease. */
 const CLAIM = `
   INSERT INTO hub_states
   VALUES ($1, jsonb_build_object('epoch', $2::text, 'holder', $4::text, 'lease', ${LEASE_MS}) || ${RENEWED})

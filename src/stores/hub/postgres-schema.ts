@@ -1,5 +1,6 @@
 /** The tables of a hub in PostgreSQL, and the function that carries out its transactions. A transaction is one
  *  statement, so it works through any pool, and a process that hangs holds no row. @module */
+import { withoutTimeouts } from '../../hub/storage/postgres-timeouts.ts';
 import { stateOf } from '../postgres/failure.ts';
 import { lockKeys } from '../postgres/ownership.ts';
 import { checkVersion, SCHEMA_VERSION } from './database.ts';
@@ -116,7 +117,7 @@ export async function migrate(query: Query): Promise<keyof typeof TRANSACT> {
   checkVersion(version);
   if (version === SCHEMA_VERSION) return 'migrated';
   const refusalOf = (script: string): Promise<unknown> =>
-    query(script).then(
+    query(withoutTimeouts(script)).then(
       () => undefined,
       (error: unknown) => error,
     );

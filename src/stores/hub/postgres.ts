@@ -4,7 +4,8 @@ import pg from 'pg';
 import { systemClock } from '../../hub/platform.ts';
 import type { HubOwnership, HubRoomLogs } from '../../hub/storage/capabilities.ts';
 import type { HubStore } from '../../hub/store.ts';
-import { within } from '../../hub/work.ts';
+import { isDoneWithin } from '../../support/deadline.ts';
+import { lastRowsOf, withoutTimeouts } from '../../hub/storage/postgres-timeouts.ts';
 import { stateOf } from '../postgres/failure.ts';
 import { FencedOut, isWrite } from './database.ts';
 import type { Database, Row } from './database.ts';
@@ -50,9 +51,14 @@ const queryOf =
   (pool: PostgresPool): Query =>
   async (text, values) => {
     const answer = pool.query(text, values);
-    if (await within(systemClock, PATIENCE_MS, answer)) return (await answer).rows;
+    if (await isDoneWithin(systemClock, PATIENCE_MS, answer)) return lastRowsOf(await answer);
     throw new Error(`PostgreSQL has not answered in ${PATIENCE_MS / 1_000} s`);
   };
+
+/** A hub can't start without these reads, which grow with the store. Any other call is short, and is tried again. */
+const LONG_READS: ReadonlySet<string> = new Set(['members', 'heads']);
+
+const literalOf = (value: string | number | null): string => (value === null ? 'NULL' : pg.escapeLiteral(`${value}`));
 
 function databaseOf(query: Query, lease: Lease, schema: keyof typeof TRANSACT): Database {
   let writes = 0;
@@ -60,11 +66,13 @@ function databaseOf(query: Query, lease: Lease, schema: keyof typeof TRANSACT): 
     takesLogEntries: schema === 'migrated',
     async transact(statements, epoch) {
       const values = [epoch ?? null, statements.some(isWrite) ? ++writes : null, JSON.stringify(statements)];
-      const rows = await query(`SELECT * FROM ${TRANSACT[schema]}($1, $2, $3::text::jsonb)`, values).catch(
-        (error: unknown) => {
-          throw stateOf(error) === FENCED_OUT ? new FencedOut() : error;
-        },
-      );
+      const call = `SELECT * FROM ${TRANSACT[schema]}`;
+      const answer = statements.some(([name]) => LONG_READS.has(name))
+        ? query(withoutTimeouts(`${call}(${values.map(literalOf).join()})`))
+        : query(`${call}($1, $2, $3::text::jsonb)`, values);
+      const rows = await answer.catch((error: unknown) => {
+        throw stateOf(error) === FENCED_OUT ? new FencedOut() : error;
+      });
       const answers = statements.map((): Row[] => []);
       for (const row of rows) answers[Number(row['statement'])]?.push(row);
       return answers;

@@ -107,7 +107,7 @@ export function sqlStore<Closed>(
 
   return builtIn({
     ...methodsOf(run),
-    // A hub gives such a store a copy for each member, whatever its option `roomLogs`.
+    // A hub gives such a store a copy for each member.
     ...(!database.takesLogEntries && { appendToLog: undefined as never }),
     async acquireOwnership(onLost: OnLost) {
       hubs.set(onLost, 'staying');

@@ -23,7 +23,7 @@ export interface SqliteHubStore extends Required<HubStore>, HubOwnership, HubRoo
   close(): void;
 }
 
-/** The first two tables are those of the example in release 0.3.0, whose files open as they are. */
+/** The first two tables never change, so a file that has only these opens as it is. */
 const FIRST_SCHEMA = `
   CREATE TABLE IF NOT EXISTS states (user TEXT PRIMARY KEY, state TEXT NOT NULL);
   CREATE TABLE IF NOT EXISTS messages (
@@ -109,7 +109,7 @@ function migrate(connection: DatabaseSync): void {
   connection.exec('COMMIT');
 }
 
-/** Earlier releases have left deleted text in the file. They ignore `user_version`, so they can still open it. */
+/** A file whose `user_version` is 0 may have deleted text in its free pages. */
 function eraseEarlierDeletions(connection: DatabaseSync, file: string): void {
   if (connection.prepare('PRAGMA user_version').get()?.['user_version'] !== 0) return;
   rewrite(connection, file);

@@ -34,8 +34,7 @@ export class Archives {
       ...(formerId !== undefined && { formerId }),
       isExpired: false,
     };
-    const archive = this.#byOwner.get(owner) ?? [];
-    if (archive.push(kept) === 1) this.#byOwner.set(owner, archive);
+    this.#byOwner.getOrInsert(owner, []).push(kept);
     this.#all.set(id, kept);
     return kept;
   }

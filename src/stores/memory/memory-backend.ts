@@ -1,12 +1,11 @@
-/** Idempotency keys, and the peers and rooms of an account, in memory. Not here: what the operations mean
+/** Idempotency keys, and the peers of an account, in memory. Not here: what the operations mean
  *  (core/store/backend-operations.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Claim } from '../../core/store/backend-operations.ts';
 import { partsOf } from '../archive.ts';
-import { recordFor, type ConversationRead } from '../backend.ts';
-import type { Operations, OperationsOf } from '../operations.ts';
+import type { PeerFinder } from '../backend.ts';
+import type { OperationsOf } from '../operations.ts';
 import type { Archives } from './memory-archive.ts';
-import type { Rooms } from './memory-rooms.ts';
 
 /** The claims of one account by their keys, the oldest first.
  *  @internal */
@@ -14,8 +13,6 @@ export type Claims = Map<string, { readonly digest: string; claim: Claim }>;
 
 interface Memory {
   readonly accounts: ReadonlyMap<BareJid, { claims?: Claims }>;
-  readonly rooms: Rooms;
-  readonly archives: Archives;
 }
 
 /** @internal */
@@ -45,19 +42,11 @@ export function idempotencyOperations({ accounts }: Memory): OperationsOf<'idemp
 }
 
 /** @internal */
-export function conversationReads({ rooms, archives }: Omit<Memory, 'accounts'>): Pick<Operations, ConversationRead> {
-  return {
-    'conversation.peers': ({ owner, after }) => {
-      const all = archives.of(owner);
-      const added = all.slice(all.findLastIndex(({ id }) => id <= after) + 1);
-      const newest = new Map(added.map(({ peer, id }) => [partsOf(peer)[0] as BareJid, id]));
-      return { first: all[0]?.id ?? null, peers: [...newest].map(([peer, last]) => ({ peer, last })) };
-    },
-    'conversation.rooms': ({ account, also }) =>
-      [...new Set([...rooms.affiliatedWith(account), ...(also as BareJid[])])].flatMap((room) => {
-        const record = rooms.recordOf(room);
-        const [first, last] = [archives.of(room)[0], archives.of(room).at(-1)];
-        return record && first && last ? { record: recordFor(account, record), first: first.id, last: last.id } : [];
-      }),
+export function peerFinder(archives: Archives): PeerFinder {
+  return (owner, after) => {
+    const all = archives.of(owner);
+    const added = all.slice(all.findLastIndex(({ id }) => id <= after) + 1);
+    const newest = new Map(added.map(({ peer, id }) => [partsOf(peer)[0] as BareJid, id]));
+    return [...newest].map(([peer, last]) => ({ peer, last }));
   };
 }

@@ -10,7 +10,7 @@ import { recordFor } from '../backend.ts';
 import { positionAddressOf, withVersion } from '../conversations.ts';
 import type { Operations, OperationsOf } from '../operations.ts';
 import type { Archives } from './memory-archive.ts';
-import { conversationReads } from './memory-backend.ts';
+import { peerFinder } from './memory-backend.ts';
 import type { Rooms } from './memory-rooms.ts';
 
 /** What an account has of its conversations.
@@ -58,12 +58,13 @@ export function notePosition(memory: Memory, request: NodeOperations['item.write
   if (row !== undefined) own.rows?.set(address, { ...row, state: 'stale' });
 }
 
-function paging(memory: Memory, peersOf: Operations['conversation.peers']): Operations['conversation.page'] {
+function paging(memory: Memory): Operations['conversation.page'] {
+  const peersOf = peerFinder(memory.archives);
   return ({ account, terms, also, after, limit }) => {
     const own = memory.accounts.get(account);
     if (own === undefined) return null;
     const known = own.list?.terms === terms ? own.list.upTo : undefined;
-    const { peers } = peersOf({ owner: account, after: known ?? 0 });
+    const peers = peersOf(account, known ?? 0);
     const oldest = memory.archives.of(account).reduce((least, { at }) => Math.min(least, at), Infinity);
     const isStale = (address: BareJid): boolean => {
       const row = own.rows?.get(address);
@@ -85,11 +86,10 @@ function paging(memory: Memory, peersOf: Operations['conversation.peers']): Oper
 
 /** @internal */
 export function conversationOperations(memory: Memory): OperationsOf<'conversation' | 'missed'> {
-  const [{ accounts }, reads] = [memory, conversationReads(memory)];
+  const { accounts } = memory;
   const document = documentName(missedDocument.space, missedDocument.key);
   return {
-    ...reads,
-    'conversation.page': paging(memory, reads['conversation.peers']),
+    'conversation.page': paging(memory),
     'conversation.find': ({ account, addresses }) => addresses.map((address) => factsOf(memory, account, address)),
     'conversation.position': ({ account, address }) => accounts.get(account)?.positions?.get(address) ?? null,
     'conversation.save': ({ account, rows, list }) => {

@@ -7,7 +7,7 @@ export function noteOperations(): OperationsOf<'note'> {
   const shards = new Map<number, Map<string, Note>>();
   return {
     'note.write'({ shard, owner, key, text }) {
-      shards.set(shard, (shards.get(shard) ?? new Map<string, Note>()).set(`${owner} ${key}`, { owner, key, text }));
+      shards.getOrInsertComputed(shard, () => new Map()).set(`${owner} ${key}`, { owner, key, text });
       return null;
     },
     'note.remove'({ shard, owner, key }) {

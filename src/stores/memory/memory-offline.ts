@@ -1,6 +1,6 @@
 /** The stored messages of the store in memory: those that wait, and those that are set aside. Not here: the texts that
  *  subscribers share (memory-texts.ts). @module */
-import { includes, prefix, union } from '../../../machines/messages/ranges.ts';
+import { includes, union } from '../../../machines/messages/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { addressed } from '../../core/store/shared-operations.ts';
 import type { Aside, OfflineMessage } from '../../core/store/store.ts';
@@ -62,7 +62,7 @@ export function offlineOperations(memory: Queues): OperationsOf<'offline'> {
       const rest = all.filter(({ sequence }) => sequence > (skipped.start ?? 0));
       return { ...pageOf(readEach(rest, account), maxBytes), ...skipped };
     },
-    'offline.remove': ({ account, upTo, ranges = prefix(upTo), aside }) => {
+    'offline.remove': ({ account, ranges, aside }) => {
       const found = memory.accounts.get(account);
       if (found === undefined) return null;
       const meant = union(ranges);

@@ -80,8 +80,7 @@ export class Rooms {
     this.#forgetUsers(record.room);
     this.#kept.set(record.room, { record, listing });
     this.#listings.set(listing);
-    for (const user of usersOf(record))
-      this.#knowing.set(user, (this.#knowing.get(user) ?? new Set<BareJid>()).add(record.room));
+    for (const user of usersOf(record)) this.#knowing.getOrInsertComputed(user, () => new Set()).add(record.room);
     return null;
   }
 

@@ -1,11 +1,10 @@
 /** A store that keeps everything in memory and forgets it at the end of the process: for tests, for
  *  embedding and for `--memory`. Not here: its archives (memory-archive.ts) and nodes (memory-nodes.ts), durability (sqlite.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { builtIn } from '../../core/store/capabilities.ts';
+import { markBuiltIn } from '../../core/store/contract.ts';
 import type { ReaderStanding } from '../../core/store/node-operations.ts';
 import { accountPageOf } from '../../core/store/account-pages.ts';
-import type { FullStore } from '../../core/store/operations.ts';
-import type { Credentials, RosterRecord } from '../../core/store/store.ts';
+import type { Credentials, RosterRecord, Store } from '../../core/store/store.ts';
 import { Archives } from './memory-archive.ts';
 import { idempotencyOperations, type Claims } from './memory-backend.ts';
 import { conversationOperations, documentName, notePosition, type ConversationRows } from './memory-conversations.ts';
@@ -19,7 +18,6 @@ import { groupsOf } from '../key-survey.ts';
 import { noteOperations } from './memory-notes.ts';
 import { carryOut, isAccount, noAccount, storeClosed } from '../operations.ts';
 import type { Operations, OperationsOf } from '../operations.ts';
-import { newOrigin } from '../../core/store/origin.ts';
 
 interface Account extends ConversationRows, Queue {
   credentials: Credentials;
@@ -49,10 +47,10 @@ interface Memory {
  *  await store.perform({ op: 'account.create', account, credentials: await deriveCredentials('secret') }); // true
  *  await store.perform({ op: 'account.list', domain: 'capulet.lit' }); // ['juliet@capulet.lit']
  *  await store.close(); */
-export function memoryStore(): FullStore {
+export function memoryStore(): Store {
   const operations = memoryOperations();
   let closed = false;
-  return builtIn({
+  return markBuiltIn<Store>({
     async perform(request) {
       if (closed) throw storeClosed();
       return carryOut(operations, request);
@@ -88,7 +86,6 @@ export function memoryOperations(): Operations {
     ...outbox.operations,
     ...nodeOperations(memory),
     ...noteOperations(),
-    'origin.read': () => newOrigin,
   };
 }
 

@@ -32,7 +32,7 @@ export const asideFunctions = (use: Use): readonly string[] => [
       RETURN _count;
     END`,
   ),
-  // Forgets what is too old or too much of them. Other nodes and releases remove them too, so each call counts anew.
+  // Forgets what is too old or too much of them. Other nodes remove them too, so each call counts anew.
   define(
     'expire_aside(_account bigint, r jsonb) RETURNS void',
     `

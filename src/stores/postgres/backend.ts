@@ -1,8 +1,8 @@
 /** Idempotency keys, and the peers and rooms of an account, in PL/pgSQL. Not here: the two ways to find peers
  *  (../sqlite/sqlite-backend.ts), why conditions have `= ANY` (archive.ts). @module */
-import { archivedRoomsOf, expiredPerClaim, type ConversationRead, type RoomRow } from '../backend.ts';
+import { expiredPerClaim } from '../backend.ts';
 import { isAffiliationSql } from '../rooms.ts';
-import { accountId, define, planning, texts, type ProceduresOf } from './procedure.ts';
+import { accountId, define, planning, type ProceduresOf } from './procedure.ts';
 import { affiliationsOf, ofUser } from './rooms.ts';
 
 /** The number of an archive's oldest or newest entry.
@@ -42,20 +42,7 @@ export const backendFunctions: readonly string[] = [
             SELECT id FROM archive WHERE peer = ANY (ARRAY[known.id]) AND owner = _owner AND id > _after
             ORDER BY peer DESC, id DESC LIMIT 1) AS newest);
       END IF;
-      RETURN jsonb_build_object('first', ${endOf('_owner', 'ASC')}, 'peers', _peers);
-    END`,
-  ),
-  define(
-    `archived_rooms(_account text, _also text[]) RETURNS jsonb ${planning}`,
-    `
-    DECLARE _rooms text[] := _also || ${roomsOfAccountSql('_account')};
-    BEGIN
-      RETURN to_jsonb(ARRAY(
-        SELECT jsonb_build_object(
-          'record', record, 'own', ${ownAffiliationsSql('_account')},
-          'first', ${endOf('kept.id', 'ASC')}, 'last', ${endOf('kept.id', 'DESC')})
-        FROM room, LATERAL (SELECT id FROM owner WHERE owner.jid = room.jid LIMIT 1) AS kept
-        WHERE room.jid = ANY (_rooms)));
+      RETURN jsonb_build_object('peers', _peers);
     END`,
   ),
 ];
@@ -87,16 +74,5 @@ export const idempotencyProcedures: ProceduresOf<'idempotency'> = {
         UPDATE idempotency SET archived = (r->'archived')::bigint WHERE account = ${accountId} AND key = r->>'key';
         RETURN NULL;
       END`,
-  },
-};
-
-/** @internal */
-export const conversationReads: Pick<ProceduresOf<'conversation'>, ConversationRead> = {
-  'conversation.peers': {
-    sql: "BEGIN RETURN peers_of((SELECT id FROM owner WHERE jid = r->>'owner'), (r->'after')::bigint); END",
-  },
-  'conversation.rooms': {
-    sql: `BEGIN RETURN archived_rooms(r->>'account', ${texts('also')}); END`,
-    reply: (rows: RoomRow[], { account }) => archivedRoomsOf(account, rows),
   },
 };

@@ -3,11 +3,11 @@
  *  and authentication (client.ts), whose the database is (claim.ts), what follows when the connection is lost
  *  (store.ts). @module */
 import pg from 'pg';
+import { TIMEOUTS } from '../../hub/storage/postgres-timeouts.ts';
 import { clientFor } from './client.ts';
 import type { Target } from './client.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
 import type { DatabaseOptions } from './options.ts';
-import { connectAsMeant } from './plus-sign.ts';
 import { hostName, readUrl, urlText } from './url.ts';
 
 /** A connection that owes an answer for so long counts as lost: a network that drops packets says nothing.
@@ -21,8 +21,6 @@ export type Settings = Readonly<Record<string, string | number>>;
 const storeSettings: Settings = {
   search_path: 'waystate',
   standard_conforming_strings: 'on',
-  statement_timeout: 0,
-  lock_timeout: 0,
   // Each statement is planned once, perhaps while its table is empty, and must take its index all the same.
   plan_cache_mode: 'force_generic_plan',
   enable_seqscan: 'off',
@@ -33,7 +31,6 @@ const storeSettings: Settings = {
 /** A machine that has died lets go of the database after half a minute, in place of two hours. */
 const directSettings: Settings = {
   default_transaction_isolation: 'read committed',
-  idle_in_transaction_session_timeout: 0,
   tcp_keepalives_idle: 15,
   tcp_keepalives_interval: 5,
   tcp_keepalives_count: 3,
@@ -48,11 +45,8 @@ const pooledSettings: Settings = {
 type Scope = 'SESSION' | 'LOCAL';
 
 /** An answer means that it is durable, so `synchronous_commit` is raised. What is stricter than that stays. */
-const scriptOf = (settings: Settings, scope: Scope): string =>
-  Object.entries(settings)
-    .map(([name, value]) => `SET ${scope} ${name} = ${pg.escapeLiteral(String(value))};`)
-    .join('')
-  + `SELECT set_config('synchronous_commit', 'on', ${scope === 'LOCAL'}) `
+const durably = (scope: Scope): string =>
+  `SELECT set_config('synchronous_commit', 'on', ${scope === 'LOCAL'}) `
   + "WHERE current_setting('synchronous_commit') = 'off'";
 
 /** How long a second connection that only looks at the first may take to answer. */
@@ -69,6 +63,7 @@ export class Connection {
   /** The settings that each transaction makes; undefined where the session has them. */
   #local: Settings | undefined;
   #isInTransaction = false;
+  #isOfStore = false;
 
   private constructor(target: Target, name: string, longestSilenceMs: number) {
     this.#silenceMs = longestSilenceMs;
@@ -81,19 +76,26 @@ export class Connection {
    *  @param name under which `pg_stat_activity` shows it. Sessions are ended by that name, so it is a setting: a pooler
    *  would leave the name of the login on a session that serves another client. */
   static async open(options: DatabaseOptions, name: string, longestSilenceMs = silenceMs): Promise<Connection> {
-    const connection = await Connection.openPlain(options, 'waystate', longestSilenceMs);
-    await connection.#prepare(connection.#setUp(name));
+    const connection = await Connection.#connect(options, 'waystate', longestSilenceMs);
+    connection.#isOfStore = true;
+    await connection.#prepare(connection.#setUp({ ...storeSettings, application_name: name }));
     return connection;
   }
 
-  /** Opens a connection and changes none of its settings. As in libpq, the next host is tried when one is away, but not
-   *  when it refuses the user or fails a check of TLS. Of several hosts, those that are read-only are skipped.
+  /** Opens a connection that only switches the operator's timeouts off.
    *  @throws (rejects) DatabaseFailure */
-  static openPlain(options: DatabaseOptions, name: string, longestSilenceMs = silenceMs): Promise<Connection> {
-    return connectAsMeant(options, (url) => Connection.#openFirstHost({ ...options, url }, name, longestSilenceMs));
+  static async openPlain(options: DatabaseOptions, name: string, longestSilenceMs = silenceMs): Promise<Connection> {
+    const connection = await Connection.#connect(options, name, longestSilenceMs);
+    await connection.#prepare(connection.#setUp({})).catch((error: unknown) => {
+      throw failureOf(options.url, error);
+    });
+    return connection;
   }
 
-  static async #openFirstHost(options: DatabaseOptions, name: string, longestSilenceMs: number): Promise<Connection> {
+  /** As in libpq, the next host is tried when one is away, but not when it refuses the user or fails a check of TLS. Of
+   *  several hosts, those that are read-only are skipped.
+   *  @throws (rejects) DatabaseFailure */
+  static async #connect(options: DatabaseOptions, name: string, longestSilenceMs: number): Promise<Connection> {
     const url = readUrl(options.url);
     if (url === undefined) throw new DatabaseFailure(options.url, `needs ${urlText}`, 'address');
     const problems: string[] = [];
@@ -121,15 +123,15 @@ export class Connection {
     return this.#wasCut;
   }
 
-  /** Whether a connection of `open` goes through a pooler. Its mode can't be told for sure, so nothing may be left in
-   *  the session. */
+  /** Whether the connection goes through a pooler. Its mode can't be told for sure, so nothing may be left in the
+   *  session. */
   get isPooled(): boolean {
     return this.#local !== undefined;
   }
 
   /** Changes settings for the rest of the connection. Only between transactions. */
   async configure(settings: Settings): Promise<void> {
-    if (this.#local === undefined) await this.run(scriptOf(settings, 'SESSION'));
+    if (this.#local === undefined) await this.run(this.#scriptOf(settings, 'SESSION'));
     else this.#local = { ...this.#local, ...settings };
   }
 
@@ -157,7 +159,7 @@ export class Connection {
 
   async begin(mode = ''): Promise<void> {
     this.#isInTransaction = true;
-    await this.#client.query(`BEGIN ${mode};${this.#local === undefined ? '' : scriptOf(this.#local, 'LOCAL')}`);
+    await this.#client.query(`BEGIN ${mode};${this.#local === undefined ? '' : this.#scriptOf(this.#local, 'LOCAL')}`);
   }
 
   /** Ends the transaction, if there is one. */
@@ -194,14 +196,24 @@ export class Connection {
     return (await Promise.all([this.begin(), send(), this.end('COMMIT')]))[1];
   }
 
+  /** A plain connection's script has no query, which would take the snapshot of a transaction before its locks. */
+  #scriptOf(settings: Settings, scope: Scope): string {
+    const lines = Object.entries(settings).map(
+      ([name, value]) => `SET ${scope} ${name} = ${pg.escapeLiteral(String(value))};`,
+    );
+    return lines.join('') + (this.#isOfStore ? durably(scope) : '');
+  }
+
   /** At the login, the server announces its process id, and a pooler one of its own making. */
-  async #setUp(name: string): Promise<void> {
-    const { pid } = await this.row<{ pid: number }>('SELECT pg_backend_pid() AS pid');
+  async #setUp(settings: Settings): Promise<void> {
+    const { pid, timeouts } = await this.row<{ pid: number; timeouts: string[] }>(
+      `SELECT pg_backend_pid() AS pid, ARRAY(${TIMEOUTS}) AS timeouts`,
+    );
     if (pid !== (this.#client as pg.Client & { readonly processID: number }).processID) this.#local = {};
     await this.configure({
-      ...(this.isPooled ? pooledSettings : directSettings),
-      ...storeSettings,
-      application_name: name,
+      ...Object.fromEntries(timeouts.map((name) => [name, 0])),
+      ...(this.#isOfStore && (this.isPooled ? pooledSettings : directSettings)),
+      ...settings,
     });
   }
 

@@ -5,9 +5,8 @@ import { missedDocument, type ConversationFacts } from '../../core/store/convers
 import { recordFor } from '../backend.ts';
 import { oldestTimeSql } from '../conversations.ts';
 import { recordWith } from '../rooms.ts';
-import { conversationReads, endOf, ownAffiliationsSql, roomsOfAccountSql } from './backend.ts';
+import { endOf, ownAffiliationsSql, roomsOfAccountSql } from './backend.ts';
 import { accountId, all, define, one, planning, texts, type ProceduresOf } from './procedure.ts';
-import { hasEarlierNode } from './schema-conversations.ts';
 
 const ofAccount = 'FROM conversation WHERE account = ANY (ARRAY[_account])';
 const ofRow = 'FROM conversation WHERE account = _account AND address = _address';
@@ -43,7 +42,7 @@ export const conversationFunctions: readonly string[] = [
       _account bigint := ${accountId}; _list conversation_list; _is_first boolean; _up_to bigint; _due text[];
       _oldest bigint := (${oldestTimeSql});
     BEGIN
-      IF _account IS NULL OR ${hasEarlierNode} THEN RETURN NULL; END IF;
+      IF _account IS NULL THEN RETURN NULL; END IF;
       SELECT * INTO _list FROM conversation_list WHERE account = _account AND terms = r->>'terms';
       _is_first := NOT FOUND;
       SELECT array_agg(value->>'peer'), greatest(max((value->'last')::bigint), _list.up_to, 0) INTO _due, _up_to
@@ -102,7 +101,6 @@ type Facts = Omit<ConversationFacts, 'record'> & { readonly record: string | nul
 
 /** @internal */
 export const conversationProcedures: ProceduresOf<'conversation' | 'missed'> = {
-  ...conversationReads,
   'conversation.page': { sql: 'BEGIN RETURN page_of_conversations(r); END' },
   'conversation.find': {
     sql: all(`SELECT conversation_facts(${accountId}, r->>'account', unnest(${texts('addresses')}))`),
@@ -150,7 +148,6 @@ export const conversationProcedures: ProceduresOf<'conversation' | 'missed'> = {
     sql: `
       DECLARE _account bigint; _key text; _state text;
       BEGIN
-        IF ${hasEarlierNode} THEN RETURN 'false'; END IF;
         SELECT id INTO _account FROM account WHERE jid = r->>'account' FOR KEY SHARE;
         IF NOT FOUND THEN RETURN 'true'; END IF;
         FOR _key, _state IN SELECT value->>0, value->>1 FROM jsonb_array_elements(r->'rows') LOOP

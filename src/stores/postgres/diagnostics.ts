@@ -1,19 +1,17 @@
 /** Reads a summary of the store in a database. It takes no lock and changes nothing, so it can run beside a server.
  *  @module */
-import { unrecordedOrigin, type StoreOrigin } from '../../core/store/origin.ts';
-import { noStore, originQuery, type StoreSummary } from '../tables.ts';
 import { Connection } from './connection.ts';
 import { failureOf } from './failure.ts';
 import { versionOf } from './migrate.ts';
 import type { DatabaseOptions } from './options.ts';
 
-/** The accounts and the origin of the store in a database.
+/** The accounts of the store in a database.
  *  @throws (rejects) DatabaseFailure when it can't connect, or a server could not use the database
  *  @internal */
-export const peekPostgres = (options: DatabaseOptions): Promise<StoreSummary> =>
-  peek(options, noStore, async (connection) => {
+export const peekPostgres = (options: DatabaseOptions): Promise<readonly string[]> =>
+  peek(options, [], async (connection) => {
     const rows = await connection.withTimeout(connection.rows<{ jid: string }>('SELECT jid FROM waystate.account'));
-    return { accounts: rows.map(({ jid }) => jid), origin: await connection.withTimeout(originIn(connection)) };
+    return rows.map(({ jid }) => jid);
   });
 
 /** The domains of which that store has accounts.
@@ -58,9 +56,4 @@ async function peek<T>(
   } finally {
     await connection.close();
   }
-}
-
-async function originIn(connection: Connection): Promise<StoreOrigin> {
-  const tables = await connection.rows("SELECT WHERE to_regclass('waystate.origin') IS NOT NULL");
-  return tables.length === 0 ? unrecordedOrigin : connection.row<StoreOrigin>(originQuery('waystate.origin'));
 }

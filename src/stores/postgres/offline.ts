@@ -1,12 +1,10 @@
 /** The messages that wait for an account, and those that are set aside, in PL/pgSQL. Not here: how that is written
  *  (procedure.ts), setting them aside (aside.ts). @module */
 import { exemptSql } from '../conversations.ts';
-import type { OfflinePage } from '../../core/store/store.ts';
+import type { OfflinePage, StoreReply } from '../../core/store/store.ts';
 import { notArchived, pageOf } from '../operations.ts';
-import type { Reply } from '../operations.ts';
 import { accountId, define, found, paging, planning, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
-import { hasNodeWithoutTexts } from './schema-offline.ts';
 
 /** @param order that of the index which is to be used */
 const finding = (scope: string, order: string): string => `
@@ -90,27 +88,21 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
         IF r ? 'archived' AND NOT is_archived(r->>'account', (r->'archived')::bigint) THEN RETURN NULL; END IF;
         RETURN to_jsonb(enqueue(r->>'account', (r->'at')::bigint, r->>'xml', (r->'archived')::bigint, r));
       END`,
-    reply: (outcome: Reply<'offline.append'> | null, { account, archived = 0 }) =>
+    reply: (outcome: StoreReply<'offline.append'> | null, { account, archived = 0 }) =>
       outcome ?? refuse(notArchived(account, archived)),
   },
   'offline.share': {
     sql: `
-      DECLARE _terms jsonb := r - 'accounts' - 'xml' || '{"countsExempt": true}'; _text bigint; _jid text;
-        _outcomes text[] := '{}'; _at bigint := (r->'at')::bigint; _xml text := '';
+      DECLARE _terms jsonb := r - 'accounts' - 'xml' - 'room' || '{"countsExempt": true}'; _text bigint; _jid text;
+        _outcomes text[] := '{}'; _at bigint := (r->'at')::bigint;
       BEGIN
-        IF NOT ${hasNodeWithoutTexts} THEN
-          _text := hold_text(r);
-          _terms := _terms - 'room' || jsonb_build_object('shared', _text);
-        ELSIF NOT r ? 'aside' THEN _terms := _terms || '{"isExempt": true}';
-        END IF;
         FOR _jid IN SELECT jsonb_array_elements_text(r->'accounts') LOOP
           -- A message that is set aside may be forgotten at once, and its text with it.
-          IF _text IS NOT NULL AND r ? 'aside' AND cardinality(_outcomes) > 0 THEN
+          IF _text IS NULL OR r ? 'aside' THEN
             _text := hold_text(r);
             _terms := _terms || jsonb_build_object('shared', _text);
           END IF;
-          IF _text IS NULL THEN _xml := addressed(r->>'xml', _jid); END IF;
-          _outcomes := array_append(_outcomes, enqueue(_jid, _at, _xml, NULL, _terms));
+          _outcomes := array_append(_outcomes, enqueue(_jid, _at, '', NULL, _terms));
         END LOOP;
         IF _outcomes[cardinality(_outcomes)] IS DISTINCT FROM 'stored' THEN PERFORM release_texts(ARRAY[_text]); END IF;
         RETURN to_jsonb(_outcomes);
@@ -145,7 +137,6 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
     reply: (page: Omit<OfflinePage, 'more'>, { maxBytes }) => ({ ...page, ...pageOf(page.messages, maxBytes) }),
   },
   'offline.remove': {
-    send: ({ upTo, ranges = [{ after: 0, upTo }] }) => ({ ranges }),
     sql: `
       DECLARE _account bigint; _from bigint; _to bigint; _waited bigint := 0; _shared bigint; _released bigint := 0;
         _texts bigint[];

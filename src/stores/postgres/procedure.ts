@@ -1,23 +1,23 @@
 /** The shape of an operation that the database carries out by itself, so that a whole group takes one round trip.
  *  Variables of PL/pgSQL begin with an underscore, which no column does; `r` is the request. Not here: the table of all
  *  of them (procedures.ts). @module */
-import type { KnownOperations, Operation, Reply } from '../operations.ts';
+import type { StoreOperation, StoreOperations, StoreReply } from '../../core/store/store.ts';
 
 /** @internal */
-export interface Procedure<O extends Operation> {
+export interface Procedure<O extends StoreOperation> {
   /** A block of PL/pgSQL that returns `jsonb`. To refuse a request it returns before it has written anything, and
    *  `reply` throws. */
   readonly sql: string;
   /** Fields that `r` has in addition to the request's parameters, or instead of them. */
-  readonly send?: (request: KnownOperations[O]['request']) => object;
+  readonly send?: (request: StoreOperations[O]['request']) => object;
   /** Makes the reply of what the block has returned, where they differ. */
-  readonly reply?: (answer: never, request: KnownOperations[O]['request']) => Reply<O>;
+  readonly reply?: (answer: never, request: StoreOperations[O]['request']) => StoreReply<O>;
 }
 
 /** The procedures of the operations whose names begin with a noun.
  *  @internal */
 export type ProceduresOf<Noun extends string> = {
-  readonly [O in Extract<Operation, `${Noun}.${string}`>]: Procedure<O>;
+  readonly [O in Extract<StoreOperation, `${Noun}.${string}`>]: Procedure<O>;
 };
 
 /** Whether a process has the database to itself, or others write at the same time.

@@ -1,8 +1,7 @@
 /** Every operation as a function of the database, and how requests and answers travel. Not here: what each does
  *  (accounts.ts, offline.ts, archive.ts, nodes.ts, rooms.ts). @module */
 import { mayLag } from '../../core/store/aside-appends.ts';
-import type { KnownOperations, Operation, Reply } from '../operations.ts';
-import { originQuery } from '../tables.ts';
+import type { StoreOperation, StoreOperations, StoreReply } from '../../core/store/store.ts';
 import { accountProcedures } from './accounts.ts';
 import { appendFunction, asideRowOf, rowsOf } from './appends.ts';
 import type { Sendable } from './appends.ts';
@@ -21,7 +20,7 @@ import { staleFunctions } from './stale.ts';
 import { textFunctions, textProcedures } from './texts.ts';
 
 /** All procedures, the most frequent first, because the database tries them in this order. */
-const procedures: { readonly [O in Operation]: Procedure<O> } = {
+const procedures: { readonly [O in StoreOperation]: Procedure<O> } = {
   ...archiveProcedures,
   ...noteProcedures,
   ...offlineProcedures,
@@ -32,7 +31,6 @@ const procedures: { readonly [O in Operation]: Procedure<O> } = {
   ...idempotencyProcedures,
   ...conversationProcedures,
   ...textProcedures,
-  'origin.read': { sql: one(`SELECT recorded FROM (${originQuery()}) AS recorded`) },
 };
 
 const adminQueries = {
@@ -84,11 +82,11 @@ export function functionsOf(use: Use, more: Readonly<Record<string, { readonly s
   ].join('');
 }
 
-type Request<O extends Operation> = { readonly op: O } & KnownOperations[O]['request'];
+type Request<O extends StoreOperation> = { readonly op: O } & StoreOperations[O]['request'];
 
 /** A request as the database is sent it.
  *  @internal */
-export function sendableOf<O extends Operation>(request: Request<O>): Sendable {
+export function sendableOf<O extends StoreOperation>(request: Request<O>): Sendable {
   const rows = request.op === 'archive.append' ? rowsOf((request as Request<'archive.append'>).entries) : undefined;
   if (rows !== undefined) return rows;
   if (mayLag(request)) return asideRowOf(request);
@@ -100,7 +98,7 @@ export function sendableOf<O extends Operation>(request: Request<O>): Sendable {
 /** The reply to a request, of what the database has answered.
  *  @throws Error when it is refused
  *  @internal */
-export function replyOf<O extends Operation>(request: Request<O>, answer: unknown): Reply<O> {
+export function replyOf<O extends StoreOperation>(request: Request<O>, answer: unknown): StoreReply<O> {
   const { reply }: Procedure<O> = procedures[request.op];
-  return reply === undefined ? (answer as Reply<O>) : reply(answer as never, request);
+  return reply === undefined ? (answer as StoreReply<O>) : reply(answer as never, request);
 }

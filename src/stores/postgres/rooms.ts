@@ -5,7 +5,6 @@ import type { RoomListing, RoomRecord } from '../../core/store/store.ts';
 import { beforeOf, inJson, listingSql, pagedRooms, recordWith, withoutAffiliations } from '../rooms.ts';
 import { all, define, ifBeyondAscii, one, parsed, planning, texts } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
-import { hasEarlierNode } from './schema-conversations.ts';
 
 /** The rows of `room_member` that name a user, as their index wants them asked for.
  *  @internal */
@@ -152,10 +151,8 @@ export const roomProcedures: ProceduresOf<'room'> = {
   'room.write': {
     send: ({ record, listing }) => writing(record, listing, record.affiliations.length > mostInRecord),
     sql: `
-      DECLARE _rows jsonb; _kept integer := 0; _number bigint; _jid text;
+      DECLARE _rows jsonb := r->'rows'; _kept integer := 0; _number bigint; _jid text;
       BEGIN
-        IF r ? 'rows' AND ${hasEarlierNode} THEN r := r - 'rows'; END IF;
-        _rows := r->'rows';
         -- The rows that begin the new list stay, so that only those which differ are written.
         FOR _number, _jid IN SELECT number, jid FROM room_affiliation WHERE room = r->>'room' ORDER BY +number LOOP
           IF _jid = _rows->_kept->>0 THEN _kept := _kept + 1;

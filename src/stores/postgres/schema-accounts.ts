@@ -1,5 +1,5 @@
 /** The migration that counts accounts by their domain and the shapes of their keys, as ../sqlite/schema-accounts.ts
- *  does. Its triggers also count for the nodes of an earlier release. This text is never edited. @module */
+ *  does. This text is never edited. @module */
 
 /** The `KeyShape` of the keys in `value`. */
 const keyShape = `jsonb_build_object('iterations', value->'iterations', 'salt', CASE

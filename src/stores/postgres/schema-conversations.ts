@@ -1,10 +1,5 @@
 /** The migration that gives conversations and the members of large rooms their rows; ../sqlite/schema-conversations.ts
- *  says what the tables mean. It reads no data, and has no trigger: the rows are not used until the last node of an
- *  earlier release has gone. @module */
-
-/** Whether such a node shares the database. None can join once the migration is done.
- *  @internal */
-export const hasEarlierNode = "EXISTS (SELECT FROM life WHERE (terms->'schema'->'written')::integer < 13)";
+ *  says what the tables mean. It reads no data. @module */
 
 /** @internal */
 export const conversationRows = `

@@ -1,6 +1,5 @@
-/** The migration that indexes the people of whom nodes speak, as ../sqlite/schema-nodes.ts does. Its triggers also work
- *  for the cluster nodes of an earlier release, which still use the index `node_people`. This text is never edited.
- *  @module */
+/** The migration that indexes the people of whom nodes speak, as ../sqlite/schema-nodes.ts does.
+ *  This text is never edited. @module */
 
 /** @internal */
 export const nodePeople = `

@@ -1,5 +1,5 @@
 /** The migrations for the stored messages that rooms have sent; ../sqlite/schema-offline.ts says what the columns mean.
- *  A node of an earlier release leaves them NULL. @module */
+ *  @module */
 
 /** @internal */
 export const offlineRooms = `
@@ -13,10 +13,6 @@ export const offlineRooms = `
   SET room = substring(coalesce((SELECT archive.xml FROM archive WHERE id = archived), xml) FROM ' from="([^"]*)"')
   WHERE (account, sequence) IN (SELECT account, sequence FROM offline_exempt);
   `;
-
-/** Whether a node shares the database that can't erase a shared text. None can join once the migration is done.
- *  @internal */
-export const hasNodeWithoutTexts = "EXISTS (SELECT FROM life WHERE (terms->'schema'->'written')::integer < 15)";
 
 /** A name is not unique here: nodes that write the same texts in different orders would wait for each other.
  *  @internal */

@@ -1,5 +1,5 @@
 /** The migration that indexes rooms; ../sqlite/schema-rooms.ts says what the tables mean. Its functions are a part of
- *  the schema, since nodes of an earlier release call them too, through the trigger. @module */
+ *  the schema, since the trigger calls them. @module */
 
 /** @internal */
 export const roomIndexes = String.raw`

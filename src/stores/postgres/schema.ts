@@ -152,8 +152,7 @@ export const migrations: readonly string[] = [
   ALTER TABLE document REPLICA IDENTITY FULL;
   `,
   `
-  -- The defaults that the store was created with (core/store/origin.ts). A store that is upgraded gets no row: the
-  -- version is 0 only while a new one has its migrations.
+  -- Nothing reads this table.
   CREATE TABLE origin (defaults integer PRIMARY KEY);
   INSERT INTO origin SELECT 1 FROM waystate_version WHERE migrations = 0;
   `,
@@ -210,8 +209,3 @@ export const migrations: readonly string[] = [
   // Most privacy lists only block, and a registration reads only those that allow something.
   `CREATE INDEX privacy_allowing ON privacy (sign(strpos(lists, 'action="allow"')));`,
 ];
-
-/** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them
- *  what they need raises `oldestBeside`: then a cluster has to stop for the upgrade.
- *  @internal */
-export const schemaVersion = { written: migrations.length, oldestBeside: 2 } as const;

@@ -93,10 +93,7 @@ async function beginSnapshot(connection: Connection, url: string): Promise<reado
   const present = found.map(({ name }) => name);
   // The locks come before the snapshot, since a table that is truncated after it would look empty.
   await connection.begin('ISOLATION LEVEL REPEATABLE READ READ ONLY');
-  await connection.run(`
-    SET LOCAL search_path = waystate;
-    SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0;
-    LOCK ${present.join()} IN ACCESS SHARE MODE`);
+  await connection.run(`SET LOCAL search_path = waystate; LOCK ${present.join()} IN ACCESS SHARE MODE`);
   return present;
 }
 

@@ -60,9 +60,8 @@ export function readUrl(text: string): DatabaseUrl | undefined {
   const url = start === undefined ? null : URL.parse(`${start}host${rest}`);
   // A password with a bare / or # runs on into the rest, which is shown in messages.
   if (url === null || !/^\/[^/@]+$/.test(url.pathname) || url.hash !== '') return undefined;
-  // As in libpq, `+` is no space. plus-sign.ts has the exception for URLs of earlier releases.
-  const query = rewriteParameters(url.search, (_name, value) => value.replaceAll('+', '%2B'));
-  const given: Parameters = Object.fromEntries(new URLSearchParams(query));
+  // As in libpq, `+` is no space.
+  const given: Parameters = Object.fromEntries(new URLSearchParams(url.search.replaceAll('+', '%2B')));
   if (Object.keys(given).some((name) => !parameters.includes(name))) return undefined;
   const [database, user, password] = [url.pathname.slice(1), url.username, url.password].map(decoded);
   const hosts = hostsOf(list, given);
@@ -80,16 +79,6 @@ export function readUrl(text: string): DatabaseUrl | undefined {
     connectTimeoutMs: Number(timeout) * 1000 || undefined,
   };
 }
-
-/** Replaces the values, still percent-encoded, of the parameters that name a user or a path.
- *  @internal */
-export const rewriteParameters = (text: string, rewrite: (name: string, value: string) => string): string =>
-  text.replace(/\?.*/s, (query) =>
-    query.replace(
-      /(?<=[?&])(user|host|sslrootcert|sslcert|sslkey)=([^&]*)/g,
-      (_, name: string, value: string) => `${name}=${rewrite(name, value)}`,
-    ),
-  );
 
 /** The parameters `host` and `port` replace what stands before the path. One port serves for all hosts. */
 function hostsOf(list: string, given: Parameters): readonly DatabaseHost[] | undefined {

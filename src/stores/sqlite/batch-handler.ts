@@ -2,7 +2,7 @@
  *  removals have left. Not here: its port and its file (sqlite-worker.ts), the transaction (sqlite-batch.ts).
  *  @module */
 import type { DatabaseSync } from 'node:sqlite';
-import type { AnyRequest } from '../../core/store/operations.ts';
+import type { StoreRequest } from '../../core/store/store.ts';
 import { packOutcome, unpackRequest } from '../packed.ts';
 import type { Outcome, PackedOutcome, PackedRequest } from '../packed.ts';
 import { clearingPauseMs } from '../pace.ts';
@@ -46,7 +46,7 @@ export class BatchHandler<Timeout> {
     const outcomes = this.#run(batch);
     this.#onOutcomes?.(outcomes);
     if (batch.some(({ op }) => op === 'account.remove' || op === 'room.remove')) this.clearSoon();
-    return outcomes.map((outcome, index) => packOutcome(batch[index] as AnyRequest, outcome));
+    return outcomes.map((outcome, index) => packOutcome(batch[index] as StoreRequest, outcome));
   }
 
   /** A big archive of somebody who is gone, and many items, go little by little, so that nobody waits for long. */

@@ -20,7 +20,7 @@ export function rewrite(database: DatabaseSync, file: string): void {
     emptyLog(database);
   } catch (error) {
     const advice = 'To remove it, make a backup and restore that.';
-    process.emitWarning(`${file} may keep text that an earlier release has deleted (${String(error)}). ${advice}`);
+    process.emitWarning(`${file} may keep deleted text (${String(error)}). ${advice}`);
   }
 }
 

@@ -1,21 +1,14 @@
 /** Reads a summary of an embedded store without opening it as a store: nothing is created or migrated. @module */
 import { existsSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
-import { noStore, type StoreSummary } from '../tables.ts';
 import { versionOf } from './schema.ts';
 import { databaseFile, defaultPatienceMs, wait } from './sqlite-database.ts';
-import { originIn } from './sqlite-origin.ts';
 
-/** The accounts and the origin of the store in a data directory.
+/** The accounts of the store in a data directory.
  *  @throws Error when the file is damaged, of a newer schema or of another program
  *  @internal */
-export function peekSqlite(directory: string): StoreSummary {
-  const summaryOf = (database: DatabaseSync): StoreSummary => {
-    const rows = database.prepare('SELECT jid FROM account').all();
-    return { accounts: rows.map(({ jid }) => String(jid)), origin: originIn(database) };
-  };
-  return peek(directory, summaryOf) ?? noStore;
-}
+export const peekSqlite = (directory: string): readonly string[] =>
+  peek(directory, (database) => database.prepare('SELECT jid FROM account').all())?.map(({ jid }) => String(jid)) ?? [];
 
 /** The statement that lists the domains of which a store of any schema has accounts.
  *  @internal */

@@ -187,8 +187,7 @@ export const migrations: readonly string[] = [
   ) STRICT, WITHOUT ROWID;
   `,
   `
-  -- The defaults that the store was created with (core/store/origin.ts). A store that is upgraded gets no row: the
-  -- version is 0 only while a new one has its migrations.
+  -- Nothing reads this table.
   CREATE TABLE origin (defaults INTEGER PRIMARY KEY) STRICT;
   INSERT INTO origin SELECT 1 FROM pragma_user_version WHERE user_version = 0;
   `,

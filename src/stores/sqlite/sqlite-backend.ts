@@ -3,8 +3,8 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Claim } from '../../core/store/backend-operations.ts';
-import { archivedRoomsOf, expiredPerClaim, type ConversationRead, type RoomRow } from '../backend.ts';
-import type { Operations, OperationsOf } from '../operations.ts';
+import { expiredPerClaim, type PeerFinder } from '../backend.ts';
+import type { OperationsOf } from '../operations.ts';
 import { isAffiliationSql } from '../rooms.ts';
 import type { IdCache } from './sqlite-known.ts';
 
@@ -50,9 +50,8 @@ export const roomsOfAccountSql = `
 /** No index leads from an owner to its peers, since every message would pay for one. So either the owner's new messages
  *  are read, or each peer of the store is looked up, whichever are fewer.
  *  @internal */
-export function conversationReads(database: DatabaseSync, known: IdCache): Pick<Operations, ConversationRead> {
+export function peerFinder(database: DatabaseSync, known: IdCache): PeerFinder {
   const ofOwner = 'FROM archive INDEXED BY archive_owner WHERE owner';
-  const first = database.prepare(`SELECT min(id) AS id ${ofOwner} = ?`);
   const hasMany = database.prepare(
     `SELECT 1 ${ofOwner} = ? AND id > ? LIMIT 1 OFFSET (SELECT ifnull(max(id), 0) FROM peer)`,
   );
@@ -62,19 +61,9 @@ export function conversationReads(database: DatabaseSync, known: IdCache): Pick<
   const byPeers = database.prepare(`
     SELECT jid, (SELECT max(id) FROM archive INDEXED BY archive_peer WHERE peer = peer.id AND owner = ?) AS last
     FROM peer WHERE last > ?`);
-  const rooms = database.prepare(`
-    SELECT record, ${ownAffiliationsSql} AS own,
-      (SELECT min(id) ${ofOwner} = owner.id) AS first, (SELECT max(id) ${ofOwner} = owner.id) AS last
-    FROM room CROSS JOIN owner USING (jid) WHERE room.jid IN (
-      ${roomsOfAccountSql} UNION ALL SELECT value FROM json_each(:also))`);
-  return {
-    'conversation.peers': ({ owner: address, after }) => {
-      const owner = known.owner(address) ?? 0;
-      const rows = (hasMany.get(owner, after) === undefined ? byMessages : byPeers).all(owner, after);
-      const peers = rows.map(({ jid, last }) => ({ peer: jid as BareJid, last: last as number }));
-      return { first: first.get(owner)?.['id'] as number | null, peers };
-    },
-    'conversation.rooms': ({ account, also }) =>
-      archivedRoomsOf(account, rooms.all({ account, also: JSON.stringify(also) }) as RoomRow[]),
+  return (address, after) => {
+    const owner = known.owner(address) ?? 0;
+    const rows = (hasMany.get(owner, after) === undefined ? byMessages : byPeers).all(owner, after);
+    return rows.map(({ jid, last }) => ({ peer: jid as BareJid, last: last as number }));
   };
 }

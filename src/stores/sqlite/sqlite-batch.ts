@@ -1,7 +1,7 @@
 /** Carries out a batch of requests in one transaction: one wait for the disk, however many requests
  *  there are (group commit). A request that fails is undone alone. @module */
 import type { DatabaseSync } from 'node:sqlite';
-import type { AnyRequest } from '../../core/store/operations.ts';
+import type { StoreRequest } from '../../core/store/store.ts';
 import { inRuns } from '../aside-runs.ts';
 import { carryOut, isWrite } from '../operations.ts';
 import type { Outcome } from '../packed.ts';
@@ -10,7 +10,7 @@ import { undo } from './transaction.ts';
 
 /** Carries out a batch; the outcomes are in the order of the requests, and durable.
  *  @internal */
-export type BatchRunner = (batch: readonly AnyRequest[]) => Outcome[];
+export type BatchRunner = (batch: readonly StoreRequest[]) => Outcome[];
 
 /** Prepares to carry out batches on an open database.
  *  @internal */
@@ -23,7 +23,7 @@ export function batchRunner(database: DatabaseSync, operations: SqliteOperations
   const readVersion = database.prepare('PRAGMA data_version');
   const attempt = attemptOn(database, operations);
   let version: unknown;
-  const start = (batch: readonly AnyRequest[]): void => {
+  const start = (batch: readonly StoreRequest[]): void => {
     (batch.some(({ op }) => isWrite[op]) ? beginToWrite : begin).run();
     const before = version;
     version = readVersion.get()?.['data_version'];
@@ -61,7 +61,7 @@ export function batchRunner(database: DatabaseSync, operations: SqliteOperations
 
 /** One request within the transaction. Throws only when SQLite has given the transaction up, as it
  *  does when the disk is full: then nothing of the batch is kept. */
-function attemptOn(database: DatabaseSync, operations: SqliteOperations): (request: AnyRequest) => Outcome {
+function attemptOn(database: DatabaseSync, operations: SqliteOperations): (request: StoreRequest) => Outcome {
   const savepoint = database.prepare('SAVEPOINT request');
   const release = database.prepare('RELEASE request');
   return (request) => {

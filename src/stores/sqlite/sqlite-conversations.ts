@@ -8,7 +8,7 @@ import { recordFor } from '../backend.ts';
 import { oldestTimeSql, withVersion } from '../conversations.ts';
 import type { Operations, OperationsOf } from '../operations.ts';
 import { recordWith } from '../rooms.ts';
-import { conversationReads, ownAffiliationsSql, roomsOfAccountSql } from './sqlite-backend.ts';
+import { ownAffiliationsSql, peerFinder, roomsOfAccountSql } from './sqlite-backend.ts';
 import type { IdCache } from './sqlite-known.ts';
 
 const accountId = '(SELECT id FROM account WHERE jid = :account)';
@@ -17,10 +17,9 @@ type Find = (account: BareJid, address: BareJid) => ConversationFacts;
 
 /** @internal */
 export function conversationOperations(database: DatabaseSync, known: IdCache): OperationsOf<'conversation'> {
-  const [reads, find] = [conversationReads(database, known), finding(database, known)];
+  const find = finding(database, known);
   return {
-    ...reads,
-    'conversation.page': paging(database, reads['conversation.peers']),
+    'conversation.page': paging(database, known),
     'conversation.find': ({ account, addresses }) => addresses.map((address) => find(account, address)),
     'conversation.position': ({ account, address }) => find(account, address).position,
     'conversation.save': saving(database, find),
@@ -55,7 +54,8 @@ function finding(database: DatabaseSync, known: IdCache): Find {
   };
 }
 
-function paging(database: DatabaseSync, peersOf: Operations['conversation.peers']): Operations['conversation.page'] {
+function paging(database: DatabaseSync, ids: IdCache): Operations['conversation.page'] {
+  const peersOf = peerFinder(database, ids);
   const readList = database.prepare(
     'SELECT id, terms, up_to, total FROM account LEFT JOIN conversation_list ON account = id WHERE jid = ?',
   );
@@ -80,7 +80,7 @@ function paging(database: DatabaseSync, peersOf: Operations['conversation.peers'
     if (list === undefined) return null;
     const [{ id }, isFirst] = [list, list.terms !== terms];
     const known = isFirst ? 0 : list.up_to;
-    const { peers } = peersOf({ owner: account, after: known });
+    const peers = peersOf(account, known);
     const stale = isFirst ? readAll.all({ id, account }) : readStale.all({ id });
     const found = [...stale, ...readUnknown.all(JSON.stringify(also), id)].map(({ address }) => address as BareJid);
     const due = [...new Set([...found, ...peers.map(({ peer }) => peer)])];

@@ -28,7 +28,7 @@ export interface SqliteStoreOptions {
  *  is written back, in place of 1000: a page that changes again and again is written back once. Together that saves a quarter of the processor time. */
 const memory = 'PRAGMA cache_size = -8000; PRAGMA wal_autocheckpoint = 4000';
 
-/** The releases with an earlier schema have left deleted text in the file. */
+/** A file of an earlier schema may have deleted text in its free pages. */
 const firstErasingSchema = 13;
 
 /** How long another process is waited for.
@@ -72,8 +72,7 @@ export function openDatabase(options: SqliteStoreOptions): DatabaseSync {
   }
 }
 
-/** Lets every statement wait for another process. An option of DatabaseSync does so too, from Node 22.16 on; what SQLite
- *  can't read as a number it takes for none.
+/** Lets every statement wait for another process. What SQLite can't read as a number it takes for none.
  *  @internal */
 export function wait(database: DatabaseSync, forMs: number): void {
   if ((forMs | 0) !== forMs) throw new Error(`busyTimeoutMs is not a whole number of milliseconds: ${forMs}`);

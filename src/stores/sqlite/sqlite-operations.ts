@@ -19,7 +19,6 @@ import { IdCache } from './sqlite-known.ts';
 import { nodeOperations, nodeRemoval, personRemoval } from './sqlite-nodes.ts';
 import { noteOperations } from './sqlite-notes.ts';
 import { offlineOperations, offlineQueue, type OfflineQueue } from './sqlite-offline.ts';
-import { originIn } from './sqlite-origin.ts';
 import { beyondAsciiIn, roomOperations } from './sqlite-rooms.ts';
 import { textOperations } from './sqlite-texts.ts';
 
@@ -55,7 +54,6 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...outbox.operations,
     ...nodeOperations(database, stale),
     ...noteOperations(database),
-    'origin.read': () => originIn(database),
     appendAside: queue.appendAside,
     flush: () => outbox.flush(),
     forget() {

@@ -1,5 +1,5 @@
 /** The SQLite store as rows. Not here: what is done with them (tables.ts). @module */
-import type { DatabaseSync, StatementSync } from 'node:sqlite';
+import type { DatabaseSync } from 'node:sqlite';
 import { own } from './owner.ts';
 import { openDatabase } from './sqlite-database.ts';
 import { anyRow, pageRows, tables } from '../tables.ts';
@@ -25,12 +25,10 @@ export function sqliteTables(directory: string): Tables {
  *  @internal */
 export function tablesOf(database: DatabaseSync, unlock = (): void => {}): Tables {
   database.exec('BEGIN IMMEDIATE');
-  // Under Node 22 an iterator does not keep its statement from the garbage collector.
-  let reading: StatementSync;
   return {
     isEmpty: async () => database.prepare(anyRow).get() === undefined,
     *read(table) {
-      reading = database.prepare(`SELECT * FROM ${table}`);
+      const reading = database.prepare(`SELECT * FROM ${table}`);
       const page: Row[] = [];
       for (const row of reading.iterate()) if (page.push(row as Row) === pageRows) yield page.splice(0);
       if (page.length > 0) yield page;

@@ -3,14 +3,16 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { SharedOperations, SharedText } from '../../core/store/shared-operations.ts';
-import type { OperationsOf, Reply } from '../operations.ts';
+import type { OperationsOf } from '../operations.ts';
+import type { StoreReply } from '../../core/store/store.ts';
 
 /** @internal */
 export function textOperations(database: DatabaseSync): OperationsOf<'text'> {
   const find = database.prepare('SELECT name, at, xml FROM offline_text WHERE room = ? AND instr(xml, ?) ORDER BY id');
   const replace = database.prepare('UPDATE offline_text SET xml = ? WHERE room = ? AND name = ?');
   return {
-    'text.find': ({ room, part }) => find.all(room, part).map((row) => ({ ...row })) as unknown as Reply<'text.find'>,
+    'text.find': ({ room, part }) =>
+      find.all(room, part).map((row) => ({ ...row })) as unknown as StoreReply<'text.find'>,
     'text.replace': ({ room, name, xml }) => replace.run(xml, room, name).changes > 0,
   };
 }

@@ -4,13 +4,14 @@
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { WorkerOptions } from 'node:worker_threads';
-import type { FullStore } from '../../core/store/operations.ts';
+import { markBuiltIn } from '../../core/store/contract.ts';
+import type { Store } from '../../core/store/store.ts';
 import { BatchedStore } from './batched-store.ts';
 import type { SqliteStoreOptions } from './sqlite-database.ts';
 
 /** The embedded store, whose thread may fail as a whole.
  *  @public */
-export interface EmbeddedStore extends FullStore {
+export interface EmbeddedStore extends Store {
   /** Settles, with the reason, when the store has ended by itself: whatever it is asked from then on is
    *  refused. Never settles otherwise. */
   readonly failure: Promise<Error>;
@@ -33,13 +34,13 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Embedded
   const entry = new URL(`./sqlite-worker${extname(import.meta.url)}`, import.meta.url);
   const store = new BatchedStore(new Worker(entry, { workerData: options, ...threadOptions }));
   await store.opened;
-  return store;
+  return markBuiltIn(store);
 }
 
-/** The flags of this process may be meant for its main script alone. Node 22 warns that SQLite may change, and prints it between the
- *  lines of the log. What the thread makes is mostly short-lived, and its collector, left alone, may take 170 MB more before it cares. */
+/** The flags of this process may be meant for its main script alone. What the thread makes is mostly short-lived, and
+ *  its collector, left alone, may take 170 MB more before it cares. */
 const threadOptions: WorkerOptions = {
   name: 'waystate store',
-  execArgv: ['--disable-warning=ExperimentalWarning'],
+  execArgv: [],
   resourceLimits: { maxYoungGenerationSizeMb: 8 },
 };

@@ -9,10 +9,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Server } from 'socket.io';
 import { WebSocketServer } from 'ws';
-import { createHub } from '../../../machines/index.ts';
-import type { Hub } from '../../../machines/index.ts';
+import { createHub } from '../../../src/hub/index.ts';
+import type { Hub } from '../../../src/hub/index.ts';
 import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
-import { previous } from '../../stored/hub.ts';
 
 const userOf = ({ url = '' }: IncomingMessage) => new URLSearchParams(url.split('?')[1]).get('user') ?? '';
 
@@ -27,33 +26,26 @@ function attach(http: HttpServer, hub: Hub<unknown, string>) {
   return async () => JSON.stringify(await hub.stop());
 }
 
-const hubOf = (create: typeof createHub) => (http: HttpServer, saved?: string) =>
-  attach(http, create({ restore: saved && JSON.parse(saved) }));
-
 /** A hub on disk, whose persistent room has as many members as the command line says. */
-const roomOf =
-  (code: Pick<typeof previous, 'createHub' | 'sqliteHubStore'>, isShown: boolean) => async (http: HttpServer) => {
-    const folder = mkdtempSync(join(tmpdir(), 'waystate-bench-'));
-    process.on('exit', () => rmSync(folder, { recursive: true }));
-    const store = code.sqliteHubStore(join(folder, 'hub.db'));
-    const hub = code.createHub({
-      store,
-      roomLogs: true,
-      persistent: () => true,
-      contacts: () => [],
-      showsMembers: () => isShown,
-    });
-    await Promise.all(Array.from({ length: Number(process.argv[3]) }, (_, number) => hub.join(`u${number}`, 'all')));
-    return attach(http, hub);
-  };
+const roomOf = (isShown: boolean) => async (http: HttpServer) => {
+  const folder = mkdtempSync(join(tmpdir(), 'waystate-bench-'));
+  process.on('exit', () => rmSync(folder, { recursive: true }));
+  const store = sqliteHubStore(join(folder, 'hub.db'));
+  const hub = createHub({
+    store,
+    persistent: () => true,
+    contacts: () => [],
+    showsMembers: () => isShown,
+  });
+  await Promise.all(Array.from({ length: Number(process.argv[3]) }, (_, number) => hub.join(`u${number}`, 'all')));
+  return attach(http, hub);
+};
 
 /** Each starts to serve, and returns how to stop. What that returns is all that the next start gets. */
 const servers = {
-  hub: hubOf(createHub),
-  previous: hubOf(previous.createHub),
-  room: roomOf({ createHub, sqliteHubStore }, true),
-  'quiet room': roomOf({ createHub, sqliteHubStore }, false),
-  'previous room': roomOf(previous, true),
+  hub: (http: HttpServer, saved?: string) => attach(http, createHub({ restore: saved && JSON.parse(saved) })),
+  room: roomOf(true),
+  'quiet room': roomOf(false),
   'socket.io'(http: HttpServer) {
     const io = new Server(http, { connectionStateRecovery: {} });
     io.on('connection', (socket) => {

@@ -2,7 +2,6 @@
  *  collection, its resident size, open handles, and what the core counts. Started by ../soak.ts, with `--expose-gc` and
  *  the data directory as its argument. @module */
 import { getHeapSpaceStatistics } from 'node:v8';
-import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import { createCore, defaultConfig, standardFeatures } from '../../../src/core/index.ts';
 import type { Census } from '../../../src/core/server.ts';
 import {
@@ -43,7 +42,6 @@ const log: Log = { debug: () => {}, info: () => {}, warn: complain, error: compl
 const core = createCore(
   {
     ...defaultConfig,
-    edition: NEWEST_EDITION,
     domain,
     secret: 'of a server that lives for an hour',
     archive: { accounts: true, rooms: true, time: 86_400_000 },

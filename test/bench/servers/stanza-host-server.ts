@@ -8,7 +8,6 @@ import { DatabaseSync } from 'node:sqlite';
 import { createServer as createTlsServer } from 'node:tls';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { NEWEST_EDITION } from '../../../machines/editions.ts';
 import { createStanzaHost, sqliteAccountsStore } from '../../../src/account-host/index.ts';
 import type { StanzaClient } from '../../../src/account-host/index.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
@@ -24,7 +23,6 @@ const limits = { maxStanzaBytes: 262_144, maxDepth: 64, maxAttributes: 64 };
 const database = new DatabaseSync(join(directory, 'messages.sqlite'));
 database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL');
 const host = createStanzaHost({
-  edition: NEWEST_EDITION,
   domain: 'localhost',
   store: sqliteAccountsStore(database),
   parse,

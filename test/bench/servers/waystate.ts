@@ -1,7 +1,7 @@
 /** Waystate itself, as users run it: the command of `npm start`, the built code with the embedded store, in a temporary folder. A profile is of the
  *  sources. @module */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KeyAndCertificate } from '../../../src/runtime/tls/certificate.ts';
 import type { Recipe } from '../server.ts';
@@ -43,7 +43,7 @@ export function waystate(options: WaystateOptions): Recipe {
       const config = join(directory, 'waystate.json');
       writeFileSync(config, JSON.stringify({
         ...configuration(port, directory, memory),
-        ...(knowsArchives(root) && { archive: { accounts: archive, rooms: archive } }),
+        archive: { accounts: archive, rooms: archive },
         ...(certificate && secured(port, directory, certificate)),
         inspector: { enabled: inspector },
         ...settings,
@@ -55,10 +55,6 @@ export function waystate(options: WaystateOptions): Recipe {
     },
   };
 }
-
-/** Whether a checkout has that section in its configuration: one of before a change may be older. */
-const knowsArchives = (root: string): boolean => existsSync(join(root, 'src/config')) ||
-  readFileSync(join(root, 'src/cli/config.schema.json'), 'utf8').includes('"archive"');
 
 function secured(port: number, directory: string, { key, cert }: KeyAndCertificate): object {
   const [keyFile, certFile] = [join(directory, 'key.pem'), join(directory, 'cert.pem')];

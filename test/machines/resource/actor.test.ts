@@ -1,16 +1,15 @@
 /** A resource as an XState actor, and the step's hook for an inspector. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createActor, sendTo, setup, SimulatedClock } from 'xstate';
 import type { AnyActorRef } from 'xstate';
 import { fromResource, initialResource, inspectResource, stepResource } from '../../../machines/index.ts';
 import type { ResourceEffect, ResourceEvent } from '../../../machines/index.ts';
-import { actorsOf } from '../../../machines/resource/children.ts';
 import { after, anyEvent, throughJson } from './events.ts';
 
 const join = { type: 'directed.available', room: 'garden' } as const;
 
-test('actor and step give the same effects in the same order, also if the actor is restored at any time', () => {
+test('actor and step give the same effects in the same order, also if the actor is restored at any time', async () => {
   const seen = new Set<string>();
   const holds = (acts: readonly (ResourceEvent | 'restore' | 'wait')[]): void => {
     const [ofActor, ofStep]: [ResourceEffect[], ResourceEffect[]] = [[], []];
@@ -33,18 +32,15 @@ test('actor and step give the same effects in the same order, also if the actor 
       ofStep.push(...step.effects);
       const { context, children, status } = actor.getSnapshot();
       expect([ofActor, context, status]).toEqual([ofStep, state, state.route.value === 'closed' ? 'done' : 'active']);
-      expect(Object.keys(children)).toHaveLength(3 + 2 * state.rooms.length);
-      for (const { room, visit } of state.visits!)
-        expect(actorsOf(children)[`visit:${room}`]?.getSnapshot()).toMatchObject(visit);
-      for (const { room, farewell } of state.rooms)
-        expect(children[`farewell:${room}`]?.getSnapshot()).toMatchObject(farewell);
+      expect(Object.keys(children)).toHaveLength(3 + 2 * state.visits.length);
+      for (const { room, visit } of state.visits) expect(children[`visit:${room}`]?.getSnapshot()).toMatchObject(visit);
       for (const name of ['session', 'presence', 'route'] as const)
         expect(children[name]?.getSnapshot().value).toBe(state[name].value);
     }
     for (const { type } of ofActor) seen.add(type);
   };
   const act = fc.oneof({ weight: 5, arbitrary: anyEvent }, fc.constantFrom('restore' as const, 'wait' as const));
-  fc.assert(fc.property(fc.array(act, { maxLength: 30, size: 'max' }), holds), { seed: 1, numRuns: 300 });
+  await fc.assert(fc.property(fc.array(act, { maxLength: 30, size: 'max' }), holds), { seed: 1, numRuns: 300 });
   expect(seen.size).toBe(17);
 });
 
@@ -154,5 +150,5 @@ test('the hook shows each machine to an inspector, also after steps that it has 
   });
   expect(shown).toEqual({ session: 'connected', presence: 'connected', route: 'open' });
   stepResource(after([join]), { type: 'stream.ended' }, observer);
-  expect(shown).toMatchObject({ session: 'ended', route: 'draining', 'farewell:garden': 'asked' });
+  expect(shown).toMatchObject({ session: 'ended', route: 'draining', 'visit:garden': { visiting: 'leaving' } });
 });

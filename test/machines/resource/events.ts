@@ -1,5 +1,5 @@
 /** Every event of a resource, and a way to take several. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { initialResource, stepResource } from '../../../machines/index.ts';
 import type { ResourceEvent, ResourceState } from '../../../machines/index.ts';
 

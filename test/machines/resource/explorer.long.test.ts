@@ -7,13 +7,17 @@ import { openfireWires } from '../../../machines/openfire-wires.ts';
 import { stepVisit } from '../../../machines/resource/visit.ts';
 import { Generations, events } from '../../../properties/checker/generation.ts';
 import type { Generation, Variant } from '../../../properties/checker/generation.ts';
+import { hasTag } from '../../../machines/engine/states.ts';
+import { isOwing, visitMachine } from '../../../machines/resource/visit.ts';
 import { alphabet } from './events.ts';
 
 const room = 'garden';
 
 /** Whether the explorer has the event. Its room refuses and removes nobody; here it owes two visits at most. */
-function canHappen({ session, rooms: [only] }: ResourceState, event: ResourceEvent): boolean {
-  const { visits = 0, former = 0, requests = 0, isLeaving = false } = only?.farewell.context ?? {};
+function canHappen({ session, visits: all }: ResourceState, event: ResourceEvent): boolean {
+  const only = all.map(({ visit }) => visit).find(isOwing);
+  const { visits = 0, former = 0, requests = 0 } = only?.context ?? {};
+  const isLeaving = only !== undefined && (hasTag(visitMachine, only, 'leaving') || visits === 0);
   if (('room' in event && event.room !== room) || event.type === 'room.refused') return false;
   if (event.type === 'room.entered') return only !== undefined;
   if (event.type === 'room.left') return isLeaving || visits + former > 1;

@@ -1,5 +1,5 @@
 /** `stepResource` and `recipientsOf`, as a server that embeds them sees them. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { initialResource, recipientsOf, stepResource } from '../../../machines/index.ts';
 import type { ResourceEffect, ResourceEvent, ResourceState } from '../../../machines/index.ts';
@@ -65,23 +65,21 @@ describe('stepResource', () => {
   test("a room's goodbye to the former session doesn't close the next one's route", () => {
     const draining = after([join, end], initialResource(after([join, entered, replaced])));
     expect(effectsOf(draining, left)).toEqual(['deliverAnswer']);
-    expect(after([left, entered, left], draining)).toMatchObject({ route: { value: 'closed' }, rooms: [] });
+    expect(after([left, entered, left], draining)).toMatchObject({ route: { value: 'closed' }, visits: [] });
   });
 
   test('a welcome to the former session is not passed on', () => {
     expect(effectsOf(initialResource(after([join, replaced])), entered)).toEqual([]);
   });
 
-  test('a state has a version, one without is of the first, and a later one is refused', () => {
-    const { version, visits, ...first } = throughJson(after([join, entered]));
-    expect([version, visits?.length]).toEqual([2, 1]);
-    expect(stepResource(first, end)).toEqual(stepResource(after([join, entered]), end));
-    const later = { ...after([end]), version: 3 };
-    expect(() => stepResource(later, end)).toThrow('This state has format 3, which needs a later Waystate.');
+  test('a state has a version, and a later one is refused', () => {
+    expect(after([join, entered]).version).toBe(3);
+    const later = { ...after([end]), version: 4 };
+    expect(() => stepResource(later, end)).toThrow('This state has format 4, which needs a later Waystate.');
     expect(() => initialResource(later)).toThrow(TypeError);
   });
 
-  test('in any history, states survive JSON, one timer runs at most, and a client that reads leaves its rooms', () => {
+  test('in any history, states survive JSON, one timer runs at most, and a reader leaves its rooms', async () => {
     const holds = (events: ResourceEvent[]): void => {
       let [state, timers] = [initialResource(), 0];
       const believed = new Set<string>();
@@ -105,7 +103,7 @@ describe('stepResource', () => {
         expect(timers).toBe(Number(['draining', 'detached'].includes(state.route.value)));
       }
     };
-    fc.assert(fc.property(fc.array(anyEvent, { maxLength: 25, size: 'max' }), holds), { seed: 1, numRuns: 300 });
+    await fc.assert(fc.property(fc.array(anyEvent, { maxLength: 25, size: 'max' }), holds), { seed: 1, numRuns: 300 });
   });
 
   test('an effect that stays between the machines is not in the union, and a forgotten one does not compile', () => {

@@ -1,6 +1,6 @@
 /** The guarantees in the deployments that a default run draws seldom or never, and how a failure of one deployment is
  *  shrunk and played again. Not here: the faults that they find (faults.full.test.ts). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { delivery, first, guarantees } from '../../../properties/guarantees.property.ts';
 import { tellHistory } from '../../../properties/guarantees/check.ts';
@@ -12,6 +12,7 @@ import { startServers } from '../../../properties/guarantees/servers.ts';
 import { deploymentFaults } from '../../../properties/mutants/code/deployment-faults.ts';
 import { pathOf } from '../../../properties/mutants/code/fault.ts';
 import { DOMAINS } from '../../../properties/simulator/world.ts';
+import { draw } from '../../../properties/support/fast-check.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { withPostgres } from '../../src/stores/postgres/suite.ts';
 import { runs } from '../../support/effort.ts';
@@ -64,7 +65,7 @@ test('the story of a failure with workers tells what the clients have read', asy
   const tamper = (xml: string): string[] => (xml.includes(' id="m1"') ? [] : [xml]);
   const chat = { by: PHONE, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' } as const;
   const history: History = { deployment: ['workers'], traits: {}, rounds: [[chat]] };
-  const [scheduler] = fc.sample(fc.scheduler(), { seed: 1, numRuns: 1 });
+  const [scheduler] = draw(fc.scheduler(), { seed: 1, numRuns: 1 });
   const story = await tellHistory(first({ tamper }), delivery, [history, scheduler!], 'workers', 'workers');
   expect(story).toMatch(/writes m1 to Romeo[^]*Romeo was owed message m1, and it never came/);
   expect(story).not.toContain('logged:');

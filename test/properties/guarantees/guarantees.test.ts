@@ -1,7 +1,7 @@
 /** The two guarantees hold, and refute servers that do too little or too much. The import of `tests.ts` adds their
  *  own two tests to this file. @module */
 import { AssertionError } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'ltx';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { wires } from '../../../machines/wires.ts';
@@ -17,6 +17,7 @@ import { Obligations } from '../../../properties/guarantees/judges/obligations.t
 import type { ServersOptions } from '../../../properties/guarantees/servers.ts';
 import '../../../properties/guarantees/tests.ts';
 import { withoutPresence } from '../../../properties/guarantees/without-presence.ts';
+import { draw, runProperty } from '../../../properties/support/fast-check.ts';
 import { createServer } from '../../../src/embedded/create-server.ts';
 import { Connection } from '../../support/world/connection.ts';
 
@@ -74,14 +75,14 @@ async function faultOf(
   contacts: readonly Contact[] = [],
   deployment: History['deployment'] = [],
 ) {
-  const [scheduler] = fc.sample(fc.scheduler(), { seed: 1, numRuns: 1 }) as [fc.Scheduler];
+  const [scheduler] = draw(fc.scheduler(), { seed: 1, numRuns: 1 }) as [fc.Scheduler];
   const examples: [History, fc.Scheduler][] = [[{ traits, contacts, rounds, deployment }, scheduler]];
-  const { errorInstance } = await fc.check(property, { examples, numRuns: 1, endOnFailure: true });
+  const { errorInstance } = await runProperty(property, { examples, numRuns: 1, endOnFailure: true });
   return (errorInstance as Error | null)?.message;
 }
 
 const underSchedulers = (history: History) =>
-  fc.sample(fc.scheduler(), { seed: 1, numRuns: 12 }).map((each): [History, fc.Scheduler] => [history, each]);
+  draw(fc.scheduler(), { seed: 1, numRuns: 12 }).map((each): [History, fc.Scheduler] => [history, each]);
 
 test('the real server passes the history of the wrong ones', async () => {
   expect([await faultOf(first(), visit), await faultOf(second(), visit)]).toEqual([undefined, undefined]);
@@ -177,7 +178,7 @@ test.for(kinds)('a server that drops each %s message is refuted', async (content
 });
 
 test('the histories have each kind of message, messages without a type, and contacts', () => {
-  const drawn = fc.sample(histories('messages'), { seed: 1, numRuns: 100, unbiased: true });
+  const drawn = draw(histories('messages'), { seed: 1, numRuns: 100, unbiased: true });
   const messages = drawn.flatMap(({ rounds }) => rounds.flat().filter((step) => step.does === 'message'));
   expect(new Set(messages.map(({ content }) => content))).toEqual(new Set(Object.keys(contents)));
   expect(messages.map(({ type }) => type)).toContain('none');
@@ -240,7 +241,7 @@ test.for([
   ['fails too', false, /part/],
 ] as const)('a property fails, and its plainer part %s', async ([, isHolding, fault]) => {
   const propertyOf = (name: string, holds: boolean) =>
-    fc.asyncProperty<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async ({ rounds }) => {
+    fc.property<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async ({ rounds }) => {
       if (!holds && rounds.length > 0) throw new Error(name);
     });
   const checked = check(propertyOf('whole', false), new Obligations('welcomes'), propertyOf('part', isHolding));
@@ -363,7 +364,7 @@ test('a server that takes the second of two equal messages for a repetition is r
 });
 
 test('a property that judges nothing fails', async () => {
-  const idle = fc.asyncProperty<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async () => {});
+  const idle = fc.property<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async () => {});
   await expect(check(idle, new Obligations('welcomes'))).rejects.toThrow('No obligation was judged of: welcomes');
 });
 
@@ -428,7 +429,7 @@ test.for([
 
 test('a failure on a stanza host is told as a story, whose step 0 has all that it needs on short lines', async () => {
   const history: History = { deployment: ['stanzaHost', 'late', 'sqlite', 'lowest'], traits: {}, rounds: [[order]] };
-  const [scheduler] = fc.sample(fc.scheduler(), { seed: 1, numRuns: 1 });
+  const [scheduler] = draw(fc.scheduler(), { seed: 1, numRuns: 1 });
   const failing = first({}, () => expect.unreachable('at the first rest'));
   const story = (await tellHistory(failing, delivery, [history, scheduler!], 'host', 'host')) ?? '';
   expect(story.replaceAll(/\s+/g, ' ')).toMatch(

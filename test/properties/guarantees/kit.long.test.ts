@@ -17,19 +17,18 @@ async function storedFor(options: PlayHistoryOptions): Promise<unknown[]> {
   return read.filter(({ name }) => name === 'message').map(({ attrs }) => attrs.id);
 }
 
-/** A store without archives, nodes and notes, which notes what it is asked. */
+/** A store of a program, which notes what it is asked. */
 function basicStore(asked: string[] = []): Store {
   const inner: Store = memoryStore();
   const perform: Store['perform'] = (request) => (asked.push(request.op), inner.perform(request));
-  return { offlineRanges: true, perform, close: async () => void asked.push('close') } as Store;
+  return { contract: 1, perform, close: async () => void asked.push('close') };
 }
 
-test.for(guarantees)('a basic store is asked only for what it has, and closed: $statement', async ({ check }) => {
+test.for(guarantees)('a store of a program is asked, and closed: $statement', async ({ check }) => {
   const asked: string[] = [];
   let opened = 0;
   await check({ runs: 5, store: () => ((opened += 1), basicStore(asked)) });
   expect(asked).toContain('account.read');
-  expect(asked.filter((op) => /^(archive|node|item|note)\./.test(op))).toEqual([]);
   expect(asked.filter((op) => op === 'close')).toHaveLength(opened);
 });
 
@@ -53,7 +52,7 @@ test('the story has the error that an extension has thrown', async () => {
   const stanza = (): never => {
     throw new Error('out of ink');
   };
-  const arrives = fc.asyncProperty(fc.constant([{ name: 'broken', stanza }]), async (extensions) => {
+  const arrives = fc.property(fc.constant([{ name: 'broken', stanza }]), async (extensions) => {
     expect(await storedFor({ extensions })).toEqual(['m1']);
   });
   await expect(assertProperty(arrives, { seed: 1 })).rejects.toThrow(/never came\.\n {2}logged: .*out of ink/);
@@ -72,7 +71,7 @@ test('checks that are started together count only their own obligations', async 
 });
 
 test('a property of one’s own over the histories shrinks to a story', async () => {
-  const nobodyWrites = fc.asyncProperty(clientHistories(), async (history) => {
+  const nobodyWrites = fc.property(clientHistories(), async (history) => {
     await playHistory(history, { atRest: ({ messages }) => expect(messages.map(({ id }) => id)).toEqual([]) });
   });
   await expect(assertProperty(nobodyWrites, { seed: 1 })).rejects.toThrow(/ 1 .* writes m1 [^]*“m1” was not owed/);
@@ -83,7 +82,7 @@ const shared = memoryStore();
 test.for<[string, object, string]>([
   ['a store in place of a function', { store: shared }, 'store must be a function'],
   ['one store for all servers', { store: () => shared }, 'store must be a function'],
-  ['a store without ranges', { store: () => ({ ...basicStore(), offlineRanges: false }) }, 'Edition .* offlineRanges'],
+  ['a store without a contract', { store: () => ({ perform() {}, close() {} }) }, 'The store is neither built in'],
   ['one extension in place of a list', { extensions: { name: 'mine' } }, 'extensions must be a list'],
   ['a misspelt option', { extension: [] }, '"extension" is none of the options'],
   ['no history', { runs: 0 }, 'runs is 0'],
@@ -92,10 +91,5 @@ test.for<[string, object, string]>([
 });
 
 test('an arbitrary in place of a property is refused with the cure', async () => {
-  await expect(assertProperty(fc.nat() as never)).rejects.toThrow('Make one with fc.asyncProperty');
-});
-
-test('a property of a later fast-check that the project lacks is refused with the cause', async () => {
-  const { generate, shrink, run } = fc.asyncProperty(fc.nat(), async () => {});
-  await expect(assertProperty({ generate, shrink, run } as never)).rejects.toThrow('no later one is installed in');
+  await expect(assertProperty(fc.nat() as never)).rejects.toThrow('Make one with fc.property');
 });

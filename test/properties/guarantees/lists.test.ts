@@ -1,6 +1,5 @@
 /** A default run of the two guarantees draws each member of the product's own lists, or a reason says why it doesn't.
  *  The ways in for a message are a type, which the compiler checks (`entries`). Spec: DESIGN D29. @module */
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { presenceMachine } from '../../../machines/presence.ts';
 import { sessionMachine } from '../../../machines/session.ts';
@@ -19,10 +18,11 @@ import { DEFAULT_HISTORIES } from '../../../properties/guarantees/spawn.ts';
 import { stepsBySession } from '../../../properties/guarantees/status.ts';
 import type { Outcome } from '../../../properties/guarantees/status.ts';
 import { histories as simulated } from '../../../properties/simulator/generator/history.ts';
+import { draw } from '../../../properties/support/fast-check.ts';
 import { configKeys } from '../../../src/config/config-schema.ts';
 
 const [messages = [], visits = []] = (['messages', 'visits'] as const).map((mostly) =>
-  fc.sample(historiesOf(mostly), { seed: 1, numRuns: DEFAULT_HISTORIES, unbiased: true }),
+  draw(historiesOf(mostly), { seed: 1, numRuns: DEFAULT_HISTORIES, unbiased: true }),
 );
 const run = [...messages, ...visits];
 const stepsOf = (histories: readonly History[]): Step[] => histories.flatMap(({ rounds }) => rounds.flat());
@@ -33,7 +33,7 @@ const rare = <Member>(members: readonly Member[], drawn: readonly unknown[], flo
 
 test('any priority can be drawn, and a run has a wide range and each child of presence', () => {
   expect(PRIORITIES).toHaveLength(256);
-  expect(new Set(fc.sample(priority, { seed: 1, numRuns: 10_000, unbiased: true }))).toEqual(new Set(PRIORITIES));
+  expect(new Set(draw(priority, { seed: 1, numRuns: 10_000, unbiased: true }))).toEqual(new Set(PRIORITIES));
   const available = stepsOf(messages).filter((step) => step.does === 'available');
   expect(new Set(available.map((step) => step.priority)).size).toBeGreaterThan(64);
   expect(
@@ -89,7 +89,7 @@ test('each value of the simulation’s client profiles is drawn', () => {
       if (value !== null && typeof value === 'object') return valuesOf(value, `${name}.`);
       return `${path}${name} ${typeof value === 'number' ? value > 0 : value}`;
     });
-  const theirs = fc.sample(simulated(), { seed: 1, numRuns: 200 }).flatMap(({ settings }) => settings.profiles);
+  const theirs = draw(simulated(), { seed: 1, numRuns: 200 }).flatMap(({ settings }) => settings.profiles);
   const ours = run.flatMap(({ traits }) => Object.values(traits).map(profileOf)).flatMap((each) => valuesOf(each));
   const missing = rare([...new Set(theirs.flatMap((each) => valuesOf(each)))], ours);
   // A flag that is false is one that is not there. Presence and inactivity are steps here, and JWTs a part.

@@ -78,17 +78,19 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'messages/fate.ts: store-failed',
     'subscriptions/absent.ts: refuseUnstored',
   ],
+  'The stanza host plays here without push and inactive clients. The comparison of both hosts judges those.': [
+    'stanzas/featured-account.ts',
+  ],
   'No message is for an address without an account, and no history with messages removes one.': [
     'messages/: refuseUnknown',
     'messages/: refuseRemoved',
     'messages/admission.ts: to-service',
-    'stanzas/router.ts: removals',
     'core/: addressed-to-server',
   ],
   'No history exceeds a limit: the guarantees could not judge the messages that are refused.': [
     'messages/: bounceOverLimit',
     'messages/fate.ts: offline-store-full',
-    'messages/offline.ts: ...limit, ...room',
+    'messages/offline.ts: ...limit, room',
   ],
   'No client blocks anybody, and no filter refuses anything.': [
     'messages/reach.ts: XEP-0191',

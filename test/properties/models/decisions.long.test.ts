@@ -1,10 +1,13 @@
 /** Each function of `waystate/machines` has a model that holds, and that refutes a wrong variant of it. @module */
 import { describe, expect, test } from 'vitest';
-import * as real from '../../../machines/index.ts';
+import * as machines from '../../../machines/index.ts';
 import type { AccountEvent, CatalogueEntry, ResourceEffect } from '../../../machines/index.ts';
 import { checkModel } from '../../../properties/models/check.ts';
 import { decisions } from '../../../properties/models/decisions/all.ts';
 import type { Decision, Machines } from '../../../properties/models/decisions/decision.ts';
+import * as hub from '../../../src/hub/index.ts';
+
+const real = { ...machines, ...hub };
 
 type Step = CatalogueEntry['step'];
 
@@ -66,14 +69,6 @@ const wrong: { readonly [Name in keyof Machines]?: readonly Machines[Name][] } =
   stepResource: [(state) => ({ state, effects: [], ignored: true }), ...lostEffects.map(stepWithout)],
   fromResource: [(_, delays) => real.fromResource(nothing, delays), (perform) => real.fromResource(perform)],
   inspectResource: [() => nothing],
-  watch: [() => nothing],
-  routeStaysOpen: [true, false].map((holds) => ({ statement: '', holds: () => holds })),
-  routeWaitsForRoom: [true, false].map((holds) => ({ statement: '', holds: () => holds })),
-  isWithin: [() => false, ({ acked, sent }, h) => h >= acked && h <= sent],
-  createConnection: [
-    (calls, options) => real.createConnection({ ...calls, say: nothing }, options),
-    (calls, options) => real.createConnection({ ...calls, keep: nothing }, options),
-  ],
   createHub: [
     ((options) => {
       const hub = real.createHub(options);

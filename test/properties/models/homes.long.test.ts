@@ -8,15 +8,14 @@ import { requestsInOrder } from '../../../properties/models/homes/requests.ts';
 import { Summaries } from '../../../properties/models/homes/summary.ts';
 import { ModelRun } from '../../../properties/models/run.ts';
 import { Stage } from '../../../properties/models/stage.ts';
-import type { NoteRequest } from '../../../src/core/store/shards.ts';
-import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
+import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
 
 /** A store that answers some requests with something else. */
 const answering =
-  (reply: unknown, isMeant: (request: AnyRequest | NoteRequest) => boolean) =>
-  (store: FullStore): FullStore => {
-    const perform = async (request: AnyRequest) => (isMeant(request) ? reply : store.perform(request as never));
-    return { ...store, perform } as FullStore;
+  (reply: unknown, isMeant: (request: StoreRequest | StoreRequest) => boolean) =>
+  (store: Store): Store => {
+    const perform = async (request: StoreRequest) => (isMeant(request) ? reply : store.perform(request as never));
+    return { ...store, perform } as Store;
   };
 
 const losesNotes = answering([], ({ op }) => op === 'note.list');

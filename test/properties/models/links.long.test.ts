@@ -14,7 +14,7 @@ const seeds = [1, 2, 3];
 const neverAsks: RunOptions = {
   wrapCore: (core) => ({
     ...core,
-    order: (order, at) => (order.type === 'stream.silent' ? [] : (core.order?.(order, at) ?? [])),
+    order: (order, at) => (order.type === 'stream.silent' ? [] : core.order(order, at)),
   }),
 };
 

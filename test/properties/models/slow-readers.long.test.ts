@@ -13,7 +13,7 @@ const ignoring = (inputs: RegExp): RunOptions => ({
   wrapCore: (core) => ({
     ...core,
     step: (input, at) => (inputs.test(input.type) ? [] : core.step(input, at)),
-    order: (order, at) => (inputs.test(order.type) ? [] : (core.order?.(order, at) ?? [])),
+    order: (order, at) => (inputs.test(order.type) ? [] : core.order(order, at)),
   }),
 });
 

@@ -19,7 +19,7 @@ const cases: readonly (readonly [Model, wrong: string, RunOptions])[] = [
   [unreceivedMessages, 'lists no notes', wrongStore('note.list', () => [])],
   [expiry, 'lets go of everything', changing('archive.expire', { before: Infinity })],
   [fetchedMessages, 'ignores the ranges', changing('offline.remove', { ranges: undefined })],
-  [shortCounts, 'removes nothing', changing('offline.remove', { upTo: 0 })],
+  [shortCounts, 'removes nothing', changing('offline.remove', { ranges: [] })],
   [guests, 'archives nothing', changing('archive.append', { entries: [] })],
   [guestsLeaveNothing, 'lists no notes', wrongStore('note.list', () => [])],
   [copiesUnderWay, 'stores what it is to set aside', changing('offline.append', { aside: undefined })],

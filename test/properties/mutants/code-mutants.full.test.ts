@@ -128,7 +128,7 @@ describe('schemata', () => {
   });
 });
 
-test('the units have the histories of the run, each once', { timeout: 60_000 }, () => {
+test('the units have the histories of the run, each once', { timeout: 60_000 }, async () => {
   const jobs = jobsOf({ seed: 7, runs: 30, scale: 1, traces: '' });
   const units = unitsOf('properties', 7, 30).map(({ job }) => job);
   for (const kind of ['server', 'cluster']) {
@@ -139,9 +139,10 @@ test('the units have the histories of the run, each once', { timeout: 60_000 }, 
   const whole = jobs.find(({ kind }) => kind === 'core') as CoreJob;
   const played: unknown[] = [];
   const theorem = allTheorems.find(({ name }) => name === whole.theorems[0]) as Theorem;
-  check({ ...theorem, fault: (_, history) => void played.push(history) }, { seed: 7, runs: 30 });
+  await check({ ...theorem, fault: (_, history) => void played.push(history) }, { seed: 7, runs: 30 });
   const parts = units.filter((job): job is CoreJob => job.kind === 'core' && job.core === undefined);
-  expect(parts.filter((job) => job.theorems[0] === theorem.name).flatMap(coreHistoriesIn)).toEqual(played);
+  const own = parts.filter((job) => job.theorems[0] === theorem.name);
+  expect((await Promise.all(own.map(coreHistoriesIn))).flat()).toEqual(played);
 });
 
 describe('the search', () => {

@@ -1,7 +1,7 @@
 /** The proofs by induction fail for wrong servers, and the formulas say what the machines do. Not here: the proofs for
  *  the real machines (`npm run check`), all wrong servers and mutants
  *  (reached.long.test.ts). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { catalogue } from '../../../machines/catalogue.ts';
 import { whetherToBare } from '../../../machines/whether.ts';
@@ -19,6 +19,7 @@ import { readable } from '../../../properties/prove/terms.ts';
 import { provedTheorems } from '../../../properties/prove/theorems.ts';
 import type { ProvedTheorem } from '../../../properties/prove/theorems.ts';
 import { wrongServer } from '../../../properties/prove/wrong.ts';
+import { draw } from '../../../properties/support/fast-check.ts';
 import { decodeTrace, encodeTrace } from '../../../src/core/traces/trace.ts';
 
 let ask: Solver;
@@ -92,7 +93,7 @@ describe('a proof that fails', () => {
 
 describe('the formulas say what the machines do', () => {
   const machines = catalogue.filter(({ name }) =>
-    ['stream', 'session', 'presence', 'directed-presence', 'farewell', 'visit', 'route', 'inbox'].includes(name),
+    ['stream', 'session', 'presence', 'directed-presence', 'visit', 'route', 'inbox'].includes(name),
   );
 
   /** Any context of a machine: small numbers, and whether an object is there. */
@@ -124,39 +125,38 @@ describe('the formulas say what the machines do', () => {
           return { next: table.read(next), effects: (effects as readonly { type: string }[]).map(({ type }) => type) };
         }),
       ];
-      return fc
-        .sample(fc.record({ state: fc.constantFrom(...states), context: contextOf(step.initial.context as object) }), {
-          numRuns: 12,
-          seed: 6121,
-        })
-        .map(({ state, context }) => {
-          const value = state
-            .split('.')
-            .reduceRight<unknown>((inner, name) => (inner === undefined ? name : { [name]: inner }), undefined);
-          const after = step(step.machine.resolveState({ value, context } as never) as never, event as never);
-          const values = (of: { readonly value: unknown; readonly context: unknown }): [string, string][] => [
-            [entry.name, `${entry.name}.${JSON.stringify(of.value).replaceAll(/[{}"]/g, '').replaceAll(':', '.')}`],
-            ...Object.entries(of.context as object).map(([key, each]): [string, string] => [
-              `${entry.name}.${key}`,
-              textOf(valueOf(each)),
-            ]),
-          ];
-          const orders = (after.effects as readonly { type: string }[]).map(({ type }) => type).join();
-          const agreed = ways.map(({ conditions, result }) => {
-            const same = values(after.state).map(([name, expected]) => `(= ${result.next[name]} ${expected})`);
-            return {
-              when: `(and true ${conditions.join(' ')})`,
-              then: result.effects.join() === orders ? `(and true ${same.join(' ')})` : 'false',
-            };
-          });
-          return (
-            `(let (${values({ value, context })
-              .map(([name, each]) => `(${name} ${each})`)
-              .join(' ')}) `
-            + `(and (or ${agreed.map(({ when }) => when).join(' ')}) `
-            + `${agreed.map(({ when, then }) => `(=> ${when} ${then})`).join(' ')}))`
-          );
+      const cases = fc.record({
+        state: fc.constantFrom(...states),
+        context: contextOf(step.initial.context as object),
+      });
+      return draw(cases, { numRuns: 12, seed: 6121 }).map(({ state, context }) => {
+        const value = state
+          .split('.')
+          .reduceRight<unknown>((inner, name) => (inner === undefined ? name : { [name]: inner }), undefined);
+        const after = step(step.machine.resolveState({ value, context } as never) as never, event as never);
+        const values = (of: { readonly value: unknown; readonly context: unknown }): [string, string][] => [
+          [entry.name, `${entry.name}.${JSON.stringify(of.value).replaceAll(/[{}"]/g, '').replaceAll(':', '.')}`],
+          ...Object.entries(of.context as object).map(([key, each]): [string, string] => [
+            `${entry.name}.${key}`,
+            textOf(valueOf(each)),
+          ]),
+        ];
+        const orders = (after.effects as readonly { type: string }[]).map(({ type }) => type).join();
+        const agreed = ways.map(({ conditions, result }) => {
+          const same = values(after.state).map(([name, expected]) => `(= ${result.next[name]} ${expected})`);
+          return {
+            when: `(and true ${conditions.join(' ')})`,
+            then: result.effects.join() === orders ? `(and true ${same.join(' ')})` : 'false',
+          };
         });
+        return (
+          `(let (${values({ value, context })
+            .map(([name, each]) => `(${name} ${each})`)
+            .join(' ')}) `
+          + `(and (or ${agreed.map(({ when }) => when).join(' ')}) `
+          + `${agreed.map(({ when, then }) => `(=> ${when} ${then})`).join(' ')}))`
+        );
+      });
     });
     const declarations =
       `(declare-datatype ${entry.name}.states ` + `(${states.map((state) => `(${entry.name}.${state})`).join(' ')}))`;
@@ -186,8 +186,8 @@ describe('the delivery decision, for lists of any length (DESIGN D2)', () => {
     priority: fc.integer({ min: 0, max: 2 }),
     isDetached: fc.boolean(),
   });
-  test('whether.ts takes exactly the routes that the lemma counts, and which.ts chooses some of them', () => {
-    fc.assert(
+  test('whether.ts takes exactly the routes that the lemma counts, and which.ts chooses some of them', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom('chat', 'normal', 'headline'), fc.array(route, { maxLength: 12 }), (type, routes) => {
         const expected = routes.filter(({ isDraining, hasOptedOut }) => !isDraining && !hasOptedOut);
         const reach = whetherToBare(type, routes);

@@ -11,7 +11,7 @@ const { dispatch, initialResource, stepResource } = composition;
 const seeing = (change: (host: Required<Host<unknown>>) => Partial<Host<unknown>>): Partial<Composition> => ({
   dispatch: (host, ...rest) => dispatch({ ...host, ...change(host as Required<Host<unknown>>) }, ...rest),
 });
-const withFirstRoom = (state: ResourceState): ResourceState => ({ ...state, visits: state.visits?.slice(0, 1) ?? [] });
+const withFirstRoom = (state: ResourceState): ResourceState => ({ ...state, visits: state.visits.slice(0, 1) });
 
 test.each<[string, Partial<Composition>, string]>([
   ['tells only the first room', seeing((host) => ({ rooms: () => [...host.rooms()].slice(0, 1) })), 'room 2 of 2'],
@@ -37,7 +37,7 @@ test.each<[string, Partial<Composition>, string]>([
     "takes any goodbye for the first room's",
     {
       stepResource: (state, event) =>
-        stepResource(state, event.type === 'room.left' ? { ...event, room: state.rooms[0]?.room ?? '' } : event),
+        stepResource(state, event.type === 'room.left' ? { ...event, room: state.visits[0]?.room ?? '' } : event),
     },
     'on room.left',
   ],

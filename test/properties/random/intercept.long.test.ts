@@ -25,10 +25,10 @@ const slow: Feature = {
 
 describe.each([silent, slow])('an extension that lets everything go on, $name', (feature) => {
   const makeCore = () =>
-    createCore({ domain: 'localhost', ...defaultConfig, edition: '0.8' }, [...standardFeatures, feature]);
+    createCore({ domain: 'localhost', ...defaultConfig }, [...standardFeatures, feature]);
 
-  test.each(theorems)('$name', (theorem) => {
-    const { failure, premises } = check(theorem, { runs: runs(100), seed: 19, makeCore });
+  test.each(theorems)('$name', async (theorem) => {
+    const { failure, premises } = await check(theorem, { runs: runs(100), seed: 19, makeCore });
     expect(failure === undefined ? undefined : `${failure.fault}\n${failure.dialogue}`).toBeUndefined();
     expect(premises).toBeGreaterThan(0);
   });

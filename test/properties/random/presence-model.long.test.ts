@@ -1,6 +1,6 @@
 /** Written-out histories in which the server has differed from the model of presence. @module */
 import { describe, expect, test } from 'vitest';
-import type { Act, AnyDeed, Deed } from '../../../properties/random/arbitrary/history.ts';
+import type { Act, Deed } from '../../../properties/random/arbitrary/history.ts';
 import { PRESENCE_LISTS } from '../../../properties/random/arbitrary/presence-histories.ts';
 import { homesApart } from '../../../properties/random/world/homes-apart.ts';
 import { exactPresence } from '../../../properties/presence-model.property.ts';
@@ -10,10 +10,10 @@ import { realCore } from '../../../properties/random/world/world.ts';
 const [JULIET, ROMEO] = ['juliet@localhost', 'romeo@localhost'];
 const actOf =
   (name: string) =>
-  (deed: AnyDeed): Act => ({ by: { name, resource: 'a' }, deed: deed as Deed });
+  (deed: Deed): Act => ({ by: { name, resource: 'a' }, deed });
 const [juliet, romeo] = [actOf('juliet'), actOf('romeo')];
-const connect: AnyDeed = { do: 'roster' };
-const available: AnyDeed = { do: 'available', priority: 0 };
+const connect: Deed = { do: 'roster' };
+const available: Deed = { do: 'available', priority: 0 };
 const approval = juliet({ do: 'subscription', to: ROMEO, type: 'subscribed' });
 const request = romeo({ do: 'subscription', to: JULIET, type: 'subscribe' });
 

@@ -5,8 +5,8 @@ import { check } from '../../../properties/random/theorem.ts';
 import { nodeTheorems } from '../../../properties/random/theorems.ts';
 import { runs, sampleOf } from '../../support/effort.ts';
 
-test.each(sampleOf(nodeTheorems))('$name ($spec)', { timeout: 300_000 }, (theorem) => {
-  const { failure, premises } = check(theorem, { runs: runs(500), seed: 163 });
+test.each(sampleOf(nodeTheorems))('$name ($spec)', { timeout: 300_000 }, async (theorem) => {
+  const { failure, premises } = await check(theorem, { runs: runs(500), seed: 163 });
   expect(failure).toBeUndefined();
   expect(premises).toBeGreaterThan(0);
 });

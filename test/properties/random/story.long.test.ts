@@ -4,7 +4,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { startServers } from '../../../properties/guarantees/servers.ts';
 import { assertProperty } from '../../../properties/guarantees/assert-property.ts';
@@ -31,7 +31,7 @@ const savedBy = (text: string) => decodeTrace(readFileSync(/ inspect (\S+)$/m.ex
 
 test('a property without a scheduler tells its failure, and saves the same story', async () => {
   const tamper = (xml: string) => (xml.startsWith('<message') ? [] : [xml]);
-  const property = fc.asyncProperty(fc.constant('Hi'), async (text) => {
+  const property = fc.property(fc.constant('Hi'), async (text) => {
     await using servers = await startServers([JULIET, ROMEO], { tamper });
     servers.client(JULIET).send('<presence/>');
     await servers.settle();
@@ -55,7 +55,7 @@ test('a property without a scheduler tells its failure, and saves the same story
 test('the printed seed and path go straight to the shrunk failure, with its schedule', async () => {
   let plays = 0;
   const tamper = (xml: string) => (/<body>\d\d/.test(xml) ? [] : [xml]);
-  const property = fc.asyncProperty(fc.nat(15), fc.scheduler(), async (number, scheduler) => {
+  const property = fc.property(fc.nat(15), fc.scheduler(), async (number, scheduler) => {
     plays += 1;
     await using servers = await startServers([JULIET, ROMEO], { tamper, scheduler });
     servers.client(JULIET).send('<presence/>');
@@ -72,8 +72,16 @@ test('the printed seed and path go straight to the shrunk failure, with its sche
   expect(plays).toBe(2); // The second play records the story.
 });
 
+test('a property whose hooks the runner would skip is refused', async () => {
+  const property = Object.assign(
+    fc.property(fc.nat(), () => true),
+    { runBeforeEach: () => {} },
+  );
+  await expect(assertProperty(property)).rejects.toThrow('This is no property of fast-check 5.');
+});
+
 test('a property that starts no servers fails as fc.assert does', async () => {
-  const property = fc.asyncProperty(fc.nat(), async (number) => number < 5);
+  const property = fc.property(fc.nat(), async (number) => number < 5);
   await expect(assertProperty(property, { seed: 1 })).rejects.toThrow('Counterexample: [5]');
 });
 

@@ -7,9 +7,15 @@ import { allTheorems as theorems } from '../../../properties/random/theorems.ts'
 const seed = 6121;
 
 describe('theorems', () => {
-  test.each(theorems)('$name ($spec)', (theorem) => {
-    const { failure, premises } = check(theorem, { runs: 40, seed });
+  test.each(theorems)('$name ($spec)', async (theorem) => {
+    const { failure, premises } = await check(theorem, { runs: 40, seed });
     expect(failure).toBeUndefined();
     expect(premises).toBeGreaterThan(0);
   });
+});
+
+test('a check that nobody awaits does not pass for one that holds', async () => {
+  const pending = check(theorems[0]!, { runs: 1, seed });
+  expect(() => Reflect.get(pending, 'failure')).toThrow('Await it');
+  await pending;
 });

@@ -12,10 +12,10 @@ describe('wrong cores', () => {
   test.each(sampleOf(wrongCores.flatMap((core) => core.refutes.map((refuted) => ({ ...core, refuted })))))(
     'one that $about is refuted ($refuted), and the dialogue is short',
     { timeout: 120_000 },
-    ({ make, refuted, longest = 6, within = 500 }) => {
+    async ({ make, refuted, longest = 6, within = 500 }) => {
       const theorem = theorems.find(({ name }) => name === refuted);
       if (theorem === undefined) throw new Error(`no theorem ${refuted}`);
-      const { failure, runs: needed } = check(theorem, { runs: within, seed, makeCore: make });
+      const { failure, runs: needed } = await check(theorem, { runs: within, seed, makeCore: make });
       expect(failure).toBeDefined();
       expect(needed).toBeLessThan(within);
       expect(failure?.dialogue.split('\n').length).toBeLessThanOrEqual(longest);

@@ -1,11 +1,11 @@
 /** What a new key of the configuration, or a new size, does to the histories of a seed. @module */
-import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
+import { draw } from '../../../properties/support/fast-check.ts';
 
 async function sample() {
   vi.resetModules();
   const { histories } = await import('../../../properties/simulator/generator/history.ts');
-  return fc.sample(histories(), { seed: 1, numRuns: 300 });
+  return draw(histories(), { seed: 1, numRuns: 300 });
 }
 
 test('a new key and a new size are drawn, and change nothing else in any history', async () => {

@@ -6,7 +6,7 @@ import type { Act } from '../../../properties/simulator/generator/acts.ts';
 import type { History } from '../../../properties/simulator/generator/history.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../../properties/simulator/generator/settings.ts';
 import { statements as specified } from '../../../properties/simulator/specification/statements.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 
 const [JULIET, ROMEO, NURSE] = [0, 2, 4];
 type Signal = 'SIGTERM' | 'SIGKILL';
@@ -58,15 +58,15 @@ test.each(stops)(
 );
 
 /** A store that does something else with the requests whose text matches. */
-const wrong = (pattern: RegExp, instead: (request: never, store: FullStore) => unknown) => (store: FullStore) => {
+const wrong = (pattern: RegExp, instead: (request: never, store: Store) => unknown) => (store: Store) => {
   const perform = async (request: never): Promise<unknown> =>
     pattern.test(JSON.stringify(request)) ? instead(request, store) : store.perform(request);
-  return { ...store, perform } as FullStore;
+  return { ...store, perform } as Store;
 };
 
 const detached: readonly Act[] = [{ do: 'cut', by: JULIET, how: 'reset', then: 'rest' }, message(JULIET)];
 
-const refuted: Record<string, readonly [readonly Act[], (store: FullStore) => FullStore]> = {
+const refuted: Record<string, readonly [readonly Act[], (store: Store) => Store]> = {
   'the queue of a link is only in memory': [
     [partition, message(NURSE), restart('SIGTERM', 0, 130)],
     wrong(/note\.write.*outbound/, () => null),

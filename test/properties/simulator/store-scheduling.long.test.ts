@@ -8,8 +8,7 @@ import { Disk, DiskFailure } from '../../../properties/simulator/environment/dis
 import type { DiskOptions } from '../../../properties/simulator/environment/disk.ts';
 import { EventLoop } from '../../../properties/simulator/environment/event-loop.ts';
 import { Random } from '../../../properties/random/world/random.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
-import type { Credentials } from '../../../src/core/store/store.ts';
+import type { Credentials, Store } from '../../../src/core/store/store.ts';
 import { faultIn, histories } from './store-histories.ts';
 
 describe.each(Object.keys(histories))('the history for %s', (name) => {
@@ -28,7 +27,7 @@ describe.each(Object.keys(histories))('the history for %s', (name) => {
 
 const account = 'juliet@verona.test' as BareJid;
 const writing = (key: string) => ({ op: 'document.write', account, space: '', key, xml: '<a/>' }) as const;
-const has = async (store: FullStore, key: string): Promise<boolean> =>
+const has = async (store: Store, key: string): Promise<boolean> =>
   (await store.perform({ op: 'document.read', account, space: '', key })) !== null;
 
 async function diskOf(store: DiskOptions['store'], seed = 0) {

@@ -15,26 +15,27 @@ describe('readCommandLine', () => {
 
   test('gives values their types and defaults', () => {
     expect(read('--seed -5 --kinds a b --no-tls')).toEqual({ seed: -5, minutes: 1, kinds: ['a', 'b'], tls: false });
-    expect(read('--json=--a --minutes 0.5')).toEqual({ json: '--a', minutes: 0.5, kinds: ['b'], tls: true });
+    expect(read('--json=a --minutes 0.5')).toEqual({ json: 'a', minutes: 0.5, kinds: ['b'], tls: true });
+    expect(read('--no-tls --tls').tls).toBe(true);
   });
 
   test.each([
-    ['--json', '--json needs a value.'],
-    ['--json --tls', '--json needs a value.'],
-    ['--tls=1', '--tls takes no value.'],
-    ['--seed=', '--seed must be a whole number, not "".'],
-    ['--seed 1.5', '--seed must be a whole number, not "1.5".'],
-    ['--minutes 0', '--minutes must be a number of at least 0.5, not "0".'],
-    ['--kinds a c', '--kinds must be one of a, b, not "c".'],
-    ['--no-seed', 'There is no option --no-seed; see "npm run x -- --help".'],
-    ['--kinds a --tls b', 'The argument "b" is not expected; see "npm run x -- --help".'],
+    ['--json', "option '--json <TEXT>' argument missing"],
+    ['--json --no-tls', 'It must be a value, and not an option.'],
+    ['--no-tls=1', "unknown option '--no-tls=1'"],
+    ['--seed=', "option '--seed <N>' argument '' is invalid. It must be a whole number."],
+    ['--seed 1.5', "argument '1.5' is invalid. It must be a whole number."],
+    ['--minutes 0', 'It must be a number of at least 0.5.'],
+    ['--kinds a c', "argument 'c' is invalid. Allowed choices are a, b."],
+    ['--no-seed', "unknown option '--no-seed'"],
+    ['--kinds a --no-tls b', 'too many arguments'],
   ])('refuses %s', (args, sentence) => {
     onTestFinished(() => void vi.restoreAllMocks());
-    const said = vi.spyOn(console, 'error').mockReturnValue();
+    const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     vi.spyOn(process, 'exit').mockImplementation((code) => {
       throw new Error(`exit ${code}`);
     });
     expect(() => read(args)).toThrow('exit 2');
-    expect(said.mock.calls).toEqual([[sentence]]);
+    expect(said.mock.calls).toEqual([[expect.stringContaining(sentence)]]);
   });
 });

@@ -1,5 +1,5 @@
 /** The one shrinker of counterexamples: properties/support/shrink.ts. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { list, shrink, shrinkAsync } from '../../../properties/support/shrink.ts';
 
@@ -7,7 +7,7 @@ type Steps = readonly number[];
 
 test('a shrunk case fails, can spare no step, and is the same when played asynchronously', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.nat(9)), fc.func(fc.boolean()), async (found: Steps, verdictOf) => {
+    fc.property(fc.array(fc.nat(9)), fc.func(fc.boolean()), async (found: Steps, verdictOf) => {
       const fails = (steps: Steps): boolean => steps === found || verdictOf(steps);
       const smallest = shrink(found, list(), fails);
       expect(fails(smallest)).toBe(true);

@@ -17,7 +17,7 @@ import { FAR, hostWorld } from './worlds.ts';
 import type { Callbacks, ChangeCallbacks } from './worlds.ts';
 
 export const faults = ['is late', 'throws', 'rejects', 'hangs'] as const;
-export const callbackNames = ['hasUser', 'rosterOf', 'route', 'handle', 'admit'] as const;
+export const callbackNames = ['hasUser', 'rosterOf', 'route', 'handle', 'admit', 'archive'] as const;
 
 const isReturnable = (stanza: Element): boolean => !stanza.is('presence') && !isAnswer(stanza);
 
@@ -32,9 +32,11 @@ export interface Trial {
 }
 
 /** Who gets directed presence of this domain depends on who listens at that moment, and what a room's answer means on
- *  what it crosses. A silent line is given up by the time of the last write. So a delay may rightly change these. */
+ *  what it crosses. A silent line is given up by the time of the last write, and a feature holds from when it was
+ *  handled. So a delay may rightly change these. */
 function isTimeless(act: Act): boolean {
   if (!('xml' in act)) return act.do !== 'go silent';
+  if (act.do === 'send' && (act.isFeature || act.xml.includes('urn:xmpp:carbons'))) return false;
   const { name, attrs } = parse(act.xml);
   if (name !== 'presence') return true;
   if (act.do === 'far') return attrs.type === 'probe' && attrs.to?.includes('/') === false;
@@ -45,14 +47,14 @@ function faulty(random: Random, isOn: () => boolean, { occurred }: Trial): Chang
   const chosen = callbackNames.filter(() => random.chance(0.6));
   return (prompt, clock) => {
     const entries = chosen.map((name) => {
-      const call = prompt[name] as (argument: unknown) => unknown;
-      const callback = (argument: unknown): unknown => {
-        if (!isOn() || random.chance(0.6)) return call(argument);
+      const callback = (argument: unknown, source: unknown): unknown => {
+        const call = (): unknown => (prompt[name] as (...all: unknown[]) => unknown)(argument, source);
+        if (!isOn() || random.chance(0.6)) return call();
         const fault = random.pick(faults);
         occurred?.add(`${name} ${fault}`);
         // The host can't know what a link has lost, and can return only a message or a request.
         const isSent = name === 'route' && (!isReturnable(argument as Element) || random.chance(0.5));
-        const answer = fault === 'is late' || isSent ? call(argument) : undefined;
+        const answer = fault === 'is late' || isSent ? call() : undefined;
         if (fault === 'throws') throw new Error('on purpose');
         if (fault === 'rejects') return Promise.reject(new Error('on purpose'));
         const delayMs = random.pick([1, 20, 700, 4_000, 12_000]);

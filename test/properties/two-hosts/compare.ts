@@ -34,11 +34,11 @@ function orderOf({ name, attrs: { from, to, type }, line }: Tree): string {
 }
 
 /** @param leftOut the allowance that is not made */
-function comparable(trees: readonly Tree[], host: 'core' | 'host', leftOut?: string): string[] {
+function comparable(trees: readonly Tree[], host: 'core' | 'host', player: Player, leftOut?: string): string[] {
   const made = Object.entries(allowances).filter(([name]) => name !== leftOut);
   return trees
     .flatMap((tree, at) => {
-      const around = { host, earlier: trees.slice(0, at), later: trees.slice(at + 1) };
+      const around = { host, player, earlier: trees.slice(0, at), later: trees.slice(at + 1) };
       return made.reduce<Tree | undefined>((rest, [, allow]) => rest && allow(rest, around), tree) ?? [];
     })
     .sort((one, other) => orderOf(one).localeCompare(orderOf(other)))
@@ -64,13 +64,17 @@ export async function firstDifference(drawn: readonly Act[], given: Comparison =
   await Promise.all([core.start(), host.start()]);
   for (const [at, act] of [...drawn, ...ending].entries()) {
     const stanza = 'xml' in act ? parse(act.xml) : undefined;
-    const excuse = stanza && Object.keys(excusedStanzas).find((name) => excusedStanzas[name]!(stanza, core));
+    const sender = act.do === 'send' ? seats[act.seat] : stanza?.attrs.from;
+    const excuse = stanza && Object.keys(excusedStanzas).find((name) => excusedStanzas[name]!(stanza, core, sender));
     if (excuse !== undefined && excuse !== given.leftOut) continue;
     await Promise.all([core.play(act), host.play(act)]);
     for (const [index, reader] of readers.entries()) {
       const [ofCore, ofHost] = [core.read[index]!.splice(0), host.read[index]!.splice(0)];
       if (ofCore.length + ofHost.length === 0) continue;
-      const both = (leftOut?: string) => [comparable(ofCore, 'core', leftOut), comparable(ofHost, 'host', leftOut)];
+      const both = (leftOut?: string) => [
+        comparable(ofCore, 'core', core, leftOut),
+        comparable(ofHost, 'host', host, leftOut),
+      ];
       const differ = ([one, other]: string[][]): boolean => one!.join('\n') !== other!.join('\n');
       const [one = [], other = []] = both();
       if (differ([one, other])) {

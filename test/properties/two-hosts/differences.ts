@@ -1,16 +1,22 @@
 /** Where the two hosts may differ. A test fails when an entry of either list no longer occurs. @module */
 import type { Element } from 'ltx';
-import { messageTypeOf, noStoreRuleOf, routingTypeOf } from '../../../machines/stanzas/content.ts';
-import type { XmlElement } from '../../../machines/stanzas/element.ts';
-import { readElement } from '../../../src/account-host/stanzas/xml.ts';
+import { noStoreRuleOf, routingTypeOf } from '../../../machines/stanzas/content.ts';
+import { isMalformed, isSubscriptionType } from '../../../machines/stanzas/errors.ts';
+import { bareOf } from '../../../src/account-host/stanzas/address.ts';
+import { relayedAuthorsOf } from '../../../src/core/privacy/author.ts';
 import { seats } from './history.ts';
-import { isServersOwn } from './player.ts';
+import { isServersOwn, nameOf, textOf, unprefixed } from './player.ts';
 import type { Player, Tree } from './player.ts';
 
 /** Gives what is left to compare of an element that one host has written. */
 export type Allowance = (
   tree: Tree,
-  around: { readonly host: 'core' | 'host'; readonly earlier: readonly Tree[]; readonly later: readonly Tree[] },
+  around: {
+    readonly host: 'core' | 'host';
+    readonly player: Player;
+    readonly earlier: readonly Tree[];
+    readonly later: readonly Tree[];
+  },
 ) => Tree | undefined;
 
 const withChildren = (tree: Tree, change: (child: Tree) => Tree | undefined): Tree => ({
@@ -24,11 +30,87 @@ const isError = ({ name }: Tree): boolean => name === 'error';
 const isStamp = ({ name, uri }: Tree): boolean => name === 'delay' && uri === 'urn:xmpp:delay';
 const isText = ({ name, uri }: Tree): boolean => name === 'text' && uri.startsWith('urn:ietf:params:xml:ns:xmpp-st');
 
+const childOf = (tree: Tree | undefined, name: string): Tree | undefined =>
+  tree?.children.find((child): child is Tree => typeof child !== 'string' && child.name === name);
+/** Changes an element, and all that it has. */
+const throughout = (tree: Tree, change: (each: Tree) => Tree): Tree =>
+  change(withChildren(tree, (child) => throughout(child, change)));
+/** The message in a carbon, or in a result of the archive. */
+const forwardedIn = (tree: Tree): Tree | undefined =>
+  childOf(
+    childOf(childOf(tree, 'sent') ?? childOf(tree, 'received') ?? childOf(tree, 'result'), 'forwarded'),
+    'message',
+  );
+/** The device that a push notification is for. */
+const wokenBy = (tree: Tree): string | undefined => childOf(childOf(tree, 'pubsub'), 'publish')?.attrs['node'];
+const isSilent = (tree: Tree): boolean =>
+  childOf(tree, 'pubsub') !== undefined && /summary/.test(textOf(tree)) && !textOf(tree).includes('last-message-body');
+const isWake = (tree: Tree): boolean => isServersOwn(tree) && wokenBy(tree) !== undefined;
+
 /** Lawful differences, by their reasons. docs/reference/stanza-host.md states those that a client can notice. */
 export const excused: Record<string, Allowance> = {
   'a server chooses when it asks for a count, and when it tells one (XEP-0198 §4)': (tree) =>
     tree.name === 'r' || tree.name === 'a' ? undefined : tree,
-  'a server chooses when it pings (RFC 6120 §4.6)': (tree) => (isServersOwn(tree) ? undefined : tree),
+  'a server chooses when it pings (RFC 6120 §4.6)': (tree) =>
+    isServersOwn(tree) && childOf(tree, 'ping') ? undefined : tree,
+  'only the whole server wakes a device whose session it has ended (XEP-0357 §7)': (tree, { host }) =>
+    host === 'core' && isWake(tree) && isSilent(tree) ? undefined : tree,
+  'a device may be woken again after a crash (DESIGN D16)': (tree, { player }) =>
+    player.act?.do === 'crash' && isWake(tree) ? undefined : tree,
+  'a notification may stand for several messages, and its summary is optional (XEP-0357 §7.1)': (tree, { earlier }) => {
+    if (!isWake(tree)) return tree;
+    const isRepeated = earlier.some((each) => isWake(each) && wokenBy(each) === wokenBy(tree) && !isSilent(each));
+    return isRepeated ? undefined : { ...tree, attrs: { from: wokenBy(tree) }, children: [] };
+  },
+  'a server chooses the ids of its requests, and the version and order of a roster (RFC 6121 §2.6)': (tree) => {
+    const own = isServersOwn(tree) ? withAttrs(tree, { id: undefined, from: undefined }) : tree;
+    const sorted = (list: Tree): Tree => ({ ...list, children: list.children.map(textOf).sort() });
+    const isList = ({ name, uri }: Tree): boolean => uri === 'jabber:iq:roster' || name === 'blocklist';
+    return withChildren(own, (each) => (isList(each) ? sorted(withAttrs(each, { ver: undefined })) : each));
+  },
+  'only the whole server shows a user that whom she blocks has gone (XEP-0191 §3.3)': (tree, { player }) => {
+    const { type, from, to } = tree.attrs;
+    return type === 'unavailable' && tree.line !== 0 && player.hasBlocked(from, to) ? undefined : tree;
+  },
+  'only the whole server withholds a message that it had accepted before a block (XEP-0191 §3.3)': (
+    tree,
+    { player },
+  ) => {
+    const { from, to } = (forwardedIn(tree) ?? tree).attrs;
+    const isLate = tree.children.some((child) => typeof child !== 'string' && isStamp(child));
+    return tree.name === 'message' && isLate && player.hasBlocked(from, to) ? undefined : tree;
+  },
+  'only the whole server delivers a request for a subscription that was made before a block (XEP-0191 §3.3)': (
+    tree,
+    { player },
+  ) => {
+    const { type, from, to } = tree.attrs;
+    const isStored = player.act?.do !== 'send' || !player.act.xml.includes('subscribe');
+    return type === 'subscribe' && isStored && player.hasBlocked(from, to) ? undefined : tree;
+  },
+  'only the whole server withholds presence that it had deferred before a block (XEP-0191 §3.3)': (
+    tree,
+    { player },
+  ) => {
+    const { type, from, to = '' } = tree.attrs;
+    const isDeferred = tree.name === 'presence' && type === undefined && player.deferring.has(bareOf(to));
+    return isDeferred && player.hasBlocked(from, to) ? undefined : tree;
+  },
+  'a message that was read may come again after a crash (DESIGN D16)': (tree, { player }) => {
+    const { id, from } = (forwardedIn(tree) ?? tree).attrs;
+    const isLate = tree.name === 'message' && childOf(tree, 'delay') !== undefined;
+    return isLate && player.readBeforeCrash.has(nameOf(id, from)) ? undefined : tree;
+  },
+  'a server chooses whether it probes for a user who hears no presence (RFC 6121 §4.3)': (tree, { player: { act } }) =>
+    tree.attrs.type === 'probe' && act?.do === 'send' && act.xml.includes('<unblock') ? undefined : tree,
+  'only the stanza host keeps the error of an unarchived message for a sender who has left (RFC 6121 §8.5.3.2.1)': (
+    tree,
+    { host, player },
+  ) => {
+    const { type, id, to } = tree.attrs;
+    const isKept = tree.name === 'message' && type === 'error' && childOf(tree, 'delay') !== undefined;
+    return host === 'host' && isKept && player.unarchived.has(nameOf(id, to)) ? undefined : tree;
+  },
   'the id of a session is random (XEP-0198 §5)': (tree) =>
     tree.name === 'enabled' || tree.name === 'resumed' ? withAttrs(tree, { id: undefined, previd: undefined }) : tree,
   'the text of an error is optional (RFC 6120 §4.9.2, §8.3.2)': (tree) =>
@@ -57,38 +139,50 @@ export const excused: Record<string, Allowance> = {
       ? { ...tree, attrs: { from: to?.replace(/\/.*/, ''), ...tree.attrs } }
       : tree;
   },
-  'a resumed session needs only the last presence of each sender (XEP-0352 §3.2)': (tree, { earlier, later }) => {
-    const isResumed = earlier.some(({ name, line }) => name === 'resumed' && line === tree.line);
-    const isState = ({ name, attrs }: Tree) =>
-      name === 'presence' && attrs.type !== 'error' && attrs.from === tree.attrs.from;
-    return isResumed && isState(tree) && later.some(isState) ? undefined : tree;
-  },
   'a failed resumption need not have a count (XEP-0198 §5)': (tree) =>
     tree.name === 'failed' ? withAttrs(tree, { h: undefined }) : tree,
-  'only the whole server has an archive, whose ids it adds (XEP-0359)': (tree, { host }) =>
-    without(tree, ({ name, attrs }) => host === 'core' && name === 'stanza-id' && attrs.id !== 'forged'),
+  'an archive chooses its ids, and need not count (XEP-0313 §3.5, XEP-0059 §2.1)': (tree) =>
+    throughout(tree, (each) => {
+      if (each.name === 'fin') return { ...each, children: [] };
+      if (each.name === 'result')
+        return withChildren(withAttrs(each, { id: undefined }), (all) => without(all, isStamp));
+      return each.name === 'stanza-id' && each.attrs.id !== 'forged' ? withAttrs(each, { id: undefined }) : each;
+    }),
+  'only the whole server archives errors, and archives and copies what goes back at once (XEP-0313 §6.1)': (
+    tree,
+    { player },
+  ) => {
+    const { type, id, from, to } = forwardedIn(tree)?.attrs ?? {};
+    if (player.returned.has(nameOf(id, type === 'error' ? to : from))) return undefined;
+    if (type === 'error' && childOf(tree, 'result') !== undefined) return undefined;
+    return tree.attrs.type === 'error' ? without(tree, ({ name, attrs }) => name === 'stanza-id' && !attrs.id) : tree;
+  },
 };
 
-/** Broken XML stays as it is. */
-function unprefixed(stanza: Element): XmlElement {
-  try {
-    return readElement(stanza, { stanzaLength: Infinity, depth: Infinity }).element;
-  } catch {
-    return stanza;
-  }
-}
-
 /** Stanzas that are left out of a history, since the hosts may answer them differently. */
-export const excusedStanzas: Record<string, (stanza: Element, player: Player) => boolean> = {
-  'the archive keeps a normal message for a session that ends, which may be returned (RFC 6121 §8.5.3.2.1)': (
-    stanza,
-    player,
-  ) =>
-    stanza.is('message')
-    && messageTypeOf(stanza) === 'normal'
-    && player.isAway(seats.indexOf(stanza.attrs.to?.toLowerCase() ?? '')),
+export const excusedStanzas: Record<string, (stanza: Element, player: Player, sender?: string) => boolean> = {
   'a message for nobody that is never stored may be returned or ignored (RFC 6121 §8.5.1)': (stanza) =>
     stanza.is('message') && stanza.attrs.to === 'nobody@localhost' && noStoreRuleOf(unprefixed(stanza)) !== undefined,
+  'a server chooses at which point it applies a block, and whether it returns what it never stores (XEP-0191 §3.3)': (
+    stanza,
+    player,
+    sender,
+  ) => {
+    const { type, to } = stanza.attrs;
+    if (!player.hasBlocked(sender, to)) return false;
+    if (stanza.is('presence')) return !isSubscriptionType(type);
+    return stanza.is('iq') ? isMalformed(unprefixed(stanza)) : noStoreRuleOf(unprefixed(stanza)) !== undefined;
+  },
+  'only the whole server applies a block to the author whom a relayed message names (XEP-0191 §3.3)': (
+    stanza,
+    player,
+    sender,
+  ) => relayedAuthorsOf(stanza).some(({ bare }) => player.hasBlocked(bare, stanza.attrs.to ?? sender)),
+  'only the whole server writes to her sessions at a block, and so finds a dead one (XEP-0191 §3.3)': (
+    stanza,
+    player,
+    sender = '',
+  ) => stanza.getChild('block') !== undefined && player.hasSilentSibling(seats.indexOf(sender)),
   "a request for a resource of the domain is the embedder's to answer (RFC 6120 §10.5.2)": (stanza) =>
     stanza.is('iq') && stanza.attrs.to === 'localhost/x',
   "so is another server's request for a session (RFC 6121 §1.4)": (stanza) =>
@@ -103,7 +197,7 @@ export const excusedStanzas: Record<string, (stanza: Element, player: Player) =>
     const seat = seats.indexOf(stanza.attrs.to?.toLowerCase() ?? '');
     if (!stanza.is('message') || !player.isAway(seat) || !player.hasSiblingBeforePresence(seat)) return false;
     const message = unprefixed(stanza);
-    return routingTypeOf(message) === 'chat' && noStoreRuleOf(message) === undefined;
+    return ['chat', 'normal'].includes(routingTypeOf(message)) && noStoreRuleOf(message) === undefined;
   },
   'a command of XEP-0186 has no `to`, and the stanza host also takes one for the domain': (stanza) =>
     stanza.attrs.to === 'localhost' && `${stanza}`.includes('urn:xmpp:invisible:1'),

@@ -1,7 +1,7 @@
 /** Drawn histories. The payloads are all that the project's scenarios have, spelled in drawn ways, so a new scenario
  *  widens them. @module */
 import { globSync, readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { FAR } from './worlds.ts';
@@ -10,7 +10,7 @@ export const seats = ['juliet@localhost/a', 'juliet@localhost/b', 'romeo@localho
 
 export type Act =
   | { do: 'log in'; seat: number; acks: 'none' | 'acks' | 'resumable'; presence: boolean }
-  | { do: 'send'; seat: number; xml: string }
+  | { do: 'send'; seat: number; xml: string; isFeature?: true }
   | { do: 'far'; xml: string }
   | { do: 'close' | 'drop' | 'resume' | 'go silent'; seat: number }
   | { do: 'pass'; ms: number }
@@ -22,11 +22,14 @@ const ROOM = `room@${FAR}`;
 /** By the name of the stanza, then by name and namespace, so that a rare kind is drawn as often as a common one. */
 const corpus = new Map(['message', 'presence', 'iq'].map((name) => [name, new Map<string, Set<string>>()]));
 
+const ofExample = /jabber:iq:roster|urn:xmpp:(blocking|push)|disco#info/;
+
 function addPayloads(name: string, xml: string): void {
   for (const child of parse(xml).getChildElements()) {
     const [kinds, kind] = [corpus.get(name)!, `${child.name} ${child.attrs['xmlns']}`];
-    // A pattern is no payload, and the archive and its retrieval answer only on the whole server.
-    if (/[{*]/.test(`${child}`) || /urn:xmpp:mam|protocol\/offline/.test(kind)) continue;
+    // A pattern is no payload. The example answers only the usual requests of its features, which `features` has.
+    if (/[{*]/.test(`${child}`) || (name === 'iq' && ofExample.test(kind)) || /:mam|protocol\/offline/.test(kind))
+      continue;
     kinds.set(kind, (kinds.get(kind) ?? new Set()).add(`${child}`));
   }
 }
@@ -89,7 +92,7 @@ const types = {
     fc.constantFrom('normal', 'headline', 'groupchat', 'error', 'odd'),
     3,
   ),
-  // Subscriptions are the embedder's.
+  // Subscriptions are among `features`.
   presence: often(fc.constantFrom(undefined, undefined, 'unavailable'), fc.constantFrom('probe', 'error', 'odd'), 4),
   iq: often(fc.constantFrom('get', 'set'), fc.constantFrom('result', 'error', 'odd', undefined), 5),
 };
@@ -144,6 +147,29 @@ const visibility = fc
   .constantFrom('invisible probe="true"', 'invisible', 'visible')
   .map((tag) => `<iq type="set" id="d0"><${tag} xmlns="urn:xmpp:invisible:1"/></iq>`);
 
+const request = (type: string, child: string): string => `<iq type="${type}" id="d0">${child}</iq>`;
+const party = fc.constantFrom('juliet@localhost', 'romeo@localhost', 'tybalt@localhost', `paris@${FAR}`);
+const enableCarbons = request('set', '<enable xmlns="urn:xmpp:carbons:2"/>');
+const enablePush = (at: number): string =>
+  request('set', `<enable xmlns="urn:xmpp:push:0" jid="push@${FAR}" node="${seats[at]}"/>`);
+const blocking = fc
+  .tuple(fc.constantFrom('block', 'block', 'unblock'), party)
+  .map(([name, jid]) => request('set', `<${name} xmlns="urn:xmpp:blocking"><item jid="${jid}"/></${name}>`));
+const subscription = fc
+  .tuple(party, fc.constantFrom('subscribe', 'subscribed', 'unsubscribe', 'unsubscribed'))
+  .map(([to, type]) => xmlOf('presence', { to, type }));
+const features = fc.oneof(
+  fc.constantFrom('inactive', 'inactive', 'active').map((name) => `<${name} xmlns="urn:xmpp:csi:0"/>`),
+  fc.constantFrom(
+    request('set', '<query xmlns="urn:xmpp:mam:2"/>'),
+    request('get', '<query xmlns="jabber:iq:roster"/>'),
+    request('get', '<blocklist xmlns="urn:xmpp:blocking"/>'),
+    request('set', '<disable xmlns="urn:xmpp:carbons:2"/>'),
+  ),
+  blocking,
+  subscription,
+);
+
 const seat = fc.nat(seats.length - 1);
 const act = <const Do extends Act['do']>(name: Do, fields: Record<string, fc.Arbitrary<unknown>> = {}) =>
   fc.record({ do: fc.constant(name), ...fields }) as fc.Arbitrary<Act>;
@@ -162,6 +188,7 @@ const weighted: [number, fc.Arbitrary<Act>][] = [
   [4, act('send', { seat: fc.constantFrom(0, 0, 2), xml: toRoom })],
   [4, act('far', { xml: fromRoom })],
   [1, act('send', { seat, xml: visibility })],
+  [6, act('send', { seat, xml: features, isFeature: fc.constant(true) })],
   ...(['close', 'drop', 'resume', 'go silent'] as const).map((name): [number, fc.Arbitrary<Act>] => [
     2,
     act(name, { seat }),
@@ -172,8 +199,14 @@ const weighted: [number, fc.Arbitrary<Act>][] = [
 
 const acts = fc.oneof(...weighted.map(([weight, arbitrary]) => ({ weight, arbitrary })));
 
+/** A first login, with what a client enables then. */
+const firstLogIn = (at: number) =>
+  fc
+    .tuple(logIn(fc.constant(at)), fc.subarray([enableCarbons, enablePush(at)]))
+    .map(([login, all]) => [login, ...all.map((xml): Act => ({ do: 'send', seat: at, xml, isFeature: true }))]);
+
 export const history: fc.Arbitrary<Act[]> = fc
-  .tuple(...seats.map((_, at) => logIn(fc.constant(at))), fc.array(acts, { minLength: 4, maxLength: 14, size: 'max' }))
+  .tuple(...seats.map((_, at) => firstLogIn(at)), fc.array(acts, { minLength: 4, maxLength: 14, size: 'max' }))
   .map((all) => all.flat());
 
 export function describeAct({ do: what, ...fields }: Act): string {

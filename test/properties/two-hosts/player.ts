@@ -1,6 +1,11 @@
 /** Plays acts on one world, with clients that read by a strict parser, count, and answer each request. @module */
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
 import { SaxesParser } from 'saxes';
+import { isArchived } from '../../../machines/stanzas/content.ts';
+import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { bareOf } from '../../../src/account-host/stanzas/address.ts';
+import { readElement } from '../../../src/account-host/stanzas/xml.ts';
 import { seats } from './history.ts';
 import type { Act } from './history.ts';
 import { CLOSE } from './worlds.ts';
@@ -44,8 +49,23 @@ export function textOf(tree: Tree | string): string {
   return `<${tree.name}${uri}${attrs.join('')}>${tree.children.map(textOf).join('')}</>`;
 }
 
+/** Broken XML stays as it is. */
+export function unprefixed(stanza: Element): XmlElement {
+  try {
+    return readElement(stanza, { stanzaLength: Infinity, depth: Infinity }).element;
+  } catch {
+    return stanza;
+  }
+}
+
 /** The ids of drawn stanzas begin with `d`. */
-export const isServersOwn = ({ name, attrs }: Tree): boolean => name === 'iq' && !/^(d\d|bind)/.test(attrs.id ?? 'd0');
+export const isServersOwn = ({ name, attrs }: Tree): boolean =>
+  name === 'iq' && !/^(d\d+|bind)$/.test(attrs.id ?? 'd0');
+
+/** A message, by its id and its sender. */
+export const nameOf = (id: string | undefined, sender = ''): string => `${id} ${sender}`;
+
+const pairOf = (one = '', other = ''): string => [bareOf(one), bareOf(other)].sort().join();
 
 const isRequest = ({ name, attrs }: Tree): boolean => name === 'iq' && ['get', 'set'].includes(attrs.type ?? '');
 
@@ -66,10 +86,23 @@ const siblingsOf = (seat: number): number[] =>
 export class Player {
   /** By reader, what it has read since that was last taken. */
   readonly read: Tree[][] = readers.map(() => []);
+  /** The messages that have gone back to a client, by {@link nameOf}. */
+  readonly returned = new Set<string>();
+  /** The clients' messages that belong in no archive, by {@link nameOf}. */
+  readonly unarchived = new Set<string>();
+  /** The messages that a client had read before a crash, by {@link nameOf}. */
+  readonly readBeforeCrash = new Set<string>();
+  /** The users for whom presence may have been deferred. */
+  readonly deferring = new Set<string>();
+  /** The act that was played last. */
+  act: Act | undefined;
+  /** The pairs of which one has ever blocked the other. */
+  readonly #blocks = new Set<string>();
   readonly #world: World;
   readonly #clients: (Client | undefined)[] = [];
   /** By seat, whether its session has been available, or was bound beside a connected one that had been. */
   readonly #metPresence: boolean[] = [];
+  readonly #messagesRead: string[] = [];
   readonly #unreadable: string[] = [];
   #lines = 0;
 
@@ -92,6 +125,15 @@ export class Player {
   /** Whether the seat's user has another session that has met no presence of hers, neither its own nor at its login. */
   hasSiblingBeforePresence(seat: number): boolean {
     return siblingsOf(seat).some((each) => (this.isReading(each) || this.isAway(each)) && !this.#metPresence[each]);
+  }
+
+  /** Whether a session of the seat's user has a dead connection, which the next write to it may bring out. */
+  hasSilentSibling(seat: number): boolean {
+    return siblingsOf(seat).some((each) => this.#clients[each]?.isSilent === true);
+  }
+
+  hasBlocked(one: string | undefined, other: string | undefined): boolean {
+    return this.#blocks.has(pairOf(one, other));
   }
 
   /** A host would take what is thrown here for a fault of its socket. */
@@ -117,6 +159,8 @@ export class Player {
       const { id, from } = tree.attrs;
       if (['message', 'presence', 'iq'].includes(tree.name)) client.h += 1;
       if (tree.name === 'presence' && from === seats[seat] && !tree.attrs.type) this.#metPresence[seat] = true;
+      if (tree.name === 'message' && tree.attrs.type === 'error') this.returned.add(nameOf(id, seats[seat]));
+      if (tree.name === 'message' && id !== undefined) this.#messagesRead.push(nameOf(id, from));
       if (tree.name === 'enabled') [client.h, client.id] = [0, id];
       if (tree.name === 'r') send(`<a ${SM} h="${client.h}"/>`);
       if (isRequest(tree)) send(`<iq type="result" id="${id}"${from ? ` to="${from}"` : ''}/>`);
@@ -140,9 +184,17 @@ export class Player {
   /** @param restMs the time that passes afterwards; the timers of two hosts differ by moments
    *  @throws Error if somebody can't parse what it is sent */
   async play(act: Act, restMs = 1_100): Promise<void> {
+    const blocked = act.do === 'send' && /<block .* jid="(.*?)"/.exec(act.xml)?.[1];
+    if (blocked) this.#blocks.add(pairOf(seats[act.seat], blocked));
+    if (act.do === 'send' && !isArchived(unprefixed(parse(act.xml))))
+      this.unarchived.add(nameOf(parse(act.xml).attrs['id'], seats[act.seat]));
+    if (act.do === 'drop' || (act.do === 'send' && act.xml.startsWith('<inactive')))
+      this.deferring.add(bareOf(seats[act.seat]!));
+    this.act = act;
     if (act.do === 'far') this.#world.fromFar(act.xml);
     else if (act.do === 'crash') {
       for (const each of this.#clients) if (each) each.isOpen = false;
+      for (const name of this.#messagesRead) this.readBeforeCrash.add(name);
       await this.start();
     } else if (act.do !== 'pass') await this.#playAt(act);
     await this.pass(restMs + (act.do === 'pass' ? act.ms : 0));

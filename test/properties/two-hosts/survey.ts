@@ -1,5 +1,6 @@
 /** Plays many histories, and shrinks the first of each kind of failure. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
+import { draw } from '../../../properties/support/fast-check.ts';
 import { firstLoss } from './callbacks.ts';
 import { firstDifference } from './compare.ts';
 import type { Failure } from './compare.ts';
@@ -20,7 +21,7 @@ export async function failuresOf(property: Property, runs: number, seed: number)
   const kinds = new Map<string, { count: number; text: string }>();
   for (let done = 0; done < runs; done += BATCH) {
     const options = { numRuns: Math.min(BATCH, runs - done), seed: seed * 1_000 + done / BATCH, unbiased: true };
-    for (const [acts, own] of fc.sample(fc.tuple(history, fc.nat()), options)) {
+    for (const [acts, own] of draw(fc.tuple(history, fc.nat()), options)) {
       const failure = await property(acts, own);
       if (failure === undefined) continue;
       const kind = kinds.get(failure.kind) ?? { count: 0, text: await shrunk(property, acts, own, failure) };

@@ -15,13 +15,37 @@ const SESSION = 'urn:ietf:params:xml:ns:xmpp-session';
 const timeout = 600_000;
 
 const logIn = (seat: number, presence = true): Act => ({ do: 'log in', seat, acks: 'resumable', presence });
+const plain = (seat: number, presence: boolean): Act => ({ do: 'log in', seat, acks: 'none', presence });
 const send = (seat: number, xml: string): Act => ({ do: 'send', seat, xml });
+const set = (seat: number, child: string): Act => send(seat, `<iq type="set" id="d0">${child}</iq>`);
+const blocking = (name: string, jid: string) => `<${name} xmlns="urn:xmpp:blocking"><item jid="${jid}"/></${name}>`;
+const block = (seat: number, name: string): Act => set(seat, blocking('block', `${name}@localhost`));
+const noStore = '<no-store xmlns="urn:xmpp:hints"/>';
+const unarchived = send(2, `<message to="juliet@localhost/b" id="d1"><body>Hush</body>${noStore}</message>`);
+const push = set(0, '<enable xmlns="urn:xmpp:push:0" jid="push@far.test" node="phone"/>');
+const toJuliet = send(2, '<message to="juliet@localhost" type="chat" id="d1"><body>Good night</body></message>');
+const inactive = '<inactive xmlns="urn:xmpp:csi:0"/>';
+const directed = '<presence from="paris@far.test/a" to="juliet@localhost/a"/>';
 
-/** For the allowances that random histories seldom need. */
+/** What random histories seldom reach. */
 const scenes: Act[][] = [
-  [logIn(0), logIn(2), { do: 'drop', seat: 0 }, logIn(2), { do: 'resume', seat: 0 }],
+  [logIn(0), logIn(2), push, { do: 'drop', seat: 0 }, toJuliet, { do: 'crash' }],
+  [logIn(1), logIn(2), { do: 'drop', seat: 1 }, toJuliet, logIn(0, false), block(0, 'romeo')],
   [logIn(0), send(0, '<message><a:b/></message>'), { do: 'resume', seat: 0 }],
   [logIn(0), logIn(2), { do: 'close', seat: 2 }, send(0, '<presence to="romeo@localhost" type="probe"/>')],
+  [logIn(0, false), send(0, inactive), { do: 'far', xml: directed }, logIn(0)],
+  [logIn(0, false), set(0, blocking('block', 'paris@far.test')), set(0, blocking('unblock', 'paris@far.test'))],
+  [{ do: 'log in', seat: 1, acks: 'acks', presence: false }, logIn(2), { do: 'go silent', seat: 1 }, unarchived],
+  [logIn(0), send(0, '<presence to="tybalt@localhost" type="subscribe"/>'), block(0, 'tybalt')],
+  [logIn(0), logIn(1), send(0, inactive), logIn(2), block(1, 'romeo')],
+  [
+    plain(0, true),
+    plain(1, false),
+    set(1, '<enable xmlns="urn:xmpp:carbons:2"/>'),
+    logIn(2),
+    toJuliet,
+    { do: 'crash' },
+  ],
 ];
 
 test('both hosts agree, no difference is known, and each allowance is needed', { timeout }, async () => {
@@ -33,10 +57,9 @@ test('both hosts agree, no difference is known, and each allowance is needed', {
 });
 
 test('each excused stanza makes a difference', async () => {
-  const noStore = '<no-store xmlns="urn:xmpp:hints"/>';
+  const invitation = '<x xmlns="http://jabber.org/protocol/muc#user"><invite from="tybalt@localhost"/></x>';
   const acts: Act[] = [
     ...[logIn(0), logIn(2), { do: 'drop', seat: 2 } as const],
-    send(0, '<message id="d1" to="romeo@localhost/a"><body>Good night</body></message>'),
     { do: 'far', xml: `<message id="d2" from="paris@far.test" to="nobody@localhost" type="chat">${noStore}</message>` },
     send(0, '<iq id="d3" type="get" to="localhost/x"><ping xmlns="urn:xmpp:ping"/></iq>'),
     send(0, '<iq id="d4" type="set" to="localhost"><visible xmlns="urn:xmpp:invisible:1"/></iq>'),
@@ -47,6 +70,11 @@ test('each excused stanza makes a difference', async () => {
     ...[logIn(0, false), logIn(1, false), { do: 'drop', seat: 1 } as const],
     { do: 'far', xml: '<message id="d7" from="paris@far.test" to="juliet@localhost/b" type="chat"/>' },
     send(0, '<message id="d8" type="chat"><body>A note</body></message>'),
+    ...[block(0, 'tybalt'), send(0, '<iq to="tybalt@localhost/a" id="d9"/>')],
+    { do: 'far', xml: `<message id="d10" from="room@far.test" to="juliet@localhost/a">${invitation}</message>` },
+    ...[{ do: 'log in', seat: 0, acks: 'acks', presence: true } as const, plain(1, false), logIn(2)],
+    ...[{ do: 'go silent', seat: 0 } as const, set(1, '<invisible xmlns="urn:xmpp:invisible:1"/>')],
+    ...[block(1, 'romeo'), { do: 'pass', ms: 200_000 } as const],
   ];
   expect(await firstDifference(acts)).toBeUndefined();
   for (const leftOut of Object.keys(excusedStanzas))

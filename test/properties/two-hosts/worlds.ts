@@ -1,18 +1,22 @@
-/** The whole server and a stanza host behind one interface: lines that have logged in, another domain, time and
- *  crashes. @module */
+/** The whole server and a stanza host with the example's features, behind one interface: lines that have logged in,
+ *  another domain, time and crashes. @module */
 import { createHash } from 'node:crypto';
+import { DatabaseSync } from 'node:sqlite';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { NEWEST_EDITION } from '../../../machines/editions.ts';
+import { featuresOf } from '../../../docs/examples/host-features/features.ts';
 import { createStanzaHost, memoryAccountsStore } from '../../../machines/index.ts';
 import type { StanzaHost, StanzaHostOptions, StoredStanza } from '../../../machines/index.ts';
 import type { Pulse } from '../../../machines/streams/pulse.ts';
 import { addressOf } from '../../../src/account-host/stanzas/address.ts';
 import { requestXml } from '../../../src/account-host/stream-xml.ts';
 import { defaultConfig } from '../../../src/core/config/config.ts';
+import { blocking } from '../../../src/core/modules/features/blocking.ts';
+import { carbons } from '../../../src/core/modules/features/carbons.ts';
 import { invisible } from '../../../src/core/modules/features/invisible.ts';
 import { ping } from '../../../src/core/modules/features/ping.ts';
+import { roster } from '../../../src/core/modules/features/roster.ts';
 import { session } from '../../../src/core/modules/features/session.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { StreamReader } from '../../../src/core/xml/reader.ts';
@@ -73,21 +77,28 @@ export function hostWorld(change: ChangeCallbacks = (callbacks) => callbacks): W
   const clock = new SteppedClock();
   const store = memoryAccountsStore<StoredStanza>({ clock });
   let [host, process] = [undefined as unknown as StanzaHost<Element>, new Process(clock)];
+  const database = new DatabaseSync(':memory:');
+  featuresOf(() => host, 'localhost', database);
+  const addContact = database.prepare("INSERT INTO contact VALUES (?, ?, ?, 0, '<item/>', NULL)");
+  for (const [user, contacts] of Object.entries(rosters))
+    for (const [jid, subscription] of Object.entries(contacts)) addContact.run(user, jid, subscription);
   return {
     clock,
     start(toFar) {
       process.isOver = true;
       process = new Process(clock);
+      const { options: features } = featuresOf(() => host, 'localhost', database);
       const callbacks: Callbacks = {
+        ...features,
+        cachesRosters: false,
         hasUser: (user) => users.includes(user),
-        rosterOf: (user) => Object.entries(rosters[user] ?? {}).map(([jid, subscription]) => ({ jid, subscription })),
         route: (stanza) => addressOf(stanza.attrs.to ?? '')?.domain === FAR && (toFar(`${stanza}`), true),
         // The whole server has no use for presence either.
-        handle: (stanza) => stanza.is('presence'),
-        // `deliver` refuses what would end the stream of a component.
-        onError: (error) => void (/^deliver\(\) has refused/.test((error as Error).message) || Promise.reject(error)),
+        handle: (stanza, source) => features.handle(stanza, source) || stanza.is('presence'),
+        // `receive` refuses what would end the stream of a component.
+        onError: (error) => void (/^receive\(\) has refused/.test((error as Error).message) || Promise.reject(error)),
       };
-      const fixed = { edition: NEWEST_EDITION, domain: 'localhost', parse, store, clock: process.clock };
+      const fixed = { domain: 'localhost', parse, store, clock: process.clock };
       host = createStanzaHost({ ...fixed, ...change(callbacks, process.clock) });
       return host.start();
     },
@@ -96,7 +107,7 @@ export function hostWorld(change: ChangeCallbacks = (callbacks) => callbacks): W
       const client = host.attach(user, { send: read, close, destroy: () => read(CLOSE) });
       return { send: (xml) => (xml === CLOSE ? client.end() : client.receive(parse(xml))), drop: client.lost };
     },
-    fromFar: (xml) => host.deliver(parse(xml)),
+    fromFar: (xml) => host.receive(parse(xml)),
     settle: () => nextTurn(),
   };
 }
@@ -180,11 +191,12 @@ export function coreWorld(): World {
         }
       }
       const config = {
-        ...{ ...defaultConfig, domain: 'localhost', edition: NEWEST_EDITION, strangersMayAsk: true },
+        ...{ ...defaultConfig, domain: 'localhost', strangersMayAsk: true },
         ...{ secret: 's'.repeat(32), archive: {}, recovery: { epoch: (epoch += 1) } },
+        ...{ push: true, delays: { ...defaultConfig.delays, pushResumptionTimeout: 600_000 } },
         components: [{ domain: FAR, secret: 'secret' }],
       };
-      const core = createCore(config as never, [ping, session, invisible], store);
+      const core = createCore(config as never, [ping, session, invisible, roster, blocking, carbons]);
       const options = { core, store, authenticator, log, clock: own.clock.now, recovers: true };
       driver = createDriver(options as never, own.clock);
       liveness = new Liveness(defaultLimits, own.clock);

@@ -9,7 +9,6 @@ async function started(store = new SlowStore(), options: Partial<AccountsOptions
   const [effects, errors, safe]: [AccountsEffect<string>[], string[], string[]] = [[], [], []];
   const clock = new SimulatedClock();
   const accounts = createAccounts<string>({
-    edition: '0.8',
     store,
     clock,
     perform: (_, effect) => effects.push(effect),
@@ -148,7 +147,6 @@ test('bad input names its fault', async () => {
     'start',
   );
   expect(() => createAccounts({ store, perform, storeTimeout: 0 })).toThrow('storeTimeout');
-  expect(() => createAccounts({ store, perform, edition: '7' as never })).toThrow("'0.7'");
   expect(() => createStreamManagement({ session: 's' } as never)).toThrow('`write`');
   expect(() => tell('store.done', { request: 1 })).toThrow('themselves');
   expect(() => write(1n as never)).toThrow(TypeError);
@@ -179,8 +177,9 @@ test('a rejected copy of what a client without presence has had is given up, and
   ]);
 });
 
-test('without an edition, a rejected message waits for a client, and a call that hangs is only reported', async () => {
-  const { store, errors, write, wait, logIn, written } = await started(undefined, { edition: undefined });
+test('without limits, a rejected message waits for a client, and a call that hangs is only reported', async () => {
+  const limits = { storeTimeout: Infinity, storeAttempts: Infinity };
+  const { store, errors, write, wait, logIn, written } = await started(undefined, limits);
   store.rejected = '🙂';
   for (const message of ['🙂', '1']) write(message);
   await wait(60);

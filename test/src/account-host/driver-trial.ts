@@ -22,7 +22,7 @@ async function append(store: Store, ...texts: string[]): Promise<string> {
 
 /** A process crashes while a client has not acknowledged a safe message, and the next one takes the store. */
 async function storedAfterCrash(open: () => Store): Promise<string[]> {
-  const create = () => createAccounts<string>({ edition: '0.8', store: open(), perform() {}, onReplaced() {} });
+  const create = () => createAccounts<string>({ store: open(), perform() {}, onReplaced() {} });
   const [crashed, next] = [create(), create()];
   await crashed.start();
   for (const type of ['resource.bound', 'acks.enabled', 'presence.available'] as const)

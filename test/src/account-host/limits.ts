@@ -1,9 +1,10 @@
 /** The limits that each store of `createAccounts` keeps, which its contract leaves open. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { SimulatedClock } from 'xstate';
 import { memoryAccountsStore } from '../../../machines/index.ts';
 import type { AccountsStore, AccountsStoreOptions } from '../../../machines/index.ts';
+import { draw } from '../../../properties/support/fast-check.ts';
 
 export async function expectLimits(open: (options: AccountsStoreOptions) => AccountsStore<string>): Promise<void> {
   const clock = new SimulatedClock();
@@ -51,7 +52,7 @@ export async function expectSharedLimits(open: (options: AccountsStoreOptions) =
     place: fc.nat(5),
   });
   let number = 0;
-  for (const { store, method, areAside, ignoresLimit, place } of fc.sample(call, { seed: 1, numRuns: count })) {
+  for (const { store, method, areAside, ignoresLimit, place } of draw(call, { seed: 1, numRuns: count })) {
     const messages = areAside.map((isAside) => ({ message: `m${(number += 1)}`, ...(isAside && { had: ['bot'] }) }));
     async function play(each: AccountsStore<string>) {
       const rows = (await each.load('juliet', 0, 99)).slice(place, place + areAside.length);

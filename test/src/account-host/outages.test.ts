@@ -191,6 +191,7 @@ test('messages wait while SQLite is full, and are stored in order when it has ro
   const [early, late] = ['a'.repeat(20_000), 'b'.repeat(20_000)];
   logIn('phone');
   write(early);
+  await wait(5);
   database.exec('PRAGMA max_page_count = 1');
   logOut('phone');
   write(late);

@@ -19,7 +19,6 @@ export async function startProcess(
   const errors: unknown[] = [];
   const clock = new SimulatedClock();
   const accounts = create<string>({
-    edition: '0.8',
     store,
     // Without `now`, records get their numbers as they do in real time.
     clock: { setTimeout: clock.setTimeout.bind(clock), clearTimeout: clock.clearTimeout.bind(clock) },

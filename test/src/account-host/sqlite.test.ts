@@ -3,9 +3,8 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { sqliteAccountsStore } from '../../../machines/index.ts';
-import { checkAccountsStore } from '../../../properties/conformance/store/accounts-contract.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
-import { expectForeignWrites, expectLimits, expectRepetitions, expectSharedLimits } from './limits.ts';
+import { expectForeignWrites, expectSharedLimits } from './limits.ts';
 import { startProcess, storedIn } from './process.ts';
 
 const temporaryFile = (): string => join(temporaryFolder(), 'messages.sqlite');
@@ -29,7 +28,7 @@ describe('the counts', () => {
     return expectForeignWrites(open, (sql) => database.exec(sql));
   });
 
-  test('begin with the rows of a release without them, which a tool can read before', () => {
+  test('begin with the rows of a database without them, which a tool can read before', async () => {
     const file = temporaryFile();
     const database = connect(file);
     const store = sqliteAccountsStore<string>(database, { limit: 2, asideLimit: 1 });
@@ -37,41 +36,30 @@ describe('the counts', () => {
       (2, 'juliet', '"b"', '["bot"]', NULL), (3, 'romeo', '"c"', NULL, NULL)`);
     expect(sqliteAccountsStore(connect(file, { readOnly: true })).load('juliet', 0, 9)).toHaveLength(2);
     const messages = [{ message: 'd', had: ['bot'] }, { message: 'e' }, { message: 'f' }];
-    expect(store.append('juliet', messages)).toEqual([true, true, false]);
-    return expect(storedIn(store)).resolves.toEqual(['a', 'd', 'e']);
+    expect(await store.append('juliet', messages)).toEqual([true, true, false]);
+    expect(await storedIn(store)).toEqual(['a', 'd', 'e']);
   });
 
-  test('outlast neither their user nor their table', () => {
+  test('outlast neither their user nor their table', async () => {
     const database = connect();
     const store = sqliteAccountsStore<string>(database);
-    for (const user of ['juliet', 'romeo']) void store.append(user, [{ message: 'a' }]);
-    store.delete('romeo', [{ after: 0, upTo: 9 }]);
+    for (const user of ['juliet', 'romeo']) await store.append(user, [{ message: 'a' }]);
+    await store.delete('romeo', [{ after: 0, upTo: 9 }]);
     expect(database.prepare('SELECT user FROM waystate_stored_counts').all()).toEqual([{ user: 'juliet' }]);
     database.exec('DROP TABLE waystate_stored');
-    expect(sqliteAccountsStore(database, { limit: 1 }).append('juliet', [{ message: 'b' }])).toEqual([true]);
+    expect(await sqliteAccountsStore(database, { limit: 1 }).append('juliet', [{ message: 'b' }])).toEqual([true]);
   });
 });
 
 describe('shared commits', () => {
-  function sharing(database = connect(), options = {}) {
-    const store = sqliteAccountsStore<string>(database, options);
-    void store.restore({ sharesCommits: true });
-    return store;
-  }
   const outcomesOf = async (...calls: unknown[]) => (await Promise.allSettled(calls)).map(({ status }) => status);
-
-  test('keep the contract and the limits', async () => {
-    expect(await checkAccountsStore(sharing.bind(undefined, undefined, {}))).toEqual([]);
-    await expectLimits((options) => sharing(undefined, options));
-    await expectRepetitions((options) => sharing(undefined, options));
-  });
 
   test('make the messages of one turn safe by one commit, and none before it', async () => {
     const file = temporaryFile();
     const [database, reader] = [connect(file), sqliteAccountsStore<string>(connect(file))];
     const store = sqliteAccountsStore<string>(database);
     void store.append('nurse', []);
-    const { accounts } = await startProcess(store, { edition: '0.10' });
+    const { accounts } = await startProcess(store);
     const exec = vi.spyOn(database, 'exec');
     const seen: unknown[] = [];
     for (const user of ['juliet', 'romeo', 'nurse']) {
@@ -84,18 +72,9 @@ describe('shared commits', () => {
     expect(exec.mock.calls.flat()).toEqual(['BEGIN IMMEDIATE', 'COMMIT']);
   });
 
-  test.for([{ edition: undefined }, { edition: '0.9' }, { edition: '0.10', sharesCommits: false }] as const)(
-    'are not for a program with %o, whose message is safe within send',
-    async (options) => {
-      const { write, safe } = await startProcess(sqliteAccountsStore(connect()), options);
-      write('a');
-      expect(safe).toEqual(['a']);
-    },
-  );
-
   test("fail only the change that is at fault, and write the others' once", async () => {
     const database = connect();
-    const store = sharing(database);
+    const store = sqliteAccountsStore<string>(database);
     database.exec(`CREATE TRIGGER no_spam BEFORE INSERT ON waystate_stored WHEN new.message = '"spam"'
       BEGIN SELECT raise(ABORT, 'spam'); END`);
     const append = (user: string, message: string) => store.append(user, [{ message }], { ids: [message] });
@@ -106,7 +85,7 @@ describe('shared commits', () => {
   test('wait once for a locked database, and fail as temporary', async () => {
     const file = temporaryFile();
     const [database, other] = [connect(file), connect(file)];
-    const store = sharing(database);
+    const store = sqliteAccountsStore<string>(database);
     const calls = ['juliet', 'romeo'].map((user) => store.append(user, [{ message: 'a' }], { ids: ['a'] }));
     other.exec('BEGIN IMMEDIATE');
     const exec = vi.spyOn(database, 'exec');
@@ -120,7 +99,7 @@ describe('shared commits', () => {
   test('write nothing for an owner who was replaced while they waited', async () => {
     const [file, onReplaced] = [temporaryFile(), vi.fn()];
     const store = sqliteAccountsStore<string>(connect(file));
-    void store.restore({ onReplaced, sharesCommits: true });
+    void store.restore({ onReplaced });
     const calls = [store.append('juliet', [{ message: 'a' }]), store.save('romeo', [{ key: 'a', text: 'b' }])];
     const newer = sqliteAccountsStore<string>(connect(file));
     void newer.restore({ onReplaced() {} });

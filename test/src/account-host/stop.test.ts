@@ -112,6 +112,7 @@ test.for([
   if (phone === 'detached') older.accounts.send('juliet', { type: 'stream.lost', session: 'phone' });
   older.write('safe');
   await older.wait(2);
+  await expect.poll(() => older.safe).toEqual(['safe']);
   await replace();
   older.write('new');
   if (isSignalled) void older.accounts.stop();

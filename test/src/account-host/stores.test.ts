@@ -60,9 +60,9 @@ test('a store that uses sequences again is refuted', async () => {
   expect(failures.map(({ rule }) => rule)).toEqual([expect.stringContaining('no sequence comes twice')]);
 });
 
-test('a failed append leaves nothing in SQLite, and bad options are named', () => {
+test('a failed append leaves nothing in SQLite, and bad options are named', async () => {
   const store = sqlite();
-  expect(() => store.append('juliet', [{ message: 'a' }, { message: 1n as never }])).toThrow(TypeError);
+  await expect(store.append('juliet', [{ message: 'a' }, { message: 1n as never }])).rejects.toThrow(TypeError);
   expect(store.load('juliet', 0, 9)).toEqual([]);
   expect(() => sqlite({ tablePrefix: 'a b' })).toThrow('tablePrefix');
   expect(() => sqliteAccountsStore('chat.db' as never)).toThrow('open database');

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ConfigError, configErrorCodes, type ConfigErrorCode } from '../../../src/config/config-error.ts';
 import { configKeys, configSchema, defaults } from '../../../src/config/config-schema.ts';
@@ -78,7 +78,7 @@ describe('configuration: what holds', () => {
   });
 
   test.each([
-    [{ unauthenticatedTimeoutMs: 5_000 }, undefined],
+    [{ unauthenticatedTimeoutMs: 5_000 }, 120_000],
     [{ unauthenticatedTimeoutMs: 5_000, slowLoginTimeoutMs: 60_000 }, 60_000],
     [{ slowLoginTimeoutMs: 0 }, 0],
   ])('with %j a slow login gets %s ms', (written, ms) => {
@@ -331,9 +331,10 @@ describe('configuration: what is refused', () => {
     expect(message({ insecurePlain: true, host: ['0.0.0.0'] })).toMatch(/^--insecure-plain would allow unencrypted passwords on 0\.0\.0\.0,/);
   });
 
-  test('any text is either a configuration or a ConfigError', () => {
+  test('any text is either a configuration or a ConfigError', async () => {
     const words = fc.constantFrom('{', '}', '[', ']', ':', ',', '"domain"', '"tls"', '"limits"', '"__proto__"', '"host"', 'null', '1', '-1e9', 'true', '//\n', '""', '"\\ud800"');
-    fc.assert(fc.property(fc.oneof(fc.json(), fc.array(words).map((list) => list.join('')), fc.string()), (text) => {
+    const texts = fc.oneof(fc.json(), fc.array(words).map((list) => list.join('')), fc.string());
+    await fc.assert(fc.property(texts, (text) => {
       try {
         parseConfig(text, 'c.json');
       } catch (error) {

@@ -1,7 +1,7 @@
 /** The schema of the configuration is JSON Schema, which editors read too: what the server allows is what a complete
  *  validator allows. @module */
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { configKeys, configSchema, type SchemaNode } from '../../../src/config/config-schema.ts';
 import { faultsOf, formats } from '../../../src/config/schema-check.ts';
@@ -68,9 +68,9 @@ const nested = (given: readonly (readonly [string, unknown])[]): Record<string, 
   return structuredClone(config);
 };
 
-test('a configuration is allowed exactly when a complete validator of JSON Schema allows it', () => {
+test('a configuration is allowed exactly when a complete validator of JSON Schema allows it', async () => {
   const seen = { allowed: 0, refused: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(settings, (given) => {
       const config = nested(given);
       const isAllowed = faultsOf(config, configSchema).length === 0;

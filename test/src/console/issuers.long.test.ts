@@ -127,7 +127,7 @@ describe('with a directory', () => {
     for (const account of [juliet, nurse, gone]) {
       const password = account === nurse ? fingerprintOf(keys['SCRAM-SHA-1'].storedKey) : '';
       const grant = { account, password, lockout: fingerprintOf('') };
-      tokens.push((await ApiTokens.of(store, 'localhost')!.create({ name: 'old', by: account, grant })).token);
+      tokens.push((await new ApiTokens(store, 'localhost').create({ name: 'old', by: account, grant })).token);
     }
     const { server, stranger } = await withConsole({ store, ldap: await directory(), admins: [...admins, gone] }, []);
     const who = () => Promise.all(tokens.map((token) => stranger.with({ authorization: `Bearer ${token}` }).who()));

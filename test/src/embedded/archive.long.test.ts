@@ -1,6 +1,6 @@
 /** Backend code lists rooms and reads archives. @module */
 import { expect, test } from 'vitest';
-import type { HistoryPage } from '../../../src/index.ts';
+import type { HistoryPage } from '../../../src/embedded/archive.ts';
 import { chat, drain, embedded, joining, temporaryFolder, until } from './embedded.ts';
 
 const bodiesOf = ({ messages, more }: HistoryPage) => [messages.map(({ body }) => body).join(''), more];

@@ -4,12 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Element } from 'ltx';
 import { onTestFinished } from 'vitest';
-import {
-  createServer,
-  type EmbeddedServer,
-  type EmbeddedServerOptions,
-  type AsyncExtension,
-} from '../../../src/index.ts';
+import { createServer, type EmbeddedServer, type EmbeddedServerOptions } from '../../../src/index.ts';
 import { KeptLog } from '../runtime/running.ts';
 import { Connection } from '../../support/world/connection.ts';
 
@@ -53,7 +48,7 @@ export interface Embedded {
 }
 
 /** The monitors run, as for every server on localhost, and log what they find as errors. */
-export async function embedded(options: EmbeddedServerOptions<AsyncExtension> = {}): Promise<Embedded> {
+export async function embedded(options: EmbeddedServerOptions = {}): Promise<Embedded> {
   const log = new KeptLog();
   const place = 'data' in options ? {} : { memory: true };
   const server = await createServer({ ...place, ports, host: '127.0.0.1', insecurePlain: true, log, ...options });

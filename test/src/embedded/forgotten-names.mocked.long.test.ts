@@ -62,7 +62,6 @@ test('nothing but bounded caches holds the names of users and rooms that never r
     response.writeHead(204).end();
   };
   const server = await createServer({
-    edition: '0.8',
     data: temporaryFolder(),
     host: '127.0.0.1',
     ports,

@@ -1,7 +1,7 @@
 /** Messages and backend code: sending with a fate, the event, and the filter. @module */
 import { describe, expect, test } from 'vitest';
 import { BackendError, Element, StanzaError } from '../../../src/index.ts';
-import type { AsyncFeature, Message, OutgoingMessage } from '../../../src/index.ts';
+import type { AsyncExtension, Message, OutgoingMessage } from '../../../src/index.ts';
 import { chat, drain, embedded, joining, until } from './embedded.ts';
 
 const bodiesIn = (text: string): string[] => [...text.matchAll(/<body>([^<]*)/g)].map(([, body = '']) => body);
@@ -219,7 +219,7 @@ describe('the filter', () => {
   });
 
   test('an async stanza() of an extension works, and may not send after its first await', async () => {
-    const extension: AsyncFeature = {
+    const extension: AsyncExtension = {
       name: 'slow',
       async stanza(host, { stanza }) {
         await Promise.resolve();

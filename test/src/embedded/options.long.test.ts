@@ -10,7 +10,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { ConfigError, createServer, memoryStore, passwordAuthenticator } from '../../../src/index.ts';
 import type { EmbeddedServerOptions, Store } from '../../../src/index.ts';
-import { drain, embedded, ports, temporaryFolder } from './embedded.ts';
+import { embedded, ports, temporaryFolder } from './embedded.ts';
 
 // Express comes without types.
 const express = createRequire(import.meta.url)('express');
@@ -101,7 +101,7 @@ describe('what a program adds', () => {
   });
 
   test('its store keeps the data and stays open; the data directory has no database', async () => {
-    const [data, store] = [temporaryFolder(), memoryStore()];
+    const [data, store] = [temporaryFolder(), { ...memoryStore(), contract: 1 } as const];
     const close = vi.spyOn(store, 'close');
     const first = await embedded({ data, store });
     await first.server.accounts.create('juliet');
@@ -112,17 +112,6 @@ describe('what a program adds', () => {
       true,
       false,
     ]);
-  });
-
-  test('a store without archives and nodes gets no request for them', async () => {
-    const inner = memoryStore();
-    const asked = new Set<string>();
-    const store: Store = { perform: (one) => (asked.add(one.op), inner.perform(one)), close: () => inner.close() };
-    const { server, online, logged } = await embedded({ store });
-    const juliet = await online('juliet');
-    await server.sendMessage({ to: 'juliet', body: 'Hello' });
-    expect(await drain(juliet)).toContain('Hello');
-    expect([[...asked].filter((op) => /^(archive|node|item)\./.test(op)), logged('error')]).toEqual([[], []]);
   });
 });
 
@@ -205,6 +194,23 @@ describe('the HTTP server of a program', () => {
     const address = await listen(http);
     expect(await firstFrame(`ws://${address}/own`)).toBe('ours');
     expect(await firstFrame(`ws://${address}/xmpp-websocket`, 'xmpp')).toContain('<open');
+  });
+
+  test('keeps its other upgrades, and an offer of HTTP/2 reaches the XMPP server', async () => {
+    const http = createHttpServer((_request, response) => void response.writeHead(418).end());
+    const { shouldUpgradeCallback } = http as typeof http & { shouldUpgradeCallback: unknown };
+    const { server } = await embedded({ http });
+    const address = await listen(http);
+    const statusOf = async (path: string, upgrade: string): Promise<unknown> => {
+      const sent = request(`http://${address}${path}`, { headers: { connection: 'Upgrade', upgrade }, agent: false });
+      const [response] = await once(sent.end(), 'response');
+      return response.resume().statusCode;
+    };
+    expect(await statusOf('/own', 'websocket')).toBe(418);
+    http.on('upgrade', (_request, socket) => socket.end('HTTP/1.1 409 Conflict\r\n\r\n'));
+    expect([await statusOf('/own', 'tunnel'), await statusOf('/.well-known/host-meta', 'h2c')]).toEqual([409, 200]);
+    await server.stop();
+    expect(http).toMatchObject({ shouldUpgradeCallback });
   });
 
   test('still gets requests that offer HTTP/2, and is as before after the stop', async () => {

@@ -108,7 +108,7 @@ test.each([
   expect(await visit(romeo, 'c')).toBe('entered');
 });
 
-test("the program's rooms have no limit unless one is set, and a limit that is nearly reached is shown", async () => {
+test("the program's rooms count only with countServerRooms, and a limit that is nearly reached is shown", async () => {
   const create = async (options: Parameters<typeof embedded>[0], count: number) => {
     const { server } = await embedded(options);
     await server.rooms.create('first');
@@ -117,9 +117,9 @@ test("the program's rooms have no limit unless one is set, and a limit that is n
     return { server, problems, rooms: limits?.find(({ key }) => key === 'rooms.limits.rooms') };
   };
   expect(await create({}, 1_001)).toMatchObject({ problems: [], rooms: { used: 0, limit: 1_000 } });
-  expect(await create({ rooms: { limits: { rooms: 2 }, countServerRooms: false } }, 3)).toMatchObject({ problems: [] });
-  expect(await create({ rooms: { limits: { rooms: 1_000 } } }, 1)).toMatchObject({ problems: [], rooms: { used: 1 } });
-  const { server, problems } = await create({ rooms: { limits: { rooms: 10 } }, metrics: true }, 9);
+  expect(await create({ rooms: { limits: { rooms: 2 } } }, 3)).toMatchObject({ problems: [] });
+  const rooms = { limits: { rooms: 10 }, countServerRooms: true };
+  const { server, problems } = await create({ rooms, metrics: true }, 9);
   expect(problems).toEqual([expect.stringContaining('rooms.limits.rooms is nearly reached, with 9 of 10 rooms')]);
   expect(await server.metrics()).toContain('waystate_limit_used{key="rooms.limits.rooms"} 9\n');
 });

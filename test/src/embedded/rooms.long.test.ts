@@ -90,7 +90,7 @@ test('users cannot use its requests, not even administrators', async () => {
 });
 
 test('mistakes and limits are reported, and leave no room behind', async () => {
-  const { server } = await embedded({ rooms: { limits: { rooms: 2, roomsOfCreator: 1 } } });
+  const { server } = await embedded({ rooms: { limits: { rooms: 2, roomsOfCreator: 1 }, countServerRooms: true } });
   const { rooms } = server;
   await expect(rooms.create('a', { memberOnly: true } as object)).rejects.toThrow('memberOnly is not a setting');
   await expect(rooms.create('a', { membersOnly: 'no' } as object)).rejects.toThrow('is a boolean');

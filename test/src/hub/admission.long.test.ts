@@ -1,8 +1,8 @@
 /** Who enters the rooms of a hub without `allow`. @module */
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { createMemoryHubStore, type HubStore } from '../../../machines/index.ts';
+import { createMemoryHubStore, type HubStore } from '../../../src/hub/index.ts';
 import { postgresHubStore } from '../../../src/stores/hub/postgres.ts';
 import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
@@ -100,7 +100,7 @@ test('however joins and leaves overlap, all settle, and no room has a guest besi
     /** Turns of the microtask queue before the next step. */
     pause: fc.nat(30),
   });
-  const property = fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 20 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 4, maxLength: 20 }), async (steps) => {
     const mixed: string[][] = [];
     const net: Network = new Network({
       store: createMemoryHubStore(),

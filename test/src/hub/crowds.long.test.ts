@@ -1,17 +1,15 @@
 /** Large rooms: one log with cursors, and changes in batches. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createHubClient } from '../../../src/hub/client.ts';
-import { createMemoryHubStore } from '../../../machines/index.ts';
-import { previous } from '../../stored/hub.ts';
-import { codeOf, intercepted, Network } from './network.ts';
+import { createMemoryHubStore } from '../../../src/hub/index.ts';
+import { codeOf, intercepted, Network, withLogs } from './network.ts';
 import type { Tab } from './network.ts';
 
 const names = Array.from({ length: 120 }, (_, number) => `user ${number}`);
 
 test('a message and its acknowledgements take one call of the store each, and leave nothing behind', async () => {
   const [memory, calls] = [createMemoryHubStore(), [] as string[]];
-  const net = new Network({ roomLogs: true, store: intercepted(memory, (name, call) => calls.push(name) && call()) });
+  const net = new Network({ store: intercepted(withLogs(memory), (name, call) => calls.push(name) && call()) });
   const tabs = await net.connect(...names);
   await Promise.all(names.map((name) => net.hub.join(name, 'all')));
   await net.settle();
@@ -33,7 +31,6 @@ test.each(['logs in', 'joins'])(
     if (how === 'logs in') await Promise.all(names.map((name) => net.hub.join(name, 'all')));
     const tabs: Tab[] = [];
     for (const [index, name] of names.entries()) {
-      net.makers.createHubClient = index === 70 ? previous.createHubClient : createHubClient;
       tabs.push(net.open(name));
       if (how === 'joins') void tabs[index]!.client.join('all');
       await net.flow(2);
@@ -87,10 +84,11 @@ test('over any history, logs give each member what a copy for each would, and en
   const act = fc.tuple(fc.constantFrom(...kinds), fc.constantFrom(...users), fc.constantFrom('ball', 'inn'));
   const cases = fc.tuple(fc.array(act, { minLength: 30, maxLength: 60 }), fc.boolean(), fc.boolean());
   let read = 0;
-  const property = fc.asyncProperty(cases, async ([acts, isTight, hasCrashes]) => {
-    async function play(roomLogs: boolean): Promise<string[]> {
-      const store = hasCrashes ? createMemoryHubStore() : undefined;
-      const options = { store, roomLogs, persistent: () => true, queueLimit: isTight ? 6 : 1_000 };
+  const property = fc.property(cases, async ([acts, isTight, hasCrashes]) => {
+    async function play(hasLogs: boolean): Promise<string[]> {
+      const chosen = (store: ReturnType<typeof createMemoryHubStore>) => (hasLogs ? store : { ...store });
+      const store = hasCrashes || !hasLogs ? chosen(createMemoryHubStore()) : undefined;
+      const options = { store, persistent: () => true, queueLimit: isTight ? 6 : 1_000 };
       const net = new Network(options);
       const lines: string[] = [];
       const last = users.map((user) => ['read', user, ''] as const);
@@ -103,7 +101,7 @@ test('over any history, logs give each member what a copy for each would, and en
         if (kind === 'restart' && hasCrashes) {
           // On the same object, the next hub would take the crashed one for alive, and use no logs.
           await net.hub.settled();
-          options.store = createMemoryHubStore(options.store!.contents());
+          options.store = chosen(createMemoryHubStore(options.store!.contents()));
         }
         if (kind === 'restart') await net.restart(hasCrashes ? 'crash' : 'deploy');
         if (kind !== 'read') continue;
@@ -123,9 +121,9 @@ test('over any history, logs give each member what a copy for each would, and en
 });
 
 test('a member without space hears of her gap, although the hub has crashed right after the append', async () => {
-  const options = { store: createMemoryHubStore(), persistent: () => true, roomLogs: true, queueLimit: 2 };
+  const options = { store: createMemoryHubStore(), persistent: () => true, queueLimit: 2 };
   let isDead = false;
-  const store = intercepted(options.store, (name, call) =>
+  const store = intercepted(withLogs(options.store), (name, call) =>
     isDead && name !== 'appendToLog' ? new Promise(() => {}) : call(),
   );
   const net = new Network({ ...options, store });

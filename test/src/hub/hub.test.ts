@@ -1,5 +1,5 @@
 /** The hub with its real client, judged by what clients hear. Spec: DESIGN D1, D4, D5, D6. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { AnyActorRef, AnyMachineSnapshot } from 'xstate';
 import { createHub } from '../../../src/hub/hub.ts';
@@ -253,7 +253,8 @@ describe('hub: sockets and restarts', () => {
     const errors: unknown[] = [];
     const hub = createHub<string>({ heartbeat: Infinity, onError: (error) => errors.push(error) });
     const written: string[] = [];
-    const hello = (attempt: number) => JSON.stringify({ type: 'hello', client: 'a', attempt });
+    const hello = (attempt: number) =>
+      JSON.stringify({ type: 'hello', client: 'a', attempt, earlier: [], batches: true });
     const send = (failing: string) => (text: string) => {
       const { message } = JSON.parse(text);
       if (message === failing) throw new Error('broken');
@@ -289,11 +290,11 @@ describe('hub: sockets and restarts', () => {
         { weight: 1, arbitrary: fc.json() },
       ),
     );
-    const property = fc.asyncProperty(texts, async (frames) => {
+    const property = fc.property(texts, async (frames) => {
       const net = new Network();
       const [juliet] = await net.connect('juliet');
       const link = net.hub.accept('tybalt', { send() {}, close() {} });
-      for (const text of ['{"type":"hello","client":"a","attempt":1}', ...frames]) {
+      for (const text of ['{"type":"hello","client":"a","attempt":1,"earlier":[],"batches":true}', ...frames]) {
         link.receive(text);
         await net.hub.settled();
       }
@@ -367,7 +368,7 @@ test('hub: over any history of faults, each client gets its messages once and in
   ] as const;
   const history = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.nat(2), fc.nat(2)), { minLength: 30, maxLength: 80 });
   let delivered = 0;
-  const property = fc.asyncProperty(history, async (acts) => {
+  const property = fc.property(history, async (acts) => {
     const net = new Network({ store: createMemoryHubStore() });
     const tabs = await net.connect(...users);
     const sent: string[] = [];

@@ -1,8 +1,8 @@
 /** The logs of rooms when members have left or are full. @module */
 import { expect, test, vi } from 'vitest';
-import { createMemoryHubStore } from '../../../machines/index.ts';
+import { createMemoryHubStore } from '../../../src/hub/index.ts';
 import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
-import { codeOf, intercepted, Network } from './network.ts';
+import { codeOf, intercepted, Network, withLogs } from './network.ts';
 
 const persistent = () => true;
 
@@ -13,9 +13,9 @@ async function read(net: Network, user: string): Promise<string[]> {
 }
 
 test.each([true, false])('checkpoints do not grow with guests who have left; a host reads: %s', async (hasHost) => {
-  const store = sqliteHubStore(':memory:');
+  const store = withLogs(sqliteHubStore(':memory:'));
   const spies = [vi.spyOn(store, 'checkpointLog'), vi.spyOn(store, 'appendToLog')];
-  const net = new Network({ store, persistent, roomLogs: true });
+  const net = new Network({ store, persistent });
   await net.connect('host');
   if (hasHost) await net.hub.join('host', 'inn');
   for (let guest = 0; guest < 300; guest++) {
@@ -36,11 +36,11 @@ test.each([true, false])('checkpoints do not grow with guests who have left; a h
 
 test('2,000 members who leave at once cost one write each, however much they have not read', async () => {
   let writes = 0;
-  const store = intercepted(createMemoryHubStore(), (name, call) => {
+  const store = intercepted(withLogs(createMemoryHubStore()), (name, call) => {
     if (name === 'add' || name === 'checkpointLog') writes++;
     return call();
   });
-  const net = new Network({ store, persistent, roomLogs: true, showsMembers: () => false });
+  const net = new Network({ store, persistent, showsMembers: () => false });
   const names = Array.from({ length: 2_000 }, (_, number) => `user ${number}`);
   await Promise.all([...names, 'host'].map((name) => net.hub.join(name, 'all')));
   for (const text of 'abc') await net.hub.send({ room: 'all' }, text);
@@ -57,14 +57,14 @@ test.each(['none', 'before', 'after'])(
       const memory = createMemoryHubStore();
       const crashes = new Map<string, string>();
       let [due, checkpoints] = ['', 0];
-      const store = intercepted(memory, async (name, call) => {
+      const store = intercepted(withLogs(memory), async (name, call) => {
         const fails = failure !== 'none' && name === 'checkpointLog' && ++checkpoints === failing;
         const result = fails && failure === 'before' ? undefined : call();
         crashes.set(JSON.stringify(memory.contents()), due);
         if (fails) throw new Error('away');
         return result;
       });
-      const net = new Network({ store, persistent, roomLogs: true });
+      const net = new Network({ store, persistent });
       await net.connect('host');
       await net.hub.join('host', 'inn');
       for (const texts of ['ab', 'cd']) {
@@ -82,7 +82,7 @@ test.each(['none', 'before', 'after'])(
       expect(JSON.stringify(memory.contents())).not.toContain('logs');
       for (const [contents, expected] of crashes) {
         const left = createMemoryHubStore(JSON.parse(contents));
-        const next = new Network({ store: left, persistent, roomLogs: true });
+        const next = new Network({ store: left, persistent });
         expect((await read(next, 'guest')).join('')).toMatch(new RegExp(`^(?=${expected})a?b?c?d?$`));
         await read(next, 'host');
         expect(JSON.stringify(left.contents())).not.toContain('logs');
@@ -92,9 +92,9 @@ test.each(['none', 'before', 'after'])(
 );
 
 test('a send that is repeated while all are full is a gap only for those who lack it', async () => {
-  const options = { store: createMemoryHubStore(), persistent, roomLogs: true, queueLimit: 2 };
+  const options = { store: createMemoryHubStore(), persistent, queueLimit: 2 };
   let isDead = false;
-  const store = intercepted(options.store, (name, call) =>
+  const store = intercepted(withLogs(options.store), (name, call) =>
     isDead && name !== 'appendToLog' ? new Promise(() => {}) : call(),
   );
   const net = new Network({ ...options, store });

@@ -53,6 +53,12 @@ export const intercepted = <Store extends object>(
     },
   });
 
+/** A copy of a store, to which a hub gives a room's message once. Any other copy gets it for each member. */
+export const withLogs = <Store extends object>(store: Store): Store => ({
+  ...store,
+  appendToLog: Reflect.get(store, 'appendToLog'),
+});
+
 export class Network {
   readonly clock = new SteppedClock();
   readonly errors: unknown[] = [];

@@ -1,14 +1,14 @@
 /** A hub whose store is away: requests wait, nothing is confirmed before it is stored, and a stop ends in time.
  *  @module */
 import { describe, expect, test } from 'vitest';
-import { createMemoryHubStore } from '../../../machines/index.ts';
-import type { HubSnapshot } from '../../../machines/index.ts';
-import { codeOf, intercepted, Network } from './network.ts';
+import { createMemoryHubStore } from '../../../src/hub/index.ts';
+import type { HubSnapshot } from '../../../src/hub/index.ts';
+import { codeOf, intercepted, Network, withLogs } from './network.ts';
 
 /** `answers lost`: each call has its effect, and then fails. */
 type Trouble = 'away' | 'read-only' | 'answers lost' | 'silent';
 
-describe.each([true, false])('with roomLogs: %s', (roomLogs) => {
+describe.each([true, false])('with logs: %s', (hasLogs) => {
   async function during(trouble: Trouble) {
     let now: Trouble | undefined;
     const store = intercepted(createMemoryHubStore(), async (name, call) => {
@@ -17,7 +17,7 @@ describe.each([true, false])('with roomLogs: %s', (roomLogs) => {
       if (now === 'answers lost') await call();
       throw new Error(now);
     });
-    const net = new Network({ store, roomLogs });
+    const net = new Network({ store: hasLogs ? withLogs(store) : store });
     const [juliet, romeo] = await net.connect('juliet', 'romeo');
     for (const user of ['juliet', 'romeo']) await net.hub.join(user, 'ball');
     await net.settle();
@@ -85,7 +85,7 @@ describe.each([true, false])('with roomLogs: %s', (roomLogs) => {
       let snapshot: HubSnapshot | undefined;
       void net.hub.stop({ timeout: 2_500 }).then((last) => (snapshot = last));
       await pass(2_500);
-      const unsaved = { users: ['juliet', 'romeo', 'tybalt'], rooms: roomLogs ? ['ball'] : [], handover: false };
+      const unsaved = { users: ['juliet', 'romeo', 'tybalt'], rooms: hasLogs ? ['ball'] : [], handover: false };
       expect([snapshot?.unsaved, net.errors.at(-1)]).toMatchObject([unsaved, { data: unsaved }]);
       expect([answers, net.clock.pending]).toEqual([how === 'away' ? ['closed'] : [], 0]);
       heal();

@@ -1,7 +1,7 @@
 /** Requests to a hub: replies, time limits, rates, volatile messages, and what a slow callback holds up. @module */
 import { describe, expect, test } from 'vitest';
-import { createHub, createMemoryHubStore, HubError } from '../../../machines/index.ts';
-import type { HubServerEvent } from '../../../machines/index.ts';
+import { createHub, createMemoryHubStore, HubError } from '../../../src/hub/index.ts';
+import type { HubServerEvent } from '../../../src/hub/index.ts';
 import { codeOf, Network } from './network.ts';
 
 const outcomeOf = (promise: Promise<unknown>) =>

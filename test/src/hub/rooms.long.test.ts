@@ -1,7 +1,7 @@
 /** The rooms of a hub: who is a member after a crash or a removal, and what a burst or a failing store does. @module */
 import { describe, expect, test } from 'vitest';
-import { createHub, createMemoryHubStore } from '../../../machines/index.ts';
-import type { HubStore } from '../../../machines/index.ts';
+import { createHub, createMemoryHubStore } from '../../../src/hub/index.ts';
+import type { HubStore } from '../../../src/hub/index.ts';
 import { codeOf, Network } from './network.ts';
 
 function fourMethods(): HubStore {

@@ -1,8 +1,8 @@
 /** A store that its hub doesn't have to itself: the program reads it, or gives it to a second hub. @module */
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { createHub, createMemoryHubStore } from '../../../machines/index.ts';
-import type { HubStore } from '../../../machines/index.ts';
+import { createHub, createMemoryHubStore } from '../../../src/hub/index.ts';
+import type { HubStore } from '../../../src/hub/index.ts';
 import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
 import { codeOf, intercepted, Network } from './network.ts';
@@ -16,8 +16,8 @@ describe.each<[string, () => HubStore]>([
   ['SQLite', () => sqliteHubStore(':memory:')],
   ['a proxy around every method', () => intercepted(sqliteHubStore(':memory:'), (_, call) => call())],
 ])('%s', (_, create) => {
-  test("`load` lists a room's messages, and `remove` takes them back", async () => {
-    const store = create();
+  test("in a copy, `load` lists a room's messages, and `remove` takes them back", async () => {
+    const store = { ...create() };
     const net = new Network({ store, persistent });
     await net.hub.join('nurse', 'ball');
     for (const text of ['one', 'two']) await net.hub.send({ room: 'ball' }, text);
@@ -26,8 +26,8 @@ describe.each<[string, () => HubStore]>([
     expect((await net.connect('nurse'))[0].messages).toEqual(['two']);
   });
 
-  test.each([undefined, true])('two hubs both run, and lose nothing; roomLogs: %s', async (roomLogs) => {
-    const options = { store: create(), persistent, roomLogs };
+  test('two hubs both run, and lose nothing', async () => {
+    const options = { store: create(), persistent };
     const first = new Network(options);
     const [juliet] = await first.connect('juliet');
     for (const user of ['juliet', 'romeo', 'nurse']) await first.hub.join(user, 'ball');
@@ -59,13 +59,6 @@ describe.each<[string, () => HubStore]>([
       ['romeo'],
     ]);
   });
-});
-
-test("the snapshot of the default store lists a room's messages by user", async () => {
-  const hub = createHub({ persistent });
-  await hub.join('nurse', 'ball');
-  await hub.send({ room: 'ball' }, 'one');
-  expect(await textsOf(createMemoryHubStore((await hub.stop()).store), 'nurse')).toEqual(['one']);
 });
 
 test('another process gets the file when the last hub of a store object has stopped', async () => {

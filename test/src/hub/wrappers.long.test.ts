@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { HubStore } from '../../../machines/index.ts';
+import type { HubStore } from '../../../src/hub/index.ts';
 import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
 import { codeOf, Network } from './network.ts';
@@ -71,12 +71,12 @@ describe.each(Object.entries(wraps))('wrapped by %s', (_, wrap) => {
 
   test('a log from before the wrapper is read in order with what the wrapper has stored', async () => {
     const { store, written } = opened();
-    const options = { store: store as HubStore, persistent, roomLogs: true as boolean | undefined };
+    const options = { store: store as HubStore, persistent };
     const net = new Network(options);
     await net.hub.join('nurse', 'ball');
     await net.hub.send({ room: 'ball' }, 'logged');
     await net.hub.stop();
-    Object.assign(options, { store: wrap(store, encrypting(store)), roomLogs: undefined });
+    Object.assign(options, { store: wrap(store, encrypting(store)) });
     await net.restart('crash');
     await net.hub.setStatus('nurse', 'secret status');
     await net.hub.send({ room: 'ball' }, 'secret');

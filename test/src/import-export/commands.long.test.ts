@@ -25,7 +25,7 @@ test('a dry run reports locked accounts and those that need PLAIN, and like a br
   expect(stdout).toMatch(/Locked, because the password in the export is the user name.*\n {2}romeo@localhost\n/);
   expect(stdout).toMatch(/doesn't say who is locked out.*\n\nDisabled, as on the old server.*\n {2}a@localhost\n/);
   expect(stdout).toMatch(/offers only PLAIN[^]*a new password:\n {2}b@localhost\n/);
-  expect(stdout).toMatch(/"strangersMayAsk": true,\n {2}"bosh": {[^}]*}\n}\n\nNothing was changed.\n$/);
+  expect(stdout).toMatch(/"bosh": {[^}]*}\n}\n\nNothing was changed.\n$/);
   expect(await waystate(['import', join(folder, 'dump'), '--data', data])).toMatchObject({
     code: 1,
     stderr: expect.stringMatching(/^waystate: .*dump:\d+: a term is cut short. Nothing was imported.\n$/),

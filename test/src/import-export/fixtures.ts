@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { loadConfig } from '../../../src/config/config.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { exportAccount } from '../../../src/import-export/export.ts';
 import { importFrom } from '../../../src/import-export/import.ts';
 import type { Imported } from '../../../src/import-export/import.ts';
@@ -40,7 +40,7 @@ export function folderWith(files: Files): string {
 }
 
 /** @param keys those in which the configuration differs */
-export const importPath = (path: string, store: FullStore, isDryRun = false, keys = {}): Promise<Imported> =>
+export const importPath = (path: string, store: Store, isDryRun = false, keys = {}): Promise<Imported> =>
   importFrom(path, {
     config: { ...config, ...keys },
     now,
@@ -50,7 +50,7 @@ export const importPath = (path: string, store: FullStore, isDryRun = false, key
 
 /** Imports the one file, or the folder of several.
  *  @returns with the counts by noun, what was skipped and the warnings as lines, and the settings by key */
-export async function imported(files: Files, store: FullStore = memoryStore(), isDryRun = false, keys = {}) {
+export async function imported(files: Files, store: Store = memoryStore(), isDryRun = false, keys = {}) {
   const [first = '', ...others] = Object.keys(files);
   const result = await importPath(join(folderWith(files), others.length === 0 ? first : ''), store, isDryRun, keys);
   const skipped = result.tally.skipped.map(({ count, noun, reason }) => `${count} ${noun}: ${reason}`);
@@ -60,7 +60,7 @@ export async function imported(files: Files, store: FullStore = memoryStore(), i
 }
 
 /** All that a store has of an account, as XEP-0227. */
-export async function exported(store: FullStore, account: BareJid): Promise<string> {
+export async function exported(store: Store, account: BareJid): Promise<string> {
   const privateKeys = ['urn:example:notes notes'];
   let xml = '';
   for await (const piece of exportAccount({ store, account, secret, privateKeys })) xml += piece;

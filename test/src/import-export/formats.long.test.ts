@@ -3,18 +3,18 @@
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { keysIn } from '../../../src/core/store/keys.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { scramKeys } from '../../../src/runtime/sasl/credentials.ts';
 import { ejabberd, exported, imported, juliet, nurse, openfire, prosody, romeo, room } from './fixtures.ts';
 import { scramXml, serverData, sha1, sha256, wholeUser } from './fixtures.ts';
 
 const page = { isLast: false, limit: 99, maxLength: 99_999 };
-const keysOf = async (store: FullStore, account: BareJid) =>
+const keysOf = async (store: Store, account: BareJid) =>
   keysIn(await store.perform({ op: 'credentials.read', account }));
-const rosterOf = async (store: FullStore) => (await store.perform({ op: 'roster.read', account: juliet })).records;
-const archiveOf = async (store: FullStore, owner: BareJid) =>
+const rosterOf = async (store: Store) => (await store.perform({ op: 'roster.read', account: juliet })).records;
+const archiveOf = async (store: Store, owner: BareJid) =>
   (await store.perform({ op: 'archive.read', owner, ...page }))?.messages;
-const documentOf = (store: FullStore, space: string, key = '') =>
+const documentOf = (store: Store, space: string, key = '') =>
   store.perform({ op: 'document.read', account: juliet, space, key });
 
 test('XEP-0227: every part of an account is imported', async () => {

@@ -1,7 +1,7 @@
 /** Parsers read back what was written, and any input ends in a result or a message that names the file. @module */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SaxesParser } from 'saxes';
 import { expect, test } from 'vitest';
 import { parseErlang } from '../../../src/import-export/syntax/erlang.ts';
@@ -36,9 +36,9 @@ const { term } = fc.letrec<{ term: readonly [Term, string] }>((tie) => {
   };
 });
 
-test('Erlang: any term is read as it was written', () => {
+test('Erlang: any term is read as it was written', async () => {
   const holds = ([value, text]: readonly [Term, string]) => void expect(parseErlang(`${text}.\n`)).toEqual([value]);
-  fc.assert(fc.property(term, holds), { seed, numRuns: runs(2_000) });
+  await fc.assert(fc.property(term, holds), { seed, numRuns: runs(2_000) });
 });
 
 test('Erlang: what only other tables have is read too', () => {
@@ -49,9 +49,9 @@ test('Erlang: what only other tables have is read too', () => {
   ]);
 });
 
-test('Lua: any bytes are read as they were written', () => {
+test('Lua: any bytes are read as they were written', async () => {
   const holds = (text: string) => void expect(parseLua(`return "${quoted(text, 10)}"`)).toEqual([text]);
-  fc.assert(fc.property(bytes, holds), { seed, numRuns: runs(1_000) });
+  await fc.assert(fc.property(bytes, holds), { seed, numRuns: runs(1_000) });
 });
 
 const pieces = [...'{}[]<>,.|"\'\\#%-;=()/\n\0\xff1xa ', '<<', '>>', '=>', 'x{', 'return ', 'item(', '--[[', 'nil'];
@@ -59,7 +59,7 @@ const pieces = [...'{}[]<>,.|"\'\\#%-;=()/\n\0\xff1xa ', '<<', '>>', '=>', 'x{',
 test.each([
   ['Erlang', parseErlang],
   ['Lua', parseLua],
-])('%s: any text is read, or refused with a line that it has', (_name, parse) => {
+])('%s: any text is read, or refused with a line that it has', async (_name, parse) => {
   const holds = (text: string): void => {
     try {
       parse(text);
@@ -68,7 +68,7 @@ test.each([
       expect((error as Malformed).linesDown).toBeLessThan(text.split('\n').length);
     }
   };
-  fc.assert(fc.property(fc.string({ unit: fc.constantFrom(...pieces) }), holds), { seed, numRuns: runs(4_000) });
+  await fc.assert(fc.property(fc.string({ unit: fc.constantFrom(...pieces) }), holds), { seed, numRuns: runs(4_000) });
 });
 
 test('a statement may end anywhere near the end of a chunk', () => {
@@ -138,6 +138,6 @@ test.each<[string, Files]>([
     fc.noBias(fc.nat(9_999)),
     fc.constantFrom(...replacements),
   ] as const;
-  await fc.assert(fc.asyncProperty(...changes, holds), { seed, numRuns: runs(200) });
+  await fc.assert(fc.property(...changes, holds), { seed, numRuns: runs(200) });
   expect([...outcomes].sort()).toEqual(['imported', 'refused']);
 });

@@ -1,14 +1,14 @@
 /** Clients see no imported message twice: each keeps its id, wherever it is shown. Spec: XEP-0313, XEP-0359. @module */
 import type { Element } from 'ltx';
 import { expect, onTestFinished, test } from 'vitest';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { all, idIn } from '../core/archive/heard.ts';
 import { InProcess } from '../../support/world/in-process.ts';
 import { exported, imported, juliet, prosody, romeo, room, serverData, wholeUser } from './fixtures.ts';
 
 /** Juliet's client on a server with this store. */
-async function serve(store: FullStore) {
+async function serve(store: Store) {
   const world = new InProcess({ config: { archive: {}, rooms: { domain: 'chat.localhost' } }, store });
   onTestFinished(() => world.dispose());
   const client = await world.connect('juliet', 'balcony');

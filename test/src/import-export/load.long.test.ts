@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { loadConfig } from '../../../src/config/config.ts';
 import { isDisabledMark, readDisabled, writeDisabled } from '../../../src/core/accounts/disabled.ts';
 import { keysIn } from '../../../src/core/store/keys.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { configurationOf } from '../../../src/import-export/settings.ts';
 import { scramKeys } from '../../../src/runtime/sasl/credentials.ts';
 import { isWrite } from '../../../src/stores/operations.ts';
@@ -14,13 +14,13 @@ import { chat, exported, imported, juliet, prosody, resultXml, romeo, room } fro
 import { scramXml, serverData, sha1, sha256, wholeUser } from './fixtures.ts';
 
 /** A store that fails from a certain write on. */
-function failingAfter(writes: number, store: FullStore): FullStore {
-  const perform = (request: Parameters<FullStore['perform']>[0]) =>
+function failingAfter(writes: number, store: Store): Store {
+  const perform = (request: Parameters<Store['perform']>[0]) =>
     isWrite[request.op] && (writes -= 1) < 0 ? Promise.reject(new Error('full')) : store.perform(request);
-  return { ...store, perform } as FullStore;
+  return { ...store, perform } as Store;
 }
 
-async function contentOf(store: FullStore): Promise<unknown> {
+async function contentOf(store: Store): Promise<unknown> {
   const page = await store.perform({ op: 'archive.read', owner: room, isLast: false, limit: 9, maxLength: 9_999 });
   const said = page?.messages.map(({ xml }) => xml);
   return [await exported(store, juliet), await store.perform({ op: 'room.read', room }), said];
@@ -99,7 +99,6 @@ test('the advised settings are a configuration that keeps history, rooms and wha
     archive: { days: 36_500 },
     files: { days: 30 },
     rooms: { domain: 'chat.localhost' },
-    strangersMayAsk: true,
     offline: { limit: 2_002 },
     auth: { mechanisms: expect.arrayContaining(['SCRAM-SHA-512', 'PLAIN']) },
   });

@@ -2,7 +2,6 @@
 import { chmodSync, chownSync, mkdirSync, readdirSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { parse } from 'jsonc-parser';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { runImport } from '../../../src/cli/commands/import.ts';
 import { loadConfig } from '../../../src/config/config.ts';
@@ -135,7 +134,7 @@ describe('advice', () => {
 
   test('a history that is kept for ever needs none, and another has the day on which it begins to go', async () => {
     const settings = await adviceWith(history, { archive: { days: false } });
-    expect(parse(configurationOf(settings))).toEqual({ strangersMayAsk: true });
+    expect(settings).toEqual([]);
     expect(configurationOf(await adviceWith(history, { archive: { days: 365 } }))).toContain('on 2027-11-20');
   });
 

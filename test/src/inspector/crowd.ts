@@ -1,7 +1,7 @@
 /** A crowd at a steady rate, and an inspector to look at it. Open the address that it prints; a test starts it as a child,
  *  so that what is measured is not the test's own event loop.
  *
- *      npx node test/src/inspector/crowd.ts --sessions 5000 --rate 2000
+ *      node test/src/inspector/crowd.ts --sessions 5000 --rate 2000
  *
  *  @module */
 import { fork } from 'node:child_process';

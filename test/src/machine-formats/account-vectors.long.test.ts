@@ -5,30 +5,15 @@ import { AccountDraft } from '../../../machines/account/draft.ts';
 import { initialAccount, stepAccount } from '../../../machines/index.ts';
 import type { AccountEffect, AccountEvent, AccountSettings } from '../../../machines/index.ts';
 import type { Host } from '../../../machines/messages/host.ts';
-import {
-  accountVectors,
-  loginVectors,
-  randomAccountTraces,
-  readVectors,
-} from '../../../src/machine-formats/joined/account.ts';
+import { accountVectors, randomAccountTraces } from '../../../src/machine-formats/joined/account.ts';
 import type { AccountTrace } from '../../../src/machine-formats/joined/account.ts';
 import { Coverage } from './coverage.ts';
 
 /** The transitions that only the core can take, by the reason. */
 const outOfReach: Readonly<Record<string, readonly string[]>> = {
-  'Only the core knows when a socket is full, and the vectors have no window.': [
-    'delivery live/socket.congested/0',
-    'delivery waiting/socket.congested/0',
-    'delivery reading/socket.congested/0',
-    'delivery reading/socket.drained/0',
-    'delivery reading/reading.ended/0',
-    'delivery postponed/socket.congested/0',
+  'While a page awaits its receipt, only a socket fills or drains by itself, and only the core knows of that.': [
     'delivery confirming/socket.congested/0',
     'delivery confirming/socket.drained/0',
-    'delivery confirming/reading.ended/0',
-    'delivery congested/socket.drained/0',
-    'delivery congested/socket.drained/1',
-    'delivery congested/route.closed/0',
   ],
   'Only the core waits for a transport to confirm what is written; here a write without acknowledgements is received.':
     [
@@ -109,8 +94,8 @@ const effects: Record<AccountEffect['type'], true> = {
 };
 
 describe('export: the vectors of an account', () => {
-  const text = accountVectors(true);
-  const [header, ...lines] = (text + [loginVectors(), readVectors()].map((each) => each.replace(/.*\n/, '')).join(''))
+  const text = accountVectors();
+  const [header, ...lines] = text
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line) as unknown);
@@ -138,7 +123,7 @@ describe('export: the vectors of an account', () => {
   });
 
   test('long random histories take nothing that is listed as out of reach', () => {
-    const missed = missedBy(randomAccountTraces({ count: 20, length: 150, seed: 1 }, true));
+    const missed = missedBy(randomAccountTraces({ count: 20, length: 150, seed: 1 }));
     expect(missed).toEqual(expect.arrayContaining(Object.values(outOfReach).flat()));
   });
 
@@ -155,20 +140,14 @@ describe('export: the vectors of an account', () => {
       let state = initialAccount<string>(settings);
       for (const { event, ...recorded } of steps) {
         const { state: next, ...step } = stepAccount(state, event);
-        for (const effect of step.effects) Reflect.deleteProperty(effect, 'isReturned');
         expect(step).toEqual({ ignored: false, isIdle: false, ...recorded });
         state = next;
       }
     }
   });
 
-  test('the vectors without ranges have nothing that a port of 0.5.0 does not know', () => {
-    expect(text).toContain('"ranges"');
-    expect(accountVectors()).not.toMatch(/ranges|request\.received|offlineWaitLimit|restarted|isReturned/i);
-  });
-
   test('the same build writes the same vectors, and they are small', () => {
-    expect(accountVectors(true)).toBe(text);
-    expect(text.length).toBeLessThan(300_000);
+    expect(accountVectors()).toBe(text);
+    expect(text.length).toBeLessThan(400_000);
   });
 });

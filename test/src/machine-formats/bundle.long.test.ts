@@ -13,16 +13,15 @@ const bare = createContext(constants.DONT_CONTEXTIFY);
 const waystate = runInContext(`delete globalThis.console;\n${script};\nwaystate`, bare) as typeof Entry;
 const json = (value: unknown): string => JSON.stringify(value);
 
-test.each([false, true])('bundle: both ways to step an account pass its vectors; storeRanges: %s', (storeRanges) => {
-  const [head = '', ...traces] = accountVectors(storeRanges).trim().split('\n');
+test('bundle: both ways to step an account pass its vectors', () => {
+  const [head = '', ...traces] = accountVectors().trim().split('\n');
   expect(traces.length).toBeGreaterThan(20);
   for (const trace of traces) {
     let state = waystate.initialAccount(json(JSON.parse(head).settings));
     const account = waystate.openAccount(state);
     for (const { event, effects, ignored = false } of (JSON.parse(trace) as AccountTrace).steps) {
       const steps = [waystate.stepAccount(state, json(event)), account.step(json(event))].map((it) => JSON.parse(it));
-      const whole = effects.map((each) => (each.type === 'return' ? { ...each, isReturned: true } : each));
-      for (const step of steps) expect([step.effects, step.ignored]).toEqual([whole, ignored]);
+      for (const step of steps) expect([step.effects, step.ignored]).toEqual([effects, ignored]);
       state = json(steps[0].state);
     }
     expect(JSON.parse(account.save())).toEqual(JSON.parse(state));

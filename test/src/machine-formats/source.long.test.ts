@@ -1,5 +1,5 @@
 /** What is derived from the text of a machine, and what is refused there. Spec: DESIGN D21. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as xstate from 'xstate';
 import { compile } from '../../../machines/engine/compiled.ts';
@@ -60,7 +60,7 @@ test('a file with a byte order mark and the line ends of Windows gives the same 
   expect(() => read('g: () => Date.now()')).toThrow(`${file}:3: \`Date\``);
 });
 
-test('with nested states and chains of `always`, the step and the table do what an actor of XState does', () => {
+test('with nested states and chains of `always`, the step and the table do what an actor of XState does', async () => {
   const { entry, expressions } = load({
     guards: `isHigh: ({ context }) => context.x > context.y, isSet: ({ context }) => context.o?.n === 2,
       isDeep: and([stateIn('c'), not('isHigh'), or(['isSet', stateIn({ c: 'e' })])])`,
@@ -89,7 +89,7 @@ test('with nested states and chains of `always`, the step and the table do what 
       reached.add(`${next} ${closed}`);
     }
   };
-  fc.assert(fc.property(fc.array(fc.constantFrom(...alphabet)), agrees), { seed: 6121 });
+  await fc.assert(fc.property(fc.array(fc.constantFrom(...alphabet)), agrees), { seed: 6121 });
   expect([...reached]).toEqual(expect.arrayContaining(['c.d 0', 'b 1', 'b 2']));
 });
 

@@ -15,8 +15,6 @@ const withLength = (bytes: Buffer): string => Buffer.of(bytes.length, ...bytes).
 const values = [
   ['B\\c3\\bcro', 'Büro'],
   ['Büro', 'Büro'],
-  ['B\\fcro', 'Büro'],
-  ['B\\fcro Süd', 'Büro Süd'],
   ['Lu\\C4\\8Di\\C4\\87 é', 'Lučić é'],
   ['\\f0\\9f\\8c\\b9🌹', '🌹🌹'],
   ['\\ef\\bb\\bfÃ¼', '\ufeffÃ¼'],
@@ -39,9 +37,13 @@ test.each([
     expect(sent(form.replace('#', written)).toString('hex'), written).toContain(withLength(Buffer.from(meant)));
 });
 
-test('a binary value is sent as it is in an equality, also if it could be Latin-1', () => {
+test('a binary value is sent as it is in an equality', () => {
   expect(sent('(!(objectGUID=\\ff\\00A\\c3))').toString('hex')).toMatch(/04ff0041c3$/);
   expect(sent('(objectGUID=\\ffA\\c3)').toString('hex')).toContain('03ff41c3');
+});
+
+test.each(['(ou=B\\fcro*)', '(!(ou>=B\\fcro))'])('%s is refused, since its escape is no UTF-8', (filter) => {
+  expect(() => parseFilter(filter)).toThrow('Write the letter itself');
 });
 
 test.each(['2.5.4.11', 'ou;lang-de', '2.5.4.11;binary;x-a', 'my_2e_name'])(

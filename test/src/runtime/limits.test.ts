@@ -1,5 +1,5 @@
 /** The sums behind the limits: rates, addresses, admission. Spec: RFC 6120 §13.12, XEP-0205. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isLoopback, networkOf } from '../../../src/runtime/address.ts';
 import { Admission } from '../../../src/runtime/listeners/admission.ts';
@@ -15,8 +15,8 @@ describe('rate', () => {
     expect(waitFor(spend(burst, 10_000, 10, allowance), 10_000, allowance)).toBeCloseTo(100);
   });
 
-  it('rate: whoever waits as told never gets more than the rate and one burst', () => {
-    fc.assert(fc.property(fc.array(fc.record({ amount: fc.integer({ min: 0, max: 50 }), idleMs: fc.integer({ min: 0, max: 2_000 }) }), { minLength: 1 }), (reads) => {
+  it('rate: whoever waits as told never gets more than the rate and one burst', async () => {
+    await fc.assert(fc.property(fc.array(fc.record({ amount: fc.integer({ min: 0, max: 50 }), idleMs: fc.integer({ min: 0, max: 2_000 }) }), { minLength: 1 }), (reads) => {
       let now = 1_000;
       let paidUntil = 0;
       let taken = 0;
@@ -48,9 +48,9 @@ describe('address', () => {
 });
 
 describe('admission', () => {
-  it('admission: any coming and going keeps both counts right (RFC 6120 §13.12 rule 1)', () => {
+  it('admission: any coming and going keeps both counts right (RFC 6120 §13.12 rule 1)', async () => {
     const limits = { ...defaultLimits, maxConnections: 5, maxConnectionsPerAddress: 2 };
-    fc.assert(fc.property(fc.array(fc.record({ comes: fc.boolean(), address: fc.constantFrom('192.0.2.1', '192.0.2.2', '2001:db8::1', '2001:db8::2', '192.0.2.3') })), (steps) => {
+    await fc.assert(fc.property(fc.array(fc.record({ comes: fc.boolean(), address: fc.constantFrom('192.0.2.1', '192.0.2.2', '2001:db8::1', '2001:db8::2', '192.0.2.3') })), (steps) => {
       const admission = new Admission(limits);
       const inside: string[] = [];
       for (const { comes, address } of steps) {

@@ -1,6 +1,6 @@
 /** With the key `nodeprep`, the spellings that other servers take for one name stay one name. Spec: RFC 6122 §A.
  *  @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'ltx';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { addAccount } from '../../../src/cli/commands/account.ts';
@@ -35,14 +35,14 @@ test.each([
   expect(foldLocalpart(typed)).toBe(stored);
 });
 
-test('a folded name is valid and stays as it is, and names that are equal by RFC 7622 stay equal', () => {
+test('a folded name is valid and stays as it is, and names that are equal by RFC 7622 stay equal', async () => {
   const letter = fc.constantFrom(...'aSsßẞſΣσςİıiǅᾳΐꭰᎠﬁⅣＡ\u0307\u0301\u0345\u200d\u00ad');
   const law = fc.property(fc.string({ unit: letter, maxLength: 5 }), (typed) => {
     const [folded, prepared] = [foldLocalpart(typed), prepareLocalpart(typed)];
     if (folded !== undefined) expect([foldLocalpart(folded), prepareLocalpart(folded)]).toEqual([folded, folded]);
     if (prepared !== undefined) expect(foldLocalpart(prepared)).toBe(folded);
   });
-  fc.assert(law, { seed: 6122, numRuns: 2_000 });
+  await fc.assert(law, { seed: 6122, numRuns: 2_000 });
 });
 
 describe('addresses in stanzas', () => {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import type { Credentials, Store } from '../../../src/core/store/store.ts';
 import type { Authenticator } from '../../../src/runtime/authenticator.ts';
 import { selfSignedCertificate } from '../../../src/runtime/tls/certificate.ts';
@@ -59,8 +60,7 @@ export async function running(script?: Script, options: Partial<ServerOptions> =
   const core = new ScriptedCore(script);
   const log = new KeptLog();
   const server = await startServer({
-    confirmsWrites: true,
-    core, log, store: emptyStore, authenticator: politeAuthenticator, deriveCredentials: async () => ({} as Credentials),
+    core, log, store: memoryStore(), authenticator: politeAuthenticator, deriveCredentials: async () => ({} as Credentials),
     domain: 'localhost', stopTimeoutMs: 20, listeners: kinds.map((kind) => ({ kind, host: '127.0.0.1', port: 0 })), ...options,
   });
   ours.push(() => server.stop());

@@ -7,16 +7,17 @@ import type { Core } from '../../../src/core/server.ts';
 /** What the core answers to an input; undefined leaves it to the small server. */
 export type Script = (input: Input) => readonly Effect[] | undefined;
 
-export class ScriptedCore implements Pick<Core, 'step'> {
+export class ScriptedCore implements Pick<Core, 'step' | 'order' | 'observe'> {
   readonly inputs: Input[] = [];
   /** The streams that it was told are silent. */
   readonly silences: string[] = [];
-  /** What it asks for a sign of life; a core may be without it. */
-  order?: (order: AnyOrder) => readonly Effect[] = (order) => {
+  /** What it asks for a sign of life. */
+  order: (order: AnyOrder) => readonly Effect[] = (order) => {
     if (order.type !== 'stream.silent') return [];
     this.silences.push(order.stream);
     return [send(order.stream, alive)];
   };
+  observe = () => () => {};
   readonly #script: Script;
   readonly #streams = new Set<string>();
   #waiting: { readonly matches: (input: Input) => boolean; readonly found: (input: Input) => void }[] = [];

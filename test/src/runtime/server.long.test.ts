@@ -7,20 +7,9 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Effect } from '../../../src/core/effect.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { freePort } from '../../support/free-port.ts';
-import { emptyStore, running } from './running.ts';
+import { wrapStore } from '../../../src/core/store/wrap.ts';
+import { running } from './running.ts';
 import { ScriptedCore } from './scripted-core.ts';
-
-test.each([
-  {
-    what: 'says what a store of the first release does not keep',
-    store: emptyStore,
-    said: [expect.stringContaining('no message archives'), expect.stringContaining('no nodes')],
-  },
-  { what: 'says nothing of a store that keeps everything', store: memoryStore(), said: [] },
-])('server: it $what (XEP-0313, XEP-0163)', async ({ store, said }) => {
-  const { log } = await running(undefined, { store });
-  expect(log.lines.map(({ sentence }) => sentence)).toEqual(said);
-});
 
 describe('server: a link that recovery asks for', () => {
   const host = '127.0.0.1';
@@ -29,7 +18,9 @@ describe('server: a link that recovery asks for', () => {
     { type: 'store', request: 1, operation: { op: 'account.read', account: 'juliet@localhost' } },
   ] as Effect[];
   /** Recovery lasts for longer than a connection on loopback takes. */
-  const store = { ...emptyStore, perform: () => sleep(100, null as never) };
+  const store = wrapStore(memoryStore(), (request, next) =>
+    request.op === 'account.read' ? sleep(100, null) : next(request),
+  );
 
   /** Starts the other server, and gives the options of a server that listens on a port and can reach it. */
   async function startPeer(port: number) {

@@ -71,11 +71,11 @@ describe('test server', () => {
     await expect(once(connect(port, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED');
   });
 
-  test.each([[undefined, 'service-unavailable'], [true, 'urn:xmpp:ping']])('strangersMayAsk %s: a request between clients that share no presence is answered with, or is, %s (RFC 6121 §8.5.3.1)', async (strangersMayAsk, heard) => {
+  test.each([[false, 'service-unavailable'], [undefined, 'urn:xmpp:ping']])('strangersMayAsk %s: a request between clients that share no presence is answered with, or is, %s (RFC 6121 §8.5.3.1)', async (strangersMayAsk, heard) => {
     const server = await serving(strangersMayAsk === undefined ? {} : { strangersMayAsk });
     const [juliet, romeo] = [await loggedIn(server, 'juliet'), await loggedIn(server, 'romeo')];
     await romeo.say("<iq type='get' id='q' to='juliet@localhost/r'><ping xmlns='urn:xmpp:ping'/></iq>");
-    expect((strangersMayAsk === true ? juliet : romeo).heard()).toContain(heard);
+    expect((strangersMayAsk === false ? romeo : juliet).heard()).toContain(heard);
   });
 
   test('stops without waiting for a client that says nothing more, and leaves no handle', async () => {

@@ -1,8 +1,6 @@
 /** The contract of a store: accounts, their credentials and documents, and any script in their JIDs.
  *  @module */
 import { expect, test } from 'vitest';
-import { readAccountPage } from '../../../src/core/store/account-pages.ts';
-import type { Store } from '../../../src/core/store/store.ts';
 import { contentOf, create, credentials, fill, jid, juliet, nothing, record, romeo } from './fixtures.ts';
 import type { Perform } from './fixtures.ts';
 
@@ -41,7 +39,6 @@ export function accountContract(perform: Perform): void {
   test('account: a page has the accounts of one domain whose names contain a text, literally', async () => {
     const accounts = ['b@d.example', 'a%@d.example', 'ab@d.example', 'é_b@d.example', 'b@xd.example'];
     for (const account of accounts) await create(perform, jid(account));
-    const [paging, whole] = [{ pagesAccounts: true, perform }, { perform }] as unknown as Store[];
     for (const [search, after, names, total] of [
       ['', '', 'a% ab', 4],
       ['', 'ab@d.example', 'b é_b', 4],
@@ -52,8 +49,7 @@ export function accountContract(perform: Perform): void {
       ['b@', '', '', 0],
     ] as const) {
       const page = { accounts: names.split(' ').filter(Boolean).map((name) => `${name}@d.example`), total };
-      for (const store of [paging!, whole!])
-        expect(await readAccountPage(store, { domain: 'd.example', search, after, limit: 2 })).toEqual(page);
+      expect(await perform({ op: 'account.page', domain: 'd.example', search, after, limit: 2 })).toEqual(page);
     }
   });
 

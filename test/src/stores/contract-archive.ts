@@ -257,7 +257,7 @@ export function waitingContract(perform: Perform): void {
       { sequence: messages[0]?.sequence, at: 1, xml: '1', archived: first },
       { sequence: messages[1]?.sequence, at: 2, xml: '2', archived: second },
     ]);
-    await perform({ op: 'offline.remove', account: juliet, upTo: messages[0]?.sequence ?? 0 });
+    await perform({ op: 'offline.remove', account: juliet, ranges: [{ after: 0, upTo: messages[0]?.sequence ?? 0 }] });
     expect([(await waiting()).map(({ xml }) => xml), await texts()]).toEqual([['2'], ['1', '2', '3', '4']]);
   });
 

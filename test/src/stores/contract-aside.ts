@@ -2,12 +2,12 @@
  *  show (DESIGN D10). Not here: what one such request does (contract-lists.ts). @module */
 import { expect, test } from 'vitest';
 import { Random } from '../../../properties/random/world/random.ts';
-import type { NodeStore } from '../../../src/cluster/network/store.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { sharingOn } from './contract-shared.ts';
 import { create, juliet, romeo, verona as room } from './fixtures.ts';
 
-type Perform = NodeStore['perform'];
+type Perform = Store['perform'];
 type Step = () => Promise<unknown>;
 
 /** Plays bursts of requests that a seed decides, and lists all that the store answers.
@@ -59,7 +59,7 @@ export function asideRunsContract(perform: Perform): void {
   test.for([1, 2, 3])(
     'aside: bursts leave what the store in memory keeps of single requests (seed %i)',
     async (seed) => {
-      const plain = memoryStore() as unknown as NodeStore;
+      const plain = memoryStore();
       const expected = await play(plain.perform, seed, async (steps) => {
         const replies: unknown[] = [];
         for (const step of steps) replies.push(await step());

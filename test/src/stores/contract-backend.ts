@@ -1,9 +1,9 @@
-/** What the package's stores do with idempotency keys, and how they find an account's peers and rooms. @module */
+/** What the package's stores do with idempotency keys, and how they find an account's peers. @module */
 import { expect, test } from 'vitest';
-import type { NodeStore } from '../../../src/cluster/network/store.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { create, jid, juliet, romeo } from './fixtures.ts';
 
-export function backendContract(perform: NodeStore['perform']): void {
+export function backendContract(perform: Store['perform']): void {
   const usual = { op: 'idempotency.claim', account: juliet, key: 'k', digest: 'd', at: 10, since: 0 } as const;
   const claim = (id: string, more: object = {}) => perform({ ...usual, id, ...more });
   async function append(owner: string, peer: string): Promise<number> {
@@ -30,31 +30,30 @@ export function backendContract(perform: NodeStore['perform']): void {
   });
 
   test('conversations: the peers are found behind more messages than there are peers, and behind fewer', async () => {
-    expect(await perform({ op: 'conversation.peers', owner: juliet, after: 0 })).toEqual({ first: null, peers: [] });
     await Promise.all([create(perform), create(perform, romeo)]);
     const written: (readonly [string, number])[] = [];
     for (const peer of 'abacbbcccb') written.push([peer, await append(juliet, `${peer}/${written.length}`)]);
     await Promise.all([append(romeo, 'a'), append(romeo, 'd')]);
     for (const after of [0, ...written.map(([, id]) => id)]) {
-      const { first, peers } = await perform({ op: 'conversation.peers', owner: juliet, after });
-      const expected = [...new Map(written.filter(([, id]) => id > after))].sort();
-      expect([first, peers.map(({ peer, last }) => [peer, last]).sort()]).toEqual([written[0]?.[1], expected]);
+      const list = { account: juliet, terms: 't' };
+      await perform({ op: 'conversation.save', account: juliet, rows: [], list: { terms: 't', upTo: after } });
+      const page = await perform({ op: 'conversation.page', ...list, also: [], after: '', limit: 9 });
+      const expected = [...new Map(written.filter(([, id]) => id > after)).keys()].sort();
+      expect([page?.due.toSorted(), page?.upTo]).toEqual([expected, written.at(-1)?.[1]]);
     }
   });
 
   test('conversations: a room is found by an affiliation or by its address, not by a text in it', async () => {
-    const member = (address: string) => ({ jid: jid(address), affiliation: 'member' as const });
+    await create(perform);
     const options = { name: [`"jid":"${juliet}"`] };
-    const members = { hers: [juliet, romeo], his: [romeo], named: ['capulet.example'], empty: [juliet] };
-    const rooms = [];
-    for (const [name, addresses] of Object.entries(members)) {
-      const [room, affiliations] = [jid(`${name}@rooms.example`), addresses.map(member)];
+    for (const [name, members] of Object.entries({ hers: [juliet, romeo], his: [romeo], named: ['capulet.example'] })) {
+      const room = jid(`${name}@rooms.example`);
+      const affiliations = members.map((address) => ({ jid: jid(address), affiliation: 'member' as const }));
       const listing = { room, creator: juliet, name, isPublic: true };
       await perform({ op: 'room.write', record: { room, creator: juliet, options, affiliations }, listing });
-      const record = { room, options, affiliations: affiliations.slice(0, 1) };
-      if (name !== 'empty') rooms.push({ record, first: await append(room, room), last: await append(room, room) });
     }
-    const found = await perform({ op: 'conversation.rooms', account: juliet, also: ['named@rooms.example', 'none'] });
-    expect(found.toSorted((one, other) => one.first - other.first)).toEqual([rooms[0], rooms[2]]);
+    const also = ['named@rooms.example'];
+    const page = await perform({ op: 'conversation.page', account: juliet, terms: 't', also, after: '', limit: 9 });
+    expect(page?.due.toSorted()).toEqual(['hers@rooms.example', ...also]);
   });
 }

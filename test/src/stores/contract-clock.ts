@@ -1,7 +1,8 @@
 /** The contract of the package's stores when the clock is wrong for a while: each archived message has the time at
  *  which it was accepted, and its number follows those before it (XEP-0313 §3). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { draw } from '../../../properties/support/fast-check.ts';
 import { create, juliet, romeo } from './fixtures.ts';
 import type { Perform } from './fixtures.ts';
 
@@ -23,7 +24,7 @@ export function clockContract(perform: Perform): void {
     fc.array(queries, { minLength: 8 }),
     times,
   );
-  test.each(fc.sample(cases, { seed: 313, numRuns: 6 }).map((each, index) => [index + 1, ...each] as const))(
+  test.each(draw(cases, { seed: 313, numRuns: 6 }).map((each, index) => [index + 1, ...each] as const))(
     'clock: a wrong clock changes no other message, history %i',
     async (_number, wrongBy, asked, before) => {
       await create(perform);

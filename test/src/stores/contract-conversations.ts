@@ -3,8 +3,7 @@
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ConversationPage, ConversationRow } from '../../../src/core/store/conversation-operations.ts';
-import type { AffiliationRecord } from '../../../src/core/store/store.ts';
-import type { NodeStore } from '../../../src/cluster/network/store.ts';
+import type { AffiliationRecord, Store } from '../../../src/core/store/store.ts';
 import { missedDocument } from '../../../src/core/store/conversation-operations.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { create, jid, juliet as account, romeo, verona as room } from './fixtures.ts';
@@ -19,7 +18,7 @@ const roomWith = (affiliations: readonly AffiliationRecord[]) => ({
   listing: { room, creator: romeo, name: '', isPublic: false },
 });
 
-export function conversationContract(perform: NodeStore['perform']): void {
+export function conversationContract(perform: Store['perform']): void {
   const append = (owner: BareJid, peer: string, at = 1) =>
     perform({ op: 'archive.append', entries: [{ owner, peer, at, xml: '<message/>' }] });
   const page = (more = {}) =>
@@ -163,8 +162,13 @@ export function conversationContract(perform: NodeStore['perform']): void {
     expect([await keep(), await keep()]).toEqual(['stored', 'full']);
     const { messages } = await perform({ op: 'offline.read', account, maxBytes: 999 });
     const [first = 0, , third = 0] = messages.map(({ sequence }) => sequence);
-    await perform({ op: 'offline.remove', account, upTo: third, ranges: [{ after: third - 1, upTo: third }] });
-    await perform({ op: 'offline.remove', account, upTo: first, aside: { had: ['bot'], at: 1, since: 0, limit: 9 } });
+    await perform({ op: 'offline.remove', account, ranges: [{ after: third - 1, upTo: third }] });
+    await perform({
+      op: 'offline.remove',
+      account,
+      ranges: [{ after: 0, upTo: first }],
+      aside: { had: ['bot'], at: 1, since: 0, limit: 9 },
+    });
     expect(await perform({ op: 'account.read', account })).toMatchObject({ offline: 2, exempt: 1 });
     expect(await keep()).toBe('full');
   });
@@ -178,7 +182,7 @@ export function conversationContract(perform: NodeStore['perform']): void {
     const aside = { had: ['page'], at: 1, since: 0, limit: 2 };
     for (const xml of ['a', 'b', 'c']) await store(xml);
     for (const xml of ['1', '2', '3']) await store(xml, { room });
-    await perform({ op: 'offline.remove', account, upTo: Number.MAX_SAFE_INTEGER, aside });
+    await perform({ op: 'offline.remove', account, ranges: [{ after: 0, upTo: Number.MAX_SAFE_INTEGER }], aside });
     await store('4', { room, aside });
     expect(await stored()).toEqual(['b', 'c', '3', '4']);
   });

@@ -1,9 +1,10 @@
 /** What the package's stores do with the events that wait for a webhook. @module */
 import { expect, test } from 'vitest';
-import { eventsOf, type EventStore } from '../../../src/core/store/event-operations.ts';
+import { eventsOf } from '../../../src/core/store/event-operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { create, juliet, romeo, type Perform } from './fixtures.ts';
 
-export function eventContract(perform: Perform & EventStore['perform']): void {
+export function eventContract(perform: Perform & Store['perform']): void {
   const page = (maxLength = 1_000) => perform({ op: 'event.read', maxLength });
   const read = async () => eventsOf((await page()).rows);
   const append = (json: string, at = 1) => perform({ op: 'event.append', owner: romeo, at, json });

@@ -1,6 +1,6 @@
 /** The contract of a store: credentials that lack keys, their survey, and a write that depends on them. @module */
 import { expect, test } from 'vitest';
-import { credentialsFrom, keysIn, surveyKeys } from '../../../src/core/store/keys.ts';
+import { credentialsFrom, keysIn } from '../../../src/core/store/keys.ts';
 import { create, credentials, jid, juliet } from './fixtures.ts';
 import type { Perform } from './fixtures.ts';
 
@@ -34,7 +34,7 @@ export function keyContract(perform: Perform): void {
       await perform({ op: 'account.create', account: jid(name), credentials: credentialsFrom(own) });
       expect(keysIn(await perform({ op: 'credentials.read', account: jid(name) }))).toEqual(own);
     }
-    const groups = await surveyKeys({ surveysKeys: true, perform }, 'd.example');
+    const groups = await perform({ op: 'credentials.survey', domain: 'd.example' });
     expect(groups).toHaveLength(4);
     expect(groups).toEqual(
       expect.arrayContaining([
@@ -56,7 +56,7 @@ export function keyContract(perform: Perform): void {
     await perform({ op: 'credentials.write', account: a, credentials: own(2) });
     await perform({ op: 'credentials.write', account: b, credentials: own(2) });
     await perform({ op: 'account.remove', account: c });
-    expect(await surveyKeys({ surveysKeys: true, perform }, 'd.example')).toEqual([
+    expect(await perform({ op: 'credentials.survey', domain: 'd.example' })).toEqual([
       { accounts: 2, shapes: { 'SCRAM-SHA-1': { salt: 4, iterations: 2 } } },
     ]);
     const range = { domain: 'd.example', search: '', after: '', limit: 1 };

@@ -5,6 +5,8 @@ import { create, jid, juliet, listing, record, romeo, roomRecord, verona } from 
 import type { Aside } from '../../../src/core/store/store.ts';
 import type { Perform } from './fixtures.ts';
 
+const removal = (upTo: number) => ({ op: 'offline.remove', account: juliet, ranges: [{ after: 0, upTo }] }) as const;
+
 /** A roster is a set of records with a version. */
 export function rosterContract(perform: Perform): void {
   test('roster: a record is kept as it was written, and a second one replaces it', async () => {
@@ -71,7 +73,7 @@ export function offlineContract(perform: Perform): void {
     expect(await append('1', 0)).toBe('full');
     expect([await append('1', 2), await append('2', 2), await append('3', 2)]).toEqual(['stored', 'stored', 'full']);
     const { messages: [first] } = await perform({ op: 'offline.read', account: juliet, maxBytes: Infinity });
-    await perform({ op: 'offline.remove', account: juliet, upTo: first?.sequence ?? 0 });
+    await perform(removal(first?.sequence ?? 0));
     expect([await append('4', 2), await append('5', 2)]).toEqual(['stored', 'full']);
     expect(await waiting()).toEqual(['2', '4']);
   });
@@ -79,7 +81,7 @@ export function offlineContract(perform: Perform): void {
   test('offline: an account that does not exist is told from a full one', async () => {
     expect(await append('1', 0)).toBe('no-account');
     expect(await append('1')).toBe('no-account');
-    expect(await perform({ op: 'offline.remove', account: juliet, upTo: 9 })).toBeNull();
+    expect(await perform(removal(9))).toBeNull();
   });
 
   test('offline: a message that came after the reading outlives the removal of what was read', async () => {
@@ -90,7 +92,7 @@ export function offlineContract(perform: Perform): void {
     const last = (await perform({ op: 'offline.read', account: juliet, maxBytes: Infinity })).messages.at(-1);
     await append('3');
     for (let times = 0; times < 2; times++) {
-      expect(await perform({ op: 'offline.remove', account: juliet, upTo: last?.sequence ?? 0 })).toBeNull();
+      expect(await perform(removal(last?.sequence ?? 0))).toBeNull();
     }
     await append('4');
     expect(await waiting()).toEqual(['3', '4']);
@@ -110,7 +112,7 @@ export function offlineContract(perform: Perform): void {
     expect(await page(3)).toEqual([['1', '22'], true]);
     expect(await page(0)).toEqual([['1'], true]);
     const { messages } = await perform({ op: 'offline.read', account: juliet, maxBytes: 9 });
-    await perform({ op: 'offline.remove', account: juliet, upTo: messages.at(-1)?.sequence ?? 0 });
+    await perform(removal(messages.at(-1)?.sequence ?? 0));
     expect(await page(0)).toEqual([['4444'], false]);
   });
 
@@ -118,9 +120,9 @@ export function offlineContract(perform: Perform): void {
     await create(perform);
     await append('1');
     const { messages: [first] } = await perform({ op: 'offline.read', account: juliet, maxBytes: Infinity });
-    await perform({ op: 'offline.remove', account: juliet, upTo: first?.sequence ?? 0 });
+    await perform(removal(first?.sequence ?? 0));
     await append('2');
-    await perform({ op: 'offline.remove', account: juliet, upTo: first?.sequence ?? 0 });
+    await perform(removal(first?.sequence ?? 0));
     expect(await waiting()).toEqual(['2']);
   });
 }
@@ -129,7 +131,7 @@ export function offlineContract(perform: Perform): void {
 export function asideContract(perform: Perform): void {
   const aside = (had: string, at: number, rest: Partial<Aside> = {}): Aside => ({ had: [had], at, since: 0, limit: 9, ...rest });
   const append = (xml: string, by?: Aside) => perform({ op: 'offline.append', account: juliet, at: 1, xml, limit: 2, ...(by && { aside: by }) });
-  const remove = (upTo: number, by?: Aside) => perform({ op: 'offline.remove', account: juliet, upTo, ...(by && { aside: by }) });
+  const remove = (upTo: number, by?: Aside) => perform({ ...removal(upTo), ...(by && { aside: by }) });
   const read = async (after?: number) => (await perform({ op: 'offline.read', account: juliet, maxBytes: Infinity, ...(after !== undefined && { after }) })).messages;
   const counts = async () => {
     const { offline, aside: beside } = await perform({ op: 'account.read', account: juliet });
@@ -142,7 +144,7 @@ export function asideContract(perform: Perform): void {
     const sequences = (await read(0)).map(({ sequence }) => sequence);
     const only = (...places: number[]) => {
       const ranges = sequences.flatMap((upTo, at) => (places.includes(at + 1) ? { after: upTo - 1, upTo } : []));
-      return { op: 'offline.remove', account: juliet, upTo: ranges.at(-1)?.upTo ?? 0, ranges } as const;
+      return { op: 'offline.remove', account: juliet, ranges } as const;
     };
     const left = async () => (await read(0)).map((each) => each.xml + (each.aside?.had.join('') ?? ''));
     await perform({ ...only(1, 4), aside: aside('b', Date.UTC(9999, 11, 31)) });

@@ -1,11 +1,12 @@
 /** What the package's stores do with the notes from which a server recovers. @module */
 import { expect, test } from 'vitest';
 import { shardOf } from '../../../src/core/store/shards.ts';
-import type { Note, NoteStore } from '../../../src/core/store/shards.ts';
+import type { Note } from '../../../src/core/store/shards.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { reshardNotes } from '../../../src/stores/reshard.ts';
 import { jid, juliet, romeo } from './fixtures.ts';
 
-export function noteContract(perform: NoteStore['perform']): void {
+export function noteContract(perform: Store['perform']): void {
   const listed = async (shard: number): Promise<string[]> =>
     (await perform({ op: 'note.list', shard })).map(({ owner, key, text }) => `${owner} ${key} ${text}`).sort();
   const write = (shard: number, note: Note): Promise<null> => perform({ op: 'note.write', shard, ...note });
@@ -21,7 +22,7 @@ export function noteContract(perform: NoteStore['perform']): void {
   });
 
   test('notes: each goes to the shard of its owner when the number of workers changes', async () => {
-    const store = { keepsRecoveryNotes: true, perform } as const;
+    const store = { perform, close: async () => {} };
     const owners = [juliet, romeo, jid('nurse@capulet.lit'), jid('tybalt@capulet.lit')];
     for (const owner of owners) await write(0, { owner, key: 'a', text: '{}' });
     await reshardNotes(store, 5);

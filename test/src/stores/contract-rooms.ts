@@ -1,13 +1,13 @@
 /** How the package's stores count rooms, list a part of them, and find those of a user. @module */
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { NodeStore } from '../../../src/cluster/network/store.ts';
+import { draw } from '../../../properties/support/fast-check.ts';
+import type { RoomListing, RoomRecord, Store } from '../../../src/core/store/store.ts';
 import { hasText, mostCountedBefore } from '../../../src/core/store/room-operations.ts';
-import type { RoomListing, RoomRecord } from '../../../src/core/store/store.ts';
 import { create, jid, juliet, listing, romeo, roomRecord, verona } from './fixtures.ts';
 
-type Perform = NodeStore['perform'];
+type Perform = Store['perform'];
 export type KeptRoom = Readonly<{ record: RoomRecord; listing: RoomListing }>;
 
 const domain = 'rooms.example';
@@ -81,7 +81,7 @@ export async function expectIndexed(perform: Perform, all: readonly KeptRoom[]):
 export function roomIndexContract(perform: Perform): void {
   test('rooms: counts, pages, tombstones and the rooms of a user follow every write and removal', async () => {
     const kept = new Map<string, KeptRoom>();
-    for (const [step, each] of fc.sample(anyRoom, { seed: 81, numRuns: 60 }).entries()) {
+    for (const [step, each] of draw(anyRoom, { seed: 81, numRuns: 60 }).entries()) {
       const { room } = each.record;
       if (step % 5 === 4) kept.delete(room);
       else kept.set(room, each);

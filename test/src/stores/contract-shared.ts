@@ -1,6 +1,6 @@
 /** What the package's stores do with the events that the subscribers of a room share (DESIGN D25). @module */
 import { expect, test } from 'vitest';
-import type { NodeStore } from '../../../src/cluster/network/store.ts';
+import type { Aside, Store } from '../../../src/core/store/store.ts';
 import { create, jid, juliet, romeo, verona as room } from './fixtures.ts';
 
 const aside = { had: ['page'], at: 1, since: 0, limit: 9 };
@@ -9,7 +9,7 @@ const listing = { room, creator: romeo, name: '', isPublic: false };
 const record = { room, creator: romeo, options: {}, affiliations: [] };
 
 /** The requests of these tests, on a store. */
-export function sharingOn(perform: NodeStore['perform']) {
+export function sharingOn(perform: Store['perform']) {
   const xmlOf = (text: string, to = '') => `<m to="${to}"><i to="${to}">${text}</i></m>`;
   const share = (name: string, more = {}) =>
     perform({ op: 'offline.share', room, name, xml: xmlOf(name), accounts: [juliet, romeo], at: 5, limit: 9, ...more });
@@ -22,11 +22,12 @@ export function sharingOn(perform: NodeStore['perform']) {
     open: () => Promise.all([create(perform), create(perform, romeo), perform({ op: 'room.write', record, listing })]),
     stored: async (account = juliet) => (await read(account)).map(({ xml }) => xml.replace(/<[^>]*>/g, '')),
     texts: async () => (await perform({ op: 'text.find', room, part: '' })).map(({ name }) => name),
-    remove: (account = juliet, more = {}) => perform({ op: 'offline.remove', account, upTo: all, ...more }),
+    remove: (account = juliet, { upTo = all, ...more }: { upTo?: number; aside?: Aside } = {}) =>
+      perform({ op: 'offline.remove', account, ranges: [{ after: 0, upTo }], ...more }),
   };
 }
 
-export function sharedContract(perform: NodeStore['perform']): void {
+export function sharedContract(perform: Store['perform']): void {
   const { xmlOf, share, read, open, stored, texts, remove } = sharingOn(perform);
   const count = (account = juliet) => perform({ op: 'account.read', account });
   const append = (xml: string, limit = 9) => perform({ op: 'offline.append', account: juliet, at: 1, xml, limit });

@@ -1,7 +1,7 @@
 /** What every store must do: the suite that memory.test.ts, sqlite.long.test.ts and plans/postgres.long.test.ts run.
  *  Not here: random histories (model.long.test.ts), durability (kill.long.test.ts). @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { accountContract, documentContract, textContract } from './contract-accounts.ts';
 import { archiveContract, retentionContract, waitingContract } from './contract-archive.ts';
 import { asideRunsContract } from './contract-aside.ts';
@@ -21,9 +21,9 @@ import type { Perform } from './fixtures.ts';
 
 /** A store under test. */
 export interface OpenStore {
-  readonly store: FullStore;
+  readonly store: Store;
   /** Closes the store and opens it again, where it keeps anything. */
-  readonly reopen?: () => Promise<FullStore>;
+  readonly reopen?: () => Promise<Store>;
   readonly dispose: () => Promise<void>;
 }
 

@@ -1,7 +1,7 @@
 /** Which requests share a store's next transaction. @module */
 import { expect, test } from 'vitest';
 import { Random } from '../../../properties/random/world/random.ts';
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../src/core/store/store.ts';
 import {
   activityOf,
   batchLimits,
@@ -13,14 +13,14 @@ import {
 import { jid } from './fixtures.ts';
 
 const entry = (owner: string, peer: string) => ({ owner: jid(`${owner}@d`), peer: `${peer}@d`, at: 1, xml: '' });
-const chat = (from: string, to: string): AnyRequest => ({
+const chat = (from: string, to: string): StoreRequest => ({
   op: 'archive.append',
   entries: [entry(from, to), entry(to, from)],
 });
-const received = (from: string, to: string): AnyRequest => ({ op: 'archive.append', entries: [entry(to, from)] });
+const received = (from: string, to: string): StoreRequest => ({ op: 'archive.append', entries: [entry(to, from)] });
 
 /** A hundred users have 64 messages each waiting. */
-function flooded(message = chat): FairBatches<AnyRequest> {
+function flooded(message = chat): FairBatches<StoreRequest> {
   const batches = new FairBatches(ownersOf);
   for (let n = 0; n < 6_400; n++) batches.add(message(`loud${n >> 6}`, `reader${n >> 6}`));
   return batches;
@@ -41,11 +41,11 @@ test.each([
   expect(batch.length).toBeLessThanOrEqual(most);
 });
 
-const login = (name: string): AnyRequest => ({ op: 'credentials.read', account: jid(`${name}@d`) });
-const read = (name: string): AnyRequest => ({ op: 'account.read', account: jid(`${name}@d`) });
+const login = (name: string): StoreRequest => ({ op: 'credentials.read', account: jid(`${name}@d`) });
+const read = (name: string): StoreRequest => ({ op: 'account.read', account: jid(`${name}@d`) });
 
 /** Two thousand users log in at once. */
-function amidLogins(): FairBatches<AnyRequest> {
+function amidLogins(): FairBatches<StoreRequest> {
   const batches = new FairBatches(ownersOf, batchLimits, activityOf);
   for (let n = 0; n < 2_000; n++) batches.add(login(`user${n}`));
   batches.take();
@@ -68,7 +68,7 @@ test('fair batches: the list of rooms is read behind their changes, and waits fo
   const batches = amidLogins();
   const room = jid('garden@rooms.d');
   for (let n = 0; n < 300; n++) batches.add({ op: 'room.read', room });
-  const last: AnyRequest[] = [
+  const last: StoreRequest[] = [
     { op: 'room.remove', room },
     { op: 'room.list', domain: 'rooms.d' },
   ];
@@ -115,7 +115,7 @@ test('fair batches: more quiet accounts than fill a batch are all in it, up to a
 
 test("fair batches: nothing overtakes the removal of an account, which changes others' data", () => {
   const batches = flooded();
-  const last: AnyRequest[] = [{ op: 'account.remove', account: jid('gone@d') }, chat('quiet', 'friend')];
+  const last: StoreRequest[] = [{ op: 'account.remove', account: jid('gone@d') }, chat('quiet', 'friend')];
   for (const request of last) batches.add(request);
   expect(batches.take().slice(6_400)).toEqual(last);
 });
@@ -131,11 +131,11 @@ test('fair batches: an expiry pulls no flood in front of a quiet user', () => {
 test("fair batches: a large room's events fill a batch by their accounts, and keep their order with each", () => {
   const batches = new FairBatches(ownersOf, batchLimits, activityOf, weightOf);
   const [room, accounts] = ['team@rooms.d', Array.from({ length: 1_000 }, (_, n) => `member${n}@d`)];
-  const events = Array.from({ length: 20 }, () => ({ op: 'offline.share', room, accounts }) as unknown as AnyRequest);
-  const others = [chat('quiet', 'friend'), { op: 'room.read', room } as AnyRequest];
+  const events = Array.from({ length: 20 }, () => ({ op: 'offline.share', room, accounts }) as unknown as StoreRequest);
+  const others = [chat('quiet', 'friend'), { op: 'room.read', room } as StoreRequest];
   for (const request of [...events, ...others]) batches.add(request);
   expect(batches.take()).toEqual([...events.slice(0, 5), ...others]);
-  const erasure = { op: 'text.find', room } as unknown as AnyRequest;
+  const erasure = { op: 'text.find', room } as unknown as StoreRequest;
   for (const request of [erasure, read('member7')]) batches.add(request);
   expect(batches.take()).toEqual([...events.slice(5), erasure, read('member7')]);
 });

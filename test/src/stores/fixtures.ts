@@ -2,19 +2,14 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { NodeStore } from '../../../src/cluster/network/store.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { credentials, record } from '../../../properties/conformance/store/records.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
-import type { Store } from '../../../src/core/store/store.ts';
 
 export { credentials, listing, record, roomRecord } from '../../../properties/conformance/store/records.ts';
 
 /** How a test speaks to its store. */
-export type Perform = FullStore['perform'];
-
-/** A store that is also asked for the operations which no public type names. */
-export const withAllOperations = (store: Pick<Store, 'perform'>) => store as unknown as NodeStore;
+export type Perform = Store['perform'];
 
 /** A text as a bare JID. */
 export const jid = (text: string): BareJid => text as BareJid;

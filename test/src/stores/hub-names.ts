@@ -1,6 +1,6 @@
 /** Clients choose the names of rooms and recipients, so a store gets texts that a database would change. @module */
 import { expect } from 'vitest';
-import type { HubStore } from '../../../machines/index.ts';
+import type { HubStore } from '../../../src/hub/index.ts';
 
 export async function checkOddNames(store: Required<HubStore>): Promise<void> {
   const names = ['a', 'a\0b', 'a\0c', '\ud800', '\ud801', '\u0001"a"', '\u0001version'];

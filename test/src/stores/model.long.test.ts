@@ -1,33 +1,33 @@
-/** Random histories: each store replies what the model says, however the requests are grouped.
+/** Random histories: each store replies as the one in memory does, however the requests are grouped.
  *  @module */
 import { rmSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { checkStore } from '../../../properties/conformance/store/check.ts';
-import type { ArchivedMessage, ArchivingStore } from '../../../src/core/store/archive-operations.ts';
-import type { ItemPage, NodeStore } from '../../../src/core/store/node-operations.ts';
-import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
-import type { Store, StoreReply, StoreRequest } from '../../../src/core/store/store.ts';
+import type { ArchivedMessage } from '../../../src/core/store/archive-operations.ts';
+import { requireContract } from '../../../src/core/store/contract.ts';
+import type { ItemPage } from '../../../src/core/store/node-operations.ts';
+import type { Store, StoreOperation, StoreRequest } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
+import { isWrite } from '../../../src/stores/operations.ts';
 import { migrate } from '../../../src/stores/sqlite/schema.ts';
 import { batchRunner } from '../../../src/stores/sqlite/sqlite-batch.ts';
 import { sqliteOperations } from '../../../src/stores/sqlite/sqlite-operations.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
 import { temporaryDirectory } from './fixtures.ts';
 
+const operations = Object.keys(isWrite) as StoreOperation[];
+
 /** A store that runs each group at once, in this thread and in memory: many runs in little time. */
-function inThisThread(): FullStore {
+function inThisThread(): Store {
   const database = new DatabaseSync(':memory:');
   database.exec('PRAGMA foreign_keys = ON');
   migrate(database);
   const run = batchRunner(database, sqliteOperations(database));
   return {
-    keepsArchives: true,
-    keepsNodes: true,
-    offlineRanges: true,
     async perform(each) {
-      const [outcome] = run([each as unknown as AnyRequest]);
+      const [outcome] = run([each as unknown as StoreRequest]);
       if (outcome === undefined || !('reply' in outcome)) throw new Error('rejected', { cause: outcome });
       return outcome.reply as never;
     },
@@ -35,21 +35,18 @@ function inThisThread(): FullStore {
   };
 }
 
-const stores: readonly (readonly [string, number, () => Promise<FullStore>])[] = [
-  ['memory', 500, async () => memoryStore()],
-  ['sqlite statements', 200, async () => inThisThread()],
+const stores: readonly (readonly [string, number, () => Promise<Store>])[] = [
+  ['sqlite statements', 500, async () => inThisThread()],
   ['sqlite', 50, async () => {
     const directory = temporaryDirectory();
     const store = await sqliteStore({ directory });
-    return { keepsArchives: true, keepsNodes: true, perform: (each) => store.perform(each), close: () => store.close().finally(() => rmSync(directory, { recursive: true })) };
+    return { perform: (each) => store.perform(each), close: () => store.close().finally(() => rmSync(directory, { recursive: true })) };
   }],
 ];
 
 /** A store that keeps the names of what it was asked, and whether it has refused. */
-function seeing(store: FullStore, seen: Set<string>): FullStore {
+function seeing(store: Store, seen: Set<string>): Store {
   return {
-    keepsArchives: true,
-    keepsNodes: true,
     perform: (each) => store.perform(each).then((reply) => (seen.add(each.op), reply), (error: unknown) => {
       seen.add(`${each.op} refused`);
       throw error;
@@ -58,15 +55,12 @@ function seeing(store: FullStore, seen: Set<string>): FullStore {
   };
 }
 
-test.each(stores)('model: %s replies as its whole history says', async (_, runs, open) => {
+test.each(stores)('model: %s replies as the store in memory does', async (_, runs, open) => {
   const seen = new Set<string>();
   const { failure } = await checkStore(async () => seeing(await open(), seen), { runs, seed: 5222 });
   expect(failure).toBeUndefined();
-  for (const each of [
-    'document.write refused', 'offline.append refused', 'archive.append', 'archive.read', 'archive.replace', 'archive.expire',
-    'node.list', 'node.write', 'node.write refused', 'node.remove', 'item.write', 'item.write refused', 'item.read', 'item.last', 'item.remove',
-  ]) expect(seen).toContain(each);
-  expect(seen.size).toBeGreaterThan(30);
+  const refusals = ['document.write', 'offline.append', 'node.write', 'item.write'].map((op) => `${op} refused`);
+  expect([...operations, ...refusals].filter((each) => !seen.has(each))).toEqual([]);
 });
 
 /** A store in memory with a fault: what it does with a request in place of the right thing. */
@@ -75,18 +69,37 @@ const faulty = (fault: (request: StoreRequest, store: Store) => Promise<unknown>
   return { perform: (each) => (fault(each as StoreRequest, store) ?? store.perform(each)) as never, close: () => store.close() };
 };
 
-test('model: a store is asked for archives and nodes only when it says that it keeps them', async () => {
-  const seen = new Set<string>();
-  const { perform, close } = seeing(memoryStore(), seen);
-  expect(await checkStore(() => ({ perform, close: async () => {} }), { runs: 1, seed: 5222 })).toMatchObject({ runs: 1 });
-  await close();
-  expect([...seen].filter((op) => /^(archive|node|item)\./.test(op))).toEqual([]);
+test.each(stores)('%s answers the requests by which a start finds missing operations', async (_, __, open) => {
+  const store = await open();
+  await expect(requireContract({ ...store, contract: 1 }).finally(() => store.close())).resolves.toBeDefined();
+});
+
+describe.each(operations)('a store is found out', (op) => {
+  const faultOf = async (open: () => Store) => (await checkStore(open, { runs: 200, seed: 1 })).failure?.fault;
+
+  test(`that lacks ${op}`, async () => {
+    const lacking = (): Store => faulty((request) => (request.op === op ? Promise.reject(new Error(op)) : undefined));
+    expect(await faultOf(lacking)).toMatch(new RegExp(`^{"op":"${op}".* was answered by an error`));
+  });
+
+  test(`that ${isWrite[op] ? 'answers without writing' : 'overlooks its data'} in ${op}`, async () => {
+    const wrong = (): Store => {
+      const past: StoreRequest[] = [];
+      return faulty((request) => {
+        if (request.op !== op) return void past.push(request);
+        const copy = memoryStore();
+        if (isWrite[op]) for (const each of past) copy.perform(each).catch(() => {});
+        return copy.perform(request);
+      });
+    };
+    expect(await faultOf(wrong)).toBeDefined();
+  });
 });
 
 /** A store in memory whose archives have a fault: what becomes of what they answer. */
-function forgetting(change: (request: AnyRequest, reply: unknown) => unknown): ArchivingStore {
+function forgetting(change: (request: StoreRequest, reply: unknown) => unknown): Store {
   const store = memoryStore();
-  return { keepsArchives: true, perform: async (each) => change(each as unknown as AnyRequest, await store.perform(each)) as never, close: () => store.close() };
+  return { perform: async (each) => change(each as unknown as StoreRequest, await store.perform(each)) as never, close: () => store.close() };
 }
 
 interface Page {
@@ -96,11 +109,11 @@ interface Page {
 }
 
 /** One that changes each page. */
-const turning = (turn: (page: Page, request: Extract<AnyRequest, { op: 'archive.read' }>) => Page) => (): ArchivingStore =>
+const turning = (turn: (page: Page, request: Extract<StoreRequest, { op: 'archive.read' }>) => Page) => (): Store =>
   forgetting((request, reply) => (request.op === 'archive.read' && reply !== null ? turn(reply as Page, request) : reply));
 
 describe('an archive with a fault is found out, by few requests', () => {
-  test.each<[string, () => ArchivingStore]>([
+  test.each<[string, () => Store]>([
     ['has the newest first', turning((page) => ({ ...page, messages: page.messages.toReversed() }))],
     ['skips the message at the border of a page', turning((page, { after }) => (after === undefined ? page : { ...page, messages: page.messages.slice(1) }))],
     ['counts the page alone', turning((page) => (page.count === undefined ? page : { ...page, count: page.messages.length }))],
@@ -115,24 +128,24 @@ describe('an archive with a fault is found out, by few requests', () => {
   });
 });
 
-type Ask = (request: AnyRequest) => Promise<unknown>;
-type Publication = Extract<AnyRequest, { op: 'item.write' }>;
+type Ask = (request: StoreRequest) => Promise<unknown>;
+type Publication = Extract<StoreRequest, { op: 'item.write' }>;
 
 /** A store in memory whose nodes have a fault: what it does with a request in place of the right thing. Requests that it makes for that, it makes at once. */
-function mistaken(makeFault: () => (request: AnyRequest, ask: Ask) => Promise<unknown> | undefined) {
-  return (): NodeStore => {
+function mistaken(makeFault: () => (request: StoreRequest, ask: Ask) => Promise<unknown> | undefined) {
+  return (): Store => {
     const [store, fault] = [memoryStore(), makeFault()];
     const ask: Ask = (request) => store.perform(request as never);
-    return { keepsNodes: true, perform: (each) => (fault(each as unknown as AnyRequest, ask) ?? store.perform(each)) as never, close: () => store.close() };
+    return { perform: (each) => (fault(each as unknown as StoreRequest, ask) ?? store.perform(each)) as never, close: () => store.close() };
   };
 }
 
 /** One that changes each page of items. */
-const leafing = (turn: (page: ItemPage, request: Extract<AnyRequest, { op: 'item.read' }>) => ItemPage | null): (() => NodeStore) =>
+const leafing = (turn: (page: ItemPage, request: Extract<StoreRequest, { op: 'item.read' }>) => ItemPage | null): (() => Store) =>
   mistaken(() => (request, ask) => (request.op === 'item.read' ? ask(request).then((page) => page && turn(page as ItemPage, request)) : undefined));
 
 describe('a node with a fault is found out, by few requests', () => {
-  test.each<[string, () => NodeStore]>([
+  test.each<[string, () => Store]>([
     ['keeps the oldest item when there are too many', mistaken(() => (request, ask) => (request.op === 'item.write' ? ask({ ...request, most: Infinity }) : undefined))],
     ['keeps items that a new configuration has no room for', mistaken(() => (request, ask) => (request.op === 'node.write' ? ask({ ...request, most: Infinity }) : undefined))],
     ['leaves an item in its place when it is published anew', mistaken(() => {
@@ -164,7 +177,7 @@ describe('a node with a fault is found out, by few requests', () => {
       };
     })],
     ['keeps the nodes of a removed account', mistaken(() => {
-      const kept = new Map<string, Extract<AnyRequest, { op: 'node.write' }>>();
+      const kept = new Map<string, Extract<StoreRequest, { op: 'node.write' }>>();
       return (request, ask) => {
         if (request.op === 'node.write') kept.set(`${request.owner} ${request.node}`, request);
         if (request.op !== 'account.create') return undefined;
@@ -190,23 +203,6 @@ describe('a node with a fault is found out, by few requests', () => {
   });
 });
 
-test('model: a store that sets nothing aside, and says nothing of it, is right too', async () => {
-  const seen = new Set<string>();
-  const released = (): Store => {
-    const store = memoryStore();
-    return {
-      perform: async (each) => {
-        if ('aside' in each || 'after' in each) seen.add(each.op);
-        const reply = await store.perform(each);
-        return (each.op === 'account.read' ? { ...(reply as StoreReply<'account.read'>), aside: undefined } : reply) as typeof reply;
-      },
-      close: () => store.close(),
-    };
-  };
-  expect(await checkStore(released, { runs: 200, seed: 5222 })).toMatchObject({ failure: undefined });
-  expect([...seen]).toEqual([]);
-});
-
 describe('a store with a fault is found out, by few requests', () => {
   test.each<[string, string, () => Store]>([
     ['keeps no messages', 'offline.append', () => faulty((request) => (request.op === 'offline.append' ? Promise.resolve('stored') : undefined))],
@@ -222,22 +218,23 @@ describe('a store with a fault is found out, by few requests', () => {
         return store.perform(request).then(() => (versions.set(request.account, version), version));
       });
     }],
-    ['forgets what is to be set aside', '"aside":', () => faulty((request, store) => (request.op === 'offline.remove' ? store.perform({ op: request.op, account: request.account, upTo: request.upTo }) : undefined))],
+    ['forgets what is to be set aside', 'offline.', () => faulty((request, store) => (request.op === 'offline.remove' ? store.perform({ op: request.op, account: request.account, ranges: request.ranges }) : undefined))],
     ['lets what is set aside count', '"offline":', () => faulty((request, store) => (request.op === 'account.read'
       ? store.perform(request).then((reply) => ({ ...reply, offline: reply.offline + (reply.aside ?? 0) })) : undefined))],
     ['answers after it was closed', 'after it was closed', () => ({ perform: (each) => memoryStore().perform(each), close: async () => {} })],
   ])('that %s', async (_title, words, open) => {
     const { failure } = await checkStore(open, { runs: 500, seed: 1 });
-    expect(failure?.requests.flat().length).toBeLessThan(6);
+    expect(failure?.requests.flat().length).toBeLessThan(8);
     expect(failure?.fault).toContain(words);
   });
 });
 
-test('a store that claims ranges and ignores them is refuted', async () => {
-  const ignoring = (): FullStore => {
-    const store = memoryStore();
-    return { ...store, offlineRanges: true, perform: (each) => store.perform({ ...each, ranges: undefined }) };
-  };
-  const { failure } = await checkStore(ignoring, { runs: 20, seed: 1 });
+test('a store that removes more than the ranges is found out', async () => {
+  const ignoring = (): Store =>
+    faulty((request, store) => {
+      if (request.op !== 'offline.remove') return undefined;
+      return store.perform({ ...request, ranges: request.ranges.map(({ upTo }) => ({ after: 0, upTo })) });
+    });
+  const { failure } = await checkStore(ignoring, { runs: 200, seed: 1 });
   expect(failure?.requests.flat().some((request) => 'ranges' in request)).toBe(true);
 });

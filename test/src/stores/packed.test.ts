@@ -1,22 +1,22 @@
 /** What crosses to the store's thread or process arrives unchanged. @module */
 import { expect, test } from 'vitest';
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../src/core/store/store.ts';
 import { packOutcome, packRequest, unpackOutcome, unpackRequest } from '../../../src/stores/packed.ts';
 import type { Outcome } from '../../../src/stores/packed.ts';
 import { juliet, romeo, verona } from './fixtures.ts';
 
 const hers = { owner: juliet, peer: romeo, at: 1, xml: '<message/>' };
-const append = (more: object): AnyRequest => ({
+const append = (more: object): StoreRequest => ({
   op: 'archive.append',
   entries: [hers, { ...hers, owner: romeo, peer: juliet, ...more }],
 });
 
 const terms = { at: 1, xml: '', limit: 9, screened: true, aside: { had: ['bot', 'page'], at: 2, since: 0, limit: 9 } };
-const setAside = (more: object): AnyRequest => ({ op: 'offline.append', account: juliet, ...terms, ...more });
+const setAside = (more: object): StoreRequest => ({ op: 'offline.append', account: juliet, ...terms, ...more });
 const share = (...accounts: string[]) =>
-  ({ op: 'offline.share', room: verona, name: '7', accounts, ...terms, xml: '<event/>' }) as unknown as AnyRequest;
+  ({ op: 'offline.share', room: verona, name: '7', accounts, ...terms, xml: '<event/>' }) as unknown as StoreRequest;
 
-test.each<[string, AnyRequest, boolean]>([
+test.each<[string, StoreRequest, boolean]>([
   ['a message for both sides', append({}), true],
   ['a message with its event', append({ eventJson: '{}' }), true],
   ['an event on the first entry', { op: 'archive.append', entries: [{ ...hers, eventJson: '{}' }, hers] }, false],
@@ -39,7 +39,7 @@ test.each<[string, AnyRequest, boolean]>([
   expect([Array.isArray(packed), unpackRequest(packed)]).toEqual([isFlat, request]);
 });
 
-test.each<[string, AnyRequest, Outcome]>([
+test.each<[string, StoreRequest, Outcome]>([
   ['numbers', append({}), { reply: [{ id: 1 }, { id: 2 }] }],
   ['one that does not wait', append({}), { reply: [{ id: 1 }, { id: 0, waits: false }] }],
   ['no owner', append({}), { reply: [{ id: 1 }, 'no-owner'] }],

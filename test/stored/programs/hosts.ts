@@ -15,11 +15,9 @@ export const readRooms = ['entered', 'bookmarked', 'granted'];
 export const bound = (session: string) => ({ type: 'resource.bound', session, resource: session }) as const;
 export const available = (session: string) => ({ type: 'presence.available', session, priority: 0 }) as const;
 
-/** @param options what the release's guide has told a program to add */
-export async function startAccounts({ createAccounts }: Machines, store: AccountsStore<string>, options = {}) {
+export async function startAccounts({ createAccounts }: Machines, store: AccountsStore<string>) {
   const [effects, errors]: [(AccountsEffect<string> & { user: string })[], unknown[]] = [[], []];
   const accounts = createAccounts<string>({
-    ...options,
     store,
     clock: new SimulatedClock(),
     perform: (user, effect) => effects.push({ ...effect, user }),
@@ -38,7 +36,6 @@ export async function startStanzaHost({ createStanzaHost }: Machines, store: Acc
   const clock = new SimulatedClock();
   clock.set(now);
   const host = createStanzaHost({
-    edition: '0.8',
     domain: 'localhost',
     store,
     parse,

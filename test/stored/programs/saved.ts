@@ -2,7 +2,8 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import type { AccountsRecord, HubSnapshot } from '../../../machines/index.ts';
+import type { AccountsRecord } from '../../../machines/index.ts';
+import type { HubSnapshot } from '../../../src/hub/index.ts';
 import type { Cluster } from '../../src/stores/postgres/cluster.ts';
 
 /** A SQLite file in base64, and the output of `pg_dump`. */

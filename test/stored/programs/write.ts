@@ -1,6 +1,7 @@
 /** What the programs of a release do before they stop or crash. Not here: how that is saved (fill.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AccountsStore, HubStore, StoredStanza } from '../../../machines/index.ts';
+import type { AccountsStore, StoredStanza } from '../../../machines/index.ts';
+import type { HubStore } from '../../../src/hub/index.ts';
 import { SlowStore } from '../../../properties/models/decisions/accounts-store.ts';
 import type { createHubClient } from '../../../src/hub/client.ts';
 import type * as entryPoint from '../../../src/index.ts';
@@ -24,7 +25,7 @@ export async function stopHub(
   store: HubStore | undefined,
   roomLogs: boolean,
 ): Promise<Omit<SavedHub, 'database'>> {
-  const net = new Network({ store, persistent: () => true, roomLogs }, release);
+  const net = new Network({ store: roomLogs ? store : store && { ...store }, persistent: () => true }, release);
   const [juliet, romeo] = await net.connect('juliet', 'romeo');
   for (const user of ['juliet', 'romeo', 'nurse']) await net.hub.join(user, 'ball');
   await net.hub.setStatus('nurse', 'away');
@@ -50,7 +51,7 @@ export async function crashOnOwnStore(release: Release): Promise<NonNullable<Sav
 
 /** Leaves messages that wait, are set aside and are not acknowledged, and a room that is owed a goodbye. */
 export async function crashAccounts(release: Release, store: AccountsStore<string>): Promise<void> {
-  const { send } = await startAccounts(release, store, { edition: '0.7' });
+  const { send } = await startAccounts(release, store);
   send('romeo', ...accepted('waits 🌙', 'waits too'));
   send('mércutio', bound('script'), ...accepted('set aside'));
   send('juliet', ...phone, ...accepted('unacknowledged'));

@@ -17,6 +17,8 @@ const headerTo = (domain: string, from?: string): string =>
 export class Connection extends StreamClient {
   /** How long an element may take to come before it counts as missing. */
   patienceMs = 25_000;
+  /** For a client of Prosody or ejabberd, which write XML that is not well-formed when a stranger sends odd names. */
+  isLenient = false;
   readonly #domain: string;
   readonly #received: (Element | 'closed')[] = [];
   #parse = readStream((item) => this.#received.push(item));
@@ -39,7 +41,7 @@ export class Connection extends StreamClient {
 
   /** Opens the stream, or opens it anew, and waits for the features. */
   openStream(from?: string): Promise<Element> {
-    this.#parse = readStream((item) => this.#received.push(item));
+    this.#parse = readStream((item) => this.#received.push(item), this.isLenient);
     return this.ask(headerTo(this.#domain, from));
   }
 

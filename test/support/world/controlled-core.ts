@@ -13,7 +13,7 @@ export class ControlledCore extends InProcess implements Controls {
   #seen = 0;
 
   constructor() {
-    super({ store: memoryStore() });
+    super({ store: { ...memoryStore() } });
   }
 
   override feed(input: Input | AnyOrder): void {

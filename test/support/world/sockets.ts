@@ -30,7 +30,7 @@ export class Sockets implements World {
     this.#server = server;
   }
 
-  /** Scenarios are also played on a core alone, so `strangersMayAsk` has the core's default.
+  /** Scenarios are also played on a core alone, so `strangersMayAsk` is as in `worldConfig`.
    *  @param settings more of the configuration file */
   static async start(settings: object = {}): Promise<Sockets> {
     const file = { memory: true, openRegistration: true, strangersMayAsk: false, ...settings };

@@ -4,9 +4,10 @@ import { Element } from 'ltx';
 import { SaxesParser } from 'saxes';
 
 /** Makes a reader that hands on each first-level element, and `closed` at the closing tag. What is not
- *  well-formed throws. */
-export function readStream(hand: (item: Element | 'closed') => void): (text: string) => void {
+ *  well-formed throws, unless the reader `isLenient`. */
+export function readStream(hand: (item: Element | 'closed') => void, isLenient = false): (text: string) => void {
   const parser = new SaxesParser({ xmlns: true });
+  if (isLenient) parser.on('error', () => {});
   let open: Element | undefined;
   let depth = 0;
   parser.on('opentag', (tag) => {

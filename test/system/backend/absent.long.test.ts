@@ -120,8 +120,8 @@ test('conversations beyond the limit are counted, and logged once', async () => 
   expect(lines).toMatchObject([{ level: 'warn', facts: { account: juliet, limit: 1_000 } }]);
 });
 
-test.each([true, false])("a membership of 0.6.0 counts as its creator's doing (with rows: %s)", async (hasRows) => {
-  const store = hasRows ? memoryStore() : { ...memoryStore() };
+test("a membership without grantedBy counts as its creator's doing", async () => {
+  const store = memoryStore();
   const affiliations = [{ jid: jid(juliet), affiliation: 'member', exit: 'never-entered' }] as const;
   for (const name of ['romeo', 'shop']) {
     const room = { room: jid(`${name}@rooms.localhost`), creator: jid(`${name}@localhost`) };

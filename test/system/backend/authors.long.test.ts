@@ -1,6 +1,6 @@
 /** Only its author changes a message, in all that a backend reads. Not here: a backend's own edits
  *  (edits.long.test.ts). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ArchiveIds } from '../../../src/core/archive/ids.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
@@ -46,7 +46,7 @@ const step = fc.record({
 
 test('an edit changes the latest earlier message of its own author with that id, and no other', async () => {
   const seen = new Set<string>();
-  const property = fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 25 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 5, maxLength: 25 }), async (steps) => {
     const { archives, add, read, ids } = await archive();
     const model: { number: number; from: string; id: string; kind: string; original: number | undefined }[] = [];
     for (const { kind, from, id, target } of steps) {

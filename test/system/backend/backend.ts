@@ -1,6 +1,7 @@
 /** A server with a backend that uses it over HTTP, and the stanzas of its users. @module */
 import { expect } from 'vitest';
-import type { EmbeddedServerOptions, MessageEventData, ServerAdmin } from '../../../src/index.ts';
+import type { EmbeddedServerOptions, ServerAdmin } from '../../../src/index.ts';
+import type { MessageEventData } from '../../../src/core/application/chat-event.ts';
 import { withConsole, type Client } from '../../src/console/client.ts';
 import { drain, until } from '../../src/embedded/embedded.ts';
 import { checked } from '../../src/server/operations/live-server.ts';

@@ -1,6 +1,7 @@
 /** An account with more conversations than any limit. Not here: what that costs (../../bench/growth/axes.ts).
  *  @module */
 import { expect, test } from 'vitest';
+import { wrapStore } from '../../../src/core/store/wrap.ts';
 import { jid } from '../../src/stores/fixtures.ts';
 import { memoryStore, sqliteStore } from '../../../src/index.ts';
 import { joining, temporaryFolder, until } from '../../src/embedded/embedded.ts';
@@ -59,7 +60,7 @@ test('the next write of a large room has the change that the store has refused',
     const isRefused = 'removed' in request && JSON.stringify(request).includes('romeo');
     return isRefused ? Promise.reject(new Error('the disk is full')) : inner.perform(request);
   };
-  const store = { ...inner, perform, indexesRooms: true, indexesConversations: true };
+  const store = wrapStore(inner, (request) => perform(request));
   const { server } = await withBackend({ store });
   await server.rooms.create('hall');
   await server.rooms.setMembers('hall', Object.fromEntries(Array.from({ length: 40 }, (_, n) => [`u${n}`, 'member'])));

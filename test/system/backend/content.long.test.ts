@@ -1,6 +1,6 @@
 /** The content of messages, as a backend sends and reads it. Not here: who may change one (edits.long.test.ts).
  *  @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'ltx';
 import { expect, test } from 'vitest';
 import { contentOf, meaningOf } from '../../../src/core/messages/meaning.ts';
@@ -94,7 +94,7 @@ test('what a backend sends or corrects is what it reads: in histories, lists, we
   await server.rooms.create('hall');
   await server.rooms.setMembers('hall', { juliet: 'member' });
   const expected = new Map<string | undefined, unknown>();
-  const property = fc.asyncProperty(fc.constantFrom('juliet', hall), content, content, async (to, first, second) => {
+  const property = fc.property(fc.constantFrom('juliet', hall), content, content, async (to, first, second) => {
     const parties = { from: 'shop', to };
     const sent = await send({ ...parties, ...first });
     const corrected = await call('messages.correct', { ...parties, id: sent.id, ...second });

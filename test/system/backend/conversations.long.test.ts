@@ -1,5 +1,6 @@
 /** Conversations and histories, after what clients send. Not here: random archives (summary.long.test.ts). @module */
 import { expect, test } from 'vitest';
+import { wrapStore } from '../../../src/core/store/wrap.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { drain, joining, until } from '../../src/embedded/embedded.ts';
 import { jid } from '../../src/stores/fixtures.ts';
@@ -77,7 +78,7 @@ test('an existing archive is counted up to the limit and read once, and what exp
     if (request.op === 'archive.read') read += (reply as { messages: readonly unknown[] }).messages.length;
     return reply;
   };
-  const { lines, list, send } = await withBackend({ store: { ...inner, perform } });
+  const { lines, list, send } = await withBackend({ store: wrapStore(inner, (request) => perform(request)) });
   const start = Date.now() - 60_000;
   const entries = ['romeo', ...Array<string>(1_200).fill('shop')].map((name, n) => {
     const peer = `${name}@localhost`;

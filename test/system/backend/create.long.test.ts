@@ -1,6 +1,7 @@
 /** Creating conversations, and marking them as read. Not here: crashes, workers and nodes (processes.long.test.ts).
  *  @module */
 import { expect, test } from 'vitest';
+import { wrapStore } from '../../../src/core/store/wrap.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { writeRoom } from '../../../properties/random/world/contents.ts';
 import type { StoreRequest } from '../../../src/core/store/store.ts';
@@ -136,7 +137,7 @@ test('one write stores the room with its members, and a repetition makes up for 
     const isFirst = asked.op === 'room.write' && written.push(asked.record.affiliations.length) === 1;
     return isFirst ? Promise.reject(new Error('the disk is full')) : inner.perform(request);
   };
-  const { call } = await withBackend({ store: { ...inner, perform } });
+  const { call } = await withBackend({ store: wrapStore(inner, (request) => perform(request)) });
   await expect(call('conversations.create', order)).rejects.toThrow(/^500/);
   expect(await call('conversations.create', order)).toMatchObject({ room });
   expect(written).toEqual([2, 2]);

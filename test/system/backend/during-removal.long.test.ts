@@ -1,6 +1,7 @@
 /** What is granted to an account during its removal doesn't pass to the next account of the name. Not here: several
  *  homes (../../src/cluster/node/removal-fence.test.ts). @module */
 import { expect, test } from 'vitest';
+import { wrapStore } from '../../../src/core/store/wrap.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
@@ -12,15 +13,14 @@ import { formXml } from '../../../properties/models/stanzas.ts';
 const [account, room, service] = ['romeo@localhost', 'hall@rooms.localhost', 'pubsub.localhost'];
 
 async function started() {
-  const store = memoryStore();
-  const perform = store.perform.bind(store);
+  const inner = memoryStore();
   const hooks = new Map<string, () => Promise<unknown>>();
-  store.perform = (request) => {
+  const store = wrapStore(inner, (request, perform) => {
     const hook = hooks.get(request.op);
     hooks.delete(request.op);
     if (hook === undefined) return perform(request);
     return request.op.endsWith('.read') ? perform(request).finally(hook) : hook().then(() => perform(request));
-  };
+  });
   const { server, online } = await withBackend({ store, pubsub: { domain: service } });
   const { admin } = server;
   return {
@@ -30,7 +30,7 @@ async function started() {
     /** Does some work before the next request of a kind takes effect: before a write is made, or a read answered. */
     before: (op: string, work: () => Promise<unknown>) => hooks.set(op, work),
     members: async (of: string) => Object.keys((await server.rooms.describe(of))?.members ?? {}),
-    roster: async () => (await perform({ op: 'roster.read', account: 'juliet@localhost' as BareJid })).records,
+    roster: async () => (await inner.perform({ op: 'roster.read', account: 'juliet@localhost' as BareJid })).records,
   };
 }
 

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { expect, test, vi } from 'vitest';
+import { wrapStore } from '../../../src/core/store/wrap.ts';
 import { addOperations } from '../../../src/cli/syntax/admin.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { drain, joining, temporaryFolder, until } from '../../src/embedded/embedded.ts';
@@ -97,7 +98,7 @@ test.each([1, 2, 3, 4, 5, 6])(
       /^archive\.replace|^idempotency/.test(request.op) && (writes += 1) === failing
         ? Promise.reject(new Error('the store is cut off'))
         : inner.perform(request);
-    const { send, call } = await withBackend({ store: { ...inner, perform } });
+    const { send, call } = await withBackend({ store: wrapStore(inner, (request) => perform(request)) });
     const parties = { from: 'shop', to: 'juliet' };
     const { id } = await send({ ...parties, body: 'poison' });
     const { archiveId } = await call('messages.correct', { ...parties, id, body: 'more poison' });

@@ -1,6 +1,7 @@
 /** A removal goes on after a stop, a failure of the store, and the death of a command. Not here: a crash of the server
  *  at each request (properties/models/authority/removal.ts). @module */
 import { expect, test } from 'vitest';
+import { wrapStore } from '../../../src/core/store/wrap.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { writeContact, writeRoom } from '../../../properties/random/world/contents.ts';
 import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
@@ -19,8 +20,8 @@ const rooms = numbers.map((n) => `r${n}@rooms.localhost` as BareJid);
 const contacts = numbers.map((n) => `c${n}@localhost` as BareJid);
 
 /** A store in which Romeo has many rooms and contacts.
- *  @param isPlain it has only the operations that every store has */
-async function filled(isPlain = false) {
+ *  @param memory it has only the operations that every store has */
+async function filled(memory = false) {
   const inner: Store = memoryStore();
   for (const each of [account, ...contacts]) await inner.perform({ op: 'account.create', account: each, credentials });
   for (const room of rooms) await inner.perform(writeRoom(room, juliet, [account]));
@@ -39,13 +40,12 @@ async function filled(isPlain = false) {
     (await Promise.all(requests.map((each) => inner.perform(each)))).filter((reply) =>
       JSON.stringify(reply).includes(word),
     ).length;
-  const store = { ...(!isPlain && inner), perform, close: async () => {} };
+  const store = wrapStore(inner, (request) => perform(request));
   const data = temporaryFolder();
-  const plain = { archive: { accounts: false, rooms: false }, pubsub: { enabled: false } } as const;
   return {
     inner,
     store,
-    start: () => embedded({ store, data, openRegistration: true, ...(isPlain && plain) }),
+    start: () => embedded({ store, openRegistration: true, ...(!memory && { data }) }),
     before: (op: string, work: () => unknown) => hooks.set(op, work),
     left: async () => ({
       exists: (await inner.perform({ op: 'account.read', account })).exists,
@@ -65,10 +65,10 @@ const nothing = { exists: false, rooms: 0, contacts: 0 };
 const fail = () => Promise.reject(new Error('the store is cut off'));
 
 test.each([
-  { isPlain: false, op: 'room.write', rest: { rooms: 70, contacts: 0 } },
-  { isPlain: true, op: 'roster.write', rest: { rooms: 120, contacts: 70 } },
-])('a stop waits for one batch, and the next server does the rest: %j', async ({ isPlain, op, rest }) => {
-  const { start, before, left } = await filled(isPlain);
+  { memory: false, op: 'room.write', rest: { rooms: 70, contacts: 0 } },
+  { memory: true, op: 'roster.write', rest: { rooms: 120, contacts: 70 } },
+])('a stop waits for one batch, and the next server does the rest: %j', async ({ memory, op, rest }) => {
+  const { start, before, left } = await filled(memory);
   const { server, online } = await start();
   const witness = await online('juliet');
   before(op, async () => {

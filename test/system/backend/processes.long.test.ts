@@ -1,6 +1,7 @@
 /** A backend's messages with a store that fails, with workers that are killed, and with nodes. @module */
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { wrapStore } from '../../../src/core/store/wrap.ts';
 import type { EmbeddedServerOptions } from '../../../src/index.ts';
 import { conversationName } from '../../../src/core/modules/rooms/creation.ts';
 import { performAt } from '../../../src/server/control/control.ts';
@@ -19,7 +20,7 @@ const writes = ['idempotency.claim', 'archive.append', 'idempotency.complete'];
 
 test.each(writes)('the next server sends nothing twice, if the last write of one was %s', async (lastWrite) => {
   for (const to of ['juliet', room]) {
-    const inner = { ...memoryStore(), close: () => Promise.resolve() };
+    const inner = memoryStore();
     let isCutOff = false;
     const perform: typeof inner.perform = async (request) => {
       const reply = isCutOff ? undefined : inner.perform(request);
@@ -27,7 +28,7 @@ test.each(writes)('the next server sends nothing twice, if the last write of one
       if (reply === undefined || isCutOff) throw new Error('the store is cut off');
       return reply;
     };
-    const first = await withBackend({ store: { ...inner, perform } });
+    const first = await withBackend({ store: wrapStore(inner, (request) => perform(request)) });
     await first.server.rooms.create(team);
     const order = { from: 'shop', to, body: 'shipped', idempotencyKey: 'k' };
     await expect(first.send(order)).rejects.toThrow(/^500/);

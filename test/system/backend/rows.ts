@@ -1,10 +1,11 @@
 /** Compares the lists from a store's rows with those that are worked out from all archives, amid random changes.
  *  @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
+import { draw } from '../../../properties/support/fast-check.ts';
 import { jid } from '../../src/stores/fixtures.ts';
-import { optInCapabilities } from '../../../src/core/store/capabilities.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
+import { wrapStore } from '../../../src/core/store/wrap.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { drain, joining } from '../../src/embedded/embedded.ts';
 import { publish, withBackend } from './backend.ts';
 
@@ -12,12 +13,16 @@ const rooms = ['small', 'large', 'open'].map((name) => `${name}@rooms.localhost`
 const peers = ['romeo@localhost', 'shop@localhost'];
 const crowd = Object.fromEntries(Array.from({ length: 40 }, (_, n) => [`user${n}`, 'member' as const]));
 
-export async function expectSameLists(inner: FullStore, seed: number): Promise<void> {
+export async function expectSameLists(inner: Store, seed: number): Promise<void> {
   let offersRows = true;
-  // The list without rows has no cache, so it shares nothing with the other.
-  const perform: typeof inner.perform = (request) =>
-    !offersRows && /^(conversation\.page|document\.)/.test(request.op) ? Promise.resolve(null) : inner.perform(request);
-  const store = { ...inner, ...optInCapabilities, perform, close: () => inner.close() };
+  // Without rows, a list is a first one that finds nothing saved, and saves nothing.
+  const store = wrapStore(inner, async (request, next) => {
+    if (offersRows) return next(request);
+    if (request.op === 'conversation.save') return true;
+    if (request.op === 'conversation.page') return next({ ...request, terms: 'others' });
+    if (request.op !== 'conversation.find') return next(request);
+    return (await next(request)).map((facts) => ({ ...facts, summary: null, position: null }));
+  });
   const { server, online } = await withBackend({ store });
   const [{ conversations, messages }, juliet] = [server.admin, await online('juliet')];
   const sent: { message: { from: string; to: string; id: string }; at: number }[] = [];
@@ -60,7 +65,7 @@ export async function expectSameLists(inner: FullStore, seed: number): Promise<v
   for (const room of rooms) await create(room).then(() => send('romeo', room));
   const lengths = new Set<number>();
   const number = fc.noBias(fc.nat(9_999));
-  for (const [step, [act, room, n]] of fc.sample(fc.tuple(number, number, number), { seed, numRuns: 200 }).entries()) {
+  for (const [step, [act, room, n]] of draw(fc.tuple(number, number, number), { seed, numRuns: 200 }).entries()) {
     await pick(acts, act)(pick(rooms, room), n);
     if (step % 3 === 0) continue;
     const expected = await pages(false);

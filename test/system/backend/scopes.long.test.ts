@@ -51,5 +51,5 @@ test('a token has only its scopes, and administrators can neither use the others
   await expect(tokenOf({ name: 'x', scopes: [] })).rejects.toThrow('A token needs a scope.');
   const { items } = await server.admin.tokens.list();
   expect(items.at(-1)).toMatchObject({ name: 'plain', scopes: ['admin'] });
-  expect(items).toContainEqual(expect.objectContaining({ scopes: [], moreScopes: ['conversations'] }));
+  expect(items).toContainEqual(expect.objectContaining({ scopes: ['conversations'] }));
 });

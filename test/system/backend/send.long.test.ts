@@ -1,5 +1,6 @@
 /** Sending over HTTP. Not here: crashes, workers and nodes (processes.long.test.ts). @module */
 import { expect, test } from 'vitest';
+import { wrapStore } from '../../../src/core/store/wrap.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { drain, joining, until } from '../../src/embedded/embedded.ts';
 import { withBackend } from './backend.ts';
@@ -56,7 +57,7 @@ test('a failure of the archive is not taken for a block, if the recipient has bl
   const inner = memoryStore();
   const perform: typeof inner.perform = (request) =>
     request.op === 'archive.append' ? Promise.reject(new Error('the disk is full')) : inner.perform(request);
-  const { send, online } = await withBackend({ store: { ...inner, perform } });
+  const { send, online } = await withBackend({ store: wrapStore(inner, (request) => perform(request)) });
   const client = await online('juliet');
   client.send('<iq type="set" id="b"><block xmlns="urn:xmpp:blocking"><item jid="romeo@localhost"/></block></iq>');
   await drain(client);
@@ -69,7 +70,9 @@ test('a message that the archive of a room has failed to take is sent again with
   let isFull = false;
   const perform: typeof inner.perform = (request) =>
     isFull && request.op === 'archive.append' ? Promise.reject(new Error('the disk is full')) : inner.perform(request);
-  const { server, send, bodies, online } = await withBackend({ store: { ...inner, perform } });
+  const { server, send, bodies, online } = await withBackend({
+    store: wrapStore(inner, (request) => perform(request)),
+  });
   await server.rooms.create(team);
   const client = await online('juliet');
   client.send(joining(team, 'J'));

@@ -1,5 +1,5 @@
 /** A summary equals what a client shows that has seen every entry in order, whenever earlier ones were made. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ArchiveIds } from '../../../src/core/archive/ids.ts';
 import { entriesOf } from '../../../src/server/conversations/entries.ts';
@@ -22,7 +22,7 @@ const step = fc.record({
 });
 
 test('a summary does not depend on when the conversation was listed before', async () => {
-  const property = fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 30 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), async (steps) => {
     const store = memoryStore();
     await create(store.perform);
     const shown: { id: number; from: string; isRetracted?: true; correction?: number }[] = [];

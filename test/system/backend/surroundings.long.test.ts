@@ -26,11 +26,10 @@ test('the archives of 0.3.0 are listed, and its accounts send with a key', async
   ]);
 });
 
-test("a token of an earlier release only administers, and that release doesn't recognize a backend's", async () => {
+test('a stored token without scopes only administers', async () => {
   const store = memoryStore();
   const { stranger } = await withBackend({ store });
-  const tokens = ServerList.of(store, 'localhost', issuerNodes.token, 10)!;
-  expect((await tokens.read()).map(({ xml }) => xml.includes(' digest='))).toEqual([false]);
+  const tokens = new ServerList(store, 'localhost', issuerNodes.token, 10);
   const digest = hash('sha256', 'waystate_old');
   await tokens.write({ id: digest.slice(0, 16), at: 0, xml: `<token digest="${digest}" name="old" by="program"/>` });
   const old = stranger.with({ authorization: 'Bearer waystate_old' });

@@ -12,7 +12,7 @@ import { isDeepStrictEqual } from 'node:util';
  *  start, `ws:` and `wss:` are WebSocket. */
 export interface Login {
   readonly service: string;
-  /** `localhost` unless given; the programs of `@xmpp/client` and slixmpp heed it. */
+  /** `localhost` unless given; the programs of `@xmpp/client`, slixmpp and Smack heed it. */
   readonly domain?: string;
   readonly username: string;
   readonly password: string;

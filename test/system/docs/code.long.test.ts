@@ -86,7 +86,7 @@ describe('docs: code', () => {
     ['sh', 'an option without --', 'npm start --memory', 'npm keeps --memory for itself; -- belongs before it'],
     ['sh', 'a command that waystate does not have', 'waystate account rename juliet@capulet.lit', 'waystate account has no command rename'],
     ['sh', 'an option that waystate does not have', 'npm start -- --port 5222', 'waystate serve has no option --port'],
-    ['sh', 'a file that there is not', 'cd waystate && npx node docs/tools/generate.js', 'there is no file docs/tools/generate.js'],
+    ['sh', 'a file that there is not', 'cd waystate && node docs/tools/generate.js', 'there is no file docs/tools/generate.js'],
     ['sh', 'a program that nobody knows', 'wget -q romeo', 'wget is not known here'],
   ])('%s: %s is found out', (language, _what, code, fault) => {
     expect(faultsOf[language]?.(code).join()).toContain(fault);

@@ -19,6 +19,7 @@ const others: Readonly<Record<string, string>> = {
   cd: 'goes into the checkout',
   git: 'fetches the checkout',
   certbot: 'gets a certificate',
+  systemctl: 'reloads the server after a renewal',
   install: 'makes a folder that belongs to the server',
   useradd: 'makes the user of the server',
   mkdir: 'makes a folder',
@@ -82,7 +83,7 @@ export function faultOf([program = '', ...words]: readonly string[]): string | u
     case 'npm': return faultOfNpm(words);
     case 'npx':
       if (words[0] === 'tsc') return faultOfFile(words.at(-1));
-      if (['node', 'vitest', 'waystate'].includes(words[0] ?? '')) return faultOf(words);
+      if (['vitest', 'waystate'].includes(words[0] ?? '')) return faultOf(words);
       return `npx ${words[0] ?? ''} is not known here`;
     case 'vitest':
       if (words[0] !== 'run') return `vitest ${words[0] ?? ''} is not known here`;
@@ -90,7 +91,7 @@ export function faultOf([program = '', ...words]: readonly string[]): string | u
     case 'python3': return /^-m (venv venv$|pip install )/.test(words.join(' ')) ? undefined : faultOfFile(words[0]);
     case 'java': return faultOfFile(words[0]);
     case 'runuser': return faultOf(words.slice(words.indexOf('--') + 1));
-    case 'node': case 'node_modules/.bin/node': return faultOfNode(words.filter((word) => !nodeFlags.includes(word)));
+    case 'node': return faultOfNode(words.filter((word) => !nodeFlags.includes(word)));
     case 'waystate': return faultOfWaystate(words);
     default: return program in others ? undefined : `${program} is not known here`;
   }

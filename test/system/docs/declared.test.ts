@@ -7,7 +7,6 @@ import { pathOf, regenerated } from '../../../docs/tools/declared.ts';
 test.each([
   ['config.md', '| `limits.maxStanzaBytes` | `262144` |'],
   ['config.md', '<!-- reloadable: generated from src/server/reload.ts -->\n\n`admins`, `groups`'],
-  ['compatibility.md', '| `awaitsLogin` | `createCore` | `true` |'],
   ['modules.md', '`sessions/binding.ts` | `modules/features/push/module.ts`'],
   ['operations.md', '| `accounts.add` |'],
   ['backend.md', '| `messages:edit` | `messages.correct`, `messages.retract` |'],

@@ -39,7 +39,6 @@ test('the article\'s case has what it is to show, and is short (DESIGN D1, D3, D
 test.each<[string, (step: TraceStep) => TraceStep, number, RegExp | undefined]>([
   ['another queue is found out', (step) => (step.queues === undefined ? step : { ...step, queues: [] }), 1, /^Step 3 .* differs in the queues:\n {2}recorded {2}nothing/],
   ['another beginning is found out', (step) => (step.begun === undefined ? step : { ...step, begun: [] }), 1, /^Step 1 .* differs in the new machines:\n {2}recorded {2}nothing/],
-  ['an older trace, which says neither, plays as it did', ({ begun: _, queues: __, ...step }) => step, 0, undefined],
 ])('%s', async (_what, change, code, complaint) => {
   const { header, steps } = decodeTrace(fresh.get('openfire-route-removed.jsonl') ?? '');
   const file = join(directory, 'changed.jsonl');

@@ -11,7 +11,7 @@ export interface Export {
   readonly name: string;
   /** Whether it is there when a program runs: a function, a class, a constant. */
   readonly isValue: boolean;
-  /** Its examples, those of its members included. */
+  /** Its examples, with those of its members and of the types without an export that it leads to. */
   readonly examples: readonly Example[];
 }
 
@@ -35,19 +35,37 @@ function read(): readonly Export[] {
   const program = ts.createProgram([...entryFiles.values(), join(root, 'src/ltx.d.ts')], options);
   const checker = program.getTypeChecker();
   const seen = new Set<ts.Symbol>();
+  const resolved = (each: ts.Symbol) => (each.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(each) : each);
+  const exportsOf = (file: string) => checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)!)!);
+  const reached = new Set([...entryFiles.values()].flatMap(exportsOf).map(resolved));
   return [...entryFiles].sort(([a], [b]) => b.length - a.length).flatMap(([from, file]) => {
-    const source = program.getSourceFile(file);
-    const entry = source && checker.getSymbolAtLocation(source);
-    if (entry === undefined) throw new Error(`${file} is no module`);
-    return checker.getExportsOfModule(entry).flatMap((each): Export[] => {
-      const symbol = each.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(each) : each;
+    return exportsOf(file).flatMap((each): Export[] => {
+      const symbol = resolved(each);
       if (seen.has(symbol)) return [];
       seen.add(symbol);
-      const members = symbol.flags & (ts.SymbolFlags.Class | ts.SymbolFlags.Interface) ? [...symbol.members?.values() ?? []] : [];
-      const examples = [examplesOf(symbol, each.name), ...members.map((member) => examplesOf(member, `${each.name}.${member.name}`))].flat();
+      const examples = allExamplesOf(symbol, each.name);
       return [{ from, name: each.name, isValue: (symbol.flags & ts.SymbolFlags.Value) !== 0, examples }];
     });
   });
+
+  function allExamplesOf(symbol: ts.Symbol, name: string): readonly Example[] {
+    const members = symbol.flags & (ts.SymbolFlags.Class | ts.SymbolFlags.Interface) ? [...symbol.members?.values() ?? []] : [];
+    return [
+      examplesOf(symbol, name),
+      ...members.map((member) => examplesOf(member, `${name}.${member.name}`)),
+      ...(symbol.declarations ?? []).flatMap(newTypesIn).map((type) => allExamplesOf(type, type.name)),
+    ].flat();
+  }
+
+  /** The project's types that a declaration names, and that no export or earlier declaration has. */
+  function newTypesIn(node: ts.Node): readonly ts.Symbol[] {
+    if (ts.isBlock(node) || node.getSourceFile().isDeclarationFile) return [];
+    const named = ts.isTypeReferenceNode(node) ? node.typeName : ts.isExpressionWithTypeArguments(node) && node.expression;
+    const type = named && checker.getSymbolAtLocation(named);
+    const isNew = type && !(resolved(type).flags & ts.SymbolFlags.Value) && !reached.has(resolved(type));
+    if (isNew) reached.add(resolved(type));
+    return [...(isNew ? [resolved(type)] : []), ...node.getChildren().flatMap(newTypesIn)];
+  }
 
   function examplesOf(symbol: ts.Symbol, of: string): readonly Example[] {
     return symbol.getJsDocTags(checker).filter(({ name }) => name === 'example').map(({ text }) => ({ of, text: ts.displayPartsToString(text) }));

@@ -28,9 +28,8 @@ export const installs: readonly Install[] = codeBlocks.flatMap(({ page, language
 export const installedBy = (path: string): string[] =>
   installs.flatMap(({ page, name }) => (page === path ? name : []));
 
-/** This checkout has two versions of these. The other compiler is for TypeDoc and ESLint, and the other fast-check is
- *  the package's own. */
-const aliases: Record<string, string> = { typescript: 'typescript-native', 'fast-check': 'fast-check-5' };
+/** This checkout has two compilers. The other is for TypeDoc and ESLint. */
+const aliases: Record<string, string> = { typescript: 'typescript-native' };
 
 /** The folder of `node_modules` with the version of a package that a reader gets. */
 export const folderOf = (name: string): string => aliases[name] ?? name;

@@ -91,7 +91,7 @@ describe('docs: links', () => {
     const guide = readFileSync(join(root, 'docs/reference/embedding.md'), 'utf8').split('## What runs where')[1]
       ?.split('\n## ')[0] ?? '';
     const rows = [...guide.matchAll(/^\| `waystate([\w/-]*)` \|/gm)].map(([, path]) => `.${path}`);
-    expect([...rows, './package.json'].sort()).toEqual(Object.keys(packageFile.exports).sort());
+    expect([...rows, './declarations/*', './package.json'].sort()).toEqual(Object.keys(packageFile.exports).sort());
   });
 
   test.each(pages)('$path: every npm script that it names is one', ({ text }) => {

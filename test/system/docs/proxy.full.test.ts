@@ -1,5 +1,5 @@
 /** The server of docs/guides/run.md, with two workers, behind nginx as docs/guides/proxy.md sets it up, and with the
- *  fail2ban filter. Only paths and ports are changed in the guides' text. @module */
+ *  fail2ban filter. Only paths and ports are changed in the guides' text, and a site's own rules are added. @module */
 import { execFile, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -11,6 +11,7 @@ import { parse as parseXml } from 'ltx';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { domainHeader } from '../../../src/runtime/listeners/http-door.ts';
 import { nameServer } from '../../src/server/check/name-server.ts';
 import { waystate } from '../../src/cli/command-line.ts';
 import { serve, site } from '../../src/cli/site.ts';
@@ -19,6 +20,7 @@ import { startClient } from '../clients/client.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { createAuthority } from '../peers/authority.ts';
 import { pages, root } from './pages.ts';
+import { siteRules } from './site-rules.ts';
 
 const programs = ['/usr/sbin/nginx', '/usr/bin/fail2ban-regex', '/usr/bin/curl'];
 const lacking = programs.filter((program) => !existsSync(program)).join(', ');
@@ -48,6 +50,7 @@ async function setUp() {
       .replace('/var/lib/waystate', data)
       .replaceAll('://example.org/', `://example.org:${proxy}/`)
       .replaceAll(':5280', `:${http}`)
+      .replace('location', `${siteRules} location`)
       .replace('listen 443', `listen 127.0.0.1:${proxy}`)
       .replace(/listen \[::\].*/, '');
   const settings = {
@@ -135,6 +138,10 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
     const form = 'username=romeo&password=nightingale&repeated=nightingale';
     expect(await curl('--data', form, landing)).toContain('Your account is ready');
 
+    // Waystate's pages name their domain, and nginx's own don't.
+    const asked = ['--no-fail', '-i', '-X', 'OPTIONS', `https://example.org:${proxy}/password/check`];
+    expect((await curl(...asked)).toLowerCase()).toContain(`${domainHeader}: example.org`);
+
     expect(await curl('-X', 'OPTIONS', '-w', '%{http_version}', bosh)).toBe('2');
 
     // Strophe.js over BOSH, with requests that are lost, doubled and late.
@@ -157,7 +164,7 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
     const [sent, received] = [join(folder, 'sent'), join(folder, 'received')];
     for (const base of [`https://example.org:${proxy}`, `http://127.0.0.1:${http}`]) {
       writeFileSync(sent, randomBytes(3_000_000));
-      const request = `<request xmlns="${NS.upload}" filename="a.bin" size="3000000"/>`;
+      const request = `<request xmlns="${NS.upload}" filename="a.jpg" size="3000000"/>`;
       const put = (await juliet.iq('type="get" to="upload.example.org"', request)).getChild('slot')?.getChild('put');
       const url = String(put?.attrs['url']);
       const authorization = `Authorization: ${put?.getChildText('header')}`;

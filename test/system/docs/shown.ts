@@ -27,7 +27,7 @@ function isDeclared({ parent, text }: ts.Identifier): boolean {
   const { name } = parent as { readonly name?: ts.Node };
   const isNamed = name !== undefined && ts.isIdentifier(name) && name.text === text;
   return isNamed && (ts.isVariableDeclaration(parent) || ts.isFunctionDeclaration(parent) || ts.isClassDeclaration(parent) || ts.isImportSpecifier(parent)
-    || ts.isImportClause(parent) || ts.isParameter(parent) || ts.isBindingElement(parent));
+    || ts.isImportClause(parent) || ts.isNamespaceImport(parent) || ts.isParameter(parent) || ts.isBindingElement(parent));
 }
 
 /** What an expression gave, and what the comment behind it says. */

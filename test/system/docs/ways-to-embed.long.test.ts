@@ -1,16 +1,14 @@
 /** Whoever copies a way to embed from its page gets each message once, also in a burst. @module */
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { NEWEST_EDITION } from '../../../machines/editions.ts';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { temporaryFolder } from '../../src/embedded/embedded.ts';
-import { codeBlocks, root } from './pages.ts';
+import { root } from './pages.ts';
 import { ways, type Chat } from './ways-to-embed.ts';
 
 type Way = keyof typeof ways;
 
 const textOf = (path: string): string => readFileSync(join(root, path), 'utf8');
-const edition = `edition: '${NEWEST_EDITION}'`;
 
 /** Node has a `createServer` too, which nobody awaits. */
 const calls = (code: string, way: string): boolean =>
@@ -65,24 +63,4 @@ test.each<[Way, string]>([
   const chat = await ways[way](printed(way, path));
   expect(await tenLogins(chat)).toEqual(rounds.flat());
   expect(await oneBurst(chat)).toEqual(burst);
-});
-
-describe('without the edition, the same plays show the faults of 0.6.0', () => {
-  test('a core gives ten orders 55 times', async () => {
-    const code = textOf('docs/examples/own-loop.ts').replace(edition, '').replace('Features, store)', 'Features)');
-    const read = await tenLogins(await ways.createCore(code));
-    expect(read.filter((body) => body.startsWith('order'))).toHaveLength(55);
-  });
-
-  test('an account disconnects its client at a burst', async () => {
-    expect(await oneBurst(await ways.initialAccount('initialAccount();'))).toContain('reportOverflow');
-  });
-});
-
-test('each block and example that calls a constructor names the newest edition', () => {
-  const blocks = codeBlocks.filter(({ language, page }) => /^[jt]s$/.test(language) && !/api-report/.test(page));
-  const examples = globSync('docs/examples/*.{js,ts}', { cwd: root }).map((page) => ({ page, code: textOf(page) }));
-  const calling = [...blocks, ...examples].filter(({ code }) => Object.keys(ways).some((way) => calls(code, way)));
-  expect(calling.length).toBeGreaterThan(15);
-  expect(calling.filter(({ code }) => !code.includes(edition)).map(({ page }) => page)).toEqual([]);
 });

@@ -6,6 +6,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { expect, onTestFinished } from 'vitest';
 import { createHubClient } from '../../../src/hub/client.ts';
+import { createHub } from '../../../src/hub/index.ts';
 import * as waystate from '../../../src/index.ts';
 import type { AccountEffect, AccountEvent, AccountState, AccountsEvent, AccountsOptions } from '../../../src/index.ts';
 import type { BareJid, ServerOptions, StanzaHostOptions } from '../../../src/index.ts';
@@ -78,7 +79,7 @@ function stepped(state: AccountState<string>, perform: Perform): Tell {
     }
     if (type === 'store') await store.append('juliet', [{ message: effect.message, had: effect.had }]);
     else {
-      const { ranges = [{ after: 0, upTo: effect.upTo }] } = effect;
+      const { ranges } = effect;
       await (type === 'delete' ? store.delete('juliet', ranges) : store.setAside('juliet', ranges, effect.resource));
     }
     return { type: 'store.done', request };
@@ -160,7 +161,7 @@ export const ways = {
   },
 
   async createHub(code) {
-    const hub = waystate.createHub<string>(await optionsIn(code, 'createHub'));
+    const hub = createHub<string>(await optionsIn(code, 'createHub'));
     onTestFinished(async () => void (await hub.stop()));
     return {
       // The program sends, since a client limits its own open requests.

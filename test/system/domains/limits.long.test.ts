@@ -20,7 +20,7 @@ it.each([1, 2])(
       [ann, 'chat'],
       [room, 'groupchat'],
     ] as const) {
-      const lines = [chat(to, 'before'), chat(to, 'long', '>'.repeat(140_000)), chat(to, 'after')];
+      const lines = [chat(to, 'before'), chat(to, 'long', `<![CDATA[${'<'.repeat(110_000)}]]>`), chat(to, 'after')];
       sender.send(lines.join('').replaceAll('"chat"', `"${type}"`));
       const read = await until(guest, '<body>after');
       expect(read.filter((each) => each.getChild('body')).map(({ attrs }) => attrs['id'])).toEqual(['before', 'after']);

@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { waystate } from '../../src/cli/command-line.ts';
+import { siteRules } from '../docs/site-rules.ts';
 import { nameServer } from '../../src/server/check/name-server.ts';
 import { freeNetwork, freePorts } from '../../support/free-port.ts';
 import { codeBlocks } from '../docs/pages.ts';
@@ -56,6 +57,8 @@ test.runIf(isTested).for([1, 2])('domains: behind nginx, with workers: %i', { ti
   const blocks = domains.map((domain) =>
     blockOf('proxy.md', 'proxy_pass')
       .replace('example.org', domain)
+      .replace(/location \^~ \/files\/ [^}]*\}/, (block) => block + block.replace('/', `/domains/${books}/`))
+      .replace('location', `${siteRules} location`)
       .replaceAll('/etc/waystate-tls', folder)
       .replaceAll(':5280', `:${server.port('http')}`)
       .replace('listen 443', `listen 127.0.0.1:${port}`)

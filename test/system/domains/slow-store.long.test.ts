@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import type { JsonObject } from '../../../src/config/config-source.ts';
-import { capabilitiesOf } from '../../../src/core/store/capabilities.ts';
+import { markBuiltIn } from '../../../src/core/store/contract.ts';
 import type { OpenedStore } from '../../../src/server/data/store.ts';
 import { startDomains } from '../../../src/server/processes/domains.ts';
 import { startServer } from '../../../src/server/start.ts';
@@ -28,7 +28,7 @@ class Disk {
       await this.#gate?.promise;
       return this.#store.perform(request);
     }) as OpenedStore['perform'];
-    return { ...this.#kept, ...capabilitiesOf(this.#kept), perform, domains: async () => [], close: async () => {} };
+    return markBuiltIn({ perform, domains: async () => [], close: async () => {} });
   }
 
   stall(): void {
@@ -120,6 +120,8 @@ it('waits for a sibling whose recovery takes longer than s2s.waitMs', { timeout 
       if (request.op === 'note.list') await sleep(1_500);
       return store.perform(request as never);
     }) as OpenedStore['perform'];
-  const { logIn } = await start((domain, store) => (domain === club ? { ...store, perform: slowly(store) } : store));
+  const { logIn } = await start((domain, store) =>
+    domain === club ? markBuiltIn({ ...store, perform: slowly(store) }) : store,
+  );
   expect(await (await logIn(ann)).send('<presence/>').hears('patient</body>', 0)).toContain(`${juliet}/here`);
 });

@@ -51,12 +51,8 @@ describe.skipIf(!libraries)(`the machines on the JVM${libraries ? '' : ' (skippe
   });
 
   test('the class passes the vectors in several threads, and passes on what it does not know', async () => {
-    const asMessage = (key: string, value: { type?: string } | null) => {
-      // The vectors leave `isReturned` out, for ports of 0.5.0.
-      if (value?.type === 'return') return { ...value, isReturned: true };
-      return key === 'message' ? { xml: value, acceptedAt: 1 } : value;
-    };
-    const lines = accountVectors(true).trim().split('\n');
+    const asMessage = (key: string, value: unknown) => (key === 'message' ? { xml: value, acceptedAt: 1 } : value);
+    const lines = accountVectors().trim().split('\n');
     const [{ settings }, ...traces] = lines.map((line) => JSON.parse(line, asMessage) as unknown) as [
       { settings: unknown },
       ...AccountTrace[],

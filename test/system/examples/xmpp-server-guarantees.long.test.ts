@@ -1,9 +1,10 @@
 /** The two guarantees hold on docs/examples/xmpp-server.ts, and refute it with a wrong host. Not here: stops, contacts
  *  and late callbacks, which it lacks (test/src/account-host/stanzas). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { delivery, farewell, first, second } from '../../../properties/guarantees.property.ts';
 import { check } from '../../../properties/guarantees/check.ts';
+import { runProperty } from '../../../properties/support/fast-check.ts';
 import { refuted } from '../../src/account-host/stanzas/faults.ts';
 import { onExample } from './xmpp-server/world.ts';
 
@@ -18,7 +19,10 @@ test.for([
 });
 
 test.for(refuted)('random histories refute an example that %s', async ([, guarantee, makeAccounts, fault]) => {
-  const options = { seed: 1, numRuns: 15, unbiased: true, endOnFailure: true };
-  const { errorInstance } = await fc.check({ first, second }[guarantee]({ start: onExample(makeAccounts) }), options);
+  const options = { seed: 1, numRuns: 15, plugins: [fc.unbiased()], endOnFailure: true };
+  const { errorInstance } = await runProperty(
+    { first, second }[guarantee]({ start: onExample(makeAccounts) }),
+    options,
+  );
   expect((errorInstance as Error | null)?.message).toMatch(fault);
 });

@@ -97,7 +97,13 @@ test.each([
 });
 
 test('a server whose bot reads old messages again under a new name is refuted', async () => {
-  const wrong = serverOf(withSettings({ storeRanges: false }));
+  let resource = '';
+  const noting = sending((event) => (event.type === 'resource.bound' && (resource = event.resource), event));
+  const wrong = serverOf(({ store, ...options }) => {
+    const load: typeof store.load = async (...range) =>
+      (await store.load(...range)).map((row) => (row.had?.includes(resource) ? row : { ...row, had: undefined }));
+    return noting({ ...options, store: { ...store, load } });
+  });
   const { failures } = await checkServer(wrong, { runs: 1, seed: 1, only: ['stored messages'] });
   expect(failures.map(({ failure }) => failure?.fault)).toEqual([
     'juliet@localhost/b logs in without presence, and gets message 1, which juliet@localhost/a has had',

@@ -29,7 +29,6 @@ const { values } = readCommandLine({
     'lease-ms': { type: 'integer', min: 1, default: 1_000, about: 'nodes.leaseMs; faults last about as long' },
     kinds: { type: 'list', value: 'KIND', choices: kinds, default: kinds, about: 'the faults' },
     settings: { type: 'string', value: 'JSON', about: 'further keys for the configuration of the nodes' },
-    before: { type: 'string', value: 'DIR', about: 'the first node runs this checkout, such as the last release' },
     network: { type: 'string', hidden: true, about: 'the network on whose hub this process runs' },
   },
 });

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { shardOf } from '../../../src/core/store/shards.ts';
 import { serveCommand } from '../../src/cli/server-process.ts';
 import { freeNetwork } from '../../support/free-port.ts';
@@ -46,8 +46,6 @@ export interface SiteOptions {
   readonly network?: Network | undefined;
   /** Further keys of each node's configuration. */
   readonly settings?: object | undefined;
-  /** Another checkout, which the first node runs. */
-  readonly before?: string | undefined;
 }
 
 export class Site {
@@ -69,7 +67,7 @@ export class Site {
   readonly #shards: number;
 
   constructor(options: SiteOptions) {
-    const { form = 'nodes', remote = false, siblings = false, leaseMs, shards, network, settings, before } = options;
+    const { form = 'nodes', remote = false, siblings = false, leaseMs, shards, network, settings } = options;
     const { directory } = this;
     const loopback = freeNetwork();
     const host = network?.host ?? `${loopback}.1`;
@@ -98,7 +96,7 @@ export class Site {
       const own = this.isCluster ? { store: this.database.url, nodes } : { workers };
       const sibling = { ...ownKeys, ...(this.isCluster && { store: this.database.siblingUrl }) };
       const domains = siblings && { domains: { [SIBLING_DOMAIN]: sibling } };
-      return this.#server(name, { ...own, ...domains, ...keys }, network?.on(name), index === 0 ? before : undefined);
+      return this.#server(name, { ...own, ...domains, ...keys }, network?.on(name));
     });
     this.peer = remote
       ? this.#server('peer', { domain: PEER_DOMAIN, host, ...linkTo(['localhost', SIBLING_DOMAIN], this.hosts[0]) })
@@ -106,7 +104,7 @@ export class Site {
   }
 
   /** @param prefix of its command, which puts it on a machine of the network */
-  #server(name: string, keys: object, prefix: readonly string[] = [], checkout?: string): Daemon {
+  #server(name: string, keys: object, prefix: readonly string[] = []): Daemon {
     const { directory } = this;
     const { c2sTls, http, s2s } = ports;
     const config = {
@@ -116,8 +114,7 @@ export class Site {
       ...keys,
     };
     writeFileSync(join(directory, `${name}.json`), JSON.stringify(config));
-    const program = checkout === undefined ? undefined : resolve(checkout, 'src/cli/main.ts');
-    const command = [...prefix, ...serveCommand(program), '--config', `${name}.json`];
+    const command = [...prefix, ...serveCommand(), '--config', `${name}.json`];
     return new Daemon({ name, directory, command, ready: '"msg":"serving"' });
   }
 

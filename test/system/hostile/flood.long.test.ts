@@ -139,8 +139,7 @@ function plainServer(): Promise<RunningServer> {
   const store = memoryStore();
   const pass = (): void => {};
   return startServer({
-    confirmsWrites: true,
-    core: createCore({ ...defaultConfig, edition: '0.8', domain: 'localhost' }, standardFeatures),
+    core: createCore({ ...defaultConfig, domain: 'localhost' }, standardFeatures),
     store, authenticator: saslAuthenticator({ store }), deriveCredentials,
     log: { debug: pass, info: pass, warn: pass, error: pass }, domain: 'localhost', listeners: [{ kind: 'c2s', host: '127.0.0.1', port: 0 }], limits: { closeTimeoutMs: 20 },
   });

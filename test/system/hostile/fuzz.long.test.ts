@@ -1,6 +1,6 @@
 /** Whatever bytes come, in whatever segments: the server goes on, and so do its users. Random bytes, and honest
  *  dialogues in which some bytes are wrong. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bind, bound, closingTag, header, open, plain, starttls } from './dialogue.ts';
@@ -63,7 +63,7 @@ async function leave(client: RawClient): Promise<void> {
 }
 
 it.concurrent.each<Way>(['TCP', 'direct TLS', 'WebSocket'])('fuzz: random bytes over %s disturb nobody', async (way) => {
-  await fc.assert(fc.asyncProperty(fc.array(word, { maxLength: 30 }), cuts, fc.boolean(), async (parts, at, isOpen) => {
+  await fc.assert(fc.property(fc.array(word, { maxLength: 30 }), cuts, fc.boolean(), async (parts, at, isOpen) => {
     const client = await siege.connect(way);
     if (isOpen) client.send(way === 'WebSocket' ? open : header());
     await recite(client, Buffer.concat(parts), at);
@@ -73,7 +73,7 @@ it.concurrent.each<Way>(['TCP', 'direct TLS', 'WebSocket'])('fuzz: random bytes 
 
 it.concurrent('fuzz: an honest dialogue with some bytes wrong disturbs nobody, and is answered with a stream', async () => {
   const steps = [header(), plain('mallory'), header(), bind('fuzz')].reduce<number[]>((ends, step) => [...ends, (ends.at(-1) ?? 0) + Buffer.byteLength(step)], []);
-  await fc.assert(fc.asyncProperty(fc.array(mutation, { minLength: 1, maxLength: 3 }), cuts, async (mutations, at) => {
+  await fc.assert(fc.property(fc.array(mutation, { minLength: 1, maxLength: 3 }), cuts, async (mutations, at) => {
     const client = await siege.connect();
     await recite(client, mutated(dialogue, mutations), [...steps, ...at]);
     await client.hears('<stream:stream');
@@ -83,7 +83,7 @@ it.concurrent('fuzz: an honest dialogue with some bytes wrong disturbs nobody, a
 });
 
 it.concurrent('fuzz: a user whose stanzas have some bytes wrong disturbs nobody, and is answered with a stream', async () => {
-  await fc.assert(fc.asyncProperty(fc.array(mutation, { minLength: 1, maxLength: 4 }), cuts, async (mutations, at) => {
+  await fc.assert(fc.property(fc.array(mutation, { minLength: 1, maxLength: 4 }), cuts, async (mutations, at) => {
     const client = await bound(await siege.connect(), 'mallory', 'blur');
     await recite(client, mutated(afterBinding, mutations), at);
     expectSense(client);

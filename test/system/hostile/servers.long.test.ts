@@ -142,7 +142,7 @@ describe.runIf(hasLoopbackRange)('servers: bytes (RFC 6120 §4.9.3, §13.12)', (
   });
 
   test.each([
-    { what: 'a stanza without end', text: `<message from="romeo@mantua.test" to="x"><body>${'x'.repeat(30_000)}`, fault: 'policy-violation' },
+    { what: 'a stanza without end', text: `<message from="romeo@mantua.test" to="x"><body>${'x'.repeat(240_000)}`, fault: 'policy-violation' },
     { what: 'no XML', text: '<message></presence>', fault: 'not-well-formed' },
     { what: 'a comment', text: '<!-- hello -->', fault: 'restricted-xml' },
     { what: 'a stanza of clients', text: '<message xmlns="jabber:client" from="romeo@mantua.test" to="juliet@verona.test"/>', fault: 'invalid-namespace' },

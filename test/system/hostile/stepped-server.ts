@@ -41,8 +41,8 @@ export async function steppedServer(limits: Partial<Limits>) {
   const pass = (): void => {};
   const log = { debug: pass, info: pass, warn: pass, error: pass };
   const shared = { authenticator: saslAuthenticator({ store }), log };
-  const core = createCore({ ...defaultConfig, edition: '0.8', domain: 'localhost' }, standardFeatures);
-  const driver = createDriver({ ...shared, core, store, deriveCredentials, confirmsWrites: true }, runtimeClock(clock));
+  const core = createCore({ ...defaultConfig, domain: 'localhost' }, standardFeatures);
+  const driver = createDriver({ ...shared, core, store, deriveCredentials }, runtimeClock(clock));
   const listeners = await startListeners({
     ...shared,
     driver,

@@ -129,7 +129,8 @@ describe.concurrent('xml: in pieces', () => {
     await trickle(plain('mallory'), '<success');
     await trickle(header(), '</stream:features>');
     await trickle(bind(way), '</iq>');
-    await trickle(`<message to='mallory@localhost/${way}' type='chat'><body>é€😀 &amp;c.</body></message>`, '<body>é€😀 &amp;c.</body>');
+    await trickle(`<message to='mallory@localhost/${way}' type='chat'><body>é€😀 &amp;c.</body></message>`,
+      '<body>é€😀 &#38;c.</body>');
     await trickle(closingTag, closingTag);
     await client.ended;
     expect(client.farewell()).toEqual({ errors: [], closed: true });

@@ -1,6 +1,6 @@
 /** Two members in this process, each with its ports and its data directory, whose leases, shards and frames a test
  *  decides about. @module */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
@@ -10,6 +10,7 @@ import type { RunningServer } from '../../../src/server/running-server.ts';
 import { startServer } from '../../../src/server/start.ts';
 import type { Cluster, Member } from '../../../src/cluster/node/cluster.ts';
 import { shardOf } from '../../../src/core/store/shards.ts';
+import { markBuiltIn } from '../../../src/core/store/contract.ts';
 import type { Store } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { own } from '../../../src/stores/sqlite/owner.ts';
@@ -58,6 +59,8 @@ export async function pair(
   const [log, members] = [new KeptLog(), new Map<string, Member>()];
   const start = async (name: string, shard: number, servesOperators: boolean): Promise<Seat> => {
     const config = configIn(settings);
+    // A store is served with only one secret.
+    writeFileSync(join(config.data, 'secret'), 'what both of them know'.padEnd(43, '.'), { mode: 0o600 });
     const cluster: Cluster = {
       shards: 2,
       secret: 'what both of them know',
@@ -76,7 +79,7 @@ export async function pair(
       log,
       cluster,
       servesOperators,
-      store: Promise.resolve({ perform, domains: async () => [], close: async () => disown() }),
+      store: Promise.resolve(markBuiltIn({ perform, domains: async () => [], close: async () => disown() })),
     });
     return { config, server, cluster, member: members.get(name) as Member };
   };

@@ -60,7 +60,7 @@ test('a doubled message from another home is found, and that outlives its home (
   const twice = (core: Core): Core => ({
     ...core,
     step: (input, at) => doubled(core.step(input, at)),
-    order: (order, at) => doubled(core.order?.(order, at)),
+    order: (order, at) => doubled(core.order(order, at)),
   });
   await meet((core, shard) => monitors.watch(twice(core), shard));
   expect(monitors.violations[0]?.sentence).toContain(`shard 1: message 1 of ${juliet}@localhost/balcony is read twice`);

@@ -12,7 +12,7 @@ const program = `
 import { createCore, defaultConfig, parseBare, standardFeatures, StreamReader } from 'waystate/core';
 import { stepRoute } from 'waystate/machines';
 
-const core = createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.8' }, standardFeatures);
+const core = createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures);
 const reader = new StreamReader({ maxStanzaBytes: 10_000, maxDepth: 30, maxAttributes: 40 });
 const stream = 's1';
 const effects = [];

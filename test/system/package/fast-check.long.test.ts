@@ -5,57 +5,51 @@ import { Project } from './installed.ts';
 
 const tsc = join(import.meta.dirname, '../../../node_modules/typescript-native/bin/tsc');
 
-/** How each version runs a function before each case. */
-const hooks: Record<string, Record<string, string>> = {
-  'fast-check': { ofProperty: '.beforeEach(reset)', inParameters: '' },
-  'fast-check-5': { ofProperty: '', inParameters: 'plugins: [fc.beforeEach(reset)]' },
-};
-
-const program = ({ ofProperty, inParameters }: Record<string, string> = {}) => `
+const program = `
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { assertProperty, clientHistories, playHistory } from 'waystate/guarantees';
 import { check, histories, theorems } from 'waystate/properties';
-import type { History, Theorem } from 'waystate/properties';
+import type { Theorem } from 'waystate/properties';
 
 let isReset = false;
 const reset = () => void (isReset = true);
 const cases = fc.record({ history: clientHistories().chain((each) => fc.constant(each)) });
-const nobodyWrites = fc.asyncProperty(cases, fc.scheduler(), async ({ history }, scheduler) => {
+const nobodyWrites = fc.property(cases, fc.scheduler(), async ({ history }, scheduler) => {
   assert(isReset, 'the hook has not run');
   isReset = false;
   fc.pre(history.rounds.length > 0);
   // @ts-expect-error A history that had lost its type would have this too.
   void history.absent;
   assert.deepEqual((await playHistory(history, { scheduler })).messages.map(({ id }) => id), []);
-})${ofProperty};
+});
 const failure = (parameters: { seed: number; path?: string; endOnFailure: true }) =>
-  assertProperty(nobodyWrites, { ...parameters, ${inParameters} }).then(String, ({ message }: Error) => message);
+  assertProperty(nobodyWrites, { ...parameters, plugins: [fc.beforeEach(reset)] })
+    .then(String, ({ message }: Error) => message);
 const story = await failure({ seed: 1, endOnFailure: true });
 const again = await failure({ seed: 1, path: /path: '(.*?)'/.exec(story)![1]!, endOnFailure: true });
 
-const holds = fc.asyncProperty(clientHistories('visits'), async (history) => void (await playHistory(history)));
+const holds = fc.property(clientHistories('visits'), async (history) => void (await playHistory(history)));
 await assertProperty(holds, { seed: 1, numRuns: 1 });
 
 let shrunk = Infinity;
-const isShort = fc.asyncProperty(clientHistories(), async ({ rounds }) => {
+const isShort = fc.property(clientHistories(), async ({ rounds }) => {
   if (rounds.flat().length > 1) assert.fail(String((shrunk = rounds.flat().length)));
 });
 await assert.rejects(assertProperty(isShort, { seed: 1 }), /Counterexample/);
 
 const given = fc.tuple(histories({ steps: 5 }), histories({ steps: 5 })).map((parts) => parts.flat());
 const fault = (_: unknown, { length }: { length: number }) => (length > 2 ? 'long' : undefined);
-const short: Theorem<fc.Arbitrary<History>> = { ...theorems[0]!, given, fault };
-const steps = check(short, { runs: 20, seed: 1 }).failure?.history.length;
+const short: Theorem = { ...theorems[0]!, given, fault };
+const steps = (await check(short, { runs: 20, seed: 1 })).failure?.history.length;
 console.log(JSON.stringify({ story, again, shrunk, steps }));
 `;
 
-describe.for(Object.keys(hooks))('with its own %s', (name) => {
+describe('with its own fast-check', () => {
   let project: Project;
   beforeAll(() => {
-    project = new Project(['@types/node'], { isHoisted: false });
-    project.alias(name, 'fast-check');
-    project.write('own.ts', program(hooks[name]));
+    project = new Project(['@types/node', 'fast-check'], { isHoisted: false });
+    project.write('own.ts', program);
   });
   afterAll(() => project.remove());
 

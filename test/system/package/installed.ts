@@ -104,7 +104,8 @@ function built(): string {
 }
 
 /** The entry points. */
-export const entryPoints = Object.keys(packageFile.exports).filter((name) => name !== './package.json').map((name) => `waystate${name.slice(1)}`);
+export const entryPoints = Object.entries(packageFile.exports)
+  .flatMap(([name, target]) => (typeof target === 'string' ? [] : `waystate${name.slice(1)}`));
 
 /** Where a program is that not everybody has; undefined where it is not. */
 export const programNamed = (name: string): string | undefined => (process.env['PATH'] ?? '').split(':').map((folder) => join(folder, name)).find(existsSync);

@@ -39,8 +39,3 @@ test('an extension that drops the messages to users without presence fails with 
   const [, trace = 'none'] = /see it: npx waystate inspect (\S+)/.exec(stderr) ?? [];
   expect([code, existsSync(join(project.folder, trace))]).toEqual([1, true]);
 });
-
-test('it loads without node:sqlite, so that an old Node is told which one is needed', async () => {
-  project.write('load.js', "import 'waystate/guarantees';");
-  expect(await project.run(process.execPath, '--no-experimental-sqlite', 'load.js')).toMatchObject({ code: 0 });
-});

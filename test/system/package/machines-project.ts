@@ -6,11 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { client, xml } from '@xmpp/client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Element } from 'ltx';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { checkServer, serverTheorems, serverTheoremsWith, webSocketServer } from '../../../properties/index.ts';
-import type { Act, Deed, TestedServer } from '../../../properties/index.ts';
+import type { Act, Deed } from '../../../properties/random/arbitrary/history.ts';
+import type { TestedServer } from '../../../properties/index.ts';
 import '../clients/programs/native-scram.ts';
 
 const root = join(import.meta.dirname, '../../..');

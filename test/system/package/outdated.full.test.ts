@@ -4,7 +4,7 @@ import { appendFileSync, cpSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { folders, root } from '../../../src/server/processes/built.ts';
-import { Project, programNamed } from './installed.ts';
+import { Project } from './installed.ts';
 
 test('try.mjs and the built command warn after an edit, and the command in the warning runs the edit', async () => {
   const checkout = new Project();
@@ -19,7 +19,6 @@ test('try.mjs and the built command warn after an edit, and the command in the w
     [process.execPath, 'try.mjs'],
     [process.execPath, 'serve.mjs'],
     [process.execPath, 'dist/src/cli/main.js', '--version'],
-    [programNamed('node20') ?? process.execPath, 'try.mjs'],
   ] as const;
   const expectEach = async (stderr: unknown): Promise<void> => {
     for (const [node, ...args] of runs) expect(await checkout.run(node, ...args)).toMatchObject({ code: 0, stderr });

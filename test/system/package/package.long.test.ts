@@ -1,7 +1,7 @@
 /** The package as others install it: every entry point loads, in plain JavaScript and in strict TypeScript, with no side effect;
- *  machines and core also without Node. Not here: in a browser (browser.long.test.ts), under older Nodes
- *  (node.full.test.ts), as npm installs it (install.long.test.ts). @module */
-import { readFileSync } from 'node:fs';
+ *  machines and core also without Node. Not here: in a browser (browser.long.test.ts), as npm installs it
+ *  (install.long.test.ts). @module */
+import { cpSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { publint } from 'publint';
@@ -26,7 +26,7 @@ describe('package', () => {
 
   test('nothing public has changed without its report', () => {
     const installed = join(project.folder, 'node_modules', 'waystate');
-    expect(isStale(installed), 'run: npx node docs/tools/api-report.ts, and tell of it in CHANGELOG.md').toBe(false);
+    expect(isStale(installed), 'run: node docs/tools/api-report.ts, and tell of it in CHANGELOG.md').toBe(false);
   });
 
   test('it exports the bundle, without a bundler', async () => {
@@ -67,6 +67,59 @@ describe('package', () => {
     // What a dependency declares is the dependency's own.
     const found = ts.getPreEmitDiagnostics(program).filter(({ file: where }) => where === undefined || where.fileName.startsWith(project.folder));
     expect(found.map(({ messageText, file: where }) => `${where?.fileName ?? ''}: ${ts.flattenDiagnosticMessageText(messageText, ' ')}`)).toEqual([]);
+  });
+
+  test.for(['typescript', 'typescript-native'])('%s writes declarations for types without an export', async (name) => {
+    project.write(
+      'library.ts',
+      `import { createServer, routeMachine, stepResource, initialResource } from 'waystate';
+      import { createHub } from 'waystate/hub';
+      import { checkStore } from 'waystate/properties';
+      const server = await createServer();
+      export const { rooms, accounts } = server;
+      export const room = await rooms.describe('hall');
+      export const machine = routeMachine.provide({});
+      export const { visits } = stepResource(initialResource(), { type: 'stream.ended' }).state;
+      export const { unsaved } = await createHub().stop();
+      export const failureOf = (verdict: Awaited<ReturnType<typeof checkStore>>) => verdict.failure;`,
+    );
+    const tsc = [join(import.meta.dirname, '../../../node_modules', name, 'bin/tsc'), '--strict', '--skipLibCheck'];
+    const compile = (words: string) => project.run(process.execPath, ...tsc, ...words.split(' '));
+    const options = '--module nodenext --types node';
+    expect(await compile(`${options} --declaration --outDir ${name} library.ts`)).toMatchObject({ code: 0, stdout: '' });
+    expect(readFileSync(join(project.folder, name, 'library.d.ts'), 'utf8')).toContain('waystate/declarations/');
+    project.write('user.ts', `import { room } from './${name}/library.js';\nexport const name: number = room;`);
+    expect((await compile(`${options} --noEmit user.ts`)).stdout).toContain("'RoomDescription | undefined' is not");
+  });
+
+  test('its declarations declare no ambient module and no global', () => {
+    const dist = join(project.folder, 'node_modules/waystate/dist');
+    const files = globSync('**/*.d.ts', { cwd: dist });
+    const changesOthers = (name: string): boolean => {
+      const file = ts.createSourceFile(name, readFileSync(join(dist, name), 'utf8'), ts.ScriptTarget.Latest);
+      const isAmbient = (statement: ts.Statement): boolean =>
+        ts.isNamespaceExportDeclaration(statement)
+        || (ts.isModuleDeclaration(statement)
+          && (ts.isStringLiteral(statement.name) || statement.name.text === 'global'));
+      return !ts.isExternalModule(file) || file.referencedFiles.length > 0 || file.statements.some(isAmbient);
+    };
+    expect(files).toContain(join('src', 'index.d.ts'));
+    expect(files.filter(changesOthers)).toEqual([]);
+  });
+
+  test('a project keeps all of @types/ltx, and the recipes compile there', async () => {
+    const root = join(import.meta.dirname, '../../..');
+    cpSync(join(root, 'docs/examples/host-features'), join(project.folder, 'recipes'), { recursive: true });
+    project.write(
+      'own.ts',
+      `import { clone } from 'ltx';
+      import { parse } from 'waystate';
+      export const id = clone(parse('<a/>')).getChildByAttr('id', '1')?.attr('id');`,
+    );
+    const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
+    const options = '--strict --noEmit --skipLibCheck --allowImportingTsExtensions --module nodenext --types node';
+    const said = await project.run(process.execPath, tsc, ...options.split(' '), 'own.ts', 'recipes/features.ts');
+    expect(said).toMatchObject({ code: 0, stdout: '' });
   });
 
   test('its declarations have the documentation', () => {

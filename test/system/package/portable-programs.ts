@@ -4,7 +4,7 @@
 export const anywhere = `
 import { stepPresence } from 'waystate/machines';
 import { createCore, defaultConfig, standardFeatures } from 'waystate/core';
-const core = createCore({ domain: 'localhost', ...defaultConfig, edition: '0.8' }, standardFeatures);
+const core = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures);
 const channel = { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] };
 core.step({ type: 'stream.opened', stream: 's1', channel }, 0);
 const header = { wellNamed: true, xmlns: 'jabber:client', to: 'localhost', version: '1.0' };
@@ -19,7 +19,7 @@ export const saidAnywhere = 'connected open send';
 export const hub = `
 import { createHubClient } from 'waystate/client';
 import { sqliteHubStore } from 'waystate/hub-sqlite';
-import { createHub } from 'waystate/machines';
+import { createHub } from 'waystate/hub';
 const hub = createHub({ store: sqliteHubStore(':memory:'), persistent: () => true });
 await hub.join('romeo', 'ball');
 await hub.send({ room: 'ball' }, 'stored');

@@ -2,7 +2,10 @@
  *  (RFC 6120 §13.7.2, SASL EXTERNAL). Its key is never written down. @module */
 import { webcrypto } from 'node:crypto';
 import * as asn1 from 'asn1js';
-import { AttributeTypeAndValue, BasicConstraints, Certificate, ExtKeyUsage, Extension, GeneralName, GeneralNames } from 'pkijs';
+import {
+  AttributeTypeAndValue, AuthorityKeyIdentifier, BasicConstraints, Certificate, ExtKeyUsage, Extension, GeneralName,
+  GeneralNames,
+} from 'pkijs';
 
 /** A certificate and its key, both as PEM. */
 export interface Credentials {
@@ -24,6 +27,8 @@ const algorithm = { name: 'ECDSA', namedCurve: 'P-256' };
 const dayMs = 24 * 60 * 60 * 1000;
 const dnsName = 2;
 const id = { commonName: '2.5.4.3', basicConstraints: '2.5.29.19', keyUsage: '2.5.29.15', extKeyUsage: '2.5.29.37', subjectAltName: '2.5.29.17' };
+/** Python refuses a chain without the identifiers of its keys (RFC 5280 §4.2.1.1, §4.2.1.2). */
+const keyId = { subject: '2.5.29.14', authority: '2.5.29.35' };
 /** A server is a client of the next one. */
 const serverAndClient = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 
@@ -31,12 +36,14 @@ const serverAndClient = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 export async function createAuthority(): Promise<Authority> {
   const name = 'Throw-away authority';
   const own = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const keyIdentifier = new asn1.OctetString({ valueHex: webcrypto.getRandomValues(new Uint8Array(20)) });
   const sign = (subject: string, key: webcrypto.CryptoKey, extensions: Extension[], days = 1, ageDays = 1) =>
     signed(name, own.privateKey, subject, key, extensions, days, ageDays);
   return {
     cert: await sign(name, own.publicKey, [
       extension(id.basicConstraints, true, new BasicConstraints({ cA: true }).toSchema()),
       extension(id.keyUsage, true, keyCertSign),
+      extension(keyId.subject, false, keyIdentifier),
     ]),
     async issue(domains, days, ageDays) {
       const { publicKey, privateKey } = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
@@ -45,6 +52,7 @@ export async function createAuthority(): Promise<Authority> {
         extension(id.basicConstraints, true, new BasicConstraints({ cA: false }).toSchema()),
         extension(id.keyUsage, true, digitalSignature),
         extension(id.extKeyUsage, false, new ExtKeyUsage({ keyPurposes: serverAndClient }).toSchema()),
+        extension(keyId.authority, false, new AuthorityKeyIdentifier({ keyIdentifier }).toSchema()),
         extension(id.subjectAltName, false, names.toSchema()),
       ], days, ageDays);
       return { cert, key: pem('PRIVATE KEY', await webcrypto.subtle.exportKey('pkcs8', privateKey)) };

@@ -33,7 +33,6 @@ const credentials = new RegExp(`${password}|<auth|<response|<password|<(enabled|
 let server: TestServer;
 beforeAll(async () => {
   server = await startTestServer({
-    edition: '0.8',
     config: { streamManagement: true },
     accounts: { a: password, b: password, c: password },
   });

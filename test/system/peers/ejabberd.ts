@@ -10,6 +10,7 @@ import type { Peer, PeerOptions, Program } from './peer.ts';
 const domain = 'ejabberd.test';
 const rooms = 'rooms.ejabberd.test';
 
+/** The size and the rate of what other servers may send are those of Debian's configuration. */
 const configuration = ({ address, auth, modules = [], settings = {} }: PeerOptions, directory: string): string => `
 hosts: [${domain}]
 loglevel: debug
@@ -26,7 +27,8 @@ outgoing_s2s_families: [ipv4]
 outgoing_s2s_port: ${serverPort}
 listen:
   - { port: ${clientPort}, ip: "${address}", module: ejabberd_c2s, starttls: false }
-  - { port: ${serverPort}, ip: "${address}", module: ejabberd_s2s_in }
+  - { port: ${serverPort}, ip: "${address}", module: ejabberd_s2s_in, max_stanza_size: 524288, shaper: fast }
+shaper: { fast: 200000 }
 modules:
   mod_disco: {}
   mod_muc: { host: "${rooms}" }

@@ -1,5 +1,5 @@
 /** Measures what a server tells somebody who leaves a room, here or elsewhere, before it closes the stream. The table in README.md is
- *  what it has printed: `npx node test/system/peers/last-word.ts`. XEP-0045 §7.14, RFC 6120 §4.4. @module */
+ *  what it has printed: `node test/system/peers/last-word.ts`. XEP-0045 §7.14, RFC 6120 §4.4. @module */
 import type { Element } from 'ltx';
 import { Connection } from '../../support/world/connection.ts';
 import { createAuthority } from './authority.ts';

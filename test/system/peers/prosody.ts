@@ -33,6 +33,8 @@ ssl = { key = "${directory}/key.pem", certificate = "${directory}/cert.pem", caf
 s2s_require_encryption = true
 s2s_secure_auth = ${auth === 'external'}
 modules_enabled = { "disco"; "roster"; "saslauth"; "tls"; "ping"; "register"; "posix"; ${auth === 'dialback' ? '"dialback";' : ''} ${listOf(modules.filter((name) => !isForRooms(name)))} }
+-- Debian's rate for other servers, which applies with the module "limits".
+limits = { s2sin = { rate = "30kb/s" } }
 log = { debug = "*console" }
 VirtualHost "${domain}"
 Component "${rooms}" "muc"
@@ -84,7 +86,8 @@ async function migrate({ directory }: Peer, folder: string, args: readonly strin
   // The migrator has XEP-0227 in the directory that it was built with, and runs as the user of the system's Prosody.
   const built = await readFile('/usr/bin/prosody-migrator', 'utf8');
   const source = built.replace(/^CFG_DATADIR=.*/m, `CFG_DATADIR='${folder}'`).replace('startup.switch_user();', '');
-  await writeFile(program, source, { mode: 0o700 });
+  // Prosody 13.0.1 parses the option under one name, and looks for it under another.
+  await writeFile(program, source.replace('options["keep-going"]', 'options.keep_going'), { mode: 0o700 });
   const stores = listOf(['accounts', 'roster', 'vcard', 'private', 'archive-archive', 'pep-pubsub']);
   const hosts = `hosts = { ["${domain}"] = { ${stores} } }`;
   const own = `own { type = "internal"; path = "${join(directory, 'data')}"; ${hosts} }`;

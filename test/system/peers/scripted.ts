@@ -28,13 +28,19 @@ class Mantua {
   /** While this is set, it reads no stanza and acknowledges none. */
   isStalled = false;
   hasManagement = false;
+  /** Its features beside dialback and stream management. */
+  offers = `<bidi xmlns='${NS.bidiFeature}'/>`;
+  /** The bytes that it reads in a second, as Prosody's `mod_limits` does. */
+  rate = Infinity;
+  /** When it has read each `<a/>`. */
+  readonly acknowledgedAt: number[] = [];
   /** The stream of the link from Juliet's domain. */
   main: Socket | undefined;
 
   accept(socket: Socket): void {
     const reader = new StreamReader({ maxStanzaBytes: 1 << 20, maxDepth: 64, maxAttributes: 64 });
     const offers =
-      `<dialback xmlns='${NS.dialbackFeature}'/><bidi xmlns='${NS.bidiFeature}'/>`
+      `<dialback xmlns='${NS.dialbackFeature}'/>${this.offers}`
       + (this.hasManagement ? `<sm xmlns='${NS.streamManagement}'/>` : '');
     let handled = 0;
     const hear = (element: Element): string | void => {
@@ -46,19 +52,32 @@ class Mantua {
       if (name === 'enable') return `<enabled xmlns='${NS.streamManagement}'/>`;
       if (this.isStalled || !socket.writable) return;
       if (name === 'r') return `<a xmlns='${NS.streamManagement}' h='${handled}'/>`;
+      if (name === 'a') this.acknowledgedAt.push(Date.now());
       if (attrs.xmlns !== undefined) return;
       handled += 1;
-      if (attrs.to === 'mantua.test') return answerTo(element);
+      if (attrs.to === 'mantua.test') return offers.includes('<bidi ') ? answerTo(element) : undefined;
       this.read.push(element);
       return this.answer(element);
     };
     this.sockets.add(socket.setNoDelay().on('error', () => {}));
-    socket.on('data', (bytes: Buffer) => {
+    const read = (bytes: Buffer): void => {
       for (const event of reader.push(bytes)) {
         if (event.type === 'header') socket.write(`${header}<stream:features>${offers}</stream:features>`);
         else if (event.type === 'element') socket.write(hear(event.element) ?? '');
         else socket.end('</stream:stream>');
       }
+    };
+    // The socket takes all at once, like a kernel with large buffers.
+    let unread = Buffer.alloc(0);
+    const readSome = (): void => {
+      read(unread.subarray(0, this.rate));
+      unread = unread.subarray(this.rate);
+      if (unread.length > 0) setTimeout(readSome, 1_000);
+    };
+    socket.on('data', (bytes: Buffer) => {
+      if (this.rate === Infinity) return read(bytes);
+      if (unread.length === 0) setTimeout(readSome, 1_000);
+      unread = Buffer.concat([unread, bytes]);
     });
   }
 
@@ -71,17 +90,26 @@ class Mantua {
   }
 }
 
-export async function withMantua({ hasManagement = false, idleMs = DAY_MS } = {}) {
-  const mantua = Object.assign(new Mantua(), { hasManagement });
+interface Setting {
+  readonly hasManagement?: boolean;
+  readonly offers?: string;
+  readonly idleMs?: number;
+  readonly silenceMs?: number;
+  readonly unacknowledgedLimit?: number;
+}
+
+export async function withMantua(setting: Setting = {}) {
+  const { idleMs = DAY_MS, silenceMs = DAY_MS, unacknowledgedLimit, ...script } = setting;
+  const mantua = Object.assign(new Mantua(), script);
   const listener = createServer((socket) => mantua.accept(socket)).listen(0, '127.0.0.1');
   await once(listener, 'listening');
   const targets = { 'mantua.test': `127.0.0.1:${(listener.address() as AddressInfo).port}` };
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] });
   onTestFinished(() => void vi.useRealTimers());
-  const { server } = await lookedAt({
+  const { server, log } = await lookedAt({
     ports: { c2s: 0, c2sTls: false, http: false, https: false, s2s: 0, s2sTls: false },
-    s2s: { enabled: true, requireTls: false, idleMs, allow: ['mantua.test'], targets },
-    limits: { silenceMs: DAY_MS },
+    s2s: { enabled: true, requireTls: false, idleMs, allow: ['mantua.test'], targets, unacknowledgedLimit },
+    limits: { silenceMs },
     drainTimeoutMs: 5_000,
   });
   const juliet = await person(server, 'juliet', 'balcony');
@@ -109,5 +137,5 @@ export async function withMantua({ hasManagement = false, idleMs = DAY_MS } = {}
   juliet.socket.setNoDelay();
   juliet.send('<presence/>');
   await connect();
-  return { server, juliet, mantua, pass, connect };
+  return { server, log, juliet, mantua, pass, connect };
 }

@@ -85,7 +85,7 @@ const event = (text: string): string => `romeo: messages verona>romeo verona/jul
 const ended = 'nurse: subscribers: unsubscribe Nurse';
 const gone = 'juliet: ok; nurse: config: presence unavailable none none';
 
-/** What is read from Waystate, and from ejabberd 23.01. */
+/** What is read from Waystate, and from ejabberd 24.12. */
 const differences = {
   'without the option': ['romeo: Romeo messages subject', 'romeo: not-allowed'],
   'other nodes': ['romeo: Romeo messages', 'romeo: Romeo messages presence'],

@@ -159,8 +159,7 @@ export const toldAcross: ScheduleTheorem = {
     for (const { name, from, to, type } of run.arrived) {
       // Rooms speak of their occupants as they like, and an answer to a probe is no news.
       if (name !== 'presence' || from.includes('@rooms.') || !from.includes('/') || (type !== undefined && type !== 'unavailable')) continue;
-      const judge = judges.get(to) ?? new ToldJudge(to, { isStrict: true });
-      judges.set(to, judge);
+      const judge = judges.getOrInsertComputed(to, () => new ToldJudge(to, { isStrict: true }));
       const fault = judge.readPresence({ from, to, type });
       if (fault !== undefined) return fault;
       if (type === 'unavailable') premise();

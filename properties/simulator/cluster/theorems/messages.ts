@@ -27,8 +27,11 @@ class Exempt {
 
   see(event: Event): void {
     if (event.type !== 'written') return;
-    const stream = this.#streams.get(event.stream) ?? { ids: [], isCounting: false, hasFailed: false };
-    this.#streams.set(event.stream, stream);
+    const stream = this.#streams.getOrInsertComputed(event.stream, () => ({
+      ids: [],
+      isCounting: false,
+      hasFailed: false,
+    }));
     if (event.xml === undefined)
       return stream.ids.forEach((id) => (stream.hasFailed ? this.returned : this.uncounted).add(id));
     stream.isCounting ||= /^<(enabled|resumed)/.test(event.xml);

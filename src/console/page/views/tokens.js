@@ -14,7 +14,7 @@ import { paged, table } from '../shared/list.js';
 /** @type {readonly Column<Token>[]} */
 const columns = [
   ['Name', ({ name }) => h('bdi', {}, name)],
-  ['Scopes', ({ scopes, moreScopes = [] }) => [...scopes, ...moreScopes].join(', ')],
+  ['Scopes', ({ scopes }) => scopes.join(', ')],
   ['Created', ({ created }) => when(created)],
   ['By', ({ by }) => h('bdi', {}, by)],
   ['State', ({ isValid }) => (isValid ? badge('valid', 'good') : badge('no longer valid', 'bad'))],

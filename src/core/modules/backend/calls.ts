@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
 import { mentionsOf } from '../../accounts/mentions.ts';
-import type { AnyCall, Call, CallResult, RoomsCall } from '../../application/call.ts';
+import type { Call, CallResult, RoomsCall } from '../../application/call.ts';
 import { eraseWaiting, findWaiting } from '../erasure/chat.ts';
 import { searchEvents } from '../rooms/subscriptions/search.ts';
 import { announce } from '../features/administration/announcements.ts';
@@ -52,7 +52,7 @@ export function takeCall(kernel: Kernel, id: number, call: Call): void {
 /** In a cluster, orders come to the core that has no accounts. */
 function* atHome(kernel: Kernel, call: Call): Task<CallResult> {
   const { home } = kernel;
-  // Homes of an older release know the shard request for an announcement, but not the call.
+  // An announcement goes to every home by itself, so one that dies makes no other repeat it.
   if (home === undefined || call.type === 'announcement.send') return yield* runCall(kernel, call);
   // A message for an address that no one shard serves has its fate at its sender's.
   const sender = call.type === 'message.send' ? parseJid(parse(call.xml).attrs.from ?? '') : undefined;
@@ -62,7 +62,7 @@ function* atHome(kernel: Kernel, call: Call): Task<CallResult> {
 
 /** Carries out a call at the core that has its address.
  *  @param isDoubted a former home may have carried it out already */
-export function* runCall(kernel: Kernel, call: AnyCall, isDoubted = false): Task<CallResult> {
+export function* runCall(kernel: Kernel, call: Call, isDoubted = false): Task<CallResult> {
   // Only these would do harm a second time.
   if (isDoubted && (call.type === 'message.send' || call.type === 'room.request')) return inDoubt;
   if (isDoubted && call.type === 'message.submit' && call.idempotency === undefined) return inDoubt;
@@ -70,7 +70,7 @@ export function* runCall(kernel: Kernel, call: AnyCall, isDoubted = false): Task
   return value instanceof StanzaError ? { condition: value.condition, text: value.text } : { value };
 }
 
-function valueOf(kernel: Kernel, call: AnyCall): Task<unknown> {
+function valueOf(kernel: Kernel, call: Call): Task<unknown> {
   switch (call.type) {
     case 'message.send':
       return sendAndAwaitFate(kernel, parse(call.xml), call.timeoutMs);
@@ -113,7 +113,7 @@ function valueOf(kernel: Kernel, call: AnyCall): Task<unknown> {
   }
 }
 
-function addressOf({ address }: AnyCall): Jid {
+function addressOf({ address }: Call): Jid {
   const jid = parseJid(address);
   invariant(jid !== undefined, `'${address}' is no address for a call`);
   return jid;

@@ -21,7 +21,6 @@ import { inTurn, type Turns } from '../pubsub/turns.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { parseJid, type Jid } from '../../stanzas/jid.ts';
 import type { ArchiveQuery } from '../../store/archive-operations.ts';
-import { askBackendStore } from '../../store/backend-operations.ts';
 import { ask, type Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
@@ -96,7 +95,7 @@ function* sendWithKey(kernel: Kernel, attempt: Attempt, { key, digest }: Idempot
   const { message, from: account } = attempt;
   const [id, at] = [message.attrs.id ?? '', Math.floor(kernel.at)];
   const since = Math.floor(expiryTime(kernel)) - keyLifetimeMs;
-  const claiming = askBackendStore({ op: 'idempotency.claim', account, key, digest, id, at, since });
+  const claiming = ask({ op: 'idempotency.claim', account, key, digest, id, at, since });
   const [claim, predecessors] = yield* withPredecessors(kernel, attempt, claiming);
   if (claim === 'no-account') return noAccount(account);
   if (claim === 'conflict') return new StanzaError('conflict', 'This idempotency key was used for another message.');
@@ -104,7 +103,7 @@ function* sendWithKey(kernel: Kernel, attempt: Attempt, { key, digest }: Idempot
   if (claim.archived !== null) return { archived: claim.archived, isDuplicate: true };
   const outcome = yield* send(kernel, { ...attempt, predecessors, since: claim.at, isDoubted: !claim.isNew });
   if (outcome instanceof StanzaError) return outcome;
-  yield* askBackendStore({ op: 'idempotency.complete', account, key, archived: outcome.archived });
+  yield* ask({ op: 'idempotency.complete', account, key, archived: outcome.archived });
   return outcome;
 }
 
@@ -126,7 +125,7 @@ function* sendToRoom(kernel: Kernel, attempt: Attempt): Task<Outcome> {
   payload.cnode(message);
   const answer = yield* answerTo(kernel, { to, type: 'set', payload });
   if (answer instanceof StanzaError) return refusalOfRoom(to, answer);
-  // The number is missing after a failure of the store, which may still have committed, and from earlier releases.
+  // The number is missing after a failure of the store, which may still have committed.
   const archived = Number(answer?.attrs['number'] ?? (yield* numberIn(kernel, { owner: to.bare }, attempt)));
   // The occupants have the message, but absent members get it only from the archive.
   return archived === 0 && answer?.name === 'archiving' ? notStored() : { archived, isDuplicate: false };

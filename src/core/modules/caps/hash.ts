@@ -105,5 +105,5 @@ export function capabilityHashOf(info: Element, algorithm: string): string | und
 
 function hashed(algorithm: string, text: string): string | undefined {
   const hash = hashes.get(algorithm);
-  return hash === undefined ? undefined : btoa(String.fromCharCode(...hash(utf8ToBytes(text))));
+  return hash?.(utf8ToBytes(text)).toBase64();
 }

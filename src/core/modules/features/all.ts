@@ -19,7 +19,7 @@ import { version } from './version.ts';
 /** All but in-band registration (register.ts), which is off by default.
  *  @example
  *  const withoutCards = standardFeatures.filter(({ name }) => name !== 'vcard');
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10' }, withoutCards);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig }, withoutCards);
  *  standardFeatures.length - withoutCards.length; // 1 */
 export const standardFeatures: readonly Feature[] = [
   roster, disco, ping, version, privateStorage, vcard, session, privacyLists, blocking, invisible, carbons, capabilities, lastActivity, time, contacts,

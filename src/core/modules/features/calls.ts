@@ -3,7 +3,7 @@
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha1 } from '@noble/hashes/legacy.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element } from 'ltx';
 import type { CallsConfig } from '../../config/config.ts';
 import type { Feature, Host, IqAnswer, IqRequest } from '../../kernel/feature.ts';
@@ -66,12 +66,12 @@ const isRelay = ({ type }: Attributes): boolean => type !== 'stun';
  *  pseudonym of the account. */
 function credentialsOf(secret: string, account: string, at: number): Attributes {
   const key = utf8ToBytes(secret);
-  const pseudonym = bytesToHex(hmac(sha256, key, utf8ToBytes(account))).slice(0, 16);
+  const pseudonym = hmac(sha256, key, utf8ToBytes(account)).toHex().slice(0, 16);
   const end = Math.floor((at + VALIDITY) / 1000);
   const username = `${end}:${pseudonym}`;
   return {
     username,
-    password: btoa(String.fromCharCode(...hmac(sha1, key, utf8ToBytes(username)))),
+    password: hmac(sha1, key, utf8ToBytes(username)).toBase64(),
     expires: stampOf(end * 1000),
   };
 }

@@ -40,9 +40,7 @@ function ofNode(info: Element, node: string): Element {
 }
 
 function announcedBy(host: Host): Announced {
-  const known = announced.get(host.features) ?? announce(host);
-  announced.set(host.features, known);
-  return known;
+  return announced.getOrInsertComputed(host.features, () => announce(host));
 }
 
 function announce(host: Host): Announced {

@@ -29,7 +29,7 @@ export interface RegistrationLimit {
  *  @example
  *  // Three accounts in an hour, from one address.
  *  const features = [...standardFeatures, register({ accounts: 3, perMs: 3_600_000 })];
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10' }, features);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig }, features);
  *  features.at(-1)?.name; // 'register' */
 export function register(limit?: RegistrationLimit): Feature {
   const count = limit && allowance(limit);
@@ -52,7 +52,7 @@ export function register(limit?: RegistrationLimit): Feature {
 
 /** Lets people change their password where they can't make accounts or remove their own (XEP-0077 §3.3); {@link register} does so too.
  *  @example
- *  createCore({ domain: 'capulet.lit', ...defaultConfig, edition: '0.10' }, [...standardFeatures, passwordChange]);
+ *  createCore({ domain: 'capulet.lit', ...defaultConfig }, [...standardFeatures, passwordChange]);
  *  passwordChange.name; // 'password-change' */
 export const passwordChange: Feature = { name: 'password-change', serverFeatures: [NS.register], iq: [forMembers(false)] };
 

@@ -24,7 +24,8 @@ import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { kernelOf } from './kernel-of.ts';
-import { isWorthwhile, noticeOfRequest } from './push/push-summary.ts';
+import { isWorthwhile } from '../../../../machines/stanzas/news.ts';
+import { noticeOfRequest } from './push/push-summary.ts';
 
 /** What one core knows of its accounts. */
 interface Strangers {

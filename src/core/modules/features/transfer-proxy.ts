@@ -1,7 +1,7 @@
 /** The service that tells users the address of the proxy for file transfers, and takes their requests to begin one.
  *  Spec: XEP-0065 §4, §6.3.5. Not here: the sockets and their limits (src/runtime/transfer-proxy). @module */
 import { sha1 } from '@noble/hashes/legacy.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element } from 'ltx';
 import type { TransferProxyConfig } from '../../config/config.ts';
 import { isLocalUser, parseAddress, sourceOf } from '../../kernel/authority.ts';
@@ -34,7 +34,7 @@ export function transferProxyService(kernel: Kernel, { domain, host, port }: Tra
     const [{ sid = '' }, target] = [query.attrs, parseAddress(kernel, ownText(query, 'activate').trim())];
     if (sid === '' || target === undefined)
       return new StanzaError('bad-request', 'An activation has a sid, and the address of the target.');
-    const hash = bytesToHex(sha1(utf8ToBytes(sid + (from.full ?? from.bare) + (target.full ?? target.bare))));
+    const hash = sha1(utf8ToBytes(sid + (from.full ?? from.bare) + (target.full ?? target.bare))).toHex();
     return void kernel.observers.onActivation?.({ request, account: from.bare, hash });
   }
 

@@ -6,6 +6,7 @@ import { Element } from 'ltx';
 import { isWithin, stepAcknowledged } from '../../../../machines/resource/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../../machines/resource/acknowledged.ts';
 import type { TimerEvent } from '../../../../machines/engine/step.ts';
+import type { CoreConfig } from '../../config/config.ts';
 import type { StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { MODULUS, ackXml, countIn, requestXml, tooHighXml } from '../../stanzas/acknowledgements.ts';
@@ -21,10 +22,15 @@ import type { OutboundStanza, Sender } from './outbound-stanza.ts';
 const askAfterMs = 100;
 /** The longest that an `<a/>` waits for the store. */
 const answerTimeoutMs = 5_000;
-/** The default limit of unacknowledged characters. */
-const mostUnacknowledged = 16_777_216;
+/** The characters that are written between two requests. A request or an answer thus waits behind twice as many at
+ *  most, which takes 9 seconds at Prosody's default rate, so that neither end takes the other for dead (DESIGN D30). */
+const WINDOW = 131_072;
 /** A stanza that so many resumed streams in a row have not got through is taken for what breaks them. */
 const MOST_RESENDS = 5;
+
+/** How many characters may be unacknowledged on a stream, and how many may wait for a server that reads slowly. */
+export const unacknowledgedLimitOf = ({ federation }: CoreConfig): number =>
+  federation?.unacknowledgedLimit ?? 16_777_216;
 
 /** The stream whose stanzas are counted. */
 export interface CountedStream {
@@ -52,6 +58,10 @@ export class Acknowledgements {
   #length = 0;
   /** How often the oldest of them has been sent again. */
   #resends = 0;
+  /** The characters that were written since the last request. */
+  #unasked = 0;
+  /** The senders that wait for its answer. */
+  readonly #blocked = new Set<Sender>();
   readonly #arrivals = new Arrivals(() => this.#advance({ type: 'stanza.handled' }));
   /** The peer has sent `<r/>`, and the answer waits for the store. */
   #isAsked = false;
@@ -110,7 +120,7 @@ export class Acknowledgements {
 
   /** Whether the unacknowledged stanzas exceed their limit. */
   get isFull(): boolean {
-    return this.#length > (this.#kernel.config.federation?.unacknowledgedLimit ?? mostUnacknowledged);
+    return this.#length > unacknowledgedLimitOf(this.#kernel.config);
   }
 
   /** Both ends have agreed: what the other server sends counts from here on (XEP-0198 §4).
@@ -120,10 +130,20 @@ export class Acknowledgements {
     this.#id = id;
   }
 
+  /** Makes room for a stanza of this length, if the other server has answered the last request.
+   *  @returns false if the sender has to wait until it is told to proceed */
+  makeRoom(length: number, sender: Sender): boolean {
+    if (this.#unasked === 0 || this.#unasked + length <= WINDOW) return true;
+    this.ask();
+    if (this.#unasked > 0) this.#blocked.add(sender);
+    return this.#unasked === 0;
+  }
+
   /** Keeps a sent stanza until it is acknowledged. */
   track(outbound: OutboundStanza, sender: Sender, length: number): void {
     this.#unacknowledged.push({ outbound, sender, length });
     this.#length += length;
+    this.#unasked += length;
     this.#advance({ type: 'stanza.written' });
   }
 
@@ -152,7 +172,10 @@ export class Acknowledgements {
     if (h === undefined)
       return this.#stream.fail(streamErrorXml('undefined-condition', 'An acknowledgement has a count'));
     const count = (h - this.#state.context.acked + MODULUS) % MODULUS;
-    const senders = new Set(this.#unacknowledged.slice(0, count).map(({ sender }) => sender));
+    const acknowledged = this.#unacknowledged.slice(0, count).map(({ sender }) => sender);
+    // The links that share a stream take turns. Any answer lets them go on, since some servers miscount.
+    const senders = new Set([...[...this.#blocked].reverse(), ...acknowledged]);
+    this.#blocked.clear();
     this.#advance({ type: 'ack.received', h });
     for (const sender of senders) sender.proceed();
   }
@@ -229,6 +252,7 @@ export class Acknowledgements {
     for (const effect of effects) {
       switch (effect.type) {
         case 'requestAck':
+          this.#unasked = 0;
           this.#say(requestXml);
           break;
         case 'sendAck':

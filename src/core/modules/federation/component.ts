@@ -1,7 +1,7 @@
 /** A component: somebody who connects from outside, knows a secret, and serves a domain of this server.
  *  Spec: XEP-0114 §3. Not here: the rules of the order of it all (machines/streams/component.ts). @module */
 import { sha1 } from '@noble/hashes/legacy.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Element } from 'ltx';
 import { stepComponent } from '../../../../machines/streams/component.ts';
 import type { ComponentEvent } from '../../../../machines/streams/component.ts';
@@ -290,5 +290,5 @@ export class ComponentStream implements PeerStream {
 
 /** The algorithm is the protocol's (XEP-0114 §3). */
 export function handshakeOf(secret: string, id: string): string {
-  return bytesToHex(sha1(utf8ToBytes(id + secret)));
+  return sha1(utf8ToBytes(id + secret)).toHex();
 }

@@ -2,7 +2,7 @@
  *  (inbound-stream.ts, link-stream.ts). @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
 import { parseJid } from '../../stanzas/jid.ts';
@@ -22,7 +22,7 @@ export interface Pair {
  *  @param id of the stream, as the receiving server has named it */
 export function dialbackKey(secret: string, { from, to }: Pair, id: string): string {
   // HMAC with the hexadecimal digits of the hash as its key, as in the example of XEP-0185 §2.
-  return bytesToHex(hmac(sha256, utf8ToBytes(bytesToHex(sha256(utf8ToBytes(secret)))), utf8ToBytes(`${to} ${from} ${id}`)));
+  return hmac(sha256, utf8ToBytes(sha256(utf8ToBytes(secret)).toHex()), utf8ToBytes(`${to} ${from} ${id}`)).toHex();
 }
 
 /** What one server says to another about a key (XEP-0220 §2.1, §2.2).

@@ -4,8 +4,7 @@ import { parseJid } from '../../stanzas/jid.ts';
 
 /** A domain as `<auth/>` carries it. */
 export function encodeDomain(domain: string): string {
-  const bytes = new TextEncoder().encode(domain);
-  return btoa(String.fromCharCode(...bytes));
+  return new TextEncoder().encode(domain).toBase64();
 }
 
 /** The domain that `<auth/>` names; undefined where it names none, empty where it is none: a server is a domain and nothing
@@ -13,7 +12,9 @@ export function encodeDomain(domain: string): string {
 export function decodeDomain(data: string): string | undefined {
   if (data === '' || data === '=') return undefined;
   try {
-    const bytes = Uint8Array.from(atob(data), (character) => character.charCodeAt(0));
+    const bytes = Uint8Array.fromBase64(data);
+    // Even the strict mode of `fromBase64` skips white space, which RFC 6120 §13.9.1 forbids.
+    if (bytes.toBase64() !== data) return '';
     const jid = parseJid(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
     return jid === undefined || jid.local !== undefined || jid.resource !== undefined ? '' : jid.domain;
   } catch {

@@ -46,7 +46,7 @@ export interface Sender {
   takeBack(stanzas: readonly OutboundStanza[]): void;
   /** Ends a stanza that is not sent again. */
   giveUp(outbound: OutboundStanza): void;
-  /** Some of its stanzas are acknowledged, so those that wait for that may go. */
+  /** The other server has answered a request, so the stanzas that wait for that may go. */
   proceed(): void;
 }
 
@@ -91,7 +91,7 @@ export function handedOver(kernel: Kernel, { stanza, to }: OutboundStanza): void
   if (stanza.name !== 'message' || kernel.observers.onFate === undefined) return;
   settle(kernel, stanza, to, {
     fate: 'routed',
-    reason: { code: 'to-server', domain: to.domain, isAcknowledged: true },
+    reason: { code: 'to-server', domain: to.domain },
   });
 }
 

@@ -81,8 +81,7 @@ export class SessionEnds {
     if (!traits.isStorable || !this.#kernel.events.wants('session.ended')) return;
     const unread = unreadOf(this.#kernel, message, account.jid);
     if (unread === undefined) return;
-    const unreported = this.#unreported.get(account) ?? new Map<string, Entry>();
-    this.#unreported.set(account, unreported.set(unread.conversation, entry));
+    this.#unreported.getOrInsertComputed(account, () => new Map()).set(unread.conversation, entry);
   }
 
   /** A client has received stored messages. Any that remain follow at once. */
@@ -127,8 +126,7 @@ export class SessionEnds {
 
   /** @returns takes the outcome of each of `count` more messages */
   #await(session: Resource, count = 1): OnSettled {
-    const end = this.#ends.get(session) ?? { missed: new Set<string>(), open: 0 };
-    this.#ends.set(session, end);
+    const end = this.#ends.getOrInsertComputed(session, () => ({ missed: new Set<string>(), open: 0 }));
     end.open += count;
     return (missedIn) => {
       if (missedIn !== undefined) end.missed.add(missedIn);

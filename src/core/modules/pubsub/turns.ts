@@ -26,8 +26,13 @@ export function* inTurn<R>(
   work: () => Task<R>,
 ): Task<R> {
   const turns = (collection.turns ??= new Map<string, QueueState<Begin>>());
-  const state = turns.get(name) ?? { queue: [], tasks: 0, isStoring: false, isProceeding: false, isPaused: false };
-  turns.set(name, state);
+  const state = turns.getOrInsertComputed(name, () => ({
+    queue: [],
+    tasks: 0,
+    isStoring: false,
+    isProceeding: false,
+    isPaused: false,
+  }));
   const holdsNode = yield* kernel.until<boolean>((done) =>
     requests.add(kernel, state, () => {
       state.tasks = isExclusive() ? 1 : 0;

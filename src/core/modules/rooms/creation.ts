@@ -1,7 +1,7 @@
 /** Who may create a room, and how many. Spec: XEP-0045 §10.1.1. Not here: the creation itself (service.ts), the
  *  counting (survey.ts). @module */
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { CoreConfig, RoomLimits } from '../../config/config.ts';
 import { isAdmin, type Source } from '../../kernel/authority.ts';
@@ -22,7 +22,7 @@ export const isRemote = (config: CoreConfig, creator: BareJid): boolean =>
 
 /** Whether the rooms of a creator count towards `limits.rooms`. */
 export const isCounted = ({ domain, rooms }: CoreConfig, creator: string): boolean =>
-  creator !== domain || (rooms?.countServerRooms ?? rooms?.limits?.rooms !== undefined);
+  creator !== domain || rooms?.countServerRooms === true;
 
 /** All other servers share one limit: one per domain would not hold, since subdomains cost nothing. */
 export const remoteLimitOf = (limits: RoomLimits): number => limits.roomsOfRemoteUsers ?? Math.floor(limits.rooms / 2);
@@ -30,7 +30,7 @@ export const remoteLimitOf = (limits: RoomLimits): number => limits.roomsOfRemot
 /** The localpart of an application's conversation. Only the server creates such a room, so that no client can be there
  *  first and own it. It ends with a checksum, since a reserved prefix would take names that users may have chosen.
  *  @param id valid as a localpart, and in its normal form */
-export const conversationName = (id: string): string => `${id}+${bytesToHex(sha256(utf8ToBytes(id))).slice(0, 8)}`;
+export const conversationName = (id: string): string => `${id}+${sha256(utf8ToBytes(id)).toHex().slice(0, 8)}`;
 
 /** The error for a user who would create a room under a name that is malformed here, or is the server's. */
 export function nameRefusal({ local = '' }: Jid): StanzaError | undefined {
@@ -64,7 +64,7 @@ export function limitRefusal(
   config: CoreConfig,
   limits: RoomLimits,
   creator: BareJid,
-  { rooms, created, remote = 0 }: Survey,
+  { rooms, created, remote }: Survey,
 ): StanzaError | undefined {
   if (rooms >= limits.rooms) return beyond(limits.rooms, 'rooms');
   if (created >= limits.roomsOfCreator) return beyond(limits.roomsOfCreator, 'rooms of one user');

@@ -21,8 +21,7 @@ export class GatedMessages {
 
   send(message: Element, to: Jid, askedBy: Received): void {
     const { stanza, from } = askedBy;
-    const open = this.#open.get(askedBy) ?? { count: 0, isFinished: false };
-    this.#open.set(askedBy, open);
+    const open = this.#open.getOrInsertComputed(askedBy, () => ({ count: 0, isFinished: false }));
     open.count += 1;
     const end = (outcome: Element | Withheld): void => {
       if ('reason' in outcome) this.#withhold(message, to, outcome);

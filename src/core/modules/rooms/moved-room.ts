@@ -52,7 +52,7 @@ type InRecord =
   | 'subject'
   | 'card';
 type WorkedOut = 'surroundings' | 'key' | 'archiveIds' | 'sessions' | 'isLocked' | 'isDestroyed';
-type NothingAtRest = 'unkept' | 'changedUsers' | 'formerMembers' | 'destruction';
+type NothingAtRest = 'unkept' | 'changedUsers' | 'formerMembers' | 'destruction' | 'lines';
 export type RoomFields = NoneUndecided<Exclude<keyof Room, keyof MovedRoom | InRecord | WorkedOut | NothingAtRest>>;
 export type OccupantFields = NoneUndecided<Exclude<keyof Occupant, keyof MovedOccupant | 'id'>>;
 

@@ -26,7 +26,7 @@ import { openingOf, stanzaWords } from './stanza.js';
 
 const always = ['stream', 'session', 'presence', 'route'];
 /** These come next, if they take part, and then any other machine. */
-const sometimes = ['visit', 'farewell', 'roster', 'iq', 'directed-presence', 'delivery', 'receiver', 'login'];
+const sometimes = ['visit', 'roster', 'iq', 'directed-presence', 'delivery', 'receiver', 'login'];
 /** A head has little room. @type {Readonly<Record<string, string>>} */
 const shortNames = { 'directed-presence': 'directed' };
 /** Effects by which somebody else hears of it: contacts, rooms, other resources, other servers. */

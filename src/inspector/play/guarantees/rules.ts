@@ -4,7 +4,7 @@ import { openfireWires } from '../../../../machines/openfire-wires.ts';
 import { wires } from '../../../../machines/wires.ts';
 import type { Wiring } from '../../../../machines/wires.ts';
 import type { WireSheet } from '../../data/sheets.ts';
-import { coreWiresOf } from '../../data/wiring.ts';
+import { allWiresOf } from '../../data/wiring.ts';
 
 export type Rule = 'waystate' | 'openfire';
 
@@ -36,7 +36,7 @@ function phraseOf({ from, effect, to, event }: Wire): string {
   return `${cause} ${words[`${to} ${event}`] ?? `sends ${event} to the ${to}`}`;
 }
 
-const listOf = (rule: Rule): Wire[] => coreWiresOf(wirings[rule]).map((wire) => ({ ...wire, event: wire.event.type }));
+const listOf = (rule: Rule): Wire[] => allWiresOf(wirings[rule]).map((wire) => ({ ...wire, event: wire.event.type }));
 const isTie = ({ from, to }: Wire): boolean => from === 'presence' && to === 'route';
 
 export function wiresUnder(rule: Rule): RuleWires {

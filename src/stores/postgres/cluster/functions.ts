@@ -1,5 +1,5 @@
 /** The functions that a node calls: those of every store, and those for shards and locks. Their names end in a
- *  digest of them all, so that during an upgrade each release calls its own. @module */
+ *  digest of them all, so that a node that joins sees whether they are there. @module */
 import { hash } from 'node:crypto';
 import type { Connection } from '../connection.ts';
 import { fenceFunction } from '../fence.ts';
@@ -44,7 +44,7 @@ export const digest = hash('sha256', script).slice(0, 12);
  *  @internal */
 export const fencedFunction = `fenced_${digest}`;
 
-/** Makes the functions of this release, and drops those of releases that no node runs any more.
+/** Makes the functions of this release, and drops those that no node uses any more.
  *  @internal */
 export async function installFunctions(connection: Connection): Promise<void> {
   const unused = await connection.rows<{ name: string }>(

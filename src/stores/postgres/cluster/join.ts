@@ -72,9 +72,12 @@ export function join<Settings>(
       await connection.withTimeout(
         connection.run(`SET LOCAL lock_timeout = 2000; SELECT pg_advisory_xact_lock(${lockKeys.joining})`),
       );
-      await connection.withTimeout(migrate(connection, options.url, false), migrationMs);
-      if (await connection.withTimeout(register(connection, request)))
-        return new GroupedStore(new IncarnationFence(options, incarnation, leaseMs, connection), options);
+      // A migration would hold up the running nodes of another release, though it is rolled back.
+      if (await connection.withTimeout(isAccepted(connection, request))) {
+        await connection.withTimeout(migrate(connection, options.url, false), migrationMs);
+        if (await connection.withTimeout(register(connection, request)))
+          return new GroupedStore(new IncarnationFence(options, incarnation, leaseMs, connection), options);
+      }
     } catch (error) {
       if (!isContention(error)) throw error;
     }
@@ -82,16 +85,21 @@ export function join<Settings>(
   });
 }
 
+const otherIncarnations = <Settings>(connection: Connection, run: string): Promise<OtherIncarnation<Settings>[]> =>
+  connection.rows(`SELECT *, ${hasLapsed} AS "hasLapsed" FROM life WHERE run <> $1 ORDER BY node`, run);
+
+async function isAccepted<Settings>(connection: Connection, request: JoinRequest<Settings>): Promise<boolean> {
+  const tables = await connection.rows("SELECT WHERE to_regclass('waystate.life') IS NOT NULL");
+  const others = tables.length === 0 ? [] : await otherIncarnations<Settings>(connection, request.run);
+  return request.accepts(others, await clockAhead(connection));
+}
+
 async function register<Settings>(connection: Connection, request: JoinRequest<Settings>): Promise<boolean> {
   const { incarnation, node, run, shards, leaseMs, terms: settings } = request;
-  const others = (): Promise<OtherIncarnation<Settings>[]> =>
-    connection.rows(`SELECT *, ${hasLapsed} AS "hasLapsed" FROM life WHERE run <> $1 ORDER BY node`, run);
-  const aheadMs = await clockAhead(connection);
-  if (!request.accepts(await others(), aheadMs)) return false;
   await endIncarnations(connection, `run = $1 OR ${hasLapsed}`, run);
   // An incarnation may have renewed its lease at the last moment.
-  const living = (await others()).map((other) => ({ ...other, hasLapsed: false }));
-  if (!request.accepts(living, aheadMs)) return false;
+  const living = (await otherIncarnations<Settings>(connection, run)).map((other) => ({ ...other, hasLapsed: false }));
+  if (!request.accepts(living, await clockAhead(connection))) return false;
   if (living.length === 0) await initializeCluster(connection, shards);
   await installFunctions(connection);
   await connection.rows(

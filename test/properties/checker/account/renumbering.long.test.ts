@@ -1,5 +1,5 @@
 /** Renumbering commutes with the step, so a scope without end stands for histories of any length. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stepAccount } from '../../../../machines/index.ts';
 import { endlessHost } from '../../../../properties/checker/account/check.ts';
@@ -10,6 +10,7 @@ import type { AccountScope } from '../../../../properties/checker/account/scope.
 import { AccountSystem } from '../../../../properties/checker/account/system.ts';
 import { movesOf } from '../../../../properties/checker/explore.ts';
 import type { Move } from '../../../../properties/checker/explore.ts';
+import { runProperty } from '../../../../properties/support/fast-check.ts';
 import { runs } from '../../../support/effort.ts';
 
 const histories = fc.array(fc.noBias(fc.nat()), { minLength: 1, maxLength: 200, size: 'max' });
@@ -39,8 +40,8 @@ const commutes = (scope: AccountScope, { reduce = renumber, step = stepAccount }
     }
   });
 
-test.each(endlessScopes.flatMap(withAndWithoutPresence))('renumbering commutes with the step: $name', (scope) => {
-  fc.assert(commutes(scope), { numRuns: runs(24), endOnFailure: true });
+test.each(endlessScopes.flatMap(withAndWithoutPresence))('renumbering commutes with the step: $name', async (scope) => {
+  await fc.assert(commutes(scope), { numRuns: runs(24), endOnFailure: true });
 });
 
 const twoMessages = endlessScopes.find(({ open }) => open?.messages === 2) as AccountScope;
@@ -49,16 +50,18 @@ test.each([
   ['how far a session has read', /"seen":\d+/g, '"seen":0'],
   ['whether the store has changed', /"seenAvailable":0,"upTo":1/g, '"seenAvailable":0,"upTo":0'],
   ['whether a client has been available', /"mark":-1/g, '"mark":0'],
-])('one that forgets %s does not', (_what, pattern, replacement) => {
+])('one that forgets %s does not', async (_what, pattern, replacement) => {
   const wrong: typeof renumber = (...given) =>
     JSON.parse(JSON.stringify(renumber(...given)).replaceAll(pattern, replacement)) as ReturnType<typeof renumber>;
-  expect(fc.check(commutes(twoMessages, { reduce: wrong }), { numRuns: 100, endOnFailure: true }).failed).toBe(true);
+  expect(
+    (await runProperty(commutes(twoMessages, { reduce: wrong }), { numRuns: 100, endOnFailure: true })).failed,
+  ).toBe(true);
 });
 
-test('nor does it commute with a step that loses the fourth message of a session, which the search misses', () => {
+test('nor does it commute with a step that loses a fourth message, which the search misses', async () => {
   const step: typeof stepAccount = (state, event) => {
     const taken = stepAccount(state, event);
     return { ...taken, effects: taken.effects.filter((effect) => effect.type !== 'write' || effect.number !== 4) };
   };
-  expect(fc.check(commutes(twoMessages, { step }), { numRuns: 100, endOnFailure: true }).failed).toBe(true);
+  expect((await runProperty(commutes(twoMessages, { step }), { numRuns: 100, endOnFailure: true })).failed).toBe(true);
 });

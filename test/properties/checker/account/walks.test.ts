@@ -24,7 +24,7 @@ test('they draw every event and setting, three sessions at once, and the premise
   });
   expect(failures).toEqual([]);
   expect([...types].sort()).toEqual(eventTypes(embedderTable).sort());
-  expect([...settings].sort()).toEqual(['edition', ...Object.keys(initialAccount({ edition: '0.8' }).settings)].sort());
+  expect([...settings].sort()).toEqual(Object.keys(initialAccount().settings).sort());
   expect(sizes).toContain(3);
   // The exploration crashes in every state; a walk goes on after a restart.
   expect(Object.keys(exactHost.statements).filter((each) => !witnesses.has(each as never))).toEqual(['T3 a crash']);
@@ -40,5 +40,5 @@ test('a failure shrinks, and is told as a story', () => {
   const { failures } = playWalks(1, 20, wrong);
   const story = storyOf(failures[0]!, wrong);
   expect(story.length).toBeLessThan(8);
-  expect(story.join('\n')).toMatch(/^a saved account[^]* logs in[^]*enables acks.*a saved account gives/);
+  expect(story.join('\n')).toMatch(/^a saved account[^]* logs in[^]*enables acks[^]*a saved account gives/);
 });

@@ -2,11 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import * as example from '../../../../docs/examples/check-hub-adapter.ts';
 import { createHubClient } from '../../../../src/hub/client.ts';
-import { createHub, createMemoryHubStore } from '../../../../machines/index.ts';
+import { createHub, createMemoryHubStore } from '../../../../src/hub/index.ts';
 import { createClock } from '../../../../properties/conformance/chat/clock.ts';
 import { statements } from '../../../../properties/conformance/chat/theorems.ts';
 import { checkChat } from '../../../../properties/index.ts';
-import type { ChatClient, ChatClock, ChatHost, ChatTheoremName, TestedChat } from '../../../../properties/index.ts';
+import type { ChatClient } from '../../../../properties/conformance/chat/adapter.ts';
+import type { ChatClock, ChatHost, TestedChat } from '../../../../properties/index.ts';
+import type { ChatTheoremName } from '../../../../properties/conformance/chat/theorems.ts';
 import { decodeTrace } from '../../../../src/core/traces/trace.ts';
 import { referenceChat } from './reference-chat.ts';
 import type { Mistake } from './reference-chat.ts';
@@ -60,30 +62,13 @@ describe('checkChat: an adapter with one room', () => {
     leave: () => leave('lobby'),
     sendToRoom: (_room: string, text: string) => sendToRoom('lobby', text),
   });
-  const refusing: Change = ({ join }) => ({
-    join(room: string) {
-      if (room !== 'lobby') throw new Error('no such room');
-      return join(room);
-    },
-  });
 
-  test.each<[string, Change]>([
-    ['the lobby and the garden are one room', ignoringNames],
-    ['a message to the garden does not arrive', refusing],
-    ['leave always leaves the lobby', ({ leave }) => ({ leave: () => leave('lobby') })],
-    ['the clients have no leave', () => ({ leave: undefined })],
-  ])('needs no option, and the report says that %s', async (reason, change) => {
-    const { failures, report } = await checkChat(withClients(change), { runs: 15, burst: 20 });
-    expect(failures, report).toEqual([]);
-    expect(report).toContain(`not seen  a second room, and so whether rooms are kept apart: ${reason}`);
-  });
-
-  test('is refuted with secondRoom: true, and says nothing of a server that has two', async () => {
+  test('is refuted, unless secondRoom is false', async () => {
     const options = { runs: 15, burst: 20 };
-    const { report } = await checkChat(withClients(ignoringNames), { ...options, secondRoom: true });
-    expect(report).toContain('FAILS     only addressees');
+    expect((await checkChat(withClients(ignoringNames), options)).report).toContain('FAILS     only addressees');
     expect((await checkChat(adapter, options)).report).not.toContain('a second room');
-    expect((await checkChat(adapter, { runs: 1, secondRoom: false })).report).toContain('secondRoom is false');
+    const { failures, report } = await checkChat(withClients(ignoringNames), { ...options, secondRoom: false });
+    expect([failures, report]).toEqual([[], expect.stringContaining('not seen  a second room')]);
   });
 });
 

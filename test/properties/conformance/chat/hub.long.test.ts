@@ -1,12 +1,11 @@
-/** `checkChat` on the hub with its real client: it holds, and wrong hubs and that of 0.3.0 are refuted. @module */
+/** `checkChat` on the hub with its real client: it holds, and wrong hubs are refuted. @module */
 import { describe, expect, test } from 'vitest';
 import * as example from '../../../../docs/examples/check-hub-adapter.ts';
 import { createHubClient } from '../../../../src/hub/client.ts';
-import { createHub, createMemoryHubStore } from '../../../../machines/index.ts';
-import type { HubStore } from '../../../../machines/index.ts';
+import { createHub, createMemoryHubStore } from '../../../../src/hub/index.ts';
+import type { HubStore } from '../../../../src/hub/index.ts';
 import { checkChat } from '../../../../properties/index.ts';
 import type { ChatHost, TestedChat } from '../../../../properties/index.ts';
-import { released } from '../../../stored/hub.ts';
 
 type Tested = Partial<example.Tested>;
 
@@ -22,7 +21,7 @@ const withStore = (more: (store: HubStore) => object): Tested => ({
     return Object.fromEntries(entries) as never;
   },
 });
-/** Only what an adapter of 0.3.0 has. */
+/** An adapter without the optional steps. */
 function plain(host: ChatHost, tested: Tested): TestedChat {
   const { connect, advance, restart } = adapter(
     { ...host, spawn: () => ({ clock: host, wait: async () => {} }) },
@@ -34,7 +33,6 @@ function plain(host: ChatHost, tested: Tested): TestedChat {
     connect: async (...given) => ({ ...(await connect(...given)), save: undefined, sendToServer: undefined }) as never,
   };
 }
-const small = withOptions({ queueLimit: 50 });
 
 describe('the hub', () => {
   test.each<[string, Tested, number]>([
@@ -51,15 +49,9 @@ describe('the hub', () => {
     expect(failures, report).toEqual([]);
     expect(Object.keys(premises).filter((name) => premises[name as never] < 20)).toEqual([]);
   });
-
-  test('holds with the client of 0.3.0', async () => {
-    const { createHubClient } = released;
-    const { failures, report } = await checkChat((host) => plain(host, { createHubClient }), { runs: 60 });
-    expect(failures, report).toEqual([]);
-  });
 });
 
-describe('wrong hubs, with an adapter that has no new step', () => {
+describe('wrong hubs, with an adapter that has no optional step', () => {
   const emptying = withStore((store) => ({
     remove: async (user: string) =>
       store.remove(
@@ -97,13 +89,9 @@ describe('wrong hubs, with an adapter that has no new step', () => {
   });
 });
 
-test('the hub of 0.3.0 is refuted: by copied tabs, a burst, a crash, and a removal', { timeout: 240_000 }, async () => {
-  const createOld = ((options) => released.createHub({ ...options, queueLimit: 50 })) as typeof createHub;
-  const check = (tested: Tested) => checkChat((host) => adapter(host, tested), { runs: 60, burst: 80 });
-  const { failures, report } = await check({ ...released, createHub: createOld });
-  expect(
-    failures.map(({ theorem }) => theorem),
-    report,
-  ).toEqual(expect.arrayContaining(['no loss', 'requests succeed', 'answers are true', 'no reading after removal']));
-  expect((await check(small)).failures).toEqual([]);
+test('a hub that confirms a message which it has not stored is refuted', { timeout: 120_000 }, async () => {
+  const forgetting = withStore(() => ({ add: async () => true }));
+  const { failures, report } = await checkChat((host) => adapter(host, forgetting), { runs: 40 });
+  const refuted = failures.map(({ theorem }) => theorem);
+  expect(refuted, report).toContain('answers are true');
 });

@@ -1,7 +1,8 @@
 /** A right chat that shares no code with the hub, and wrong ones that differ from it in one rule each. Unlike the hub
  *  it keeps status and rooms for each session, and lets presence choose one client for a message. It notices a dead
  *  socket after 10 s, and keeps the session for 30 s more. @module */
-import type { ChatClock, ChatScreen, ChatStatus, TestedChat } from '../../../../properties/index.ts';
+import type { ChatClock, TestedChat } from '../../../../properties/index.ts';
+import type { ChatScreen, ChatStatus } from '../../../../properties/conformance/chat/adapter.ts';
 
 export type Mistake =
   | 'holds messages for hidden users'

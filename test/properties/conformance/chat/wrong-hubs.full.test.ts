@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { adapter } from '../../../../docs/examples/check-hub-adapter.ts';
 import type { Tested } from '../../../../docs/examples/check-hub-adapter.ts';
 import { createHubClient } from '../../../../src/hub/client.ts';
-import { createHub, createMemoryHubStore } from '../../../../machines/index.ts';
-import type { Hub, HubOptions, HubStore } from '../../../../machines/index.ts';
+import { createHub, createMemoryHubStore } from '../../../../src/hub/index.ts';
+import type { Hub, HubOptions, HubStore } from '../../../../src/hub/index.ts';
 import { checkChat } from '../../../../properties/index.ts';
 
 type Options = HubOptions<string, string> & { readonly store: Required<HubStore> };

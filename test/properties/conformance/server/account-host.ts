@@ -1,5 +1,6 @@
 /** A server around `stepAccount` in simulated time, which makes one mistake of an embedder if it is told to. It has no
  *  rosters, rooms or directed presence. @module */
+import { includes } from '../../../../machines/messages/ranges.ts';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { SimulatedClock } from 'xstate';
@@ -260,10 +261,12 @@ export class AccountHost implements TestedServer {
       user.rows.sort((one, other) => one.sequence - other.sequence);
       if (this.#does('a full store drops its oldest message')) user.rows = user.rows.slice(-100);
     } else if (type === 'delete' || this.#does('setAside deletes'))
-      user.rows = user.rows.filter(({ sequence }) => sequence > effect.upTo && !this.#does('delete ignores upTo'));
+      user.rows = user.rows.filter(
+        (row) => !includes(effect.ranges, row.sequence) && !this.#does('delete ignores upTo'),
+      );
     else
       user.rows = user.rows.map((row) =>
-        row.sequence > effect.upTo ? row : { ...row, had: [...(row.had ?? []), effect.resource] },
+        includes(effect.ranges, row.sequence) ? { ...row, had: [...(row.had ?? []), effect.resource] } : row,
       );
     return { type: 'store.done', request };
   }

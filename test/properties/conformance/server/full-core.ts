@@ -59,7 +59,6 @@ export function fullCore(mutation: Mutation = {}): TestedServer {
   const settings = { domain: 'localhost', secret: 'what nobody outside this run knows' };
   const config = {
     ...defaultConfig,
-    edition: '0.8' as const,
     ...settings,
     rooms: { domain: 'rooms.localhost' },
     ...mutation.config,

@@ -8,9 +8,9 @@ import { naiveServer } from './naive-server.ts';
 import { testedCore } from './tested-core.ts';
 import { wrongServers } from './wrong-full-cores.ts';
 
-test('our own core passes, with every part checked', async () => {
+test('our own core passes, with every part checked but restarts', async () => {
   const { verdicts, failures, unchecked, text } = await checkServer(() => fullCore(), { runs: 15, seed: 1, acts: 30 });
-  expect([failures, unchecked], text).toEqual([[], []]);
+  expect([failures, unchecked], text).toEqual([[], [{ part: 'restarts', reason: 'the adapter has no restart' }]]);
   expect(text.match(/^holds /gm)).toHaveLength(14);
   expect(verdicts.every(({ premises }) => premises > 0)).toBe(true);
 });
@@ -36,6 +36,7 @@ test('an adapter that offers nothing is checked as far as it goes, and the repor
     { part: 'a replaced resource', reason: 'the adapter has no offers.replacement' },
     { part: 'stream management', reason: 'the adapter has no offers.resumptionMs' },
     { part: 'a silent room', reason: 'the adapter has no offers.silentRoom' },
+    { part: 'restarts', reason: 'the adapter has no restart' },
   ]);
   expect(text).toContain('unchecked  stored messages: the adapter has no offers.offlineWaitMs');
 });

@@ -1,9 +1,9 @@
 /** The theorems as a library: through the adapter our own core holds them, and a naive server with Openfire's faults is
  *  refuted by dialogues that a person reads at a glance. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkServer, serverTheorems } from '../../../../properties/index.ts';
-import type { Deed } from '../../../../properties/index.ts';
+import type { Deed } from '../../../../properties/random/arbitrary/history.ts';
 import { naiveServer } from './naive-server.ts';
 import { testedCore } from './tested-core.ts';
 

@@ -1,5 +1,5 @@
 /** Wrong servers for `checkServer`: our own core, each with one mistake that an embedder may make. @module */
-import type { ServerPart } from '../../../../properties/index.ts';
+import type { ServerPart } from '../../../../properties/conformance/server/report.ts';
 import { defaultDelays } from '../../../../src/core/config/config.ts';
 import type { OfflinePage } from '../../../../src/core/store/store.ts';
 import type { Mutation, Wire } from './full-core.ts';

@@ -41,13 +41,6 @@ describe('a silent client', () => {
     await world.pass(30_000);
     expect(juliet.read()).toEqual(['stream:error connection-timeout', 'closed']);
   });
-
-  test('is kept under an earlier edition, unless it has stream management', async () => {
-    const { world, attach, connect } = await start({ edition: '0.8' });
-    const clients = [attach('juliet'), await connect('juliet'), await connect('romeo', `<enable xmlns="${SM}"/>`)];
-    await world.pass(3_600_000);
-    expect(clients.map(({ read }) => read())).toEqual([[], [], ['enabled', 'r', 'destroyed']]);
-  });
 });
 
 test('a send that rejects is reported', async () => {

@@ -1,9 +1,10 @@
 /** The two guarantees hold on two stanza hosts, with stops, contacts and late callbacks, and refute wrong ones.
  *  @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { delivery, farewell, first, second } from '../../../../properties/guarantees.property.ts';
 import { check } from '../../../../properties/guarantees/check.ts';
+import { runProperty } from '../../../../properties/support/fast-check.ts';
 import { refuted } from './faults.ts';
 import { onStanzaHosts } from '../../../../properties/guarantees/stanza-host/hosts.ts';
 
@@ -27,8 +28,8 @@ test.for([
 });
 
 test.for(refuted)('random histories refute a host that %s', async ([, guarantee, makeAccounts, fault]) => {
-  const options = { seed: 1, numRuns: 15, unbiased: true, endOnFailure: true };
+  const options = { seed: 1, numRuns: 15, plugins: [fc.unbiased()], endOnFailure: true };
   const property = { first, second }[guarantee];
-  const { errorInstance } = await fc.check(property({ start: onStanzaHosts({ makeAccounts }) }), options);
+  const { errorInstance } = await runProperty(property({ start: onStanzaHosts({ makeAccounts }) }), options);
   expect((errorInstance as Error | null)?.message).toMatch(fault);
 });

@@ -19,7 +19,7 @@ describe('admit', () => {
 
   test.for<[string, () => unknown, string[], number]>([
     ['false', () => false, all('service-unavailable').slice(0, 2), 0],
-    ['a value that is only truthy', () => 'yes', all('service-unavailable').slice(0, 2), 0],
+    ['a value that is only truthy', () => 'yes', all('service-unavailable').slice(0, 2), 3],
     ['an error', async () => parse(notAllowed), all('not-allowed'), 0],
     ['an exception', () => expect.fail('no database'), all('internal-server-error'), 3],
     ['no answer', never, all('internal-server-error'), 3],

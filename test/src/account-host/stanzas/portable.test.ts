@@ -1,5 +1,5 @@
-/** A stanza host writes no name or namespace that a common parser refuses (DESIGN D30). Not here: which those are
- *  (test/src/core/xml/portable.test.ts). @module */
+/** A stanza host writes no name, namespace or entity that a common parser refuses (DESIGN D30). Not here: which
+ *  those are (test/src/core/xml/portable.test.ts). @module */
 import { describe, expect, test } from 'vitest';
 import { sqliteAccountsStore } from '../../../../machines/index.ts';
 import { chat, start } from './clients.ts';
@@ -26,4 +26,14 @@ describe.each(['<ሀ xmlns="urn:a"/>', '<x xmlns="urn:{1}"/>'])('%s', (odd) => {
     const romeo = await connect('romeo', `<iq id="1" type="get"><ping xmlns="urn:xmpp:ping">${odd}</ping></iq>`);
     expect(romeo.read()).toEqual(['iq 1 policy-violation']);
   });
+});
+
+test('no named entity is sent, in a stored message or a live one', async () => {
+  const { world, connect } = await start();
+  const xml = chat('juliet@localhost', '&quot;&gt;').replace('Good night', '&lt;&amp;&gt;]]&gt;');
+  await sqliteAccountsStore(world.database).append('juliet@localhost', [{ message: { xml, acceptedAt: 0 } }]);
+  const juliet = await connect('juliet', '<presence/>');
+  await connect('romeo', xml);
+  const sent = expect.stringMatching(/ id="&#34;&#62;".*<body>&#60;&#38;>]]&#62;<\/body>/);
+  expect(juliet.texts.filter((text) => text.startsWith('<message'))).toEqual([sent, sent]);
 });

@@ -90,7 +90,7 @@ test.for([
 ] as const)('the request for a roster of %i contacts gets an answer', async ([count, answer]) => {
   const { world, connect } = await start({
     handle({ attrs: { id, from } }) {
-      const query = new Element('iq', { id, to: from, type: 'result' }).c('query', 'jabber:iq:roster');
+      const query = new Element('iq', { id, to: from, type: 'result' }).c('query', { xmlns: 'jabber:iq:roster' });
       for (let at = 0; at < count; at += 1) query.c('item', { jid: `colleague${at}@localhost`, name: 'x'.repeat(60) });
       return void world.host.deliver(query.root());
     },

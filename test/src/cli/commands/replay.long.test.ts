@@ -35,7 +35,7 @@ async function played(trace: Trace | string, context: Partial<ReplayContext> = {
 
 const theorem = theorems.find(({ name }) => name === 'a stream ends with the resource\'s own goodbye');
 if (theorem === undefined) throw new Error('the theorem has another name');
-const { failure } = check(theorem, { runs: 500, seed: 6121, makeCore: coreNamed('no-goodbye') });
+const { failure } = await check(theorem, { runs: 500, seed: 6121, makeCore: coreNamed('no-goodbye') });
 if (failure === undefined) throw new Error('the wrong core is not refuted');
 const trace = traceOf(theorem, failure, { core: 'no-goodbye', again: 'waystate replay FILE' });
 

@@ -1,5 +1,5 @@
 /** Shards are shared out evenly, with few moves, whoever acts first. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { balance } from '../../../../src/cluster/network/balance.ts';
 
@@ -27,8 +27,8 @@ test.each([
   ).toBe(wanted);
 });
 
-test('balance: every shard has a taker, and shares differ by one at most', () => {
-  fc.assert(
+test('balance: every shard has a taker, and shares differ by one at most', async () => {
+  await fc.assert(
     fc.property(anyOwners, anyTakers, (owners, takers) => {
       const shares = takers.map((taker) => balance(owners, takers).filter((owner) => owner === taker).length);
       return (
@@ -39,8 +39,8 @@ test('balance: every shard has a taker, and shares differ by one at most', () =>
   );
 });
 
-test('balance: no step towards it changes it, so no shard moves twice', () => {
-  fc.assert(
+test('balance: no step towards it changes it, so no shard moves twice', async () => {
+  await fc.assert(
     fc.property(anyOwners, anyTakers, fc.array(fc.nat(), { maxLength: 60, size: 'max' }), (owners, takers, steps) => {
       const [wanted, present] = [balance(owners, takers), [...owners]];
       return steps

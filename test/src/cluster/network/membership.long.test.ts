@@ -177,7 +177,7 @@ withNodes('membership', (nodes) => {
     expect(a.shards.size).toBe(0);
   });
 
-  test('a name that is taken, another secret, domain, number of shards or release is refused in one sentence', async () => {
+  test('a taken name, another secret, domain, release or number of shards is refused in one sentence', async () => {
     const a = await nodes.start('a');
     await Promise.all([
       expect(nodes.open('a')).rejects.toThrow(
@@ -187,11 +187,26 @@ withNodes('membership', (nodes) => {
       expect(nodes.open('c', { domain: 'montague.example' })).rejects.toThrow(
         'serves capulet.example, not montague.example',
       ),
+      expect(nodes.open('e', { release: '1.0.1' })).rejects.toThrow('has release 1.0.0, and this node has 1.0.1'),
       expect(nodes.open('d', { shards: 7 })).rejects.toThrow('has 6 shards, not 7: nodes.shards'),
     ]);
-    await database.sql('UPDATE life SET terms = terms || \'{"frames": {"written": 99, "oldestRead": 98}}\'');
-    await expect(nodes.open('e')).rejects.toThrow('writes frames of version 99');
     expect(await database.sql('SELECT id FROM life')).toEqual([{ id: a.incarnations[0] }]);
+  });
+
+  test.each([
+    ['release 99.0.0', `terms || '{"release": "99.0.0"}'`],
+    ['an earlier release', "terms - 'release'"],
+  ])('no node joins or migrates beside one of %s, until that has stopped', async (release, terms) => {
+    const a = await nodes.start('a');
+    // The last migration would fail, since its index exists.
+    await database.sql(`UPDATE life SET terms = ${terms}; UPDATE waystate_version SET migrations = migrations - 1`);
+    await expect(nodes.open('b')).rejects.toThrow(
+      `The running node a has ${release}, and this node has 1.0.0. All nodes must run the same release: stop all`,
+    );
+    expect(await database.sql('SELECT id FROM life')).toEqual([{ id: a.incarnations[0] }]);
+    await database.sql('UPDATE waystate_version SET migrations = migrations + 1');
+    await a.stop();
+    await sharesOf(await nodes.start('b')).toEqual([6]);
   });
 
   test.each([

@@ -237,7 +237,7 @@ withNodes('store', (nodes) => {
     expect(logged.filter((line) => line.includes('waiting to upgrade'))).toHaveLength(1);
   });
 
-  test('the functions of another release stay as long as one of its nodes lives', async () => {
+  test('other functions stay as long as a node that uses them lives', async () => {
     const old = await nodes.open('a');
     const theirs = "SELECT FROM pg_proc WHERE proname = 'fenced_0123456789ab'";
     await database.sql(

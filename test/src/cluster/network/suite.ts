@@ -33,6 +33,7 @@ export class Nodes {
     const logged: string[] = [];
     const usual = {
       name,
+      release: '1.0.0',
       secret,
       domain: 'capulet.example',
       shards: 6,

@@ -186,7 +186,7 @@ describe("the server's own questions (RFC 6120 §8.2.3)", () => {
       name: 'asking',
       passed(host) {
         for (const resource of ['nowhere', 'orchard'])
-          host.request?.(
+          host.request(
             {
               to: parseJid(`romeo@localhost/${resource}`)!,
               type: 'get',

@@ -1,5 +1,5 @@
 /** The link between two nodes, over a transport that does its worst. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { Link } from '../../../../src/cluster/node/link.ts';
@@ -18,9 +18,9 @@ function heal(a: Link, b: Link): Envelope[] {
   return arrived;
 }
 
-test('each envelope arrives once and in order, whichever frames are lost, doubled or overtaken (THEOREMS T11)', () => {
+test('envelopes arrive once and in order, whichever frames are lost, doubled or overtaken (THEOREMS T11)', async () => {
   const deed = fc.tuple(fc.constantFrom('send', 'tick', 'carry', 'double', 'lose'), fc.nat());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(deed, { minLength: 20, maxLength: 80 }), (deeds) => {
       const [a, b] = [new Link(), new Link()];
       const [sent, arrived]: [Envelope[], Envelope[]] = [[], []];
@@ -66,10 +66,10 @@ test('only so much is under way to a node that says nothing, and senders are tol
   expect(a.isCongested).toBe(false);
 });
 
-test.each(['', 'hello', '0 1 0 .[]'])('%j is refused in a sentence, and the line goes on', (frame) => {
+test.each(['', 'hello', '1 1 0 .[]'])('%j is refused in a sentence, and the line goes on', (frame) => {
   const link = new Link();
-  expect(() => link.receive(frame)).toThrow("a node has sent a frame that this release can't read");
-  expect(link.receive('1 1 0 .[["taken",0,1]]')).toEqual([['taken', 0, 1]]);
+  expect(() => link.receive(frame)).toThrow("a node has sent a frame that can't be read");
+  expect(link.receive('1 0 .[["taken",0,1]]')).toEqual([['taken', 0, 1]]);
 });
 
 test('what is unacknowledged is told in whole envelopes', () => {

@@ -20,7 +20,7 @@ test('the cores of a node whose clock is an hour ahead have the time of the stor
   const member = new RunningMember(
     cluster,
     (home) => ({
-      ...createCore({ domain: 'localhost', ...defaultConfig, edition: '0.8', home }, []),
+      ...createCore({ domain: 'localhost', ...defaultConfig, home }, []),
       step: note,
       order: note,
     }),

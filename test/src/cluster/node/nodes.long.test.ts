@@ -1,16 +1,13 @@
-/** What people see when a node dies, stops or is cut off, and what a node makes of frames of other releases. @module */
+/** What people see when a node dies, stops or is cut off. @module */
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { Node } from '../../../../src/cluster/node/node.ts';
 import { defaultFederation } from '../../../../src/core/config/config.ts';
-import { createCore } from '../../../../src/core/server.ts';
 import { shardOf } from '../../../../src/core/store/shards.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { all } from '../../../support/world/all.ts';
 import { Clustered } from '../../../support/world/clustered.ts';
 import { Component } from '../../../support/world/component.ts';
 import { heard } from '../../../support/world/heard.ts';
-import { worldConfig } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';
 
 /** A name whose home is this one of four shards, and so the node of that number. */
@@ -270,44 +267,8 @@ describe('the node with the socket', () => {
   });
 });
 
-describe('releases', () => {
-  test('agree on the shard of an address', () => {
-    expect(
-      ['juliet@capulet.lit', 'romeo@montague.lit', 'jürgen@münchen.example'].map((bare) => shardOf(bare, 256)),
-    ).toEqual([107, 232, 156]);
-  });
-
-  test('a node skips the envelopes and fields of a later one, fails its requests, and does the rest', () => {
-    const node = new Node({ shards: 1, coreOf: (home) => createCore({ ...worldConfig, home }, []) });
-    node.step({ type: 'node.joined', name: 'old' }, 0);
-    node.step({ type: 'nodes.met', names: ['old', 'new'] }, 0);
-    for (const effect of node.step({ type: 'shard.taken', shard: 0, epoch: 1 }, 0))
-      if (effect.type === 'store') node.step({ type: 'store.replied', request: effect.request, reply: [] }, 0);
-    node.frames();
-    const request = (id: number, what: object): unknown => [
-      'home',
-      0,
-      1,
-      { type: 'errand', id, from: [-1, 0], errand: what },
-    ];
-    const envelopes = [
-      ['novelty'],
-      ['home', 0, 1, { type: 'novelty' }],
-      request(1, { type: 'novelty' }),
-      request(2, {
-        type: 'stanza.route',
-        novelty: true,
-        to: 'a@localhost',
-        stanza: ['presence', { from: 'b@localhost/b' }, []],
-      }),
-    ];
-    const effects = node.step({ type: 'frame.received', from: 'new', frame: `2 1 1 .${JSON.stringify(envelopes)}` }, 0);
-    expect(effects.filter(({ type }) => type === 'report')).toEqual([]);
-    expect(node.frames()).toEqual([
-      {
-        to: 'new',
-        frame: '1 2 1 .[["home",-1,0,{"type":"answer","id":1}],["home",-1,0,{"type":"answer","id":2,"reply":null}]]',
-      },
-    ]);
-  });
+test('the shard of an address never changes, since stored notes are filed by it', () => {
+  expect(
+    ['juliet@capulet.lit', 'romeo@montague.lit', 'jürgen@münchen.example'].map((bare) => shardOf(bare, 256)),
+  ).toEqual([107, 232, 156]);
 });

@@ -12,7 +12,7 @@ const account = 'romeo@localhost' as BareJid;
 const features = [...standardFeatures, register()];
 
 /** Romeo's removal has passed Juliet's room, and waits for the store. */
-async function removing(config: { storesRemovals?: boolean } = {}) {
+async function removing() {
   let request: number | undefined;
   let outcome: 'store.replied' | 'store.failed' | undefined;
   function around(core: Core): Core {
@@ -26,13 +26,13 @@ async function removing(config: { storesRemovals?: boolean } = {}) {
           return false;
         }),
       order(order, at) {
-        if (!isHolding || outcome === undefined || request === undefined) return core.order?.(order, at) ?? [];
+        if (!isHolding || outcome === undefined || request === undefined) return core.order(order, at);
         isHolding = false;
-        return [...core.step({ type: outcome, request, reply: 0 }, at), ...(core.order?.(order, at) ?? [])];
+        return [...core.step({ type: outcome, request, reply: 0 }, at), ...core.order(order, at)];
       },
     };
   }
-  const { world, juliet, romeo } = await apart({ config, features, around });
+  const { world, juliet, romeo } = await apart({ features, around });
   await say(juliet, founding());
   romeo.send(`<iq type="set" id="r"><query xmlns="${NS.register}"><remove/></query></iq>`);
   await world.settle();
@@ -51,13 +51,12 @@ async function removing(config: { storesRemovals?: boolean } = {}) {
   };
 }
 
-// A failure ends only a removal that is not stored.
-test.each(['store.replied', 'store.failed'] as const)('the fence lasts as long as the removal: %s', async (answer) => {
-  const { world, juliet, appoint, check } = await removing({ storesRemovals: answer === 'store.replied' });
+test('the fence lasts as long as the removal', async () => {
+  const { world, juliet, appoint, check } = await removing();
   await check();
   expect(await appoint()).toEqual(['conflict']);
   await say(juliet, `<presence to="${account}" type="subscribed"/>`);
-  await check(answer);
+  await check('store.replied');
   expect(String((await ask(juliet, 'get', `<query xmlns="${NS.roster}"/>`)).answer)).not.toContain(account);
   expect(await appoint()).toEqual([]);
   expect([...world.timers.keys()].filter((timer) => timer.includes('fence'))).toEqual([]);
@@ -70,15 +69,6 @@ test('what a home grants that has opened meanwhile is taken back', async () => {
   expect(await isMember()).toBe(true);
   await check('store.replied');
   expect(await isMember()).toBe(false);
-});
-
-test('the fence of a removal that has died with its home is lifted', async () => {
-  const { world, appoint, check } = await removing({ storesRemovals: false });
-  world.give(world.shardOf(account), world.nodeOf(account));
-  await world.settle();
-  expect(await appoint()).toEqual(['conflict']);
-  await check();
-  expect(await appoint()).toEqual([]);
 });
 
 test.each(['the store fails', 'its home dies'])('a stored removal keeps its fence when %s', async (fault) => {

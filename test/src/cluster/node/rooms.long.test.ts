@@ -7,7 +7,7 @@ import { all } from '../../../support/world/all.ts';
 import type { Client } from '../../../support/world/world.ts';
 import { apart, bodiesIn, founding, hall, joining, say, watchRequests } from './people.ts';
 
-const config = { archive: {}, indexesRooms: true };
+const config = { archive: {} };
 const sm = `xmlns="${NS.streamManagement}"`;
 const saying = (text: string, room = hall): string =>
   `<message type="groupchat" id="${text}" to="${room}"><body>${text}</body></message>`;
@@ -18,30 +18,27 @@ const archived = async (client: Client, owner?: string): Promise<number> =>
     (each) => each.getChild('result') !== undefined,
   ).length;
 
-test.each([true, false])(
-  'each room is listed once after a takeover, and the limits count all homes; index: %s',
-  async (indexesRooms) => {
-    const { world, juliet, romeo } = await apart({
-      config: { indexesRooms, rooms: { domain: 'rooms.localhost', limits: { rooms: 5, roomsOfCreator: 3 } } },
-    });
-    for (const room of rooms.slice(0, 4)) await say(juliet, founding(room));
-    for (const room of rooms.slice(4, 7)) await say(romeo, founding(room));
-    await world.kill('n0');
-    const { answer } = await ask(
-      await world.connect('nurse', 'new'),
-      'get',
-      `<query xmlns="${NS.discoItems}"/>`,
-      'rooms.localhost',
-    );
-    expect(
-      answer
-        .getChild('query')
-        ?.getChildElements()
-        .map(({ attrs }) => attrs.jid?.[0])
-        .join(''),
-    ).toBe('abcef');
-  },
-);
+test('each room is listed once after a takeover, and the limits count all homes', async () => {
+  const { world, juliet, romeo } = await apart({
+    config: { rooms: { domain: 'rooms.localhost', limits: { rooms: 5, roomsOfCreator: 3 } } },
+  });
+  for (const room of rooms.slice(0, 4)) await say(juliet, founding(room));
+  for (const room of rooms.slice(4, 7)) await say(romeo, founding(room));
+  await world.kill('n0');
+  const { answer } = await ask(
+    await world.connect('nurse', 'new'),
+    'get',
+    `<query xmlns="${NS.discoItems}"/>`,
+    'rooms.localhost',
+  );
+  expect(
+    answer
+      .getChild('query')
+      ?.getChildElements()
+      .map(({ attrs }) => attrs.jid?.[0])
+      .join(''),
+  ).toBe('abcef');
+});
 
 test('what is said goes to a shard once; a private message is archived once, and is not overtaken (XEP-0313 §6.1.1, RFC 6120 §10.1)', async () => {
   const { world, juliet, romeo } = await apart({ config });

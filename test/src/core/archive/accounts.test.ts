@@ -4,7 +4,7 @@
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
-import type { ArchivingRequest, ArchivingStore } from '../../../../src/core/store/archive-operations.ts';
+import type { Store, StoreRequest } from '../../../../src/core/store/store.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';
@@ -309,10 +309,10 @@ test.each([
 test('an archive that fails keeps nobody from talking; then nothing is announced (DESIGN D7)', async () => {
   world.dispose();
   const store = memoryStore();
-  const perform = ((request: ArchivingRequest) =>
+  const perform = ((request: StoreRequest) =>
     request.op === 'archive.append'
       ? Promise.reject(new Error('the disk is full'))
-      : store.perform(request)) as ArchivingStore['perform'];
+      : store.perform(request)) as Store['perform'];
   world = new InProcess({ config: { archive: {} }, store: { ...store, perform } });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   romeo = await world.connect('romeo', 'orchard');

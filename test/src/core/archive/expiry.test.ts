@@ -1,7 +1,7 @@
 /** A long expiry leaves the store to users, ends with a stop, and goes on in the next core. @module */
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import type { AnyRequest } from '../../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../../src/core/store/store.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
 
@@ -11,7 +11,7 @@ const config = { archive: { accounts: true, rooms: true, time: 86_400_000 } };
 /** A core whose store has 1,000 old messages, and needs 30 ms for a batch. */
 async function expiring(onBatch: (world: InProcess) => void = () => {}) {
   const kept = memoryStore();
-  const perform = (request: AnyRequest): Promise<unknown> => {
+  const perform = (request: StoreRequest): Promise<unknown> => {
     const reply = (kept.perform as typeof perform)(request);
     return request.op === 'archive.expire' ? reply.finally(() => ((world.now += 30), onBatch(world))) : reply;
   };

@@ -3,7 +3,7 @@
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import type { ArchivingRequest } from '../../../../src/core/store/archive-operations.ts';
+import type { StoreRequest } from '../../../../src/core/store/store.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
@@ -113,7 +113,7 @@ test('who enters while the past is read from the archive hears it, too (XEP-0045
   say(romeo, 'soft');
   await world.settle();
   const { current } = store;
-  const perform = ((request: ArchivingRequest) => {
+  const perform = ((request: StoreRequest) => {
     if (request.op === 'archive.read') queueMicrotask(() => join(romeo, 'romeo'));
     return current.perform(request);
   }) as typeof current.perform;
@@ -154,7 +154,7 @@ test('what is not archived overtakes nothing that is (RFC 6120 §10.1)', async (
 
 test('messages that the archive fails to take go out in order, each with an id of its own (XEP-0359 §3)', async () => {
   const { current } = store;
-  const perform = ((request: ArchivingRequest) =>
+  const perform = ((request: StoreRequest) =>
     request.op === 'archive.append'
       ? Promise.reject(new Error('the disk is full'))
       : current.perform(request)) as typeof current.perform;

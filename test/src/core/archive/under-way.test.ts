@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { BacklogOf } from '../../../../machines/messages/backlog.ts';
-import type { ArchivingRequest, ArchivingStore } from '../../../../src/core/store/archive-operations.ts';
+import type { Store, StoreRequest } from '../../../../src/core/store/store.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
@@ -15,12 +15,10 @@ let world: InProcess;
 let romeo: Client;
 beforeEach(async () => {
   const store = memoryStore();
-  const fails = (request: ArchivingRequest): boolean =>
+  const fails = (request: StoreRequest): boolean =>
     request.op === 'archive.append' && request.entries.some(({ xml }) => xml.includes('unlucky'));
-  const perform = ((request: ArchivingRequest) =>
-    fails(request)
-      ? Promise.reject(new Error('the disk is full'))
-      : store.perform(request)) as ArchivingStore['perform'];
+  const perform = ((request: StoreRequest) =>
+    fails(request) ? Promise.reject(new Error('the disk is full')) : store.perform(request)) as Store['perform'];
   world = new InProcess({ config: { archive: {} }, store: { ...store, perform } });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   romeo = await world.connect('romeo', 'orchard');

@@ -6,10 +6,7 @@ import type { CoreConfig, Host } from '../../../../src/core/index.ts';
 function madeWith(keys: object): { readonly features: readonly string[]; readonly config: CoreConfig | undefined } {
   let host: Host | undefined;
   const spy = { name: 'spy', service: (given: Host) => ((host = given), { domain: 'spy.localhost', receive() {} }) };
-  createCore({ domain: 'localhost', ...defaultConfig, edition: '0.8', secret: 's'.repeat(32), ...keys }, [
-    ...standardFeatures,
-    spy,
-  ]);
+  createCore({ domain: 'localhost', ...defaultConfig, secret: 's'.repeat(32), ...keys }, [...standardFeatures, spy]);
   return { features: host?.features.map(({ name }) => name) ?? [], config: host?.config };
 }
 

@@ -30,7 +30,7 @@ async function start(epoch: number, observer?: Observer, isTolerant = false): Pr
     if (failing?.test(request.op, request) === true) return Promise.reject(new Error('the disk fails'));
     return store.perform(request as never);
   };
-  const config = { archive: {}, sharesEvents: true, recovery: { epoch, acrossRestarts: true } };
+  const config = { archive: {}, recovery: { epoch, acrossRestarts: true } };
   world = new InProcess({ config, store: { ...store, perform } as Store });
   world.tolerant = isTolerant;
   if (observer !== undefined) world.core.observe(observer);

@@ -225,13 +225,7 @@ const placesIn = (table: object, path: string): [name: string, table: Table, key
     'to' in each || 'type' in each ? [[`${path}.${key}`, table as Table, key]] : placesIn(each, `${path}.${key}`),
   );
 
-const { farewell, ...ofServer } = wires;
-
-test('the wires of farewell, which the server does not run, are those of visit', () => {
-  expect(farewell).toBe(wires.visit);
-});
-
-test.for([...placesIn(ofServer, 'wires'), ...placesIn(notificationWires, 'notificationWires')])(
+test.for([...placesIn(wires, 'wires'), ...placesIn(notificationWires, 'notificationWires')])(
   'without %s, a check fails',
   async ([, table, key]) => {
     const wire = table[key];

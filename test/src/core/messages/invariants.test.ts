@@ -66,6 +66,6 @@ inStep('4: no message is sent or stored while an earlier one of its sender waits
 });
 
 inStep('5: no copy overtakes a stored message', () => {
-  phone.account.inbox.noteStored('unreceived');
+  phone.account.inbox.noteStored();
   expect(() => sendCopies(host, [copy(enter())])).toThrow('stored messages first');
 });

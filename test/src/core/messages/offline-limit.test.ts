@@ -1,7 +1,7 @@
 /** A message over the offline limit is delivered, or bounced and not archived for its recipient (DESIGN D15).
  *  @module */
 import { afterEach, expect, test } from 'vitest';
-import type { ArchivingRequest, ArchivingStore } from '../../../../src/core/store/archive-operations.ts';
+import type { Store } from '../../../../src/core/store/store.ts';
 import type { Fate } from '../../../../src/core/kernel/observer.ts';
 import { parseBare } from '../../../../src/core/stanzas/jid.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
@@ -26,7 +26,7 @@ const chats = (some = ids) =>
 
 async function archiveOf(name: string) {
   const query = { owner: parseBare(`${name}@localhost`)!, isLast: false, limit: 99, maxLength: 99_999 };
-  const page = await (world.store as ArchivingStore).perform({ op: 'archive.read', ...query });
+  const page = await (world.store as Store).perform({ op: 'archive.read', ...query });
   return page?.messages.map(({ xml }) => /<body>(.*)<\/body>/.exec(xml)?.[1]);
 }
 
@@ -42,15 +42,6 @@ test('a message over the limit is bounced, and only the archive of its sender ha
   expect(await heard(romeo)).toEqual(['3', '4']);
   expect(fates.map(({ fate }) => fate)).toEqual(['stored', 'stored', 'bounced', 'bounced']);
   expect([await logIn(), await archiveOf('juliet'), await archiveOf('romeo')]).toEqual([['1', '2'], ['1', '2'], ids]);
-});
-
-test('with a store that archives it all the same, it is delivered', async () => {
-  const store = memoryStore();
-  const older = (request: ArchivingRequest) =>
-    store.perform(JSON.parse(JSON.stringify(request, (key, value) => (key === 'required' ? undefined : value))));
-  const romeo = await begin({ ...store, perform: older as typeof store.perform });
-  romeo.send(chats());
-  expect([await heard(romeo), await logIn()]).toEqual([[], ids]);
 });
 
 test('archived messages that a client has not acknowledged wait beyond the limit', async () => {

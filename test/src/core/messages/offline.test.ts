@@ -2,7 +2,7 @@
  *  available presence have had (DESIGN D10). Not here: who gets them (test/scenarios/offline-aside.txt). @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { CoreConfig } from '../../../../src/core/config/config.ts';
-import type { Store, StoreReply } from '../../../../src/core/store/store.ts';
+import type { Store } from '../../../../src/core/store/store.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { heard } from '../../../support/world/heard.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
@@ -77,29 +77,9 @@ describe('messages that only a script has had', () => {
     expect(await inTheMorning()).toEqual([]);
   });
 
-  test('are not kept in a store that says nothing of it, and it is asked for nothing new', async () => {
-    const inner = memoryStore();
-    const asked: object[] = [];
-    const released: Store = {
-      perform: async (request) => {
-        asked.push(request);
-        const reply = await inner.perform(request);
-        if (request.op !== 'account.read') return reply;
-        const { exists, offline } = reply as StoreReply<'account.read'>;
-        return { exists, offline } as typeof reply;
-      },
-      close: () => inner.close(),
-    };
-    const script = await begin({}, released);
-    say('live');
-    expect(await heard(script)).toEqual(['stored', 'live']);
-    expect(await inTheMorning()).toEqual([]);
-    expect(asked.filter((request) => 'aside' in request || 'after' in request)).toEqual([]);
-  });
-
   test.each([
     { what: 'is lost before their turn comes', acts: ['drop', 'read'], expected: ['stored', 'before', 'live'] },
-    { what: 'has had them', acts: ['read', 'read', 'wait', 'drop'], expected: [] },
+    { what: 'has had them', acts: ['read', 'read', 'wait', 'drop'], expected: ['stored', 'before'] },
   ])('and that wait behind what is stored for another one, which $what, are for the next session under its name if it had none', async ({ acts, expected }) => {
     const inner = memoryStore();
     const reads: (() => void)[] = [];

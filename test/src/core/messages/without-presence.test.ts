@@ -132,20 +132,9 @@ test.for([1, 262_144])('a new name skips a kept message that lies behind others 
   expect(await visit('laptop', '<presence/>')).toBe('2,3,1');
 });
 
-test('a store without ranges gets none, and repeats kept messages rather than lose them', async () => {
-  await begin({ offlineRanges: false });
-  await say('1');
-  expect([await visit('first'), await visit('second')]).toEqual(['1', '']);
-  await say('n2', '3');
-  expect(await visit('third')).toBe('1,n2,3');
-  expect(await visit('phone', ...QUIET, '<presence/>')).toBe('1,3');
-  expect(await visit('desk', '<presence/>')).toBe('n2,3');
-  expect(JSON.stringify(world.effects.filter(({ type }) => type === 'store'))).not.toMatch(/"(ranges|resource)"/);
-});
-
-describe.each([true, false])('the part of a page that was acknowledged (ranges: %s)', (offlineRanges) => {
+describe('the part of a page that was acknowledged', () => {
   test.each(['close', 'drop'] as const)('does not come again after a %s', async (end) => {
-    await begin({ offlineRanges });
+    await begin();
     await say('1', '2', '3');
     const phone = await logIn('phone', ACKS, '<presence/>');
     // Its own presence is the first stanza.
@@ -155,7 +144,7 @@ describe.each([true, false])('the part of a page that was acknowledged (ranges: 
   });
 
   test('is kept for an available client', async () => {
-    await begin({ offlineRanges });
+    await begin();
     await say('1', '2', '3');
     (await logIn('bot', ACKS)).send(`${ack(2)}</stream:stream>`);
     expect([await visit('bot'), await visit('desk', '<presence/>')]).toEqual(['3', '1,2,3']);
@@ -212,8 +201,8 @@ test('a stored message that a list takes out of the queue of a sleeping phone ha
   expect(await visit('desk', '<presence/>')).toBe('n1');
 });
 
-test('a store that is read from its start gets past a message that was taken out of a queue', async () => {
-  await begin({ offlineRanges: false, asideTime: 0, pageLength: 1 });
+test('a session gets past a message that was taken out of a queue', async () => {
+  await begin({ asideTime: 0, pageLength: 1 });
   await say('n1', '2');
   const phone = await logIn('phone', listAgainst('paris'), privacy('<active name="quiet"/>'), ACKS, '<presence/>');
   const again = await resumeUnderList(phone);
@@ -228,8 +217,7 @@ test('a store that is read from its start gets past a message that was taken out
 
 test.each([
   ['{}', 'stored'],
-  ['{ "asideDays": 30 }', ''],
-  ['{ "asideDays": 30, "expireStored": false }', 'stored'],
+  ['{ "asideDays": 30 }', 'stored'],
   ['{ "expireStored": true }', ''],
   ['{ "asideDays": 40 }', 'stored,live'],
 ])('five weeks after a script, with %s, the phone gets "%s"', async (offline, expected) => {

@@ -2,7 +2,8 @@
  *  Not here: who is a member (rooms/waking.test.ts), crashes (test/properties/simulator). @module */
 import { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
-import { jid as bare, withAllOperations } from '../../stores/fixtures.ts';
+import { missedDocument } from '../../../../src/core/store/conversation-operations.ts';
+import { jid as bare } from '../../stores/fixtures.ts';
 import type { CoreConfig } from '../../../../src/core/config/config.ts';
 import type { Feature } from '../../../../src/core/kernel/feature.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
@@ -414,13 +415,12 @@ test('a conversation is forgotten after a week', async () => {
 });
 
 test.each([
-  ['a store without rows keeps 100 conversations', 'localhost', false, 110, '100'],
-  ['1,000 conversations with other domains are kept, and displace no other', 'push.localhost', true, 1_010, '1002'],
-  ['all conversations within the server are kept', 'localhost', true, 1_010, '1012'],
-])('%s, across a restart', async (_, domain, indexesConversations, senders, count) => {
-  const { venue, say, told, restart } = await open(asked, { indexesConversations, offlineLimit: 2_000 });
+  ['1,000 conversations with other domains are kept, and displace no other', 'push.localhost', '1002'],
+  ['all conversations within the server are kept', 'localhost', '1012'],
+])('%s, across a restart', async (_, domain, count) => {
+  const { venue, say, told, restart } = await open(asked, { offlineLimit: 2_000 });
   await say(ROMEO);
-  for (let sender = 0; sender < senders; sender += 1) {
+  for (let sender = 0; sender < 1_010; sender += 1) {
     const element = new Element('message', { from: `${sender}@${domain}`, to: ROMEO, type: 'chat' });
     venue.world.now += 5_000;
     venue.world.feed({ type: 'stanza.submitted', element: element.c('body').t('Dinner').root() });
@@ -428,21 +428,24 @@ test.each([
   await told();
   await restart();
   const { counts, events } = await say(ROMEO);
-  expect([counts.at(-1), events.length]).toEqual([count, indexesConversations ? 0 : 1]);
+  expect([counts.at(-1), events.length]).toEqual([count, 0]);
 });
 
-test('the document of an earlier release becomes rows, and its notifications stand', async () => {
-  const { venue, say, restart } = await open(asked, { indexesConversations: false });
+test('a document with all conversations becomes rows, and its notifications stand', async () => {
+  const { venue, say, restart } = await open(asked);
+  const [store, account] = [venue.world.store, bare(ROMEO)];
+  const read = () => store.perform({ op: 'missed.read', account, limit: 9 });
   await say(room);
-  await restart({ indexesConversations: true });
+  const { rows } = await read();
+  await store.perform({ op: 'missed.write', account, rows: rows.map(([key]) => [key, null]) });
+  const document = new Element('missed', { xmlns: missedDocument.space, account });
+  const xml = String(document.t(`[${rows.map(([, state]) => state).join()}]`));
+  await store.perform({ op: 'document.write', account, ...missedDocument, xml });
+  await restart();
   expect(await say(ROMEO)).toMatchObject(missedIn(JULIET, '2'));
-  const stored = await withAllOperations(venue.world.store).perform({
-    op: 'missed.read',
-    account: bare(ROMEO),
-    limit: 9,
-  });
+  const stored = await read();
   expect([stored.rows.length, stored.document]).toEqual([2, null]);
-  await restart({ indexesConversations: true });
+  await restart();
   expect(await say(room)).toEqual(nothing);
 });
 

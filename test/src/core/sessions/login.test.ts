@@ -106,7 +106,7 @@ describe('the wait', () => {
   test('is named as what the messages wait for, and a client that leaves in it takes none', async () => {
     const phone = await crossed();
     const waiting = { wait: { session: 'juliet@localhost/phone', isLoggingIn: true } };
-    expect([...(world.core.waitingMessages?.() ?? [])]).toMatchObject([waiting, waiting]);
+    expect([...world.core.waitingMessages()]).toMatchObject([waiting, waiting]);
     phone.close();
     expect(await nextLogin()).toEqual(all);
   });
@@ -308,7 +308,7 @@ describe('a message that a broken login puts back', () => {
 test('an acknowledgement does not wait behind a stanza that the store holds up', async () => {
   const phone = await crossed();
   await answers(phone, ENABLE);
-  const unacknowledged = () => [...(world.core.waitingMessages?.() ?? [])].filter(({ id }) => id === 'named');
+  const unacknowledged = () => [...world.core.waitingMessages()].filter(({ id }) => id === 'named');
   expect(unacknowledged()).toHaveLength(1);
   world.isStoreHeld = true;
   const roster = '<iq type="get" id="roster"><query xmlns="jabber:iq:roster"/></iq>';

@@ -1,5 +1,5 @@
 /** What is an address, and when two are the same (RFC 7622). @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toUnicode } from 'tr46';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { bareOf, parseBare, parseJid, prepareDomainpart, prepareLocalpart, prepareResourcepart } from '../../../../src/core/stanzas/jid.ts';
@@ -95,12 +95,12 @@ describe('jid', () => {
     expect(vi.mocked(toUnicode).mock.calls.length).toBe(before);
   });
 
-  it('jid: a normal form is its own normal form (RFC 7622 §4)', () => {
+  it('jid: a normal form is its own normal form (RFC 7622 §4)', async () => {
     const part = fc.oneof(fc.string({ unit: 'grapheme', maxLength: 8 }), fc.string({ unit: codePoint, maxLength: 3 }),
       fc.constantFrom('Straße', 'ΑΣ', 'ＡＢＣ', 'İ', 'é', 'e\u0301', 'אב1', 'كلمة', 'l·l', 'ー', 'カ・', '١٢', 'xn--bcher-kva', 'BÜCHER', '。', 'Ⅳ', 'ǅ', '\u1e9e', 'क्‍ष'));
     const address = fc.tuple(fc.oneof(fc.constant(''), part.map((local) => `${local}@`)), part, fc.oneof(fc.constant(''), part.map((resource) => `/${resource}`)));
     let legal = 0;
-    fc.assert(fc.property(address, ([local, domain, resource]) => {
+    await fc.assert(fc.property(address, ([local, domain, resource]) => {
       const normal = written(`${local}${domain}.example${resource}`);
       if (normal === undefined) return;
       legal += 1;
@@ -110,9 +110,9 @@ describe('jid', () => {
     expect(legal).toBeGreaterThan(300);
   });
 
-  it('jid: no text at all makes a crash', () => {
+  it('jid: no text at all makes a crash', async () => {
     const unit = fc.oneof(fc.constantFrom('@', '/', '.', '\ud800', '[', ']'), codePoint);
-    fc.assert(fc.property(fc.string({ unit }), (text) => { parseJid(text); }), { numRuns: runs(10_000) });
+    await fc.assert(fc.property(fc.string({ unit }), (text) => { parseJid(text); }), { numRuns: runs(10_000) });
   });
 });
 

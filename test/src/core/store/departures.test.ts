@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { Departures } from '../../../../src/core/store/departures.ts';
-import type { AnyRequest } from '../../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../../src/core/store/store.ts';
 
 const [gone, there] = ['juliet@capulet.example', 'romeo@capulet.example'] as [BareJid, BareJid];
-const requestsOf = (who: BareJid): readonly AnyRequest[] => [
+const requestsOf = (who: BareJid): readonly StoreRequest[] => [
   { op: 'document.write', account: who, space: 'vcard-temp', key: '', xml: '' },
   { op: 'archive.append', entries: [{ owner: who, peer: there, at: 1, xml: '' }] },
   { op: 'node.write', owner: who, node: 'motto', record: { options: {} }, most: 1 },

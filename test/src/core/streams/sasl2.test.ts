@@ -72,6 +72,15 @@ async function answerTo(text: string, from?: string): Promise<{ readonly client:
 const jidIn = (success: Element): string => success.getChildText('authorization-identifier') ?? '';
 
 describe('SASL2: what is offered', () => {
+  test('the limit that holds after the login, since no features follow a resumption (XEP-0198 §9.2)', async () => {
+    const sizes = { maxStanzaBytes: 262_144, maxStanzaBytesUnauthenticated: 10_000, maxStanzaBytesOfServers: 524_288 };
+    await world.dispose();
+    world = new InProcess({ config: { streamLimits: { ...sizes, maxDepth: 64, maxAttributes: 64 } } });
+    const limitOver = async (over: Channel) =>
+      (await opened(over)).features.getChild('limits')?.getChildText('max-bytes');
+    expect([await limitOver(overTls), await limitOver(unaware)]).toEqual(['262144', '10000']);
+  });
+
   test('the mechanisms, what can be asked for with them, and the first profile beside it (XEP-0388 §2.1, XEP-0386 §3.1, XEP-0484 §3.1)', async () => {
     const { features } = await opened();
     const offer = features.getChild('authentication', NS.sasl2);

@@ -1,5 +1,5 @@
 /** The ordered queue under random arrivals and completions. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { OrderedQueue, hasRoomForWrite } from '../../../../src/core/support/ordered-queue.ts';
 import type { Limited, QueueState } from '../../../../src/core/support/ordered-queue.ts';
@@ -35,11 +35,11 @@ function queueOf(backlogLimit: number) {
   return { state, begun, running, signals, finish, add: (item: Item) => queue.add(core, state, item) };
 }
 
-test('every item begins once and in order, within the limit, and a paused source is resumed', () => {
+test('every item begins once and in order, within the limit, and a paused source is resumed', async () => {
   const kinds = fc.constantFrom<Item['kind']>('write', 'write', 'write', 'read', 'instant');
   const steps = fc.array(fc.oneof({ weight: 3, arbitrary: kinds }, fc.nat(7)), { maxLength: 80, size: 'max' });
   const reached = { pauses: 0, fullOverlaps: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 6 }), steps, (limit, script) => {
       const { state, begun, running, signals, add, finish } = queueOf(limit);
       const added: number[] = [];

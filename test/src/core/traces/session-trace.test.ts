@@ -15,7 +15,7 @@ import { InProcess } from '../../../support/world/in-process.ts';
 
 const secret = 'nobody but this server knows this text';
 const config: CoreConfig = {
-  ...defaultConfig, edition: '0.8', domain: 'verona.test', secret, federation: defaultFederation,
+  ...defaultConfig, domain: 'verona.test', secret, federation: defaultFederation,
   rooms: { domain: 'rooms.verona.test' }, components: [{ domain: 'gate.verona.test', secret: 'open sesame' }],
 };
 const secure: Channel = { secure: true, startTls: false, tlsRequired: false, mechanisms: [], channelBindings: [] };

@@ -1,6 +1,6 @@
 /** The text of a trace: what is written is read again, and what is no trace is refused with the line.
  *  docs/reference/trace.md. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { TRACE_VERSION, TraceError, decodeTrace, encodeLine, encodeTrace } from '../../../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../../../src/core/traces/trace.ts';
@@ -27,8 +27,8 @@ const traces = fc.record({ header, steps: fc.array(step, { maxLength: 5 }) })
   .map(({ header: first, steps }) => ({ header: first, steps: steps.map((each, index) => ({ ...each, step: index + 1 })) }) as Trace);
 
 describe('trace: text', () => {
-  test('what is written is read again, whatever is in it, and has one line a step', () => {
-    fc.assert(fc.property(traces, (trace) => {
+  test('what is written is read again, whatever is in it, and has one line a step', async () => {
+    await fc.assert(fc.property(traces, (trace) => {
       const text = encodeTrace(trace);
       expect(JSON.stringify(decodeTrace(text))).toBe(JSON.stringify(trace));
       expect(text.split('\n')).toHaveLength(trace.steps.length + 2);
@@ -37,7 +37,7 @@ describe('trace: text', () => {
   });
 
   test('the page reads the same, in whatever pieces it comes', async () => {
-    await fc.assert(fc.asyncProperty(traces, fc.integer({ min: 1, max: 200 }), async (trace, size) => {
+    await fc.assert(fc.property(traces, fc.integer({ min: 1, max: 200 }), async (trace, size) => {
       const story = await timelineOf(streamed(encodeTrace(trace), size));
       expect(JSON.stringify({ header: story.header, steps: trace.steps.map(({ step: number }) => story.step(number)) })).toBe(JSON.stringify(trace));
     }), { numRuns: 100 });

@@ -1,6 +1,6 @@
 /** What is left out of a trace: secrets always, and what people write unless it is wanted. RFC 6120 §13.9.1,
  *  XEP-0077 §3. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import { redacted } from '../../../../src/core/watching/redaction.ts';
@@ -76,8 +76,8 @@ describe('redaction: what people write', () => {
     expect(hidden(xml)).toBe(xml);
   });
 
-  test('dots are as many as the text had characters when it was written, and what is redacted twice is as redacted once', () => {
-    fc.assert(fc.property(fc.string({ unit: fc.constantFrom('a', '<', '&', ' ', '\r', 'é', '😀'), minLength: 1 }), fc.boolean(), (text, keepBodies) => {
+  test('dots are as many as the text had characters when it was written, and what is redacted twice is as redacted once', async () => {
+    await fc.assert(fc.property(fc.string({ unit: fc.constantFrom('a', '<', '&', ' ', '\r', 'é', '😀'), minLength: 1 }), fc.boolean(), (text, keepBodies) => {
       const message = parse('<message to="a@b"><body/></message>');
       message.getChild('body')?.t(text);
       const once = redacted(message, { keepBodies }) as string;

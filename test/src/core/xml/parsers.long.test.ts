@@ -1,16 +1,16 @@
 /** Whatever the server accepts, Expat, libxml2 and ltx read what it writes of it, with the same content (DESIGN D30).
  *  `WAYSTATE_XML_BATCHES` sets how many batches of 1,000 streams are drawn. @module */
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import { isPortable } from '../../../../machines/stanzas/portable.ts';
+import { draw } from '../../../../properties/support/fast-check.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { hasLostParts, makePortable, withPortableXml } from '../../../../src/core/xml/portable.ts';
-import { StreamReader } from '../../../../src/core/xml/reader.ts';
 import { serialize } from '../../../../src/core/xml/writer.ts';
-import { content, header } from './streams.ts';
+import { accepted, inMessage, payload } from './payloads.ts';
+import { header } from './streams.ts';
 
 const python = (input: readonly string[]) =>
   spawnSync('python3', [`${import.meta.dirname}/parsers.py`], {
@@ -47,55 +47,6 @@ function eventsOf({ name, attrs, children }: Element, around: string): unknown[]
   return [...events, ['end']];
 }
 
-const character = fc.oneof(
-  fc.integer({ min: 0x20, max: 0x7f }),
-  fc.integer({ min: 0x80, max: 0x3100 }),
-  fc.integer({ min: 0x3100, max: 0xd7ff }),
-  fc.integer({ min: 0xe000, max: 0x1ffff }),
-  fc.constantFrom(0x9, 0xa, 0xd, 0x85, 0x2028, 0xfeff, 0xfffd, 0x10ffff),
-);
-const text = fc
-  .array(fc.tuple(character, fc.boolean()), { maxLength: 5 })
-  .map((all) => all.map(([code, isRaw]) => (isRaw ? String.fromCodePoint(code) : `&#${code};`)).join(''));
-const mostly = <T>(usual: fc.Arbitrary<T>, ...odd: fc.Arbitrary<T>[]) =>
-  fc.oneof({ arbitrary: usual, weight: 3 * odd.length }, ...odd);
-const part = mostly(
-  fc.constantFrom('a', 'body', 'B-1.x', 'données', '消息', 'id', 'space', 'lang', 'constructor', 'xmlnsx'),
-  fc.constantFrom('__proto__', 'xml', 'xmlns', 'ሀ', 'n'.repeat(1_000), 'n'.repeat(1_001), 'n'.repeat(50_001)),
-  fc.tuple(fc.constantFrom('', 'a'), character).map(([start, code]) => start + String.fromCodePoint(code)),
-);
-const prefix = fc.constantFrom('', '', '', '', '', 'p:', 'q:', 'ሀ:', 'xml:', 'stream:');
-const name = fc.tuple(prefix, part).map((parts) => parts.join(''));
-const namespace = mostly(
-  fc.constantFrom('urn:a', 'http://example.org/a?b&amp;c#d', 'my_app:data', 'urn:größe', NS.server, NS.streams),
-  fc.constantFrom('', NS.xml, NS.xmlns, 'a}b', 'a b', 'a&#10;b', '%', 'u'.repeat(1_001)),
-  text.map((end) => `urn:${end}`),
-);
-const attribute = fc.oneof(
-  fc.tuple(name, text),
-  fc.tuple(fc.constantFrom('xmlns', 'xmlns:p', 'xmlns:q', 'xmlns:ሀ'), namespace),
-);
-const { element } = fc.letrec<{ element: string }>((tie) => ({
-  element: fc
-    .tuple(
-      name,
-      fc.uniqueArray(attribute, { maxLength: 3, selector: ([key]) => key }),
-      fc.array(fc.oneof({ maxDepth: 3 }, text, tie('element')), { maxLength: 3 }),
-    )
-    .map(([tag, attrs, children]) => {
-      const written = attrs.map(([key, value]) => ` ${key}="${value}"`).join('');
-      return `<${tag}${written}>${children.join('')}</${tag}>`;
-    }),
-}));
-const stream = fc
-  .oneof({ arbitrary: element, weight: 3 }, content)
-  .map((inner) => `${header}<message xmlns:q="urn:q" xmlns:ሀ="urn:e">${inner}</message>`);
-
-function accepted(xml: string): Element[] {
-  const reader = new StreamReader({ maxStanzaBytes: 262_144, maxDepth: 64, maxAttributes: 64 });
-  return reader.push(Buffer.from(xml)).flatMap((event) => (event.type === 'element' ? [event.element] : []));
-}
-
 describe.skipIf(isSkipped)('other parsers (needs python3 and libxml2)', () => {
   const batches = Number(process.env['WAYSTATE_XML_BATCHES'] ?? 2);
   const seed = Number(process.env['WAYSTATE_SEED'] ?? 1);
@@ -103,7 +54,7 @@ describe.skipIf(isSkipped)('other parsers (needs python3 and libxml2)', () => {
   test('read what is written of any accepted stanza, with the same content', { timeout: batches * 30_000 }, () => {
     const seen = { whole: 0, changed: 0, unreadableBefore: 0 };
     for (let batch = 0; batch < batches; batch += 1) {
-      const streams = fc.sample(stream, { seed: seed * 1_000_003 + batch, numRuns: 1_000 });
+      const streams = draw(payload.map(inMessage), { seed: seed * 1_000_003 + batch, numRuns: 1_000 });
       const stanzas = streams.flatMap((xml) => accepted(xml).slice(0, 1));
       const before = stanzas.map(serialize);
       stanzas.forEach(makePortable);

@@ -72,3 +72,31 @@ test("portable XML: a store's own records, and text that only looks like XML, st
     records: [{ name: '<ሀ/>', request: '<presence/>' }],
   });
 });
+
+describe('portable XML: values on which Smack disconnects', () => {
+  const to = `to="${account}/balcony"`;
+
+  test.each([
+    { sent: `<message ${to} id=""><body>a</body></message>`, left: '<body>a</body>' },
+    { sent: `<presence ${to} id=""><show>dnd</show></presence>`, left: '<show>dnd</show>' },
+    { sent: `<presence ${to}><show>online</show><status>a</status></presence>`, left: '<status>a</status>' },
+    {
+      sent: `<presence ${to}><priority>128</priority><priority>1</priority></presence>`,
+      left: '<priority>1</priority>',
+    },
+    { sent: `<presence ${to}><x xmlns="urn:a"><show/></x></presence>`, left: '<x xmlns="urn:a"><show/></x>' },
+  ])('$sent', async ({ sent, left }) => {
+    const juliet = await world.connect('juliet', 'balcony');
+    juliet.send('<presence/>');
+    await world.settle();
+    romeo.send(sent);
+    await world.settle();
+    const written = world.effects.flatMap((effect) => (effect.type === 'send' ? [effect.xml] : [])).join('\n');
+    const [, attributes, children] = /<\w+([^<>]* from="romeo@[^<>]*)>(.*?)<(?:\/presence|stanza-id|\/message)/.exec(
+      written.slice(written.indexOf('balcony')),
+    )!;
+    expect(attributes).not.toContain('id=""');
+    expect(children).toBe(left);
+    expect(withPortableXml({ xml: sent }).xml).toBe(sent.replace(' id=""', '').replace(/>.*</, `>${left}<`));
+  });
+});

@@ -1,6 +1,6 @@
 /** What is read can be longer when it is written: namespaces are declared again and again, characters
  *  become references. By how much is bounded. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { StreamReader } from '../../../../src/core/xml/reader.ts';
 import { serialize } from '../../../../src/core/xml/writer.ts';
@@ -39,9 +39,9 @@ const growing = fc.letrec<{ element: string }>((tie) => ({
 })).element.map((element) => `<m xmlns:p='urn:p' xmlns:q='urn:q'>${element}</m>`);
 
 describe('growth', () => {
-  it('growth: what the reader lets through is written in twelve times its limit at most (RFC 6120 §13.12)', () => {
+  it('growth: what the reader passes is written in twelve times its limit at most (RFC 6120 §13.12)', async () => {
     const seen = { through: 0, refused: 0, grown: 0 };
-    fc.assert(fc.property(growing, fc.integer({ min: 200, max: 2_000 }), (stanza, maxStanzaBytes) => {
+    await fc.assert(fc.property(growing, fc.integer({ min: 200, max: 2_000 }), (stanza, maxStanzaBytes) => {
       const { written, fault } = read(stanza, maxStanzaBytes);
       if (fault !== undefined) {
         expect(fault).toBe('policy-violation');
@@ -78,9 +78,9 @@ describe('growth', () => {
     expect(read(stanza.repeat(3), 10_000).written).toHaveLength(3);
   });
 
-  it('growth: what is written as it would be read is never refused for its namespaces (RFC 6120 §4.8)', () => {
+  it('growth: what is written as it would be read is never refused for its namespaces (RFC 6120 §4.8)', async () => {
     let repeated = 0;
-    fc.assert(fc.property(fc.oneof(growing, content), (stanzas) => {
+    await fc.assert(fc.property(fc.oneof(growing, content), (stanzas) => {
       for (const xml of read(stanzas, 100_000).written) {
         expect(read(xml, bytesOf(xml).length)).toEqual({ written: [xml], fault: undefined });
         repeated += 1;

@@ -1,6 +1,6 @@
 /** The reader accepts the streams that saxes accepts, save what XMPP restricts, and understands them
  *  the same way. saxes is the oracle: an XML parser that was tested against the W3C's suite. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Element } from 'ltx';
 import { SaxesParser } from 'saxes';
 import { expect, it } from 'vitest';
@@ -55,9 +55,9 @@ function named(element: Element, inherited: string): Named {
   return { name: `{${namespace.trim()}}${element.name}`, attrs, children };
 }
 
-it('oracle: what is well-formed means the same, what is not is refused (RFC 6120 §11.3)', () => {
+it('oracle: what is well-formed means the same, what is not is refused (RFC 6120 §11.3)', async () => {
   const seen = { alike: 0, refused: 0, restricted: 0 };
-  fc.assert(fc.property(content, (middle) => {
+  await fc.assert(fc.property(content, (middle) => {
     // What follows the end is nobody's business; saxes trims the names of namespaces, which are
     // compared as they are (Namespaces in XML §2.3).
     fc.pre(!/<\/stream:stream\s*>/.test(middle) && !/xmlns[^=]*=\s*(?:"\s|'\s|"[^"]*\s"|'[^']*\s')/.test(middle));

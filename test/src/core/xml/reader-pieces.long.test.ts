@@ -1,5 +1,5 @@
 /** How the bytes of a stream are cut makes no difference, and no bytes make a crash. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ReaderEvent } from '../../../../src/core/xml/reader.ts';
 import { StreamReader } from '../../../../src/core/xml/reader.ts';
@@ -27,9 +27,9 @@ function* cut(bytes: Uint8Array, lengths: readonly number[]): Generator<Uint8Arr
   }
 }
 
-it('pieces: any cut of any bytes gives the events of the whole (RFC 6120 §4.1)', () => {
+it('pieces: any cut of any bytes gives the events of the whole (RFC 6120 §4.1)', async () => {
   let sound = 0;
-  fc.assert(fc.property(streamBytes, limits, fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 }), (bytes, limit, lengths) => {
+  await fc.assert(fc.property(streamBytes, limits, fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 }), (bytes, limit, lengths) => {
     const whole = readAll([bytes], new StreamReader(limit));
     expect(readAll(cut(bytes, lengths), new StreamReader(limit))).toEqual(whole);
     expect(readAll(cut(bytes, [1]), new StreamReader(limit))).toEqual(whole);
@@ -38,8 +38,8 @@ it('pieces: any cut of any bytes gives the events of the whole (RFC 6120 §4.1)'
   expect(sound).toBeGreaterThan(runs(900));
 });
 
-it('pieces: any bytes at all are read or refused, and all the same in pieces', () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), limits, (bytes, limit) => {
+it('pieces: any bytes at all are read or refused, and all the same in pieces', async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), limits, (bytes, limit) => {
     const whole = readAll([bytes], new StreamReader(limit));
     expect(readAll(cut(bytes, [1]), new StreamReader(limit))).toEqual(whole);
   }), { numRuns: runs(6_000) });
@@ -57,8 +57,8 @@ it('pieces: the buffer they came in can be used again', () => {
   expect(events).toHaveLength(3);
 });
 
-it('pieces: a fault or an end is the last event', () => {
-  fc.assert(fc.property(streamBytes, limits, (bytes, limit) => {
+it('pieces: a fault or an end is the last event', async () => {
+  await fc.assert(fc.property(streamBytes, limits, (bytes, limit) => {
     const reader = new StreamReader(limit);
     const events = [...reader.push(bytes), ...reader.push(bytes)];
     const last = events.findIndex((event) => event.type === 'error' || event.type === 'end');

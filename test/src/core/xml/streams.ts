@@ -1,5 +1,5 @@
 /** Arbitrary streams, sound and unsound, and what a reader makes of them as plain data. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Element } from 'ltx';
 import type { ReaderEvent } from '../../../../src/core/xml/reader.ts';
 

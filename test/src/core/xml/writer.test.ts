@@ -1,5 +1,5 @@
 /** What is written is read again as it was. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Element } from 'ltx';
 import { expect, it } from 'vitest';
 import { StreamReader } from '../../../../src/core/xml/reader.ts';
@@ -51,8 +51,8 @@ function treeOf(element: Element): Tree {
   return { name: element.name, attrs: { ...element.attrs }, children: element.children.map((child) => (typeof child === 'string' ? child : treeOf(child))) };
 }
 
-it('writer: what is written is read again, white space and all (XML §2.11, §3.3.3)', () => {
-  fc.assert(fc.property(tree, (made) => {
+it('writer: what is written is read again, white space and all (XML §2.11, §3.3.3)', async () => {
+  await fc.assert(fc.property(tree, (made) => {
     expect(readAgain(serialize(built(made)))).toEqual([joined(made)]);
   }), { numRuns: 1_000 });
 });
@@ -71,8 +71,8 @@ it('writer: what is no character of XML is replaced, never written (RFC 6120 §1
   expect(serialize(new Element('a', { b: 'x\u0000' }).t('\uffff\u001by'))).toBe('<a b="x\ufffd">\ufffd\ufffdy</a>');
 });
 
-it('writer: a fan-out differs from the stanza by its address only (RFC 6121 §4.2.2)', () => {
-  fc.assert(fc.property(tree, text, (made, to) => {
+it('writer: a fan-out differs from the stanza by its address only (RFC 6121 §4.2.2)', async () => {
+  await fc.assert(fc.property(tree, text, (made, to) => {
     expect(readAgain(fanOut(built(made))(to))).toEqual([joined({ ...made, attrs: { ...made.attrs, to } })]);
   }), { numRuns: 500 });
 });

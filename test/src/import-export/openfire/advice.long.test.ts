@@ -15,7 +15,7 @@ test.each([
     ofVCard: [{ username: 'j.doe', vcard: `<vCard xmlns="vcard-temp">${content}</vCard>` }],
   });
   expect(await exported(store, 'j.doe@localhost' as BareJid)).toMatch(expected);
-  expect([...(await StoredGroups.of(store, 'localhost')!.searchNames())]).toEqual([['j.doe@localhost', 'Jane Doe']]);
+  expect([...(await new StoredGroups(store, 'localhost').searchNames())]).toEqual([['j.doe@localhost', 'Jane Doe']]);
 });
 
 test.each([

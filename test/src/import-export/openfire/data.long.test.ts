@@ -1,7 +1,7 @@
 /** What the samples lack: the tables of other versions and of the plugin Monitoring, and broken rows. @module */
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import type { FullStore } from '../../../../src/core/store/operations.ts';
+import type { Store } from '../../../../src/core/store/store.ts';
 import { exported, juliet, now, nurse, romeo, room } from '../fixtures.ts';
 import { importedRows } from './databases.ts';
 
@@ -11,7 +11,7 @@ const rooms = {
   ofMucRoom: [{ serviceID: 1, roomID: 7, name: 'verona', creationDate: at - 1 }],
 };
 
-async function archiveOf(store: FullStore, owner: BareJid): Promise<string[]> {
+async function archiveOf(store: Store, owner: BareJid): Promise<string[]> {
   const page = await store.perform({ op: 'archive.read', owner, isLast: false, limit: 99, maxLength: 99_999 });
   return (page?.messages ?? []).map(({ formerId, xml }) => `${formerId} ${xml.replace(/<occupant-id[^>]*>/, '')}`);
 }

@@ -2,7 +2,7 @@
  *  @module */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SaxesParser } from 'saxes';
 import { expect, test } from 'vitest';
 import { readDump } from '../../../../src/import-export/sql/dump.ts';
@@ -61,13 +61,13 @@ test.each<[string, Dialect, (rows: Rows) => string]>([
       return `COPY public.t (a, b) FROM stdin;\n${lines.map((line) => line.join('\t')).join('\n')}\n\\.\n`;
     },
   ],
-])('%s: any rows are read as they were written', (_, dialect, write) => {
+])('%s: any rows are read as they were written', async (_, dialect, write) => {
   const folder = folderWith({});
   const holds = (rows: Rows): void => {
     const script = `CREATE TABLE t (a text DEFAULT ',)', b varchar(9), PRIMARY KEY (a));\n${write(rows)}`;
     expect(valuesIn(folder, dialect, { 'a.script': script })).toEqual(rows);
   };
-  fc.assert(fc.property(fc.array(fc.tuple(cell, cell), { minLength: 1 }), holds), { seed, numRuns: runs(150) });
+  await fc.assert(fc.property(fc.array(fc.tuple(cell, cell), { minLength: 1 }), holds), { seed, numRuns: runs(150) });
 });
 
 function tokensOf(chunks: Iterable<string>, dialect: Dialect): unknown[] {
@@ -81,11 +81,11 @@ function tokensOf(chunks: Iterable<string>, dialect: Dialect): unknown[] {
   return tokens;
 }
 
-test.each(['hsqldb', 'postgres', 'mysql'] as const)('%s: tokens do not depend on where chunks end', (dialect) => {
+test.each(['hsqldb', 'postgres', 'mysql'] as const)('%s: tokens do not depend on where chunks end', async (dialect) => {
   const text = fc.string({ unit: fc.constantFrom(...pieces, '$a$', '0x1f', '1.5e-3', 'a'.repeat(99)), size: 'medium' });
   const holds = (whole: string): void =>
     void expect(tokensOf(whole.split(''), dialect)).toEqual(tokensOf([whole], dialect));
-  fc.assert(fc.property(text, holds), { seed, numRuns: runs(600) });
+  await fc.assert(fc.property(text, holds), { seed, numRuns: runs(600) });
 });
 
 test('a value ends at the limit, although its file does not', () => {
@@ -95,7 +95,7 @@ test('a value ends at the limit, although its file does not', () => {
   expect(tokensOf(endless(), 'postgres')).toEqual([tooLong, 1]);
 });
 
-test('HSQLDB: a log that is cut off anywhere gives the transactions that it has as committed', () => {
+test('HSQLDB: a log that is cut off anywhere gives the transactions that it has as committed', async () => {
   const folder = folderWith({});
   const step = fc.tuple(fc.nat(2), fc.constantFrom('INSERT', 'INSERT', 'DELETE', 'COMMIT', 'ROLLBACK'), fc.nat(1));
   const holds = (steps: readonly (readonly [number, string, number])[], cut: number): void => {
@@ -123,7 +123,7 @@ test('HSQLDB: a log that is cut off anywhere gives the transactions that it has 
     ).toEqual(expected.sort());
   };
   const given = [fc.array(step, { minLength: 20, maxLength: 40 }), fc.noBias(fc.nat(1_000))] as const;
-  fc.assert(fc.property(...given, holds), { seed, numRuns: runs(300) });
+  await fc.assert(fc.property(...given, holds), { seed, numRuns: runs(300) });
 });
 
 test('HSQLDB: a log changes columns, and a long text lies in blocks that are apart', () => {
@@ -183,7 +183,7 @@ test.each<[string, Record<string, string>]>([
     for (const account of accounts) new SaxesParser({ xmlns: true }).write(await exported(store, account)).close();
   };
   const change = fc.tuple(fc.noBias(fc.nat(99_999)), fc.constantFrom(...replacements));
-  await fc.assert(fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 3 }), holds), {
+  await fc.assert(fc.property(fc.array(change, { minLength: 1, maxLength: 3 }), holds), {
     seed,
     numRuns: runs(75),
   });

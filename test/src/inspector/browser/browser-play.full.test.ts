@@ -108,12 +108,6 @@ describe.runIf(isInstalled)(
       expect(complaints).toEqual([]);
     });
 
-    test('the former address of the joined machines leads to the three diagrams', async () => {
-      const page = await opened('#/play/together');
-      await page.getByRole('img', { name: 'route: open' }).waitFor();
-      expect(complaints).toEqual([]);
-    });
-
     test("a client that becomes unavailable in a room has the room's answer in sight", async () => {
       const page = await opened('#/play/server', { viewport: { width: 1440, height: 1000 } });
       for (const name of ['Available', 'Enter the room', 'Unavailable']) {

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { endingOf } from '../../../../properties/guarantees/judges/owed.ts';
@@ -20,7 +20,7 @@ const [JULIET, ROOM] = ['juliet@verona.test/phone', 'hall@rooms.mantua.test'];
 const ENDING = 'Juliet was owed the goodbye of the room hall, and it never came.';
 
 /** The history to which the second guarantee shrinks under Openfire's wires. */
-const goodbye = fc.asyncProperty(fc.constant(0), async () => {
+const goodbye = fc.property(fc.constant(0), async () => {
   await using servers = await startServers([JULIET], { rooms: [ROOM] });
   const juliet = servers.client(JULIET);
   for (const xml of [

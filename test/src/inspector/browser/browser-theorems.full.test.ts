@@ -62,7 +62,7 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     const note = `The explorer ran at release ${sheet.reports.find(({ name }) => name === 'explore')?.release}.`;
     const shown = [
       ['overview/T2', '[data-number="T2"][open]', []], ['checks', '.tally', [note]],
-      ['route alone', '[data-group="route alone"]', [note]], ['mutants/iq', '.tally', [note]],
+      ['route alone', '[data-group="route alone"]', [note]],
       ['cluster', '[data-group="cluster"]', []],
     ] as const;
     for (const [part, mark, notes] of shown) {

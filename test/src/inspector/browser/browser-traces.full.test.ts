@@ -199,14 +199,14 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     expect(web.complaints).toEqual([]);
   });
 
-  test('a trace of an earlier release, in which the room had the machine farewell, is explained', async () => {
+  test('a trace with a machine that the inspector lacks opens', async () => {
     const [header] = example('article').split('\n');
-    const move = { machine: 'farewell', of: 'juliet@localhost/a garden@rooms.localhost', from: 'asked', to: 'present' };
+    const move = { machine: 'bell', of: 'juliet@localhost/a garden@rooms.localhost', from: 'asked', to: 'present' };
     const transitions = [{ ...move, event: { type: 'room.entered' }, effects: [], ignored: false }];
     const step = JSON.stringify({ step: 1, label: 'the room answers', transitions, shown: [] });
     const page = await withFile(`${header}\n${step}\n`);
-    await page.locator('.card.m-farewell', { hasText: 'present' }).waitFor();
-    await page.locator('.done.m-farewell', { hasText: 'asked → present' }).getByText('XEP-0045').waitFor();
+    await page.locator('.done.m-bell', { hasText: 'asked → present' }).waitFor();
+    expect(web.complaints).toEqual([]);
   });
 
   test('as one file of HTML it opens from a disk, asks for nothing, and shows the same', async () => {

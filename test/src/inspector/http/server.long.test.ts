@@ -162,13 +162,13 @@ describe('inspector: by WebSocket', () => {
     expect((await ask(address, { path: `${base()}/machines.json`, headers: { cookie } })).status).toBe(200);
   });
 
-  test('an offer that is pipelined behind a request ends only its connection', async () => {
+  test('an offer that is pipelined behind a request is answered, too', async () => {
     const { host, port } = new URL(address);
     const start = `GET / HTTP/1.1\r\nHost: ${host}\r\n`;
     const offer = 'Connection: Upgrade\r\nUpgrade: h2c\r\n';
-    const peer = (await Peer.connect(Number(port))).send(`${start}\r\n${start}${offer}\r\n`);
+    const peer = (await Peer.connect(Number(port))).send(`${start}\r\n${start}${offer}Connection: close\r\n\r\n`);
     await peer.ended;
-    expect(peer.text.match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 401']);
+    expect(peer.text.match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 401', 'HTTP/1.1 401']);
   });
 });
 

@@ -2,7 +2,6 @@
  *  out, and that a reader that is slow costs nobody anything. @module */
 import { EventEmitter, once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { wires } from '../../../../machines/wires.ts';
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { WebSocket } from 'ws';
@@ -12,7 +11,7 @@ import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { createCore } from '../../../../src/core/server.ts';
 import { Recorder } from '../../../../src/inspector/record/recorder.ts';
 import { Told } from '../../../../src/inspector/http/stately.ts';
-import { actorMessage, actorOf, orderedBy } from '../../../../src/inspector/http/stately-messages.ts';
+import { actorMessage, actorOf } from '../../../../src/inspector/http/stately-messages.ts';
 import { Subject } from '../../../../src/inspector/record/subject.ts';
 import { sheets, statePath, stateValue, statesOf } from '../../../../src/inspector/data/sheets.ts';
 import type { TransitionEntry } from '../../../../src/inspector/record/subject.ts';
@@ -134,10 +133,6 @@ describe('stately: what is told', () => {
     const sources = tool.heard.filter(({ type, sourceId }) => type === '@xstate.event' && sourceId !== undefined).map(({ sourceId, sessionId, event }) => `${String(sourceId)} ${event?.type} ${sessionId}`);
     expect(sources).toEqual(expect.arrayContaining(['c1/stream stream.ended c1/session', 'c1/session session.ended c1/presence', 'c1/session drain.begun c1/route', 'c1/route route.closed c1/stream']));
     expect(tool.heard.findLast(({ type, sessionId }) => type === '@xstate.snapshot' && sessionId === 'c1/route')).toMatchObject({ snapshot: { status: 'done' } });
-  });
-
-  test('what a room owes is an effect of the visit, and not of the farewell that shares its wires', () => {
-    expect(orderedBy(wires.farewell.oweAnswer.event)).toBe('visit');
   });
 
   test('of the chosen sessions only, and of one that comes later from its first step', async () => {

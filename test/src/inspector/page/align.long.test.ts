@@ -1,5 +1,5 @@
 /** Steps of two traces are laid side by side by the shortest way from one to the other. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { align } from '../../../../src/inspector/page/views/traces/align.js';
 
@@ -21,9 +21,9 @@ describe('two traces side by side', () => {
     expect(laid(left, right)).toEqual(pairs);
   });
 
-  test('every step of both is there once, in order, and as many are equal as can be', () => {
+  test('every step of both is there once, in order, and as many are equal as can be', async () => {
     const letters = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(letters, letters, (left, right) => {
         const pairs = align([...left], [...right]);
         expect(pairs.map((pair) => pair.left).filter((step) => step > 0)).toEqual(

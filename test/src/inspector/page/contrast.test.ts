@@ -13,7 +13,7 @@ const starts = lines.flatMap((line, n) => (isHue(line) ? [n] : []));
 /** The two lines that give the hues of the light page, and those of the dark one. */
 const hueLines = starts.map((n) => lines.slice(n, n + 2).join('\n'));
 const [lightRoot = '', darkRoot = ''] = [...style.matchAll(/:root \{([^}]*)\}/g)].map(([, body]) => body ?? '');
-const darkInk = /m-farewell\) \{ --lit: (#[0-9a-f]{6}); \}/.exec(style)?.[1] ?? '';
+const darkInk = /m-visit\) \{ --lit: (#[0-9a-f]{6}); \}/.exec(style)?.[1] ?? '';
 
 const tokensOf = (text: string): [string, string][] => [...text.matchAll(/--([a-z]+): (#[0-9a-f]{6}|\d+%)/g)].map(([, name = '', value = '']) => [name, value]);
 const light: Tokens = new Map(tokensOf(lightRoot));

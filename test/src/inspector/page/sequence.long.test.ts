@@ -93,9 +93,9 @@ romeo/orchard sends
     ...{ event: { type }, effects: effects.map((name) => ({ type: name })) },
   });
 
-  test.each(['visit', 'farewell'])('the route hears of an answer from the machine that has moved: %s', (machine) => {
-    const entries = [step(machine, 'room.left', 'settleAnswer'), step('route', 'answer.settled')];
-    expect(arrowsOf(entries, { sheets }).arrows.map(told).at(-1)).toBe(`${machine} → route: answer.settled`);
+  test('the route hears of an answer from the visit', () => {
+    const entries = [step('visit', 'room.left', 'settleAnswer'), step('route', 'answer.settled')];
+    expect(arrowsOf(entries, { sheets }).arrows.map(told).at(-1)).toBe('visit → route: answer.settled');
   });
 
   test('each visit hears from the route that it waits no longer', () => {

@@ -29,13 +29,13 @@ test('a session has the full JID that its stream has bound, and its machines fro
     step(2, [moves('route', 'juliet@localhost/a &b', 'open', 'closed'), moves('stream', 'c1', 'bound', 'closed')]),
     step(3, [], { input: { type: 'stream.opened', stream: 'c2' } }),
     step(4, [moves('stream', 'c2', 'negotiating', 'bound')], binds('c2')),
-    step(5, [moves('farewell', 'juliet@localhost/a &b garden@rooms', 'none', 'asked')]),
+    step(5, [moves('visit', 'juliet@localhost/a &b garden@rooms', 'outside.none', 'visiting.asked')]),
   ]);
   expect([...timeline.owners.keys()].map((owner) => timeline.nameOf(owner))).toEqual(['juliet@localhost/a &b', 'juliet@localhost/a &b']);
   expect(statesAt(timeline, 'c1', 5)).toEqual(['stream closed', 'route closed']);
   expect(statesAt(timeline, 'c2', 2)).toEqual([]);
   expect(statesAt(timeline, 'c2', 3)).toEqual(['stream negotiating *']);
-  expect(statesAt(timeline, 'c2', 5)).toEqual(['stream bound', 'route open', 'farewell garden@rooms asked *']);
+  expect(statesAt(timeline, 'c2', 5)).toEqual(['stream bound', 'route open', 'visit garden@rooms visiting.asked *']);
 });
 
 test('queues stay as they are until a step says otherwise', async () => {

@@ -17,12 +17,16 @@ import type { Observer, Transition } from '../../../../src/core/kernel/observer.
 class ToldCore implements Core {
   readonly observers = new Set<Observer>();
   step = (): [] => [];
+  order = (): [] => [];
   census = (): never => {
     throw new Error('nobody asks');
   };
   standing = (): [] => [];
   places = (): [] => [];
   waiting = (): [] => [];
+  waitingMessages = (): [] => [];
+  sessions = (): [] => [];
+  links = (): [] => [];
   sight = (): undefined => undefined;
   observe(observer: Observer): () => void {
     this.observers.add(observer);

@@ -6,7 +6,8 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { createActor, setup } from 'xstate';
 import type { InspectionEvent, Observer } from 'xstate';
-import { createConnection } from '../../../../src/hub/connection.ts';
+import { stoppedClock } from '../../../../machines/resource/clock.ts';
+import { Lifecycle } from '../../../../src/hub/lifecycle.ts';
 import { Actors } from '../../../../src/inspector/record/actors.ts';
 import { Recorder } from '../../../../src/inspector/record/recorder.ts';
 import { Reported } from '../../../../src/inspector/record/reported.ts';
@@ -40,13 +41,10 @@ describe('actors of one connection', () => {
   test('are one line, by their ids up to the slash, and it is over when all of them are', () => {
     const actors = new Actors(() => 7);
     const { list, recorder } = looking(actors);
-    const [juliet] = ['juliet', 'romeo'].map((id) =>
-      createConnection(
-        { say() {}, tellOthers() {}, keep() {}, closed() {} },
-        { id, inspect: actors.inspect, resumptionTimeout: 1_000 },
-      ),
-    );
-    juliet?.show(true);
+    const delays = { resumptionTimeout: 1_000, drainTimeout: 1_000 };
+    const settings = { clock: stoppedClock, delays, inspect: actors.inspect };
+    const [juliet] = ['juliet', 'romeo'].map((id) => new Lifecycle(id, settings, { perform() {}, expire() {} }));
+    juliet?.advance('presence', { type: 'presence.available' });
     expect(Object.fromEntries(list().rows.map(({ name, states }) => [name, states]))).toEqual({
       juliet: { presence: 'available', route: 'open', session: 'resumable' },
       romeo: { presence: 'connected', route: 'open', session: 'resumable' },

@@ -1,6 +1,6 @@
 /** A rush: more in one moment than is kept. It costs no more than what is kept, the rest is counted, and who is open comes
  *  first; and what makes a list of thousands cheap shows the same list. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { firstOf } from '../../../../src/inspector/views/first.ts';
 import { Recorder, recorderLimits } from '../../../../src/inspector/record/recorder.ts';
@@ -26,6 +26,8 @@ function rush(): { readonly recorder: Recorder; readonly crowd: Crowd; readonly 
 describe('recorder: a rush', () => {
   test('so many messages are kept in one stretch of time, the others are counted, and not decided about in words', () => {
     const { recorder, crowd, asked, move } = rush();
+    // A message for a client without presence would wait for the end of its login.
+    for (const session of crowd.sessions) crowd.say(session, '<presence/>');
     for (let n = 0; n < 50; n += 1) crowd.message();
     expect([recorder.messages.ring.length, recorder.messages.ring.dropped, asked()]).toEqual([10, 40, 10]);
     expect(listOf(recorder, queryOf(new URLSearchParams())).dropped.messages).toBe(40);
@@ -88,8 +90,9 @@ describe('recorder: a rush', () => {
 });
 
 describe('view: a list of thousands', () => {
-  test('the first of many are those that a sort puts first, equals in their order', () => {
-    fc.assert(fc.property(fc.array(fc.record({ rank: fc.nat(20), name: fc.nat() })), fc.nat(30), (items, count) => {
+  test('the first of many are those that a sort puts first, equals in their order', async () => {
+    const ranked = fc.array(fc.record({ rank: fc.nat(20), name: fc.nat() }));
+    await fc.assert(fc.property(ranked, fc.nat(30), (items, count) => {
       const order = (a: { rank: number }, b: { rank: number }): number => a.rank - b.rank;
       expect(firstOf(items, order, count)).toEqual(items.toSorted(order).slice(0, count));
     }));
@@ -107,9 +110,9 @@ describe('view: a list of thousands', () => {
 });
 
 describe('ring', () => {
-  test('is a list of the newest, whatever is pushed, skipped, dropped and asked', () => {
+  test('is a list of the newest, whatever is pushed, skipped, dropped and asked', async () => {
     const act = fc.oneof(fc.constant('push' as const), fc.constant('skip' as const), fc.nat(60));
-    fc.assert(fc.property(fc.array(act, { maxLength: 80 }), fc.integer({ min: 1, max: 5 }), fc.nat(90), fc.nat(6), (acts, capacity, since, limit) => {
+    await fc.assert(fc.property(fc.array(act, { maxLength: 80 }), fc.integer({ min: 1, max: 5 }), fc.nat(90), fc.nat(6), (acts, capacity, since, limit) => {
       const ring = new Ring<{ n: number }>(capacity);
       let plain: number[] = [];
       let last = 0;

@@ -127,7 +127,7 @@ test("a component's message waits behind its earlier stanza", async () => {
   expect(await rows()).toEqual([]);
 });
 
-test("one session's list denies a message that another gets; a trace keeps the decision as 0.2.0 did", async () => {
+test("one session's list denies a message that another gets; a trace has no item of the list", async () => {
   const steps: TraceStep[] = [];
   const romeo = await begin({}, [], (core) => recorded(core, (step) => steps.push(step) > 0, { keepBodies: false }));
   const [phone] = [await world.connect('juliet', 'phone'), await world.connect('juliet', 'desk')];

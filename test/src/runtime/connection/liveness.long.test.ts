@@ -1,6 +1,6 @@
 /** Dead connections are found, also when something is on its way to them. Spec: RFC 6120 §4.6.1, RFC 7395 §3.8. @module */
 import { once } from 'node:events';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { Pulse } from '../../../../machines/streams/pulse.ts';
 import type { Watched } from '../../../../machines/streams/pulse.ts';
@@ -100,19 +100,5 @@ describe('liveness: over sockets', () => {
     // Nothing of it is told to the core: a browser answers, not the page.
     expect(core.silences).toEqual([]);
     here.terminate();
-  });
-
-  test('a core that knows nothing of silence is not told of it', async () => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
-    onTestFinished(() => void vi.useRealTimers());
-    const { core, port } = await running(script, { limits: { ...limits, answerMs: 60 } });
-    delete core.order;
-    const peer = await Peer.connect(port('c2s'));
-    await peer.send(header).hears('<stream:stream');
-    await vi.advanceTimersByTimeAsync(300);
-    // The server's stop, which comes before `onTestFinished`, needs real timers.
-    vi.useRealTimers();
-    await peer.roundTrip();
-    expect([core.silences.length, peer.socket.destroyed]).toEqual([0, false]);
   });
 });

@@ -19,7 +19,7 @@ let server: RunningServer;
 let metrics: Metrics;
 let log: KeptLog;
 beforeEach(async () => {
-  const core = createCore({ domain: 'localhost', ...defaultConfig, edition: '0.8' }, standardFeatures);
+  const core = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures);
   const store = memoryStore();
   metrics = new Metrics(core);
   log = new KeptLog();
@@ -52,7 +52,7 @@ const counted = (name: string): Readonly<Record<string, number>> =>
 
 describe('metrics', () => {
   test('count the violations of each theorem where monitors watch the core, and say nothing of them elsewhere', () => {
-    const inner = createCore({ domain: 'localhost', ...defaultConfig, edition: '0.8' }, standardFeatures);
+    const inner = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures);
     const monitors = new Monitors(inner, { theorems: [
       { name: 'nothing happens', statement: 'No step is taken.', spec: [], begin: () => ({ premises: 1, stepped: () => ({ sentence: 'one was', of: '' }) }) },
       ...watchedTheorems,

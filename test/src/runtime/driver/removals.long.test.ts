@@ -34,7 +34,7 @@ async function serve(
 }
 
 beforeEach(async () => {
-  store = memoryStore();
+  store = { ...memoryStore(), contract: 1 };
   await store.perform({ op: 'account.create', account: juliet, credentials: await deriveCredentials('secret') });
   await serve();
   connection = await Connection.open(`127.0.0.1:${server.addresses[0]?.port}`, 'plain');
@@ -73,11 +73,4 @@ test('removeAccount ends with the server, when the store never answers', async (
   const removal = server.removeAccount(juliet);
   await Promise.all([expect(removal).rejects.toThrow('the server has been stopped'), server.stop()]);
   await expect(server.removeAccount(juliet)).rejects.toThrow('the server has been stopped');
-});
-
-test('a core that takes no orders removes nothing, and says so', async () => {
-  await server.stop();
-  const { step } = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures);
-  await serve({ step });
-  await expect(server.removeAccount(juliet)).rejects.toThrow("this core can't remove accounts");
 });

@@ -79,11 +79,13 @@ describe('http: however it is asked', () => {
 
   it('http: on an HTTP server of the program\'s own, too', async () => {
     const { server } = await running(undefined, {}, []);
-    const http = createServer((request, response) => void (server.answer(request, response) || response.writeHead(404).end()));
+    const http = createServer({ shouldUpgradeCallback: ({ headers }) => headers.upgrade !== 'h2c' });
+    http.on('request', (request, response) => void (server.answer(request, response) || response.writeHead(404).end()));
     http.on('upgrade', (request, socket, head) => void (server.upgrade(request, socket, head) || socket.destroy()));
     http.listen(0, '127.0.0.1');
     await once(http, 'listening');
-    const peer = (await Peer.connect((http.address() as AddressInfo).port)).send(`GET ${path} HTTP/1.1\r\nHost: localhost\r\n${offer}\r\n`);
+    const peer = (await Peer.connect((http.address() as AddressInfo).port))
+      .send(`GET ${path} HTTP/1.1\r\nHost: localhost\r\n${offer}Connection: close\r\n\r\n`);
     await peer.ended;
     http.close();
     expect(peer.text).toMatch(/^HTTP\/1\.1 200 /);

@@ -1,6 +1,6 @@
 /** The parser of the PROXY protocol's headers, by example and with random input. @module */
 import { isIP, SocketAddress } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { maxHeaderBytes, parseProxyHeader } from '../../../../src/runtime/listeners/proxy-header.ts';
 import { binary, binaryFrom, line } from './proxy-headers.ts';
@@ -61,7 +61,7 @@ test.each([
 
 const bytesOf = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
 
-test('both versions give an IPv6 client the same address', () => {
+test('both versions give an IPv6 client the same address', async () => {
   const sparse = fc.array(fc.oneof(fc.constant(0), fc.constant(0xffff), fc.nat(0xffff)), {
     minLength: 8,
     maxLength: 8,
@@ -72,10 +72,10 @@ test('both versions give an IPv6 client the same address', () => {
     for (const header of [line(groups.join(':')), line(reported), binaryFrom(hex(groups.join('')))])
       expect(parseProxyHeader(header)).toMatchObject({ address: reported.replace(/^::ffff:(?=\d+\.)/, '') });
   });
-  fc.assert(property, { seed: 48, numRuns: 300 });
+  await fc.assert(property, { seed: 48, numRuns: 300 });
 });
 
-test('a damaged header never throws, gives only IP addresses, and means the same wherever it is split', () => {
+test('a damaged header never throws, gives only IP addresses, and means the same wherever it is split', async () => {
   const header = fc.oneof(
     fc.oneof(fc.ipV4(), fc.ipV6()).map(line),
     fc.tuple(fc.oneof(bytesOf(4), bytesOf(16)), fc.uint8Array()).map(([source, tlvs]) => binaryFrom(source, tlvs)),
@@ -92,6 +92,6 @@ test('a damaged header never throws, gives only IP addresses, and means the same
     if (whole.status !== 'complete') return changes.length > 0;
     return whole.length <= bytes.length && (whole.address === undefined || isIP(whole.address) !== 0);
   });
-  fc.assert(property, { seed: 48, numRuns: 3_000 });
+  await fc.assert(property, { seed: 48, numRuns: 3_000 });
   expect(seen).toEqual(new Set(['complete', 'incomplete', 'invalid']));
 });

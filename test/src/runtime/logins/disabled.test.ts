@@ -16,7 +16,7 @@ test.each<[string, (store: Store) => Authenticator]>([
 ])('%s opens no disabled account, and only its owner learns why (RFC 6120 §6.5.2)', async (_, authenticatorOf) => {
   const store = memoryStore();
   await store.perform({ op: 'account.create', account: tybalt, credentials: await deriveCredentials('secret') });
-  const core = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures, store);
+  const core = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures);
   const { port } = await running(undefined, {
     core,
     store,

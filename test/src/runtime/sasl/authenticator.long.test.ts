@@ -1,5 +1,5 @@
 /** Which mechanisms are offered where, and what holds for the exchanges of all of them. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Credentials, Store } from '../../../../src/core/store/store.ts';
@@ -133,7 +133,7 @@ describe('every exchange', () => {
   );
   test.each(['SCRAM-SHA-256-PLUS', 'SCRAM-SHA-1', 'PLAIN'])('sasl: no nonsense makes %s throw or succeed (RFC 6120 §13.9.1)', async (mechanism) => {
     const outcomes = new Set<string>();
-    await fc.assert(fc.asyncProperty(fc.array(anything, { minLength: 1, maxLength: 4 }), async (messages) => {
+    await fc.assert(fc.property(fc.array(anything, { minLength: 1, maxLength: 4 }), async (messages) => {
       const exchange = begin(mechanism);
       for (const message of messages) outcomes.add((await exchange.respond(message)).type);
     }), { numRuns: 300 });
@@ -141,7 +141,7 @@ describe('every exchange', () => {
   });
 
   test('sasl: one other character anywhere in the final message of SCRAM, and it fails (RFC 5802 §3)', async () => {
-    await fc.assert(fc.asyncProperty(fc.nat(), fc.integer({ min: 1, max: 0x7f }), async (where, code) => {
+    await fc.assert(fc.property(fc.nat(), fc.integer({ min: 1, max: 0x7f }), async (where, code) => {
       const exchange = begin('SCRAM-SHA-1');
       const client = scramClient({ hash: 'sha1', username: 'juliet', password: 'r0m30myr0m30' });
       const honest = client.final(challengeOf(await exchange.respond(encode(client.first))));

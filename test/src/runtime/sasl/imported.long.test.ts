@@ -8,7 +8,7 @@ import { saslAuthenticator } from '../../../../src/runtime/sasl/authenticator.ts
 import type { SaslOptions } from '../../../../src/runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../../../../src/runtime/sasl/credentials.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
-import { challengeOf, converse, encode, scramClient, storeOf, unboundChannel as channel } from './client.ts';
+import { challengeOf, converse, encode, scramClient, unboundChannel as channel } from './client.ts';
 import { ejabberdKeys, prosodyKeys } from './imported.ts';
 
 const jid = (name: string) => `${name}@${channel.domain}` as BareJid;
@@ -98,18 +98,6 @@ test('no password opens a locked account', async () => {
   const domain = await domainOf({ locked: {} });
   for (const password of ['locked', '\u00ad']) expect(await domain.plain('locked', password)).toEqual(refused);
   expect(await domain.scram(256, 'locked', '')).toEqual(refused);
-});
-
-test('with a store that can not survey, missing keys fail as not-authorized', async () => {
-  const authenticator = saslAuthenticator({ store: storeOf({ [jid('alice')]: prosodyKeys('secret') as never }) });
-  await authenticator.prepare!(channel.domain);
-  const login = (bits: 1 | 256) =>
-    converse(
-      authenticator.begin(channel, `SCRAM-SHA-${bits}`)!,
-      scramClient({ hash: `sha${bits}`, username: 'alice', password: 'secret' }),
-    );
-  expect(await login(256)).toEqual(refused);
-  expect(await login(1)).toMatchObject({ type: 'success' });
 });
 
 test('unknown names get the shapes of the stored keys in their proportions, and keep them', async () => {

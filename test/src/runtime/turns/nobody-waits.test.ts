@@ -2,12 +2,12 @@
 import { expect, test } from 'vitest';
 import { checkNobodyWaits, wrongShares } from './nobody-waits.ts';
 
-test('a question is answered within a bound, whatever others send (THEOREMS T14)', () => {
-  expect(checkNobodyWaits({ runs: 300, seed: 14 })).toBeUndefined();
+test('a question is answered within a bound, whatever others send (THEOREMS T14)', async () => {
+  expect(await checkNobodyWaits({ runs: 300, seed: 14 })).toBeUndefined();
 });
 
-test.each(Object.keys(wrongShares))('a server that shares its time so refutes it: %s', (name) => {
-  const found = checkNobodyWaits({
+test.each(Object.keys(wrongShares))('a server that shares its time so refutes it: %s', async (name) => {
+  const found = await checkNobodyWaits({
     runs: 300,
     seed: 14,
     ...(wrongShares[name] && { makeShares: wrongShares[name].make }),

@@ -1,7 +1,8 @@
 /** T14: nobody waits for a flood. Whatever others send, a question is answered after each of them has had a bounded
  *  share of the time, and what has been read and not worked on has a bound. Checked on the part of the runtime that
  *  shares the time (src/runtime/driver/shares.ts, intake.ts); servers that share it otherwise refute it. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
+import { runProperty } from '../../../../properties/support/fast-check.ts';
 import { shareMs, Shares, turnMs } from '../../../../src/runtime/driver/shares.ts';
 import type { Loop, Sharer, Sharing } from '../../../../src/runtime/driver/shares.ts';
 import { play, readSize } from './event-loop.ts';
@@ -41,7 +42,7 @@ export function faultOf(
 
 /** Checks it over random floods.
  *  @returns the smallest that breaks it, and what is wrong; undefined when none does */
-export function checkNobodyWaits({
+export async function checkNobodyWaits({
   runs,
   seed,
   makeShares,
@@ -49,8 +50,8 @@ export function checkNobodyWaits({
   readonly runs: number;
   readonly seed: number;
   readonly makeShares?: (loop: Loop) => Sharing;
-}): { readonly flood: Flood; readonly fault: string } | undefined {
-  const { counterexample } = fc.check(
+}): Promise<{ readonly flood: Flood; readonly fault: string } | undefined> {
+  const { counterexample } = await runProperty(
     fc.property(floods, (flood) => faultOf(flood, makeShares) === undefined),
     { numRuns: runs, seed },
   );

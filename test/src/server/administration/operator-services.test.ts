@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../../../src/config/config.ts';
 import { startServer } from '../../../../src/server/start.ts';
+import { markBuiltIn } from '../../../../src/core/store/contract.ts';
 import { openStore } from '../../../../src/server/data/store.ts';
 
 test('a node starts although its store refuses to name the domains, as it does between two leases', async () => {
@@ -21,7 +22,8 @@ test('a node starts although its store refuses to name the domains, as it does b
     }),
     'config.json',
   );
-  const store = Object.assign(await openStore(parseConfig('{ "memory": true }', 'config.json'), log), {
+  const store = markBuiltIn({
+    ...(await openStore(parseConfig('{ "memory": true }', 'config.json'), log)),
     domains: vi.fn().mockRejectedValue(new Error('no lease')),
   });
   await (await startServer(config, { log, store: Promise.resolve(store) })).stop();

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { domainHeader } from '../../../../src/runtime/listeners/http-door.ts';
 import { checkDns, PublicDns } from '../../../../src/server/check/dns.ts';
 import { check } from '../../../../src/cli/commands/check.ts';
 import { loadConfig, parseConfig } from '../../../../src/config/config.ts';
@@ -200,7 +201,9 @@ describe('proxy', () => {
   });
 
   test('while the server runs: a proxy without a block for WebSocket, and with a limit for bodies', async () => {
-    const proxy = createServer((request, response) => response.writeHead(request.method === 'GET' ? 404 : 204).end());
+    const proxy = createServer((request, response) =>
+      response.writeHead(request.method === 'GET' ? 404 : 204, { [domainHeader]: 'localhost' }).end(),
+    );
     proxy.on('checkContinue', (_request, response) => response.writeHead(413).end());
     await once(proxy.listen(0, '127.0.0.1'), 'listening');
     const at = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;

@@ -8,6 +8,6 @@ withPostgres('check', (cluster, open) => {
   test('finds the accounts beside the owner of the database', async () => {
     const store = await open();
     await store.perform({ op: 'account.create', account: juliet, credentials: credentials() });
-    expect((await peekPostgres({ url: cluster.url(), patienceMs: 50_000 })).accounts).toEqual([juliet]);
+    expect(await peekPostgres({ url: cluster.url(), patienceMs: 50_000 })).toEqual([juliet]);
   });
 });

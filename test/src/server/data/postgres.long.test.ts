@@ -10,7 +10,7 @@ import { moveAccounts } from '../../../../src/cli/commands/move.ts';
 import { withAccounts } from '../../../../src/server/control/account-access.ts';
 import { startServer } from '../../../../src/server/start.ts';
 import { verifyServer } from '../../../../src/cli/commands/verify.ts';
-import type { FullStore } from '../../../../src/core/store/operations.ts';
+import type { Store } from '../../../../src/core/store/store.ts';
 import { openDatabase } from '../../../../src/stores/sqlite/sqlite-database.ts';
 import { sqliteStore } from '../../../../src/stores/sqlite/sqlite.ts';
 import { tables } from '../../../../src/stores/tables.ts';
@@ -35,14 +35,14 @@ import { waystate } from '../../cli/command-line.ts';
 const scenarios = join(import.meta.dirname, '../../../scenarios');
 
 /** Something for every table, and more than a page for one. */
-async function fillAll(store: FullStore): Promise<void> {
+async function fillAll(store: Store): Promise<void> {
   const tybalt = jid('tybalt@capulet.example');
   for (const account of [tybalt, juliet, romeo]) await fill((request) => store.perform(request), account);
   await store.perform({ op: 'account.remove', account: tybalt });
   await store.perform({
     op: 'offline.remove',
     account: romeo,
-    upTo: 1,
+    ranges: [{ after: 0, upTo: 1 }],
     aside: { had: ['orchard'], at: 5, since: 0, limit: 9 },
   });
   await store.perform({ op: 'privacy.write', account: romeo, xml: '<lists/>' });
@@ -179,7 +179,7 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
     expect(await copyStore(cluster.url(), join(data, 'back'))).toMatchObject({ exitCode: 0 });
     expect(rowsIn(join(data, 'back'))).toEqual(rowsIn(data));
     expect(rowsIn(data)).not.toContainEqual([]);
-    const goOn = async (store: FullStore): Promise<unknown> => {
+    const goOn = async (store: Store): Promise<unknown> => {
       for (const account of [jid('a@d.example'), jid('b@d.example'), juliet])
         await fill((request) => store.perform(request), account);
       return Promise.all([

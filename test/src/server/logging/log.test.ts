@@ -48,7 +48,7 @@ describe('log: redaction', () => {
 
   test('the type of the input at which the driver failed is written', async () => {
     const lines: string[] = [];
-    const core = { step: () => { throw new Error('bug'); } };
+    const core = { step: () => { throw new Error('bug'); }, order: () => [], observe: () => () => {} };
     const log = createLog({ level: 'trace', plain: false, destination: { write: (line) => lines.push(line) } });
     createDriver({ core, store: emptyStore, authenticator: politeAuthenticator, deriveCredentials: async () => ({} as Credentials), log }).feed({ type: 'server.stopping' });
     expect(lines.join('')).toContain('server.stopping');

@@ -8,8 +8,6 @@ import { replay } from '../../../../src/cli/commands/replay.ts';
 import { parseConfig, type Config } from '../../../../src/config/config.ts';
 import { withAccounts } from '../../../../src/server/control/account-access.ts';
 import { deriveCredentials } from '../../../../src/runtime/sasl/credentials.ts';
-import { createServer } from '../../../../src/server.ts';
-import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { configIn, juliet as eastern, pair, romeo as western } from '../../../system/operators/pair.ts';
 import { Visitor } from '../../../stored/visitor.ts';
 import { KeptLog } from '../../runtime/running.ts';
@@ -147,19 +145,6 @@ test('a server without invitations offers no registration, and refuses the comma
   expect((await stranger(address)).features.getChildren('register')).toEqual([]);
   expect(await run(config)).toMatchObject({ exitCode: 2 });
   expect(await run(configIn({ ...closed, data: config.data }))).toMatchObject({ exitCode: 1 });
-});
-
-test('a store of an earlier release, which keeps no nodes, is never asked for invitations', async () => {
-  const inner = memoryStore();
-  const perform = (request: { op: string }) =>
-    /^(node|item)\.|survey/.test(request.op) ? Promise.reject(new Error('unknown')) : inner.perform(request as never);
-  const store = { perform, close: () => inner.close() };
-  const settings = { ...closed, host: '127.0.0.1', memory: true, registration: true, log: new KeptLog(), store };
-  const server = await createServer(settings as never);
-  onTestFinished(() => server.stop());
-  const client = await stranger(server.addresses.c2sTls!);
-  expect(String(client.features)).not.toContain('ibr-token');
-  expect([await client.register('romeo'), await client.plain('romeo', 'secret')]).toEqual(['result', 'success']);
 });
 
 test.each([true, false])("an administrator's invitee is a contact; the trace has no token (%s)", async (bodies) => {

@@ -164,7 +164,7 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
     },
   );
 
-  test('an escape in Latin-1 means its letter too, and a negation of it never admits the entry', async () => {
+  test('an escape that is no UTF-8 matches no text, and its negation admits nobody', async () => {
     const whole = 'j\\fcrgen\\28it\\29\\2a,=+\\5cx';
     // The settings write their files anew, so they must not be made while another check reads those.
     const ldap = configWith(settingsWith()).ldap!;
@@ -172,8 +172,8 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
       const directory = await directoryOf({ ...ldap, filter });
       return directory.check(...people[3], AbortSignal.timeout(30_000));
     };
-    const filters = ['(uid=j\\fcrgen*)', `(uid=${whole})`, '(!(uid=j\\fcrgen*))', `(!(uid=${whole}))`];
-    expect(await Promise.all(filters.map(verdictOf))).toEqual([accepted, accepted, 'refused', 'refused']);
+    const filters = [`(uid=${whole})`, `(!(uid=${whole}))`];
+    expect(await Promise.all(filters.map(verdictOf))).toEqual(['refused', 'refused']);
   });
 
   test.each(['(2.5.4.11=Vertrieb)', '(ou;lang-de=Vert*)', '2.5.4.11;lang-de=*', '(2.5.4.11:2.5.13.5:=Vertrieb)'])(

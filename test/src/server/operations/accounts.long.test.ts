@@ -91,9 +91,9 @@ test('the last login survives a restart, also for the command of XEP-0133', asyn
 function ownStore(onLogin: () => void): Store {
   const inner: Store = memoryStore();
   return {
+    contract: 1,
     close: () => inner.close(),
     async perform(request) {
-      if (String(request.op) === 'account.page') throw new Error('unknown operation');
       if ('space' in request && 'xml' in request && request.space === 'urn:waystate:login') onLogin();
       return inner.perform(request);
     },
@@ -115,7 +115,6 @@ test("pages and searches work with a program's own store, which is given each lo
   expect(await names({ search: ' JUL' })).toEqual({ names: 'julia,juliet', total: 2 });
   expect(await names({ search: 'romeo@local' })).toEqual({ names: 'romeo', total: 1 });
   expect(await names({ search: 'local' })).toEqual({ names: '', total: 0 });
-  expect(await refusalOf(server.admin.server.reports())).toMatch(/^feature-not-implemented/);
   await online('juliet');
   await expect.poll(() => writes).toBe(1);
 });

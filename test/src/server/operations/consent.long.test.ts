@@ -2,6 +2,7 @@
  *  audit trail. Not here: the console's questions (test/src/console/questions.long.test.ts). @module */
 import { PassThrough } from 'node:stream';
 import { expect, test, vi } from 'vitest';
+import { wrapStore } from '../../../../src/core/store/wrap.ts';
 import { runOperation } from '../../../../src/cli/commands/admin.ts';
 import { invite } from '../../../../src/cli/commands/invite.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
@@ -184,7 +185,7 @@ test('a change is confirmed only when its audit record is stored', async () => {
     if (JSON.stringify(request).includes('create-token')) await (reached(), held.promise);
     return inner.perform(request);
   };
-  const { admin } = await administered({ store: { ...inner, perform } as typeof inner });
+  const { admin } = await administered({ store: wrapStore(inner, (request) => perform(request)) });
   const confirmed = vi.fn();
   const creation = admin.tokens.create({ name: 'billing' }).then(confirmed);
   await expect.poll(() => reached.mock.calls.length).toBe(1);

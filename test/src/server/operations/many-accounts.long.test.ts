@@ -2,8 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { wrapStore } from '../../../../src/core/store/wrap.ts';
 import { runOperation } from '../../../../src/cli/commands/admin.ts';
-import type { AnyRequest } from '../../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../../src/core/store/store.ts';
 import { addMany } from '../../../../src/server/operations/many-accounts.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { temporaryFolder } from '../../embedded/embedded.ts';
@@ -15,15 +16,15 @@ const password = 'wherefore art thou';
 const entriesOf = (...names: string[]) => names.map((account) => ({ account, password, name: account.toUpperCase() }));
 
 /** A store in memory that shows each request before it is made, and each reply. */
-function watchedStore(onRequest: (request: AnyRequest) => void, onReply: (reply: unknown) => void = () => {}) {
+function watchedStore(onRequest: (request: StoreRequest) => void, onReply: (reply: unknown) => void = () => {}) {
   const store = memoryStore();
-  const perform = async (request: AnyRequest): Promise<unknown> => {
+  const perform = async (request: StoreRequest): Promise<unknown> => {
     onRequest(request);
     const reply = await (store.perform as typeof perform)(request);
     onReply(reply);
     return reply;
   };
-  return { ...store, perform } as typeof store;
+  return wrapStore(store, (request) => perform(request));
 }
 
 test('new accounts can log in, and one that exists keeps its password and its name', async () => {

@@ -1,5 +1,6 @@
 /** An operation whose account is removed before its first write. @module */
 import { expect, test } from 'vitest';
+import { wrapStore } from '../../../../src/core/store/wrap.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { administered, refusalOf } from './administered.ts';
@@ -7,13 +8,11 @@ import { administered, refusalOf } from './administered.ts';
 const account = 'juliet@localhost' as BareJid;
 
 test.each(['disable', 'setPassword'] as const)('accounts.%s says that the account is gone', async (name) => {
-  const store = memoryStore();
-  const perform = store.perform.bind(store);
   let isArmed = false;
-  store.perform = (request) => {
+  const store = wrapStore(memoryStore(), (request, perform) => {
     if (isArmed && request.op === 'document.write') void perform({ op: 'account.remove', account });
     return perform(request);
-  };
+  });
   const { admin, errors } = await administered({ store });
   await admin.accounts.add({ account });
   isArmed = true;
@@ -23,13 +22,11 @@ test.each(['disable', 'setPassword'] as const)('accounts.%s says that the accoun
 });
 
 test.each(['membership', 'display name'])('the next account of the name inherits no %s', async (change) => {
-  const store = memoryStore();
-  const perform = store.perform.bind(store);
   let isArmed = false;
-  store.perform = (request) => {
+  const store = wrapStore(memoryStore(), (request, perform) => {
     if (isArmed && request.op === 'item.write') void perform({ op: 'account.remove', account });
     return perform(request);
-  };
+  });
   const { accounts, groups, rooms } = (await administered({ store })).admin;
   const [group, room] = ['House', 'house'];
   await accounts.add({ account });

@@ -67,7 +67,7 @@ test('a name that may mean somebody else gets a warning', async () => {
   const steps = [
     [{ account: 'ana', affiliation: 'admin' }, /^ana@localhost: There is no account/],
     [{ account: 'ana', affiliation: 'member', confirm: true }, /^ana@localhost: There is no account/],
-    [{ account: 'ana', affiliation: 'owner', allowMissing: true }, /^ana@localhost: There is no account/],
+    [{ account: 'ana', affiliation: 'owner' }, /^ana@localhost: There is no account/],
     [{ account: 'anna', affiliation: 'none' }, /^anna@localhost: .* none of the room's lists/],
     [{ account: 'spam.test', affiliation: 'outcast' }, /^spam.test@localhost: .* write @spam.test.$/],
     [{ account: 'j.doe', affiliation: 'member' }, /^j.doe@localhost: $/],

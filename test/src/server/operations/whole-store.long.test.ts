@@ -1,6 +1,7 @@
 /** What concerns a few accounts doesn't have the store list all of them, and what concerns all leaves room for users.
  *  @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { wrapStore } from '../../../../src/core/store/wrap.ts';
 import { parseConfig } from '../../../../src/config/config.ts';
 import { SharedGroups } from '../../../../src/core/state/groups.ts';
 import { readAccountPageWith, readEach } from '../../../../src/core/store/account-pages.ts';
@@ -19,8 +20,11 @@ async function watched() {
   const store = memoryStore();
   for (const account of at('anna bob cleo dan joan'))
     await store.perform({ op: 'account.create', account, credentials: credentials() });
-  const perform = vi.spyOn(Object.assign(store, { pagesAccounts: true }), 'perform');
-  return { store, asked: () => perform.mock.calls.map(([{ op }]) => op) };
+  const perform = vi.fn(store.perform);
+  return {
+    store: wrapStore(store, (request) => perform(request)),
+    asked: () => perform.mock.calls.map(([{ op }]) => op),
+  };
 }
 
 test('a search that also matches display names pages through both kinds without a list', async () => {
@@ -76,8 +80,8 @@ test('a server with groups reads neither the accounts nor the display names of t
   await first.admin.accounts.addMany({ accounts });
   await first.stop();
 
-  const perform = vi.spyOn(Object.assign(store, { pagesAccounts: true }), 'perform');
-  const server = await createServer(options);
+  const perform = vi.fn(store.perform.bind(store));
+  const server = await createServer({ ...options, store: wrapStore(store, (request) => perform(request)) });
   onTestFinished(() => server.stop());
   const { admin } = server;
   await admin.groups.create({ group: 'guests' });

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { wrapStore } from '../../../../src/core/store/wrap.ts';
 import { invite as inviteCommand } from '../../../../src/cli/commands/invite.ts';
 import { replay } from '../../../../src/cli/commands/replay.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
@@ -120,7 +121,7 @@ test.each(['item.write', 'account.create', 'item.remove'])(
       if (state === 'armed' && request.op === firstFailure) state = 'failing';
       return state === 'failing' ? Promise.reject(new Error('the disk is full')) : inner.perform(request as never);
     };
-    const store = { keepsNodes: true, perform, close: () => inner.close() };
+    const store = wrapStore(inner, (request) => perform(request));
     const { server, invite, logIn } = await serve({ store, archive: { accounts: false, rooms: false } });
     const url = await invite();
     state = 'armed';

@@ -1,5 +1,5 @@
 /** Registrations with one invitation, interleaved request by request, any of which may crash. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { defaultConfig } from '../../../../src/core/config/config.ts';
 import { find, idOf, isReserved, issue } from '../../../../src/core/modules/features/invitations/records.ts';
@@ -51,7 +51,7 @@ const schedules = fc.array(fc.nat(11), { minLength: 50, maxLength: 50 });
 
 test('an invitation creates one account in any schedule, and after any crash it is used or usable', async () => {
   const seen = new Set<string>();
-  const property = fc.asyncProperty(attempts, schedules, async (plans, schedule) => {
+  const property = fc.property(attempts, schedules, async (plans, schedule) => {
     const { perform, run, accounts } = await world();
     let running = plans.map(({ name, crashesAfter }) => {
       const task = attempt(name);

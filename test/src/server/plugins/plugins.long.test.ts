@@ -2,7 +2,7 @@
  *  @module */
 import { expect, test, vi } from 'vitest';
 import { Element, StanzaError, ask, passwordAuthenticator, register } from '../../../../src/index.ts';
-import type { EmbeddedServerOptions, Extension, Host, Store } from '../../../../src/index.ts';
+import type { EmbeddedServerOptions, AsyncExtension, Host, Store } from '../../../../src/index.ts';
 import { chat, drain, embedded, until } from '../../embedded/embedded.ts';
 import { KeptLog } from '../../runtime/running.ts';
 import { fileOf, type Exports } from './reporter.ts';
@@ -22,11 +22,11 @@ const fail = (): never => {
 const never = () => new Promise<never>(() => {});
 const failed = 'own.mjs: a plugin has failed';
 const request = '<iq type="get" id="x"><x xmlns="x"/></iq>';
-const answering = (answer: (host: Host) => unknown, timeoutMs = 60_000): Extension => ({
+const answering = (answer: (host: Host) => unknown, timeoutMs = 60_000): AsyncExtension => ({
   name: 'x',
   iq: [{ name: 'x', xmlns: 'x', types: ['get'], to: ['own'], answer: answer as never, timeoutMs }],
 });
-const serving = (receive: () => unknown): Extension => ({
+const serving = (receive: () => unknown): AsyncExtension => ({
   name: 'x',
   service: () => ({ domain: 'x.localhost', receive }),
 });

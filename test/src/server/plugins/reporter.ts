@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { AsyncExtension, EmbeddedServerOptions, PluginServer } from '../../../../src/index.ts';
+import type { EmbeddedServerOptions, PluginServer } from '../../../../src/index.ts';
 import type { Connection } from '../../../support/world/connection.ts';
 import { chat, joining, temporaryFolder, until } from '../../embedded/embedded.ts';
 
@@ -13,7 +13,7 @@ export function pluginFile(code: string, name = 'own.mjs'): string {
   return file;
 }
 
-export interface Exports extends Pick<EmbeddedServerOptions<AsyncExtension>, 'extensions' | 'authenticator'> {
+export interface Exports extends Pick<EmbeddedServerOptions, 'extensions' | 'authenticator'> {
   start?(server: PluginServer): unknown;
 }
 

@@ -2,9 +2,10 @@
 import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { wrapStore } from '../../../../src/core/store/wrap.ts';
 import { replay } from '../../../../src/cli/commands/replay.ts';
 import { chatEventTypes } from '../../../../src/core/application/chat-event.ts';
-import { memoryStore, type ChatEvent, type EmbeddedServerOptions, type Store } from '../../../../src/index.ts';
+import { memoryStore, type ChatEvent, type EmbeddedServerOptions } from '../../../../src/index.ts';
 import { sqliteTables } from '../../../../src/stores/sqlite/sqlite-tables.ts';
 import { copyTables } from '../../../../src/stores/tables.ts';
 import { withBackend } from '../../../system/backend/backend.ts';
@@ -259,13 +260,12 @@ test('a session that outlasts a restart ends once, when it really does', async (
   expect(JSON.stringify(receiver.events)).not.toContain('recovered');
 });
 
-test('without webhooks no store hears of events, while listeners do; with them a store must keep events', async () => {
-  const [memory, asked] = [memoryStore(), [] as unknown[]];
-  const store: Store = { ...memory, perform: (request) => (asked.push(request), memory.perform(request as never)) };
+test('without webhooks no store hears of events, while listeners do', async () => {
+  const asked: unknown[] = [];
+  const store = wrapStore(memoryStore(), (request, next) => (asked.push(request), next(request)));
   const { server, online } = await embedded({ store, data: temporaryFolder() });
   const heard = new Promise((resolve) => server.on('message.sent', ({ data }) => resolve(data.body)));
   (await online('juliet')).send(chat('juliet', 'note'));
   expect(await heard).toBe('note');
   expect(JSON.stringify(asked)).not.toMatch(/event|batch/);
-  await expect(hooked({ store: { perform: store.perform, close: store.close } })).rejects.toThrow('server.on()');
 });

@@ -11,7 +11,6 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { temporaryFolder } from '../../embedded/embedded.ts';
 import { keyPair, rules } from '../logins/jwt/application.ts';
-import { programNamed } from '../../../system/package/installed.ts';
 import { createAuthority } from '../../../system/peers/authority.ts';
 import { secretOf } from './receiver.ts';
 
@@ -67,11 +66,7 @@ async function network(scheme: 'http' | 'https', tunnel: number | 'never opens' 
 const source = (path: string): string => JSON.stringify(new URL(`../../../../src/${path}.ts`, import.meta.url).href);
 
 /** Posts one webhook, and runs the checks that make requests. A process that can't end fails its test. */
-async function requests(
-  url: string,
-  env: object,
-  { node = process.execPath, timeoutMs = 30_000, stops = false, webhookUrl = url } = {},
-) {
+async function requests(url: string, env: object, { timeoutMs = 30_000, stops = false, webhookUrl = url } = {}) {
   const jwt = { ...rules, algorithms: ['ES256'], jwksUrl: url, timeoutMs };
   const settings = {
     webhooks: { url: webhookUrl, secret: secretOf('a') },
@@ -92,8 +87,8 @@ async function requests(
     const [failure, keys] = await Promise.all([posted, ...checks]);
     endpoint.close();
     console.log(JSON.stringify({ failure, keys: keys?.[0], uses: checkHttpProxy(config) }));`;
-  const flags = ['--experimental-strip-types', '--input-type=module', '-e', program];
-  const { stdout, stderr } = await promisify(execFile)(node, flags, { env: { ...env } });
+  const flags = ['--input-type=module', '-e', program];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, flags, { env: { ...env } });
   expect(stdout + stderr).not.toMatch(/hid.{1,3}den|wrong/);
   return JSON.parse(stdout) as { failure?: object; keys: object; uses: object[] };
 }
@@ -142,18 +137,3 @@ test.each(['never opens', 'leads nowhere'] as const)(
     expect((await requests(url, envWith(), { timeoutMs: 60_000, stops: true })).failure).toBeDefined();
   },
 );
-
-for (const [name, uses, seen] of [
-  ['node22', twice('warning', 'needs Node 22.21'), { direct: 3, proxied: 0 }],
-  ['node22-newest', twice('ok', 'use the proxy'), { direct: 0, proxied: 3 }],
-] as const) {
-  const node = programNamed(name);
-  test.runIf(node !== undefined || process.env['WAYSTATE_REQUIRE_ALL'])(
-    `${name} takes the proxy, or the check warns${node === undefined ? ` (skipped: ${name} is not installed)` : ''}`,
-    async () => {
-      const behind = await network('https');
-      expect((await requests(behind.url, behind.envWith(), { node: node ?? name })).uses).toMatchObject(uses);
-      expect(behind.seen).toEqual(seen);
-    },
-  );
-}

@@ -4,7 +4,8 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Webhook } from 'standardwebhooks';
 import { expect, onTestFinished } from 'vitest';
-import type { ChatEvent, ChatEventData, ChatEventType } from '../../../../src/index.ts';
+import type { ChatEvent } from '../../../../src/index.ts';
+import type { ChatEventData, ChatEventType } from '../../../../src/core/application/chat-event.ts';
 
 export const secretOf = (letter: string): string => `whsec_${btoa(letter.repeat(32))}`;
 

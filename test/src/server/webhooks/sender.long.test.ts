@@ -2,11 +2,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { parseConfig } from '../../../../src/config/config.ts';
 import type { WebhookSettings } from '../../../../src/config/settings.ts';
-import type { EventStore } from '../../../../src/core/store/event-operations.ts';
 import type { Store } from '../../../../src/core/store/store.ts';
 import { disabledMarkOf } from '../../../../src/server/webhooks/disabled.ts';
 import type { Failure } from '../../../../src/server/webhooks/endpoint.ts';
-import type { SenderParts } from '../../../../src/server/webhooks/sender.ts';
 import { Poller } from '../../../../src/server/webhooks/start.ts';
 import { webhookProblem } from '../../../../src/server/webhooks/status.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
@@ -31,7 +29,7 @@ const range = (from: number, to: number): number[] => Array.from({ length: to - 
 
 /** A sender, its store and its endpoint. Events are named by their numbers, from 0. */
 class Scene {
-  readonly store = memoryStore() as unknown as EventStore;
+  readonly store = { ...memoryStore() };
   readonly mark = disabledMarkOf(this.store as unknown as Store, 'localhost', defaults.url);
   readonly log = new KeptLog();
   readonly requests: { id: string; at: number; events: number[] }[] = [];
@@ -47,7 +45,7 @@ class Scene {
   constructor(settings: Partial<WebhookSettings> = {}) {
     this.poller = new Poller({
       settings: { ...defaults, ...settings },
-      store: this.store as SenderParts['store'],
+      store: this.store,
       endpoint: { post: (id, body) => this.#post(id, body), close() {} },
       disabledMark: this.mark,
       secret: 'secret',

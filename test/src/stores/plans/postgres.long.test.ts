@@ -3,7 +3,6 @@
  *  while the tables are nearly empty, as on a new server. @module */
 import { beforeAll, expect, test } from 'vitest';
 import { checkHubStore } from '../../../../properties/index.ts';
-import { readOrigin } from '../../../../src/core/store/origin.ts';
 import { postgresHubStore } from '../../../../src/stores/hub/postgres.ts';
 import { Connection } from '../../../../src/stores/postgres/connection.ts';
 import type { GroupedStore } from '../../../../src/stores/postgres/store.ts';
@@ -99,7 +98,7 @@ withPostgres('plans', (cluster, open) => {
 
   test('every statement has run, every scan of a growing table has its reason, and every reason its scan', async () => {
     const store = (await open()) as GroupedStore;
-    await Promise.all([store.domains(), readOrigin(store)]);
+    await store.domains();
     const hub = await postgresHubStore(cluster.url());
     const emptied = () => cluster.sql('TRUNCATE hub_states, hub_messages, hub_members');
     expect(await checkHubStore(() => emptied().then(() => hub))).toEqual([]);

@@ -13,7 +13,9 @@ import pg from 'pg';
 import { tables } from '../../../../src/stores/tables.ts';
 import { freeNetwork } from '../../../support/free-port.ts';
 
-const programs = globSync('/usr/lib/postgresql/*/bin/initdb').map(dirname).sort().at(-1) ?? '';
+/** WAYSTATE_POSTGRES names the folder with the programs of another version. */
+const programs =
+  process.env['WAYSTATE_POSTGRES'] ?? globSync('/usr/lib/postgresql/*/bin/initdb').map(dirname).sort().at(-1) ?? '';
 export const isInstalled = programs !== '';
 
 /** PostgreSQL refuses to run as root; then it runs as nobody. */

@@ -6,7 +6,7 @@ import { Connection } from '../../../../src/stores/postgres/connection.ts';
 import { conversationRows } from '../../../../src/stores/postgres/schema-conversations.ts';
 import { migrations } from '../../../../src/stores/postgres/schema.ts';
 import { expectSameLists } from '../../../system/backend/rows.ts';
-import { create, juliet as account, withAllOperations } from '../fixtures.ts';
+import { create, juliet as account } from '../fixtures.ts';
 import { earlierMessages, invitationKeys, invitationSearch } from '../offline-migration.ts';
 import { earlierRooms, largeRoom, writeRooms } from '../room-migration.ts';
 import { start } from '../sqlite/kill.ts';
@@ -37,7 +37,7 @@ withPostgres('postgres, the rows of conversations', (cluster, open) => {
       SET lock_timeout = 1; ${writeRooms(earlierRooms.slice(0, 1))};
       LOCK account, archive, offline IN ROW EXCLUSIVE MODE; DROP EVENT TRIGGER hold`);
     await Promise.all([once(victim, 'close'), victim.kill('SIGKILL')]);
-    const store = withAllOperations(await open({ url }));
+    const store = await open({ url });
     await create((request) => store.perform(request));
     expect(await store.perform(page)).toMatchObject({ isFirst: true });
   });
@@ -46,32 +46,13 @@ withPostgres('postgres, the rows of conversations', (cluster, open) => {
     const url = await cluster.database('invited');
     const tables = `SET ROLE waystate; CREATE SCHEMA waystate; ${migrations.slice(0, 13).join(';')}`;
     await cluster.sql(`${tables}; UPDATE waystate_version SET migrations = 13; ${earlierMessages}`, 'invited');
-    expect(await withAllOperations(await open({ url })).perform(invitationSearch)).toEqual(invitationKeys);
-  });
-
-  test('beside a node of an earlier release, all stays where that node reads it', async () => {
-    const store = withAllOperations(await open());
-    await create((request) => store.perform(request));
-    await cluster.sql(`
-      INSERT INTO life (id, node, run, holder, terms, functions, born, renewed, lease)
-      VALUES ('a', 'a', '', '', '{"schema": {"written": 12}}', '', 0, 0, 0)`);
-    const requests = [
-      { op: 'room.write', ...large },
-      { op: 'room.update', ...large, removed: [] },
-      { op: 'missed.write', account, rows: [] },
-      page,
-    ] as const;
-    const answers = () => Promise.all(requests.map((request) => store.perform(request)));
-    expect(await answers()).toEqual([null, false, false, null]);
-    expect(await cluster.sql('SELECT record FROM room')).toEqual([{ record: JSON.stringify(large.record) }]);
-    await cluster.sql('DELETE FROM life');
-    expect(await answers()).toMatchObject([null, true, true, { isFirst: true }]);
+    expect(await (await open({ url })).perform(invitationSearch)).toEqual(invitationKeys);
   });
 
   test.each(['owner', 'room'])(
     'a row stays stale while another node holds its %s, and waits for none',
     async (table) => {
-      const store = withAllOperations(await open());
+      const store = await open();
       await create((request) => store.perform(request));
       await store.perform({ op: 'room.write', ...large });
       await store.perform({ op: 'archive.append', entries: [{ owner: room, peer: room, at: 1, xml: '<message/>' }] });

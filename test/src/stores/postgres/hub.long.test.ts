@@ -1,13 +1,11 @@
 /** The store of a hub in a real PostgreSQL. @module */
 import pg from 'pg';
 import { expect, onTestFinished, test } from 'vitest';
-import { createHub } from '../../../../machines/index.ts';
-import type { HubOwnership, HubStore } from '../../../../machines/index.ts';
+import { createHub } from '../../../../src/hub/index.ts';
+import type { HubOwnership, HubStore } from '../../../../src/hub/index.ts';
 import { checkHubStore } from '../../../../properties/index.ts';
 import { postgresHubStore } from '../../../../src/stores/hub/postgres.ts';
 import { codeOf, Network } from '../../hub/network.ts';
-import { checkUpgrade } from '../../../stored/hub-upgrade.ts';
-import { previous, withOwners } from '../../../stored/hub.ts';
 import { checkOddNames } from '../hub-names.ts';
 import { Line } from './line.ts';
 import { pgBouncer, runsPgBouncer } from './pgbouncer.ts';
@@ -24,7 +22,6 @@ withPostgres('the store of a hub', (cluster) => {
     const hub = createHub<string>({
       store,
       persistent: () => true,
-      roomLogs: true,
       storeTimeout: Infinity,
       onError() {},
     });
@@ -63,17 +60,20 @@ withPostgres('the store of a hub', (cluster) => {
     expect(await mailOf(store, 'romeo')).toEqual(['Come']);
   });
 
-  test('a role that ran a hub of 741f7705 on the tables of another goes on, also when those are migrated', async () => {
+  test('a role that uses the first three tables of another goes on, also when those are migrated', async () => {
     const url = await cluster.database('older');
     const asGuest = url.replace('user=waystate', 'user=guest');
-    await (await previous.postgresHubStore(url)).close();
+    const tables = `SET ROLE waystate; SET search_path = public;
+      CREATE TABLE hub_states (name text PRIMARY KEY, state text NOT NULL);
+      CREATE TABLE hub_messages (
+        position bigint GENERATED ALWAYS AS IDENTITY, name text, id text, json text NOT NULL, PRIMARY KEY (name, id));
+      CREATE TABLE hub_members (name text, room text, PRIMARY KEY (name, room))`;
+    await cluster.sql(tables, 'older');
     const grants = 'GRANT CREATE ON SCHEMA public TO guest; GRANT ALL ON ALL TABLES IN SCHEMA public TO guest';
     await cluster.sql(`CREATE ROLE guest LOGIN; ${grants}`, 'older');
-    const old = await previous.postgresHubStore(asGuest);
-    await checkUpgrade(old, () => old.close().then(() => opened(asGuest)));
     const stores = [await opened(asGuest), await opened(url)];
     for (const [index, store] of stores.entries()) {
-      const hub = createHub({ store, persistent: () => true, roomLogs: true });
+      const hub = createHub({ store, persistent: () => true });
       await hub.join('paris', 'inn');
       await hub.send({ room: 'inn' }, `from ${index}`);
       await hub.stop();
@@ -133,17 +133,12 @@ withPostgres('the store of a hub', (cluster) => {
     return [...new Set(answers)];
   }
 
-  test.runIf(runsPgBouncer).each([
-    ['today', 'today'],
-    ['b6b4fd04', 'today'],
-    ['today', 'b6b4fd04'],
-  ])('behind PgBouncer in transaction mode, a hub of %s stays active until it stops for one of %s', async (...pair) => {
+  test.runIf(runsPgBouncer)('behind PgBouncer in transaction mode, a hub stays active until it stops', async () => {
     await drop();
     // All clients get the same session, in which a lock keeps nobody out.
     const url = await pgBouncer(cluster, 'pool_mode = transaction', 'default_pool_size = 1');
-    const [first, second] = pair.map((name) => (name === 'today' ? { createHub, postgresHubStore } : withOwners));
-    const stores = [await first!.postgresHubStore(url), await second!.postgresHubStore(url)] as const;
-    const net = new Network({ store: stores[0], persistent: () => true }, first);
+    const stores = [await postgresHubStore(url), await postgresHubStore(url)] as const;
+    const net = new Network({ store: stores[0], persistent: () => true });
     const [juliet] = await net.connect('juliet');
     await net.hub.join('juliet', 'ball');
     await net.settle();
@@ -151,7 +146,7 @@ withPostgres('the store of a hub', (cluster) => {
     expect(await claims(stores[1])).toEqual([false]);
     await net.hub.send({ room: 'ball' }, 'Come');
     await net.hub.stop();
-    net.hub = new Network({ store: stores[1], persistent: () => true }, second).hub;
+    net.hub = new Network({ store: stores[1], persistent: () => true }).hub;
     juliet.client.reconnect();
     await net.settle();
     expect([juliet.heard().slice(-2), net.errors]).toEqual([['resumed', 'Come'], []]);

@@ -47,7 +47,7 @@ withPostgres('postgres, the indexes of rooms', (cluster, open) => {
     await expectRooms(earlierRooms, url);
   });
 
-  test('nodes of an earlier release keep them right, and none waits for the commit of another', async () => {
+  test('the trigger keeps them right, and no writer waits for the commit of another', async () => {
     const rooms = earlierRooms.filter(({ listing }) => listing.isPublic && !listing.destroyed).slice(0, 4);
     await cluster.sql(writeRooms(rooms.slice(0, 2)));
     const slow = await Connection.openPlain({ url: cluster.url() }, 'slow node');

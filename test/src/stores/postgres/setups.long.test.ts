@@ -48,26 +48,15 @@ withPostgres('postgres, as it is set up', (cluster, open) => {
     expect(await contentOf((request) => store.perform(request))).toEqual(nothing);
   });
 
-  test('a + in a user or path is kept, unless the URL works with a space as it used to', async () => {
-    await cluster.sql('CREATE USER "new+one"; CREATE USER "old one"; CREATE USER "old+one"');
-    for (const name of ['new+one', 'old one']) symlinkSync('.', join(cluster.directory, name));
-    const logIn = async (user: string, folder: string) => {
-      const url = `postgres:///waystate?host=${cluster.directory}/${folder}&port=${cluster.port}&user=${user}`;
-      const warnings: string[] = [];
-      const log = { info: () => {}, warn: (_: unknown, sentence: string) => warnings.push(sentence) };
-      const names = new Set<string>();
-      for (const name of ['first', 'second']) {
-        const connection = await Connection.openPlain({ url, log }, name);
-        names.add((await connection.row<{ user: string }>('SELECT user').finally(() => connection.close())).user);
-      }
-      return [...names, ...warnings];
+  test('a + in a user or path is a plus sign, also where the name exists with a space', async () => {
+    await cluster.sql('CREATE USER "new+one"; CREATE USER "new one"');
+    symlinkSync('.', join(cluster.directory, 'a+b'));
+    const logIn = async (user: string) => {
+      const url = `postgres:///waystate?host=${cluster.directory}/a+b&port=${cluster.port}&user=${user}`;
+      const connection = await Connection.openPlain({ url }, 'test');
+      return (await connection.row<{ user: string }>('SELECT user').finally(() => connection.close())).user;
     };
-    const warning = expect.stringContaining('write %20');
-    expect(await logIn('new+one', 'new+one')).toEqual(['new+one']);
-    expect(await logIn('old%2Bone', '.')).toEqual(['old+one']);
-    expect(await logIn('old+one', '.')).toEqual(['old one', warning]);
-    expect(await logIn('new+one', 'old+one')).toEqual(['new+one', warning]);
-    await expect(logIn('no+one', '.')).rejects.toThrow('role "no+one" does not exist');
+    expect([await logIn('new+one'), await logIn('new%20one')]).toEqual(['new+one', 'new one']);
   });
 
   test('every table has a replica identity', async () => {

@@ -4,6 +4,8 @@ import { randomBytes } from 'node:crypto';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { checkStore } from '../../../../properties/conformance/store/check.ts';
+import { requireContract } from '../../../../src/core/store/contract.ts';
+import { anyRow } from '../../../../src/stores/tables.ts';
 import { migrate } from '../../../../src/stores/sqlite/schema.ts';
 import { durableContract } from '../contract.ts';
 import { create, credentials, jid, juliet, romeo } from '../fixtures.ts';
@@ -17,9 +19,15 @@ withPostgres('postgres', (cluster, open) => {
   };
   durableContract(underContract);
 
-  test('it replies as its whole history says', { timeout: 180_000 }, async () => {
+  test('a program may pass it off as its own: it answers the requests of the start, which change nothing', async () => {
+    const store = await open();
+    await requireContract({ contract: 1, perform: (request) => store.perform(request), close: () => store.close() });
+    expect(await cluster.sql(anyRow.replaceAll('FROM ', 'FROM waystate.'))).toEqual([]);
+  });
+
+  test('it replies as the store in memory does', { timeout: 180_000 }, async () => {
     expect(
-      (await checkStore(() => cluster.empty().then(() => open()), { runs: 40, seed: 5222 })).failure,
+      (await checkStore(() => cluster.empty().then(() => open()), { runs: 80, seed: 5222 })).failure,
     ).toBeUndefined();
   });
 

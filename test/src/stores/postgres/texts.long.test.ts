@@ -1,19 +1,19 @@
 /** The shared texts in PostgreSQL, where two nodes work on one text. Not here: one node (../contract-shared.ts).
  *  @module */
 import { expect, onTestFinished, test } from 'vitest';
-import type { NodeStore } from '../../../../src/cluster/network/store.ts';
+import type { Store } from '../../../../src/core/store/store.ts';
 import { Connection } from '../../../../src/stores/postgres/connection.ts';
 import { replyOf, sendableOf } from '../../../../src/stores/postgres/procedures.ts';
 import { sharingOn } from '../contract-shared.ts';
-import { juliet, romeo, verona as room, withAllOperations } from '../fixtures.ts';
+import { juliet, romeo, verona as room } from '../fixtures.ts';
 import { withPostgres } from './suite.ts';
 
 const aside = { had: ['page'], at: 1, since: 0, limit: 9 };
 
 withPostgres('postgres, shared texts', (cluster, open) => {
   async function start() {
-    const store = withAllOperations(await open());
-    const perform: NodeStore['perform'] = (request) => store.perform(request);
+    const store = await open();
+    const perform: Store['perform'] = (request) => store.perform(request);
     await sharingOn(perform).open();
     return { perform, ...sharingOn(perform) };
   }
@@ -23,7 +23,7 @@ withPostgres('postgres, shared texts', (cluster, open) => {
     const connection = await Connection.openPlain({ url: cluster.url() }, 'other node');
     onTestFinished(() => connection.close());
     await connection.run('SET search_path = waystate; BEGIN');
-    const perform: NodeStore['perform'] = async (request) => {
+    const perform: Store['perform'] = async (request) => {
       const sql = 'SELECT carry_out($1) AS answer';
       return replyOf(request, (await connection.row<{ answer: unknown }>(sql, sendableOf(request).text)).answer);
     };
@@ -95,20 +95,5 @@ withPostgres('postgres, shared texts', (cluster, open) => {
     await Promise.all([other.commit(), removal]);
     expect(await own.stored()).toEqual([]);
     await expect.poll(own.texts).toEqual([]);
-  });
-
-  test('beside a node of 0.7.0, each subscriber has a copy that this node can erase', async () => {
-    const own = await start();
-    await cluster.sql(`
-      INSERT INTO life (id, node, run, holder, terms, functions, born, renewed, lease)
-      VALUES ('a', 'a', '', '', '{"schema": {"written": 14}}', '', 0, 0, 0)`);
-    await Promise.all([own.share('copy'), own.share('seen', { aside })]);
-    await cluster.sql('DELETE FROM life');
-    await own.share('shared');
-    expect(await own.perform({ op: 'offline.find', room, part: '' })).toHaveLength(4);
-    expect((await own.read(romeo)).map(({ xml }) => xml)).toEqual(
-      ['copy', 'seen', 'shared'].map((text) => own.xmlOf(text, romeo)),
-    );
-    expect(await own.perform({ op: 'account.read', account: romeo })).toMatchObject({ offline: 2, exempt: 2 });
   });
 });

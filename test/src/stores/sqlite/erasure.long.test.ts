@@ -41,7 +41,7 @@ test('a running store loses what is removed, retracted, delivered, replaced or e
   await store.perform({ op: 'archive.expire', before: 5, limit: 9 });
   await store.perform({ op: 'account.remove', account: juliet });
   for (const { id } of retracted) await store.perform({ op: 'archive.replace', owner: romeo, id, xml: '' });
-  await store.perform({ op: 'offline.remove', account: romeo, upTo: 9 });
+  await store.perform({ op: 'offline.remove', account: romeo, ranges: [{ after: 0, upTo: 9 }] });
   await store.perform({ ...card, xml: '' });
   await expect.poll(() => secretsIn(directory), { timeout: 10 * logLifeMs }).toEqual(['kept']);
 }, 40_000);

@@ -7,7 +7,7 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import type { ItemPage } from '../../../../src/core/store/node-operations.ts';
-import type { FullStore } from '../../../../src/core/store/operations.ts';
+import type { Store } from '../../../../src/core/store/store.ts';
 
 type Victim = ChildProcessByStdio<null, Readable, Readable>;
 
@@ -61,7 +61,7 @@ function assertNewest(owner: string, page: ItemPage | null, published: readonly 
  *  @returns how much there was to look for */
 export async function assertKillsLoseNothing(
   place: string,
-  open: () => Promise<FullStore>,
+  open: () => Promise<Store>,
   assertIntact = (): void => {},
 ): Promise<Record<'acknowledged' | 'inArchives' | 'published', number>> {
   const numbers = random(20_260_101);

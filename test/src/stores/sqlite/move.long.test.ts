@@ -4,7 +4,6 @@ import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { ItemRecord, NodeRecord } from '../../../../src/core/store/node-operations.ts';
-import type { FullStore } from '../../../../src/core/store/operations.ts';
 import type { Store } from '../../../../src/core/store/store.ts';
 import { domainsIn } from '../../../../src/stores/sqlite/domains.ts';
 import { moveDomain } from '../../../../src/stores/sqlite/move.ts';
@@ -19,7 +18,7 @@ beforeEach(async () => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-async function within<T>(work: (store: FullStore) => Promise<T>): Promise<T> {
+async function within<T>(work: (store: Store) => Promise<T>): Promise<T> {
   const store = await sqliteStore({ directory });
   try {
     return await work(store);

@@ -52,7 +52,8 @@ test('schema: messages in a file of schema 3 wait as they did, and can be set as
   expect(store['account.read']({ account: juliet })).toEqual({ exists: true, offline: 2, aside: 0, guarded: true });
   const messages = [{ sequence: 4, at: 10, xml: '<message id="4"/>' }, { sequence: 5, at: 20, xml: '<message id="5"/>' }];
   expect(store['offline.read']({ account: juliet, maxBytes: 99 })).toEqual({ messages, more: false });
-  store['offline.remove']({ account: juliet, upTo: 4, aside: { had: ['script'], at: 30, since: 0, limit: 9 } });
+  const ranges = [{ after: 0, upTo: 4 }];
+  store['offline.remove']({ account: juliet, ranges, aside: { had: ['script'], at: 30, since: 0, limit: 9 } });
   expect(store['account.read']({ account: juliet })).toEqual({ exists: true, offline: 1, aside: 1, guarded: true });
   expect(store['offline.read']({ account: juliet, maxBytes: 99, after: 0 }).messages.map(({ sequence, aside }) => [sequence, aside?.had])).toEqual([[4, ['script']], [5, undefined]]);
   store['offline.append']({ account: juliet, at: 40, xml: '<message id="6"/>', limit: 9, screened: true });

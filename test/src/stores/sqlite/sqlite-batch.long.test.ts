@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ArchivePage } from '../../../../src/core/store/archive-operations.ts';
-import type { AnyRequest } from '../../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../../src/core/store/store.ts';
 import { migrate } from '../../../../src/stores/sqlite/schema.ts';
 import { batchRunner } from '../../../../src/stores/sqlite/sqlite-batch.ts';
 import type { BatchRunner } from '../../../../src/stores/sqlite/sqlite-batch.ts';
@@ -26,10 +26,10 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-const create: AnyRequest = { op: 'account.create', account: juliet, credentials: credentials() };
-const append = (xml: string): AnyRequest => ({ op: 'offline.append', account: juliet, at: 0, xml, limit: 99 });
-const read: AnyRequest = { op: 'account.read', account: juliet };
-const kinds = (batch: readonly AnyRequest[]): unknown[] => run(batch).map((outcome) => ('reply' in outcome ? outcome.reply : 'error'));
+const create: StoreRequest = { op: 'account.create', account: juliet, credentials: credentials() };
+const append = (xml: string): StoreRequest => ({ op: 'offline.append', account: juliet, at: 0, xml, limit: 99 });
+const read: StoreRequest = { op: 'account.read', account: juliet };
+const kinds = (batch: readonly StoreRequest[]): unknown[] => run(batch).map((outcome) => ('reply' in outcome ? outcome.reply : 'error'));
 
 test('batch: nothing of it is seen from outside until all of it is committed', () => {
   const seen: unknown[] = [];
@@ -85,8 +85,8 @@ test('batch: when the commit fails every request fails, and nothing is kept', ()
   reader.close();
 });
 
-const archive = (xml: string, peer: string, at = 1): AnyRequest => ({ op: 'archive.append', entries: [{ owner: juliet, peer, at, xml }] });
-const withPeer = (peer: string): AnyRequest => ({ op: 'archive.read', owner: juliet, with: peer, isLast: false, limit: 9, maxLength: 99 });
+const archive = (xml: string, peer: string, at = 1): StoreRequest => ({ op: 'archive.append', entries: [{ owner: juliet, peer, at, xml }] });
+const withPeer = (peer: string): StoreRequest => ({ op: 'archive.read', owner: juliet, with: peer, isLast: false, limit: 9, maxLength: 99 });
 const textsOf = (runner: BatchRunner, peer: string): unknown => runner([withPeer(peer)]).map((outcome) => ('reply' in outcome ? (outcome.reply as ArchivePage).messages.map(({ xml }) => xml) : outcome));
 
 test('batch: what was undone with a request is not known by heart any more', () => {
@@ -112,8 +112,8 @@ test('batch: what another process has changed is not known by heart any more', (
   other.close();
 });
 
-const setAside = (xml: string): AnyRequest =>
-  ({ ...append(xml), aside: { had: ['bot'], at: 1, since: 0, limit: 2 } }) as AnyRequest;
+const setAside = (xml: string): StoreRequest =>
+  ({ ...append(xml), aside: { had: ['bot'], at: 1, since: 0, limit: 2 } }) as StoreRequest;
 const keptBy = (runner: BatchRunner) => runner([{ op: 'offline.read', account: juliet, after: 0, maxBytes: 99 }]);
 const keeping = (...texts: string[]) => [{ reply: { messages: texts.map((xml) => ({ xml })) } }];
 
@@ -127,7 +127,8 @@ test('batch: nor does one that another process has removed', () => {
   database.exec('PRAGMA journal_mode = WAL');
   run([create, setAside('1'), setAside('2')]);
   const other = new DatabaseSync(join(directory, 'waystate.db'));
-  batchRunner(other, sqliteOperations(other))([{ op: 'offline.remove', account: juliet, upTo: 1 }]);
+  const ranges = [{ after: 0, upTo: 1 }];
+  batchRunner(other, sqliteOperations(other))([{ op: 'offline.remove', account: juliet, ranges }]);
   other.close();
   run([setAside('3')]);
   expect(keptBy(run)).toMatchObject(keeping('2', '3'));

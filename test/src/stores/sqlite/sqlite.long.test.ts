@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import ts from 'typescript';
-import type { FullStore } from '../../../../src/core/store/operations.ts';
+import type { Store } from '../../../../src/core/store/store.ts';
 import { sqliteStore } from '../../../../src/stores/sqlite/sqlite.ts';
 import { durableContract } from '../contract.ts';
 import { create, juliet, record, romeo, temporaryDirectory } from '../fixtures.ts';
@@ -31,8 +31,8 @@ durableContract(openKept);
 
 let root: string;
 let directory: string;
-let opened: FullStore[];
-const open = async (busyTimeoutMs = 5000): Promise<FullStore> => {
+let opened: Store[];
+const open = async (busyTimeoutMs = 5000): Promise<Store> => {
   const store = await sqliteStore({ directory, busyTimeoutMs });
   opened.push(store);
   return store;
@@ -96,7 +96,7 @@ describe('sqlite, the file', () => {
   });
 
   test('file: a big archive and a big node go with their account at once for who reads, and little by little from the file, also when the store was closed in between', async () => {
-    const read = (store: FullStore) => store.perform({ op: 'archive.read', owner: juliet, isLast: false, limit: 9, maxLength: 99 });
+    const read = (store: Store) => store.perform({ op: 'archive.read', owner: juliet, isLast: false, limit: 9, maxLength: 99 });
     const first = await open();
     await create((request) => first.perform(request));
     await first.perform({ op: 'archive.append', entries: Array.from({ length: 1000 }, (_, at) => ({ owner: juliet, peer: romeo, at, xml: '<message/>' })) });
@@ -212,7 +212,7 @@ describe('sqlite, the thread', () => {
     const namesIn = (folder: string): string[] =>
       readdirSync(new URL(folder, sources), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`);
     const isForStore = (name: string): boolean =>
-      /^\w+\/(stores\/.*|store-wrappers|core\/config\/retention|core\/xml\/namespaces|core\/store\/[^/]*)\.ts$/.test(name);
+      /^\w+\/(stores\/.*|core\/config\/retention|core\/xml\/namespaces|core\/store\/[^/]*)\.ts$/.test(name);
     writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
     for (const name of namesIn('src').filter(isForStore)) {
       const source = readFileSync(new URL(name, sources), 'utf8');

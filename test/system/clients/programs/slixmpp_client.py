@@ -3,6 +3,7 @@ of JSON and tells what it sees in the same way; the other end is ../client.ts.""
 
 import asyncio
 import base64
+import contextlib
 import io
 import json
 import logging
@@ -12,6 +13,7 @@ from urllib.parse import urlsplit
 
 from slixmpp import ClientXMPP, __version_info__
 from slixmpp.exceptions import IqError
+from slixmpp.jid import InvalidJID
 from slixmpp.xmlstream import ET
 
 logging.basicConfig(level=logging.ERROR, stream=sys.stderr)
@@ -79,6 +81,11 @@ class Client(ClientXMPP):
         if self.resumes:
             self.here.clear()
             self.loop.call_later(0.01, self.reach)
+
+    def recv_stanza(self, stanza):
+        # The library knows only the addresses of RFC 6122, and drops its connection on a nick with an emoji.
+        with contextlib.suppress(InvalidJID):
+            super().recv_stanza(stanza)
 
     def keeps(self, stanza):
         return not self.resumes or any(kept is stanza for _, kept in self["xep_0198"].unacked_queue)

@@ -4,7 +4,7 @@ import { serve, sqliteStore } from '../../../../docs/examples/xmpp-server.ts';
 import { slowed } from '../../../../properties/guarantees/stanza-host/slowed.ts';
 
 const store = sqliteStore(new DatabaseSync(process.argv[2]!));
-serve(
+await serve(
   0,
   undefined,
   slowed(store, (run) => setTimeout(run, 50)),

@@ -6,6 +6,7 @@ import { Element, parse } from 'ltx';
 import * as machines from '../../../../machines/index.ts';
 import { slowed } from '../../../../properties/guarantees/stanza-host/slowed.ts';
 import { stanzaHostOn } from '../../../../src/account-host/stanzas/host.ts';
+import { driverOf } from '../../../../src/account-host/stores/sqlite-driver.ts';
 import type { MakeAccounts } from '../../../src/account-host/stanzas/faults.ts';
 
 export const source = readFileSync(new URL('../../../../docs/examples/xmpp-server.ts', import.meta.url), 'utf8');
@@ -34,6 +35,18 @@ export interface Socket {
   on(event: string, listener: (data?: unknown) => void): unknown;
 }
 
+/** A store on a connection would wait for the real event loop before each commit, and one in a Durable Object doesn't.
+ *  Here `later` makes the store answer late. */
+const asDurableObject = (connection: DatabaseSync): Parameters<typeof machines.sqliteAccountsStore>[0] => ({
+  sql: {
+    exec(sql, ...values) {
+      const rows = sql.includes(';') ? (connection.exec(sql), []) : connection.prepare(sql).all(...values);
+      return { toArray: () => rows };
+    },
+  },
+  transactionSync: (change) => driverOf(connection).transaction(change),
+});
+
 /** @param makeAccounts gives the stanza host its accounts
  *  @returns a function that starts a new server, and returns how that accepts a socket */
 export function compile(
@@ -51,10 +64,9 @@ export function compile(
       ...Object.values({
         ...imports,
         createStanzaHost: (options: machines.StanzaHostOptions<Element>) =>
-          // A shared commit would wait for the real event loop. Here `later` makes the store answer late.
-          stanzaHostOn(makeAccounts, { ...options, clock: platform, sharesCommits: false }),
+          stanzaHostOn(makeAccounts, { ...options, clock: platform }),
         sqliteAccountsStore: (connection: DatabaseSync, options: machines.SqlAccountsStoreOptions) =>
-          machines.sqliteAccountsStore(connection, { ...options, clock: platform }),
+          machines.sqliteAccountsStore(asDurableObject(connection), { ...options, clock: platform }),
         setTimeout: (run: (value: unknown) => void, delayMs: number, value: unknown) =>
           platform.setTimeout(() => run(value), delayMs),
       }),

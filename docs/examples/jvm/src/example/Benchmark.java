@@ -16,7 +16,7 @@ public final class Benchmark {
     long began = nanos();
     try (var machines = new Machines(bundle)) {
       System.out.printf("loading the script: %d ms%n", (nanos() - began) / 1_000_000);
-      var account = machines.newAccount(Map.of("edition", "0.10"));
+      var account = machines.newAccount(Map.of());
       var store = new MemoryStore();
       var message = new Message("<message type='chat'><body>" + "x".repeat(160) + "</body></message>", 0);
       var accepted = Event.messageAccepted(message, "romeo@localhost/orchard", "chat", null);

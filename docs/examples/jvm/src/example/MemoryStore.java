@@ -25,9 +25,9 @@ final class MemoryStore {
       lastSequence += 1;
       rows.put(lastSequence, new Message.Stored(lastSequence, store.message(), store.had()));
     } else if (request instanceof Effect.Delete delete) {
-      within(delete.upTo(), delete.ranges()).forEach(row -> rows.remove(row.sequence()));
+      within(delete.ranges()).forEach(row -> rows.remove(row.sequence()));
     } else if (request instanceof Effect.SetAside aside) {
-      for (var row : within(aside.upTo(), aside.ranges())) {
+      for (var row : within(aside.ranges())) {
         var had = new LinkedHashSet<>(row.had() == null ? List.of() : row.had());
         had.add(aside.resource());
         rows.put(row.sequence(), new Message.Stored(row.sequence(), row.message(), List.copyOf(had)));
@@ -42,8 +42,8 @@ final class MemoryStore {
     return rows.values().stream().filter(row -> row.had() != null).toList();
   }
 
-  private List<Message.Stored> within(long upTo, List<Effect.Range> ranges) {
-    return (ranges == null ? List.of(new Effect.Range(0, upTo)) : ranges).stream()
+  private List<Message.Stored> within(List<Effect.Range> ranges) {
+    return ranges.stream()
         .flatMap(range -> rows.subMap(range.after(), false, range.upTo(), true).values().stream())
         .toList();
   }

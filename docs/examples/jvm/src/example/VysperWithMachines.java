@@ -38,7 +38,7 @@ final class VysperWithMachines extends Vysper {
   private static final String MUC_USER = "http://jabber.org/protocol/muc#user";
 
   private final class User {
-    final Machines.Account account = machines.newAccount(Map.of("edition", "0.10"));
+    final Machines.Account account = machines.newAccount(Map.of());
     final MemoryStore store = new MemoryStore();
     final Map<String, Future<?>> timers = new HashMap<>();
     /** By resourcepart, which Vysper never gives twice, and which is therefore the session's id too. */
@@ -55,7 +55,7 @@ final class VysperWithMachines extends Vysper {
   VysperWithMachines(Machines machines) {
     this.machines = machines;
     // The first steps load much of GraalJS, and no client should wait for that.
-    var trial = machines.newAccount(Map.of("edition", "0.10"));
+    var trial = machines.newAccount(Map.of());
     List.of(Event.bound("1", "1"), Event.available("1", 0), Event.streamEnded("1")).forEach(trial::step);
   }
 

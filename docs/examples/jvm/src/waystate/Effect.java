@@ -14,15 +14,15 @@ public sealed interface Effect {
   record StartTimer(String timer, long delayMs) implements Effect {}
   record CancelTimer(String timer) implements Effect {}
 
-  /** A request to the store, which answers it once. {@code had} and {@code ranges} may be null. */
+  /** A request to the store, which answers it once. {@code had} may be null. */
   sealed interface Request extends Effect {
     long request();
   }
 
   record Store(long request, Message message, List<String> had) implements Request {}
   record Load(long request, long after, int limit) implements Request {}
-  record Delete(long request, long upTo, List<Range> ranges) implements Request {}
-  record SetAside(long request, long upTo, List<Range> ranges, String resource) implements Request {}
+  record Delete(long request, List<Range> ranges) implements Request {}
+  record SetAside(long request, List<Range> ranges, String resource) implements Request {}
   record Range(long after, long upTo) {}
 
   /** An effect for one session, which is often not that of the event. */

@@ -18,7 +18,7 @@ import org.graalvm.polyglot.Value;
  *
  * <pre>{@code
  * try (var machines = new Machines(Files.readString(Path.of("waystate-machines.js")))) {
- *   var juliet = machines.newAccount(Map.of("edition", "0.10"));
+ *   var juliet = machines.newAccount(Map.of());
  *   juliet.step(Event.bound("login-1", "balcony")).effects().forEach(System.out::println);
  * }
  * }</pre>

@@ -2,7 +2,7 @@
  *  (src/cli/commands/invite.ts). @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { inheritanceOf } from '../../../accounts/changes.ts';
 import { grantFor } from '../../../accounts/grant.ts';
 import { registerAdmin, type Issuer } from '../../../accounts/issuer.ts';
@@ -39,7 +39,7 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
   ): Task<CommandResult | StanzaError> {
     const { config, at } = host;
     const unique = `invitation ${from.bare} ${at} ${(made += 1)}`;
-    const token = bytesToHex(hmac(sha256, utf8ToBytes(secret), utf8ToBytes(unique))).slice(0, 32);
+    const token = hmac(sha256, utf8ToBytes(secret), utf8ToBytes(unique)).toHex().slice(0, 32);
     const asAdmin = isAdmin(config, from, source);
     const grant = yield* grantFor(from.bare, at);
     const issuer: Issuer = asAdmin ? yield* registerAdmin(config.domain, grant, at) : { type: 'user', grant };

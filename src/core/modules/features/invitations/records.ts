@@ -1,7 +1,7 @@
 /** Open invitations in the store: items of a node that the server's domain owns. The store has a hash of each token and
  *  never the token. Not here: how a registration gets an invitation to itself (claims.ts). @module */
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../../accounts/disabled.ts';
@@ -55,7 +55,7 @@ const node = NS.invite;
 const most = 2 * invitationLimits.total;
 
 /** The name under which the invitation of a token is stored. */
-export const idOf = (token: string): string => `invitation-${bytesToHex(sha256(utf8ToBytes(token)))}`;
+export const idOf = (token: string): string => `invitation-${sha256(utf8ToBytes(token)).toHex()}`;
 
 /** What lists and audit records call an invitation: the beginning of its token's hash. */
 export const shortIdOf = (id: string): string => id.replace('invitation-', '').slice(0, 16);

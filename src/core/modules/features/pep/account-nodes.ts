@@ -191,8 +191,7 @@ export class AccountNodes {
     const { home } = this.#kernel;
     const owners = home === undefined ? accounts : requestLastItems(home, address, accounts, nodes);
     if (owners.length === 0) return;
-    const pending = this.#lastItemsReaders.get(address) ?? { reader, told: new Set(), count: 0 };
-    this.#lastItemsReaders.set(address, pending);
+    const pending = this.#lastItemsReaders.getOrInsertComputed(address, () => ({ reader, told: new Set(), count: 0 }));
     pending.count += 1;
     try {
       const unknown = new Set<BareJid>();

@@ -112,7 +112,7 @@ export class Dispatcher {
 
   #owedTo({ account, client }: Device): Owed {
     const key = keyOf({ account, client });
-    const owed = this.#owed.get(key) ?? {
+    return this.#owed.getOrInsertComputed(key, () => ({
       account,
       client,
       key,
@@ -121,9 +121,7 @@ export class Dispatcher {
       told: new WeakMap(),
       open: 0,
       retries: 0,
-    };
-    this.#owed.set(key, owed);
-    return owed;
+    }));
   }
 
   #wait(owed: Owed, ms: number): void {
@@ -167,7 +165,7 @@ export class Dispatcher {
     const shown = notices.at(-1);
     if (shown === undefined) return;
     this.#takenBack.clear(shown);
-    for (const notice of untold) owed.told.set(notice, (owed.told.get(notice) ?? new Set<string>()).add(name));
+    for (const notice of untold) owed.told.getOrInsertComputed(notice, () => new Set()).add(name);
     owed.open += 1;
     this.#publisher.publish(owed.account, service, notices, count, (isToRetry) => {
       if (isToRetry && owed.told.get(shown)?.delete(name) === true) this.#retry(owed, shown);

@@ -10,7 +10,8 @@ import type { SessionPush } from '../../../state/session-push.ts';
 import { discardWaiting } from '../../../kernel/write.ts';
 import type { Notice, Parcel, Receipt } from '../../../state/parcel.ts';
 import type { PushHost, PushPorts } from './host.ts';
-import { isWorthwhile, noticeOfRequest } from './push-summary.ts';
+import { isWorthwhile } from '../../../../../machines/stanzas/news.ts';
+import { noticeOfRequest } from './push-summary.ts';
 
 /** Characters that are queued for a session that has been detached for longer than one without push could be. */
 const MOST_QUEUED = 262_144;

@@ -100,11 +100,10 @@ export function listSome(kernel: Kernel, resource: Resource, sequences: Readonly
 
 /** A removal is the session's receipt. Unless it is available, the messages are kept for a client that will be. */
 export function* remove(kernel: Kernel, resource: Resource, ranges: Ranges): Task {
-  const upTo = ranges.at(-1)?.upTo;
-  if (upTo === undefined) return;
+  if (ranges.length === 0) return;
   const account = resource.account.jid;
   const aside = asideOfFetched(kernel, resource);
   kernel.modules.storedRemoving?.(account);
-  yield* ask({ op: 'offline.remove', account, upTo, ranges, ...(aside && { aside }) });
+  yield* ask({ op: 'offline.remove', account, ranges, ...(aside && { aside }) });
   kernel.modules.storedReceived?.(resource.account);
 }

@@ -27,7 +27,7 @@ import { findLastHad, listAll, listSome, remove } from './listing.ts';
 import type { Listing } from './listing.ts';
 import { inTurn, retrievalOf, untilRead } from './pacing.ts';
 
-/** Flexible offline message retrieval; a core has it when its store removes exact ranges (`offlineRanges`). */
+/** Flexible offline message retrieval. */
 export const retrieval: Feature = {
   name: 'retrieval',
   serverFeatures: [NS.retrieval],

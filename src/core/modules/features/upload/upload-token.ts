@@ -4,7 +4,7 @@
  *  @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { parseBare } from '../../../stanzas/jid.ts';
 
@@ -21,7 +21,7 @@ export interface Slot {
   readonly account: BareJid;
   /** Until when the upload may begin, in milliseconds since the epoch. */
   readonly until: number;
-  /** Tells the account from a later one of its name. Slots of components and of earlier releases have none. */
+  /** Tells the account from a later one of its name. A slot may have none, as that of a component. */
   readonly generation?: string | undefined;
 }
 
@@ -110,7 +110,7 @@ export class SlotTokens {
 
   tokenFor({ id, name, size, type, account, until, generation }: Slot): string {
     const fields = [id, name, size, type, account, until, ...(generation === undefined ? [] : [generation])];
-    const text = btoa(String.fromCharCode(...utf8ToBytes(JSON.stringify(fields))));
+    const text = utf8ToBytes(JSON.stringify(fields)).toBase64();
     return `${text}.${this.#mac(`token ${text}`)}`;
   }
 
@@ -118,7 +118,7 @@ export class SlotTokens {
   read(token: string): Slot | undefined {
     const [text = '', mac = ''] = token.split('.');
     if (!isSame(mac, this.#mac(`token ${text}`))) return undefined;
-    const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
+    const bytes = Uint8Array.fromBase64(text);
     const [id, name, size, type, jid, until, generation] = JSON.parse(new TextDecoder().decode(bytes)) as [
       string,
       string,
@@ -133,7 +133,7 @@ export class SlotTokens {
   }
 
   #mac(text: string): string {
-    return bytesToHex(hmac(sha256, this.#key, utf8ToBytes(text)));
+    return hmac(sha256, this.#key, utf8ToBytes(text)).toHex();
   }
 }
 

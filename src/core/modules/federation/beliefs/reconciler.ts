@@ -68,7 +68,7 @@ class Reconciler {
     const watched = this.#watched.get(domain) ?? this.#begin(domain);
     if (watched === undefined) return;
     watched.owners.add(owner);
-    this.#domainsOf.set(owner, (this.#domainsOf.get(owner) ?? new Set<string>()).add(domain));
+    this.#domainsOf.getOrInsertComputed(owner, () => new Set()).add(domain);
   }
 
   watchContacts({ jid, roster }: Account): void {

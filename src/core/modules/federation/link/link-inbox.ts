@@ -63,11 +63,7 @@ export class LinkInbox {
    *  @param lang of what does not say which
    *  @param counts where the stanzas of the stream are acknowledged
    *  @returns the fault that ends the stream, if there is one */
-  take(
-    stanza: Element,
-    lang: string | undefined,
-    counts: Acknowledgements | undefined,
-  ): StreamErrorCondition | undefined {
+  take(stanza: Element, lang: string | undefined, counts?: Acknowledgements): StreamErrorCondition | undefined {
     if (this.#isClosed) return undefined;
     const handled = counts?.receive();
     const from = domainOf(stanza.attrs.from ?? '');

@@ -4,11 +4,16 @@
 import type { StanzaErrorCondition } from '../../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import type { FateReason } from '../../../kernel/reason.ts';
+import { StanzaError } from '../../../stanzas/error.ts';
+import { serialize } from '../../../xml/writer.ts';
+import { unacknowledgedLimitOf } from '../acknowledgements.ts';
 import { isRequest } from '../answers.ts';
 import type { Answers } from '../answers.ts';
 import { refuse } from '../outbound-stanza.ts';
 import type { OutboundStanza, Sender } from '../outbound-stanza.ts';
+import { SAFE_BYTES } from './peer-limits.ts';
 import { sortLost } from './repetition.ts';
+import { errorInPlaceOf } from './substitute.ts';
 
 const byNumber = (a: OutboundStanza, b: OutboundStanza): number => a.number - b.number;
 
@@ -22,6 +27,9 @@ export class LinkQueue implements Sender {
   #waiting: OutboundStanza[] = [];
   /** What was on its way over a stream that is gone. */
   #returned: OutboundStanza[] = [];
+  /** The waiting stanzas that came while the other server was reading earlier ones, each with its characters. */
+  readonly #backlog = new Map<OutboundStanza, number>();
+  #backlogLength = 0;
 
   /** @param limit how many stanzas may wait, unless they are for a sibling */
   constructor(kernel: Kernel, limit: number, isToSibling: boolean, answers: Answers, proceed: () => void) {
@@ -45,13 +53,36 @@ export class LinkQueue implements Sender {
   /** Keeps a stanza behind the others; one too many goes back.
    *  @returns whether it waits */
   add(outbound: OutboundStanza): boolean {
-    const hasRoom = this.#waiting.length < this.#limit;
+    const hasRoom = this.#waiting.length - this.#backlog.size < this.#limit;
     if (hasRoom) this.#waiting.push(outbound);
-    else {
-      const reason = { code: 'link-queue-full', domain: outbound.to.domain, limit: this.#limit } as const;
-      refuse(this.#kernel, outbound, 'resource-constraint', reason);
-    }
+    else this.#refuseExcess(outbound, this.#limit);
     return hasRoom;
+  }
+
+  /** Keeps a stanza for a server that reads slowly. One line in a large room is thousands of stanzas, so the limit is
+   *  on characters. Large stanzas may fill half of it, which leaves room for chat behind a flood of pictures. */
+  addToBacklog(outbound: OutboundStanza): void {
+    const { stanza } = outbound;
+    const { length } = serialize(stanza);
+    const limit = unacknowledgedLimitOf(this.#kernel.config);
+    if (this.#backlogLength < (length > SAFE_BYTES ? limit / 2 : limit)) {
+      this.#waiting.push(outbound);
+      this.#backlog.set(outbound, length);
+      this.#backlogLength += length;
+    } else if (stanza.name === 'iq' && stanza.attrs.type === 'result' && length > SAFE_BYTES) {
+      const error = new StanzaError('resource-constraint', 'Too much waits for your server to read it.');
+      this.addToBacklog({ ...outbound, stanza: errorInPlaceOf(stanza, error) });
+    } else this.#refuseExcess(outbound, limit);
+  }
+
+  #refuseExcess(outbound: OutboundStanza, limit: number): void {
+    const reason = { code: 'link-queue-full', domain: outbound.to.domain, limit } as const;
+    refuse(this.#kernel, outbound, 'resource-constraint', reason);
+  }
+
+  #removeFromBacklog(outbound: OutboundStanza): void {
+    this.#backlogLength -= this.#backlog.get(outbound) ?? 0;
+    this.#backlog.delete(outbound);
   }
 
   takeBack(stanzas: readonly OutboundStanza[]): void {
@@ -81,13 +112,17 @@ export class LinkQueue implements Sender {
   drain(take: (outbound: OutboundStanza) => boolean): void {
     while (this.#waiting.length > 0) {
       const waiting = this.#waiting.splice(0);
-      const left = waiting.findIndex((outbound) => !take(outbound));
-      if (left >= 0) return void (this.#waiting = [...waiting.slice(left), ...this.#waiting]);
+      for (const [index, outbound] of waiting.entries()) {
+        if (!take(outbound)) return void (this.#waiting = waiting.slice(index).concat(this.#waiting));
+        this.#removeFromBacklog(outbound);
+      }
     }
   }
 
   /** Sends back all that waits. What is added meanwhile waits for the next time. */
   refuse(condition: StanzaErrorCondition, reason: FateReason): void {
+    this.#backlog.clear();
+    this.#backlogLength = 0;
     for (const outbound of this.#waiting.splice(0)) refuse(this.#kernel, outbound, condition, reason);
   }
 }

@@ -62,6 +62,8 @@ export class LinkStream implements CountedStream {
   /** The language of what the peer sends without telling which. */
   #lang: string | undefined;
   #features: Element | undefined;
+  /** SASL has succeeded, so further features are those for a server that has proved its domain. */
+  #isRestarted = false;
   /** The peer may send stanzas over this stream too. */
   #isBidirectional = false;
   /** The closing tag is sent, after which the kernel sends nothing (RFC 6120 §4.4). */
@@ -150,6 +152,7 @@ export class LinkStream implements CountedStream {
         this.say(`<auth xmlns="${NS.sasl}" mechanism="EXTERNAL">${encodeDomain(pair.from)}</auth>`);
         break;
       case 'restartStream':
+        this.#isRestarted = true;
         effects.push({ type: 'restart', stream });
         break;
       case 'sendKey':
@@ -247,6 +250,8 @@ export class LinkStream implements CountedStream {
     const { attrs: { xmlns, type }, name } = element;
     const isAnswered = this.#isBidirectional && this.isHeard;
     if (xmlns === undefined && isAnswered) return this.#answerPing(element) ? undefined : this.#receive(element);
+    // ejabberd returns what it can't read over the stream that has brought it, and doesn't count that (DESIGN D30).
+    if (xmlns === undefined && type === 'error' && this.isHeard) return void this.inbox.take(element, this.#lang);
     if (xmlns === NS.streams && name === 'features') return this.#readFeatures(element);
     if (xmlns === NS.streams && name !== 'error') return undefined;
     if (xmlns === NS.streamManagement) return this.management.read(element);
@@ -262,7 +267,7 @@ export class LinkStream implements CountedStream {
     const next = offerOf(features, this.#channel, this.#host.federation, this.#pair.to);
     this.#features = next === 'tls' ? undefined : features;
     this.management.readFeatures(features);
-    this.limits = peerLimitsIn(features, this.#kernel.config);
+    this.limits = peerLimitsIn(features, this.#kernel.config, this.#isRestarted);
     return { type: 'features.received', next };
   }
 

@@ -88,6 +88,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   /** Where the stream has no stream management. */
   #pings: LinkPings | undefined;
   #isUsed = false;
+  /** The first stanza of the queue waits until the other server has read more. */
+  #isBehind = false;
   /** The attempts to reach a sibling that have failed in a row. */
   #failures = 0;
   /** What is ordered at the moment is being carried out: a stanza that comes in because of it, such as a room's answer to
@@ -142,6 +144,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     const counts = this.#stream?.management.counts ?? this.#pings?.counts;
     if (this.isUp && !this.#isAdvancing && counts?.isFull === true) counts.giveUp();
     if (this.isUp && !this.#isAdvancing && this.#queue.length === 0 && this.#send(outbound)) return;
+    if (this.isUp && this.#isBehind) return this.#queue.addToBacklog(outbound);
     if (this.#queue.add(outbound) && !this.#isAdvancing && !this.isUp) this.#advance({ type: 'stanza.queued' });
   }
 
@@ -228,6 +231,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   /** Says goodbye, once; nothing more is to be carried. */
   stop(): void {
+    this.#drain();
     if (this.isAwaitingPing) return this.#pings?.finish();
     if (this.#isAdopted || this.#state.hasTag('closing')) return;
     if (!this.isUp) return this.#advance({ type: 'stream.failed' });
@@ -262,8 +266,9 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     else this.#follow(this.#stream?.take(input));
   }
 
+  /** A ping has a deadline of its own, and its answer may come over another stream. */
   ask(): void {
-    if (this.isUp) this.#stream?.ask();
+    if (this.isUp && !this.isAwaitingPing) this.#stream?.ask();
   }
 
   #follow(event: LinkEvent | undefined): void {
@@ -393,6 +398,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   #send(given: OutboundStanza): boolean {
     const stream = this.#stream;
     invariant(stream !== undefined, 'a link that is up has a stream');
+    this.#isBehind = false;
     const written = writtenFor(given, stream.limits, this.#isToSibling);
     if (written === undefined) {
       refuseUnreadable(this.#kernel, given, stream.limits);
@@ -405,6 +411,10 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     // What is acknowledged before a large stanza doesn't come twice if that ends the stream.
     if (oldest !== undefined && (!mayGo || outbound.isLarge === true)) counts?.ask();
     if (!mayGo) return false;
+    // A sibling has no line, and a server that stops has no time to wait.
+    const isPaced = !this.#isToSibling && !hasClosedLinks(this.#kernel.shutdown);
+    this.#isBehind = isPaced && counts?.makeRoom(xml.length, this.#queue) === false;
+    if (this.#isBehind) return false;
     this.#isUsed = true;
     this.#host.answers.ask(outbound.stanza);
     this.#host.goodbyes.supersede(this.name, outbound.stanza);

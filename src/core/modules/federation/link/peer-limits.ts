@@ -1,6 +1,7 @@
 /** What another server reads without ending its stream, and whether a stanza is within that. Spec: XEP-0478 §3, §4, RFC
  *  6120 §13.12; DESIGN D30. Not here: what is sent instead (substitute.ts). @module */
 import type { Element } from 'ltx';
+import { withoutEntities } from '../../../../../machines/stanzas/entities.ts';
 import type { CoreConfig } from '../../../config/config.ts';
 import { childIn, ownText } from '../../../stanzas/stanza.ts';
 import { NS } from '../../../xml/namespaces.ts';
@@ -29,20 +30,28 @@ const MOST_PREFIXES = 62;
 const numberIn = (text = ''): number | undefined => (/^[1-9]\d*$/.test(text.trim()) ? Number(text) : undefined);
 
 /** The limits of a server. An operator who has allowed deeper stanzas here wants them forwarded too.
- *  @param announcement its `<stream:features/>` or `<bidi/>` */
-export function peerLimitsIn(announcement: Element | undefined, { streamLimits: own }: CoreConfig): PeerLimits {
+ *  @param announcement its `<stream:features/>` or `<bidi/>`
+ *  @param isProved it was sent after the proof */
+export function peerLimitsIn(announcement: Element | undefined, config: CoreConfig, isProved = false): PeerLimits {
+  const { streamLimits: own } = config;
   const limits = announcement && childIn(announcement, 'limits', NS.streamLimits);
   const shape = limits && childIn(limits, 'shape', NS.shapeLimits);
+  const bytes = numberIn(limits && ownText(limits, 'max-bytes')) ?? assumed.bytes;
+  // Prosody 13 states its limit for strangers here, and nothing can correct that after `<bidi/>` or dialback.
+  const isForStrangers = !isProved && shape === undefined && bytes <= SAFE_BYTES;
   return {
-    bytes: numberIn(limits && ownText(limits, 'max-bytes')) ?? assumed.bytes,
+    bytes: isForStrangers ? assumed.bytes : bytes,
     depth: numberIn(shape?.attrs['depth']) ?? Math.max(assumed.depth, own?.maxDepth ?? 0),
     attributes: numberIn(shape?.attrs['attributes']) ?? Math.max(assumed.attributes, own?.maxAttributes ?? 0),
     elements: shape === undefined ? assumed.elements : Infinity,
   };
 }
 
-/** Whether a text has more bytes than these. A character has at most three, so most texts need no counting. */
-export const isLonger = (xml: string, bytes: number): boolean => 3 * xml.length > bytes && byteLength(xml, 0) > bytes;
+/** The bytes of an element as it is sent. */
+export const sentBytes = (xml: string): number => byteLength(withoutEntities(xml), 0);
+
+/** Whether a text is sent in more bytes than these. A character takes at most three, so most texts need no counting. */
+export const isLonger = (xml: string, bytes: number): boolean => 3 * xml.length > bytes && sentBytes(xml) > bytes;
 
 /** How many elements an element is made of; infinitely many if one is too deep or has too many attributes.
  *  @param depth its own level

@@ -6,9 +6,8 @@ import { StanzaError, errorElement } from '../../../stanzas/error.ts';
 import { pagerOf, withEntries } from '../../../stanzas/pages.ts';
 import { childElements, childIn, ownChildren } from '../../../stanzas/stanza.ts';
 import { NS } from '../../../xml/namespaces.ts';
-import { byteLength } from '../../../xml/utf8.ts';
 import { serialize } from '../../../xml/writer.ts';
-import { elementsIn, fits, isFew } from './peer-limits.ts';
+import { elementsIn, fits, isFew, sentBytes } from './peer-limits.ts';
 import type { PeerLimits } from './peer-limits.ts';
 
 /** The most characters of an address (RFC 7622 §3.1). */
@@ -46,9 +45,15 @@ function shortResult(result: Element, limits: PeerLimits): Element | undefined {
   const part = card === undefined ? shortPage(result, limits) : shortened(result, limits, [result, card]);
   if (part !== undefined) return part;
   const error = new StanzaError('policy-violation', 'The answer is beyond the limits of your server.');
+  const answer = errorInPlaceOf(result, error);
+  return isWithin(answer, limits) ? answer : undefined;
+}
+
+/** The error that an asker gets for a result that can't be sent. */
+export function errorInPlaceOf(result: Element, error: StanzaError): Element {
   const answer = withEntries(result, [errorElement(error)]);
   answer.attrs.type = 'error';
-  return isWithin(answer, limits) ? answer : undefined;
+  return answer;
 }
 
 /** The longest page that fits. An item that fits on no page comes without its payload, so that paging goes on. */
@@ -108,7 +113,7 @@ function shortened(
     for (const child of childElements(element)) {
       if (frame.has(child)) collect(child, depth + 1);
       else {
-        const [bytes, elements] = [byteLength(serialize(child), 0), elementsIn(child, limits, depth + 1)];
+        const [bytes, elements] = [sentBytes(serialize(child)), elementsIn(child, limits, depth + 1)];
         parts.push({ child, bytes, elements, rank: element === path.at(-1) ? 1 : 0 });
       }
     }
@@ -116,7 +121,7 @@ function shortened(
   collect(stanza, 1);
   const bare = copyOf(stanza);
   // An element that is empty now gets an end tag with its first child.
-  let bytes = [...frame].reduce((sum, { name }) => sum + byteLength(`</${name}>`, 0), byteLength(serialize(bare), 0));
+  let bytes = [...frame].reduce((sum, { name }) => sum + sentBytes(`</${name}>`), sentBytes(serialize(bare)));
   let elements = frame.size;
   for (const part of parts.sort((a, b) => a.rank - b.rank || a.bytes - b.bytes)) {
     if (bytes + part.bytes > limits.bytes || !isFew(elements + part.elements, limits)) continue;

@@ -3,7 +3,7 @@
  *  subscription also has its end. Spec: THEOREMS T15, DESIGN D25. Not here: that reading
  *  (../subscriptions/recovery.ts). @module */
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import type { ArchivedMessage } from '../../../store/archive-operations.ts';
 import type { RoomRecord } from '../../../store/store.ts';
@@ -14,7 +14,9 @@ const REMEMBERED_MS = 7 * 86_400_000;
 
 /** The removal of an account visits only the rooms that list it, so no other room may keep its address. */
 const digestOf = (room: BareJid, user: string): string =>
-  bytesToHex(sha256(utf8ToBytes(`${room} ${user}`))).slice(0, 24);
+  sha256(utf8ToBytes(`${room} ${user}`))
+    .toHex()
+    .slice(0, 24);
 
 /** Notes that a user gets no further events of these nodes. */
 export function noteFormerSubscriber(room: Room, user: BareJid, ended: readonly string[]): void {

@@ -1,7 +1,7 @@
 /** Identifiers that a room gives: to its occupants (XEP-0421), to what is said in it (XEP-0359). @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { shortHash } from '../../../archive/short-hash.ts';
@@ -16,7 +16,7 @@ export function keyOf(secret: string, room: BareJid): Uint8Array {
  *  @param predecessors how many removed accounts have had the user's address; each was another user */
 export function occupantIdOf(key: Uint8Array, user: BareJid, predecessors = 0): string {
   const identity = predecessors === 0 ? user : `${user} ${predecessors}`;
-  return bytesToHex(hmac(sha256, key, utf8ToBytes(identity))).slice(0, 40);
+  return hmac(sha256, key, utf8ToBytes(identity)).toHex().slice(0, 40);
 }
 
 /** The element that carries one. */

@@ -12,7 +12,8 @@ import { hasBeenStored, refuseUnstored } from '../../../messages/deliver.ts';
 import { eventLimitOf, noteKept, type Kept } from '../../../messages/offline.ts';
 import { parseJid, type Jid } from '../../../stanzas/jid.ts';
 import { eventFor, type Publication } from '../../../stanzas/room-event.ts';
-import type { SharedRequest, SharedText } from '../../../store/shared-operations.ts';
+import type { SharedText } from '../../../store/shared-operations.ts';
+import type { StoreRequest } from '../../../store/store.ts';
 import type { Task } from '../../../store/task.ts';
 
 /** @param deliver gives the event to a subscriber whose privacy lists have been loaded
@@ -31,7 +32,7 @@ export function absentStorer(
   };
   const terms = { ...text, at: kernel.at, limit: eventLimitOf(kernel).limit };
   const batches = new BatchedRequests<BareJid, readonly Kept[], unknown>(kernel, {
-    requestOf: (accounts): SharedRequest => ({ op: 'offline.share', ...terms, accounts }),
+    requestOf: (accounts): StoreRequest => ({ op: 'offline.share', ...terms, accounts }),
     settle: (accounts, outcomes) =>
       kernel.all(
         accounts.map((account, index) => settle(account, outcomes?.[index] ?? 'failed')).filter((task) => !!task),

@@ -1,7 +1,7 @@
 /** On which node a room publishes a message, and whether its events wait. Spec: XEP-0045 §8.1, XEP-0160 §3. @module */
 import type { Element } from 'ltx';
 import { isReceipt, noStoreRuleOf } from '../../../messages/content.ts';
-import { hasContent } from '../../../messages/meaning.ts';
+import { hasContent } from '../../../../../machines/stanzas/news.ts';
 import type { Publication } from '../../../stanzas/room-event.ts';
 import { childElements } from '../../../stanzas/stanza.ts';
 import { isSubjectChange } from '../state/subject.ts';

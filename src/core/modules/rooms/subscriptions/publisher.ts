@@ -32,8 +32,8 @@ export class Publisher {
   /** To be called before the archive is asked to keep a message, so that none is durable without the note. */
   expect(room: Room, sent: Sent, at: number): void {
     if (sent.publisher === undefined || this.#kernel.notes === undefined) return;
-    const handover: Handover = this.#handovers.get(room) ?? (new Map() as Handover);
-    this.#handovers.set(room, handover.set(sent, { at }));
+    const handover = this.#handovers.getOrInsertComputed(room, () => new Map());
+    handover.set(sent, { at });
     if (handover.size === 1) this.#note(room, handover, 0);
   }
 

@@ -15,17 +15,14 @@ export interface Stored {
 /** The messages from the bare JIDs of this server's rooms that wait for an account, or are set aside. */
 export function* storedByRooms({ config }: Kernel, account: BareJid): Task<readonly Stored[]> {
   const found: Stored[] = [];
-  // A store that sets nothing aside can't be read from a number on.
-  const isPaged = (yield* ask({ op: 'account.read', account })).aside !== undefined;
   for (let after = 0, more = true; more;) {
-    const range = isPaged ? { after, maxBytes: pageLengthOf(config) } : { maxBytes: 2 ** 31 - 1 };
-    const page = yield* ask({ op: 'offline.read', account, ...range });
+    const page = yield* ask({ op: 'offline.read', account, after, maxBytes: pageLengthOf(config) });
     for (const { xml, aside, archived } of page.messages) {
       const { from: room = '', id = '' } = messageNameOf(xml, account);
       const isOfRoom = archived === undefined && !room.includes('/') && room.endsWith(`@${config.rooms?.domain}`);
       if (isOfRoom) found.push({ room, id, isWaiting: aside === undefined });
     }
-    [after, more] = [page.messages.at(-1)?.sequence ?? after, isPaged && page.more];
+    [after, more] = [page.messages.at(-1)?.sequence ?? after, page.more];
   }
   return found;
 }

@@ -5,7 +5,7 @@ import type { ArchivedMessage, ArchiveEntry } from '../../../store/archive-opera
 import { importedNumber, runQuery } from '../../../archive/lookup.ts';
 import { finOf, metadataOf, queryForm, writePage } from '../../../archive/query.ts';
 import { hasWords, isLasting } from '../../../messages/content.ts';
-import { hasLastingContent } from '../../../messages/meaning.ts';
+import { hasLastingContent } from '../../../../../machines/stanzas/news.ts';
 import { StanzaError } from '../../../stanzas/error.ts';
 import { childElements, ownChildren } from '../../../stanzas/stanza.ts';
 import { StoreFailure, ask } from '../../../store/task.ts';

@@ -120,7 +120,7 @@ class MessageErasure {
     const [kernel, room] = [this.#kernel, this.#room];
     const { wanted, target, versions } = this.#search;
     const others = [...(this.#request.versions ?? []).map((id) => this.#issued(id)), ...versions.map(({ id }) => id)];
-    // A moderator needs no proof of the author, so a home of an earlier release can erase by the id alone.
+    // A moderator needs no proof of the author, so the homes can erase by the id alone.
     const named = target?.id ?? (wanted.author === undefined ? wanted.id : undefined);
     const ids = [...new Set(others.filter((id) => id !== named)), ...(named === undefined ? [] : [named])];
     const { marks } = this.#request;
@@ -143,8 +143,7 @@ class MessageErasure {
     return clear(kernel, { ...stored, uncount, tellHomes, own });
   }
 
-  /** Other homes may know further versions, and may have stored events meanwhile. A home of an earlier release fails
-   *  the request, and takes only the `asks`. */
+  /** Other homes may know further versions, and may have stored events meanwhile. */
   *#followHomes(request: ShardRequest<'versions.erase'>, asks: readonly Task<unknown>[], clearStored: Task): Task {
     const kernel = this.#kernel;
     const search = this.#search;

@@ -6,6 +6,7 @@ import { NS } from '../../../xml/namespaces.ts';
 import { childElements, ownChildren } from '../../../stanzas/stanza.ts';
 import { serialize } from '../../../xml/writer.ts';
 import { returnInvitation } from './invitations.ts';
+import { reportMissedLine } from './missed-lines.ts';
 import { advanceRoom } from '../state/lifecycle.ts';
 import { advanceOccupant } from '../state/occupants.ts';
 import { contentOf } from '../state/presence.ts';
@@ -24,8 +25,16 @@ export function receiveUnavailable(room: Room, received: Received): readonly Sen
   return leave(room, received, (last) => ({ type: 'session.left', last }), isShort ? { content: contentOf(stanza) } : {});
 }
 
-/** The conditions by which what is sent to somebody comes back (XEP-0045 §18.1.2), and that of an address that is none. */
-const undelivered: ReadonlySet<string> = new Set(['gone', 'item-not-found', 'jid-malformed', 'recipient-unavailable', 'redirect', 'remote-server-not-found', 'remote-server-timeout']);
+/** The conditions by which what is sent to somebody comes back (XEP-0045 §18.1.2). `jid-malformed` is none of them: it
+ *  is about the nick of another occupant, which the recipient's server can't read. */
+const undelivered: ReadonlySet<string> = new Set([
+  'gone',
+  'item-not-found',
+  'recipient-unavailable',
+  'redirect',
+  'remote-server-not-found',
+  'remote-server-timeout',
+]);
 
 /** Presence of type `error`. An error that says nothing of delivery removes nobody (XEP-0045 §17.3). */
 export function receivePresenceError(room: Room, received: Received): readonly Sent[] {
@@ -38,7 +47,8 @@ export function receiveMessageError(room: Room, received: Received): readonly Se
   const returned = returnPrivate(room, received) ?? returnInvitation(room, received);
   if (returned !== undefined) return returned;
   const condition = conditionOf(received.stanza);
-  return undelivered.has(condition) || condition === 'service-unavailable' ? fail(room, received) : [];
+  const isGone = undelivered.has(condition) || condition === 'service-unavailable';
+  return isGone ? fail(room, received) : reportMissedLine(room, received, condition);
 }
 
 function fail(room: Room, received: Received): readonly Sent[] {

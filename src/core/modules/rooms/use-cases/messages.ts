@@ -2,10 +2,11 @@
  *  Not here: who may change the subject (subject.ts), private messages (private.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import { isWorthwhile } from '../../features/push/push-summary.ts';
+import { isWorthwhile } from '../../../../../machines/stanzas/news.ts';
 import { childElements } from '../../../stanzas/stanza.ts';
 import { refuse, rules } from '../state/answer.ts';
 import { isArchiving, isForArchive, isReplayed } from './archive.ts';
+import { noteLine } from './missed-lines.ts';
 import { saidOf } from '../state/history.ts';
 import { messageIdOf, occupantIdElement, stanzaIdElement } from '../state/identifiers.ts';
 import { hasWords, isPassing } from '../../../messages/content.ts';
@@ -33,6 +34,7 @@ export function receiveGroupchat(room: Room, received: Received): readonly Sent[
   // A session can outlast its user's leave, and whoever writes has come back.
   if (room.affiliations.get(occupant.user)?.exit === 'left' && hasWords(stanza)) noteExit(room, occupant.user, undefined);
   const message = reflected(room, occupant, stanza, messageIdOf(at, room.identified += 1));
+  noteLine(room, occupant, message);
   return [broadcast(room, message, occupant.user, at)];
 }
 

@@ -49,8 +49,6 @@ export function showPlay(main, part) {
 
   /** @param {string} next */
   async function follow(next) {
-    // Earlier releases had the machines of one client at this address.
-    if (next === 'together') return location.replace('#/guarantees');
     close();
     const mine = turn;
     const current = boards.findIndex(([name]) => name !== '' && name === next);

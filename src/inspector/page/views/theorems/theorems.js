@@ -72,15 +72,11 @@ function fill(main, sheet) {
  *  @param {string} part */
 function menuPart(part) {
   if (isOverview(part)) return '';
-  return isOfMutants(part) ? 'checks' : (part.split(': ', 1)[0] ?? '');
+  return part.split(': ', 1)[0] ?? '';
 }
 
 /** @param {string} part */
 const isOverview = (part) => part === '' || part.startsWith('overview/');
-
-/** Links of 0.7.0 and earlier lead to a list of mutants. The page of the checks says how to get one.
- *  @param {string} part */
-const isOfMutants = (part) => /^mutants(\/|$)/.test(part);
 
 /** The links of the menu. Groups are listed only while one of their pages is shown.
  *  @param {TheoremsSheet} sheet
@@ -112,7 +108,7 @@ function menuItems({ groups, controls }, current) {
 function pageOf(sheet, part) {
   const { groups } = sheet;
   if (isOverview(part)) return overviewPage(sheet, part.slice('overview/'.length));
-  if (part === 'checks' || isOfMutants(part)) return checksPage(sheet);
+  if (part === 'checks') return checksPage(sheet);
   if (part === 'servers') return controlsPage(sheet);
   if (part === 'live') return lightsPage();
   // A name alone is that of the first theorem that has it.

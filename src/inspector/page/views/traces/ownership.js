@@ -76,13 +76,18 @@ const cut = (text, at) => (at === -1 || at === text.length ? { owner: text, part
 
 const marks = { '&lt;': '<', '&gt;': '>', '&quot;': '"', '&apos;': "'", '&amp;': '&' };
 
+/** @param {string} mark an entity or a character reference
+ *  @param {string | undefined} code the number of a reference */
+const characterOf = (mark, code) =>
+  code === undefined ? marks[/** @type {keyof typeof marks} */ (mark)] : String.fromCharCode(Number(code));
+
 /** The full JID in the result of binding (RFC 6120 §7.6.1).
  *  @param {TraceStep} step
  *  @param {string} stream */
 function boundJid({ shown }, stream) {
   for (const { to, what } of shown) {
     const [, jid] = (to === stream && /<jid>([^<]+)<\/jid>/.exec(what)) || [];
-    if (jid !== undefined) return jid.replace(/&(?:lt|gt|quot|apos|amp);/g, (mark) => marks[/** @type {keyof typeof marks} */ (mark)]);
+    if (jid !== undefined) return jid.replace(/&(?:lt|gt|quot|apos|amp|#(\d+));/g, characterOf);
   }
   return undefined;
 }

@@ -200,8 +200,8 @@ describe('what is known of accounts', () => {
     });
   });
 
-  test.each([true, false])('a long list is cut, also where the store counts (%s)', async (pagesAccounts) => {
-    const large = new InProcess({ config: { admins: ['prince@localhost'], pagesAccounts } });
+  test('a long list is cut, and counted by the store', async () => {
+    const large = new InProcess({ config: { admins: ['prince@localhost'] } });
     onTestFinished(() => large.dispose());
     const names = ['prince', ...Array.from({ length: 1_001 }, (_, n) => `user${n}`)];
     for (const name of names) await large.account(name);
@@ -211,7 +211,7 @@ describe('what is known of accounts', () => {
       fields: { registereduserjids: names.map(jid).sort().slice(0, 1_000) },
       note: expect.stringContaining('the first 1000 of 1002'),
     });
-    expect(perform.mock.calls.some(([{ op }]) => op === 'account.list')).toBe(!pagesAccounts);
+    expect(perform.mock.calls.some(([{ op }]) => op === 'account.list')).toBe(false);
   });
 
   test('who logged in when, as far as the server knows (§4.9)', async () => {

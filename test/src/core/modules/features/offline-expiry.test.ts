@@ -62,17 +62,14 @@ test('without the setting, nothing is deleted', async () => {
   expect([await sweep(), await ages('a')]).toEqual([0, [9_000]]);
 });
 
-test.each([
-  [true, [-5, -4, -3, 1]],
-  [false, [-5, -4, -3, 8, 1]],
-])('messages from a clock that was ahead stay (offlineRanges: %s)', async (offlineRanges, left) => {
-  const { sweep, ages } = await worldWith({ a: [11, 10, 9, -5, -4, -3, 8, 1] }, { offlineRanges });
-  expect([await sweep(), await ages('a')]).toEqual([8 - left.length, left]);
+test('messages from a clock that was ahead stay', async () => {
+  const { sweep, ages } = await worldWith({ a: [11, 10, 9, -5, -4, -3, 8, 1] });
+  expect([await sweep(), await ages('a')]).toEqual([4, [-5, -4, -3, 1]]);
 });
 
-test.each([true, false])('every account is reached (pagesAccounts: %s)', async (pagesAccounts) => {
+test('every account is reached', async () => {
   const queues = Object.fromEntries(Array.from({ length: 1_010 }, (_, index) => [`u${index}`, [8]]));
-  expect(await (await worldWith(queues, { pagesAccounts })).sweep()).toBe(1_010);
+  expect(await (await worldWith(queues)).sweep()).toBe(1_010);
 });
 
 test.each([

@@ -9,8 +9,6 @@ import type { StageOptions } from '../../../../../properties/models/stage.ts';
 import { nodesIn, retrieval } from '../../../../../properties/simulator/client/retrieval.ts';
 import type { Iq } from '../../../../../properties/simulator/client/stanzas.ts';
 import type { Profile, Settings } from '../../../../../properties/simulator/generator/settings.ts';
-import { defaultConfig } from '../../../../../src/core/config/config.ts';
-import { createCore, kernelIn } from '../../../../../src/core/server.ts';
 
 interface Options extends StageOptions, Partial<Pick<Profile, 'management'>> {
   readonly config?: Settings['config'];
@@ -216,13 +214,6 @@ test('a failure of the store is an error, and the next request works', async () 
   stage.faults.fail('offline.read');
   expect(await ask(retrieval.fetch)).toBe('internal-server-error');
   expect(await fetched()).toEqual(all);
-});
-
-test('a core has the extension only if its store removes ranges', () => {
-  const namesOf = (more: object) =>
-    kernelIn(createCore({ domain: 'a', ...defaultConfig, ...more }, []))!.features.map(({ name }) => name);
-  expect(namesOf({})).not.toContain('retrieval');
-  expect(namesOf({ offlineRanges: true })).toContain('retrieval');
 });
 
 /** A script has had the first two messages, and a person's client has just logged in. */

@@ -1,5 +1,5 @@
 /** One profile for old and new clients. XEP-0292, XEP-0054. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse, type Element } from 'ltx';
 import { afterEach, expect, test } from 'vitest';
 import { updated, withProperties } from '../../../../../src/core/modules/features/vcard4/profile.ts';
@@ -108,10 +108,10 @@ test('a change in either format keeps what only the other can say, and removes w
   expect(await oldView()).not.toContain('FN');
 });
 
-test('saving what was read changes no vCard4', () => {
+test('saving what was read changes no vCard4', async () => {
   const fields = fc.shuffledSubarray([...pairs.map(([field]) => field), ...onlyOld]);
   const properties = fc.shuffledSubarray([...pairs.map(([, property]) => property), ...onlyNew]);
-  fc.assert(
+  await fc.assert(
     fc.property(fields, properties, (saved, published) => {
       const item = updated(parse(vcard4(published.join(''))), parse(vcard(saved.join(''))));
       const read = withProperties(parse(vcard(saved.join(''))), item);
@@ -162,7 +162,7 @@ test('a vCard that the node cannot take is kept whole, or refused if an item wou
 });
 
 test('a vCard that was saved without the conversion is shown as an item, and the read creates nothing', async () => {
-  await start({ edition: '0.9' });
+  await start({ convertsVcards: false });
   await save(name[0]);
   expect(await newView()).toBeUndefined();
   await start({}, world.store);
@@ -173,7 +173,7 @@ test('a vCard that was saved without the conversion is shown as an item, and the
 });
 
 test('the item that stands for such a vCard can be retracted', async () => {
-  await start({ edition: '0.9' });
+  await start({ convertsVcards: false });
   await save(name[0] + onlyOld[0]);
   await start({}, world.store);
   const retract = (id: string) => pubsub(`<retract node="${NODE}"><item id="${id}"/></retract>`);
@@ -232,7 +232,7 @@ test.each([
 });
 
 test('of two profiles from before the upgrade, the vCard keeps the kinds that the item lacks', async () => {
-  await start({ edition: '0.9' });
+  await start({ convertsVcards: false });
   await save(`<FN>J.</FN>${phone[0]}`);
   await publish(name[1]);
   await start({}, world.store);
@@ -245,8 +245,8 @@ test.each([
   [{ convertVcards: false }, undefined],
 ])('a server with the keys %j publishes %s', async (keys, published) => {
   const config = loadConfig({ options: { memory: true, pubsub: keys }, flags: new Map() });
-  const { convertsVcards = false } = coreConfigWith(config, { secret: 'the secret of this test' });
-  await start({ edition: '0.9', convertsVcards });
+  const { convertsVcards = true } = coreConfigWith(config, { secret: 'the secret of this test' });
+  await start({ convertsVcards });
   await save(name[0]);
   expect(await newView()).toBe(published);
 });

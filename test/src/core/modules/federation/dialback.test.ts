@@ -40,3 +40,11 @@ describe('SASL EXTERNAL: the domain that is named (RFC 6120 §6.4.2)', () => {
     expect(decodeDomain(data)).toBe(domain);
   });
 });
+
+test.for([
+  ['white space', 'YS50 ZXN0cw=='],
+  ['no padding', 'YS50ZXN0cw'],
+  ['padding bits that are not zero', 'YS50ZXN0cx=='],
+])('external: base64 with %s names no domain (RFC 6120 §13.9.1)', ([, data = '']) => {
+  expect([decodeDomain('YS50ZXN0cw=='), decodeDomain(data)]).toEqual(['a.tests', '']);
+});

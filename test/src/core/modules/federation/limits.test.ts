@@ -1,9 +1,10 @@
 /** The server writes to another only what that can read, and one user's stanza costs nobody else a message (XEP-0478,
  *  DESIGN D30). The other server is one of this project, whose reader ends a stream beyond its limits. @module */
-import type { Element } from 'ltx';
+import { parse, type Element } from 'ltx';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import type { Fate } from '../../../../../src/core/kernel/observer.ts';
+import { peerLimitsIn } from '../../../../../src/core/modules/federation/link/peer-limits.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
 import { Federated } from '../../../../support/world/federated.ts';
 import type { InProcess } from '../../../../support/world/in-process.ts';
@@ -110,7 +111,7 @@ describe('a message beyond the limits comes back, and the stream stays up', () =
     .map((each) => ` p:a${each}=""`)
     .join('');
   test.each<[string, Peer, string]>([
-    ['it grows by its references', { isSilent: true }, body(140_000, '>')],
+    ['it grows by its references', { isSilent: true }, `<body><![CDATA[${'<'.repeat(110_000)}]]></body>`],
     ['it has too many elements for Prosody', { isSilent: true }, '<a/>'.repeat(25_000)],
     ['it is long in bytes, not in characters', { bytes: 20_000 }, body(7_000, '語')],
     ['the limit is in the features before dialback', { bytes: 20_000, usesDialback: true }, body(20_000)],
@@ -135,7 +136,8 @@ describe('a message beyond the limits comes back, and the stream stays up', () =
   test('exactly the announced bytes arrive, also beyond what is assumed', async () => {
     await begin({ bytes: 600_000 });
     const around = `<message to="${romeo.jid}" type="chat" id="a" from="${juliet.jid}"><body></body></message>`.length;
-    const text = (more: number) => `<body>${'>'.repeat(140_000)}${'x'.repeat(40_000 - around + more)}</body>`;
+    const text = (more: number) =>
+      `<body><![CDATA[${'<'.repeat(112_000)}]]>${'>'.repeat(40_000 - around + more)}</body>`;
     juliet.send(chat(romeo.jid, 'a', text(0)) + chat(romeo.jid, 'b', text(1)));
     expect([await idsAt(romeo), await idsAt(juliet), streamErrors()]).toEqual([['a'], ['b policy-violation'], 0]);
   });
@@ -311,6 +313,32 @@ describe('a guest of a room', () => {
     expect(await idsAt(romeo)).toEqual(['still']);
   });
 
+  const noticesAt = async (client: Client): Promise<string[]> =>
+    (await heard(client)).flatMap((stanza) => (stanza.attrs.from === room && stanza.getChildText('body')) || []);
+
+  test('its author alone learns of a line that does not fit, once', async () => {
+    await meet({ bytes: 12_000 });
+    join(await there.connect('romeo', 'wall'), 'Romeo');
+    join(nurse, 'Nurse');
+    await rest();
+    say('long', body(30_000));
+    say('short');
+    expect(await noticesAt(juliet)).toEqual([expect.stringMatching(/has not reached Romeo: it is beyond the limits/)]);
+    expect([await noticesAt(nurse), await noticesAt(romeo)]).toEqual([[], []]);
+  });
+
+  test.each(['jid-malformed', 'bad-request'])("stays when his server answers another's nick with %s", async (name) => {
+    await meet({});
+    const error = `<error type="modify"><${name} xmlns="${NS.stanzas}"/></error>`;
+    say('a');
+    await heard(romeo);
+    romeo.send(`<presence to="${room}/Juliet" type="error">${error}</presence>`);
+    for (const id of ['unsaid', 'a', 'a']) romeo.send(chat(`${room}/Juliet`, id, error, 'error'));
+    expect(await noticesAt(juliet)).toEqual([expect.stringMatching(/has not reached Romeo: .* your nick/)]);
+    say('b');
+    expect(await idsAt(romeo)).toEqual(['b']);
+  });
+
   test('reads all of the archive, without what its wrappers make too deep', async () => {
     await meet({ isSilent: true });
     say('a');
@@ -345,4 +373,11 @@ test('each stream is told the limit that applies to it (XEP-0478 §3)', async ()
   expect(limitsIn(toJuliet)).toEqual(['10000', '262144']);
   expect(limitsIn(net.said.filter((line) => line.startsWith('mantua')))).toEqual(['10000', '524288', '524288']);
   expect(limitsIn(net.said.filter((line) => line.includes(`<bidi xmlns="${NS.bidi}">`)))).toEqual(['524288']);
+});
+
+test("the limit for strangers in Prosody's <bidi/> is not kept, but the same limit after the proof is", async () => {
+  await begin({});
+  const limits = parse(`<bidi><limits xmlns="${NS.streamLimits}"><max-bytes>10000</max-bytes></limits></bidi>`);
+  const bytesIf = (isProved: boolean): number => peerLimitsIn(limits, {} as CoreConfig, isProved).bytes;
+  expect([bytesIf(false), bytesIf(true)]).toEqual([520_192, 10_000]);
 });

@@ -65,7 +65,8 @@ async function opened(attrs = ''): Promise<{ readonly stream: StreamId; readonly
 async function start(): Promise<void> {
   const federation = { ...defaultFederation, deny: ['evil.test'] };
   const services = { rooms: { domain: 'rooms.verona.test' }, components: [{ domain: 'post.verona.test', secret }] };
-  world = new InProcess({ config: { domain: 'verona.test', secret, federation, ...services } });
+  const config = { domain: 'verona.test', secret, federation, strangersMayAsk: false, ...services };
+  world = new InProcess({ config });
   await world.account('juliet');
   juliet = await world.connect('juliet', 'balcony');
 }

@@ -1,6 +1,6 @@
 /** A full list refuses a new item, and a feed drops its oldest. XEP-0060 §7.1.3, XEP-0402. @module */
 import { afterEach, expect, test } from 'vitest';
-import type { AnyRequest } from '../../../../../src/core/store/operations.ts';
+import type { StoreRequest } from '../../../../../src/core/store/store.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../../../support/world/in-process.ts';
@@ -16,7 +16,7 @@ afterEach(() => world.dispose());
 
 async function start(items: number, kept = memoryStore()): Promise<typeof kept> {
   read = { requests: 0, items: 0 };
-  async function perform(request: AnyRequest): Promise<unknown> {
+  async function perform(request: StoreRequest): Promise<unknown> {
     const reply = await (kept.perform as typeof perform)(request);
     if (request.op === 'item.read')
       read = { requests: read.requests + 1, items: read.items + ((reply as { items: [] } | null)?.items.length ?? 0) };

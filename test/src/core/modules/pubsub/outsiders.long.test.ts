@@ -1,10 +1,10 @@
 /** No sequence of an outsider's own requests reveals what a node protects, or changes what is somebody else's
  *  (docs/reference/access.md). The outsider is no contact of the owner, and has no affiliation. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import type { NodeStore } from '../../../../../src/core/store/node-operations.ts';
+import type { Store } from '../../../../../src/core/store/store.ts';
 import type { Client } from '../../../../support/world/world.ts';
 import { all, ask, meet, options, publishing, pubsub, reading } from './asking.ts';
 
@@ -86,7 +86,7 @@ async function prepare(to: string, access: string, publish: string) {
   }
   /** What the store has of the node, without what is the outsider's own. */
   async function others() {
-    const [store, owner] = [world.store as NodeStore, to as BareJid];
+    const [store, owner] = [world.store as Store, to as BareJid];
     const record = (await store.perform({ op: 'node.list', owner })).find(({ node }) => node === 'n')?.record;
     const page = await store.perform({ op: 'item.read', owner, node: 'n', isLast: false, limit: 9, maxLength: 9_999 });
     const subscriptions = record?.subscriptions?.filter((jid) => !jid.startsWith('romeo@'));
@@ -105,7 +105,7 @@ async function hear(client: Client, to: string, sequence: readonly Iq[]) {
 
 test.each(kinds)('an outsider at %s, access %s, publishing %s', async (to, access, publish) => {
   let [hasRead, hasPublished] = [false, false];
-  const property = fc.asyncProperty(sequences, async (sequence) => {
+  const property = fc.property(sequences, async (sequence) => {
     const { world, juliet, romeo, nurse, others } = await prepare(to, access, publish);
     const before = await others();
     const heard = await hear(romeo, to, sequence);

@@ -1,7 +1,8 @@
 /** No sequence of an outsider's own requests reveals what a room protects, or changes what is somebody else's. Secrecy
  *  is noninterference: two rooms that differ only in their secrets give the outsider the same answers. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
+import { runProperty } from '../../../../../properties/support/fast-check.ts';
 import { rights } from '../../../../../src/core/modules/rooms/state/access.ts';
 import type { Right } from '../../../../../src/core/modules/rooms/state/access.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
@@ -110,7 +111,7 @@ async function play({ barrier, wasMember, options, requests }: Plan, secret: str
   return { answers, disturbances, before, after: await inspect() };
 }
 
-const property = fc.asyncProperty(plans, async (plan) => {
+const property = fc.property(plans, async (plan) => {
   const { answers, disturbances, before, after } = await play(plan, 'a');
   expect(before.join('')).toContain('<body>a</body>');
   expect(after, 'changes').toEqual(before);
@@ -161,7 +162,7 @@ test.each<[string, string, () => unknown]>([
   'the property refutes a server that %s',
   async (_fault, violation, inject) => {
     inject();
-    const { errorInstance } = await fc.check(property, { seed: 45, numRuns: 300, endOnFailure: true });
+    const { errorInstance } = await runProperty(property, { seed: 45, numRuns: 300, endOnFailure: true });
     expect(String(errorInstance)).toMatch(new RegExp(`^AssertionError: ${violation}`));
   },
   120_000,

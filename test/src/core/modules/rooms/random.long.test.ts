@@ -1,7 +1,7 @@
 /** Random visits to a room against a naive reference: what each session has been told adds up to who is in the room.
  *  The room is driven as data, without a server. @module */
 import { Element, parse } from 'ltx';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { defaultRoomLimits } from '../../../../../src/core/config/config.ts';
@@ -170,9 +170,9 @@ function deliver(sent: readonly Sent[], views: ReadonlyMap<string, View>): reado
   return faults;
 }
 
-test('rooms: what each occupant has been told is who is there; each departure is told once, and to the leaver last (XEP-0045 §7.2.2, §7.6, §7.14)', () => {
+test('rooms: what each occupant has been told is who is there; each departure is told once, and to the leaver last (XEP-0045 §7.2.2, §7.6, §7.14)', async () => {
   let premises = 0;
-  fc.assert(fc.property(deeds, (all) => {
+  await fc.assert(fc.property(deeds, (all) => {
     const room = newRoom();
     const reference = new Reference();
     const views = new Map(sessions.map((session) => [session, new View()]));

@@ -1,5 +1,5 @@
 /** Empty rooms leave memory, and clients notice nothing. Spec: XEP-0045 §4.2, §6.3, XEP-0059. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { CoreConfig } from '../../../../../src/core/config/config.ts';
 import { NS } from '../../../../../src/core/xml/namespaces.ts';
@@ -51,15 +51,20 @@ const deeds = [
   to.iq('get', `<query xmlns="${NS.discoItems}"/>`, 'rooms.localhost'),
 ];
 
-test('clients read the same whether empty rooms leave memory, or the store has no index and they stay', async () => {
+test('clients read the same whether empty rooms leave memory, or stay', async () => {
   const turn = fc.tuple(fc.constantFrom(...users), fc.boolean(), fc.array(fc.constantFrom(...deeds), { maxLength: 2 }));
   let unloaded = 0;
-  const play = async (config: Partial<CoreConfig>, turns: readonly [string, boolean, string[]][]): Promise<string> => {
+  const play = async (
+    config: Partial<CoreConfig>,
+    turns: [string, boolean, string[]][],
+    unloads: boolean,
+  ): Promise<string> => {
     const venue = new Venue(config);
     const heard = await venue.send('juliet', ...founding('verona'));
     for (const [user, enters, stanzas] of [...turns, ['juliet', true, []] as const]) {
       const before = loaded(venue).length;
-      await expire(venue);
+      if (unloads) await expire(venue);
+      else venue.world.now += 60_000;
       unloaded += before - loaded(venue).length;
       heard.push(...(await venue.send(user, ...(enters ? [enter(user), ...stanzas, leave] : stanzas))));
       for (const each of users) heard.push(...(await venue.heard(each)));
@@ -67,9 +72,9 @@ test('clients read the same whether empty rooms leave memory, or the store has n
     // An id of the room's own is its time and a hash of a count, which begins anew.
     return heard.join('\n').replaceAll(/id="([0-9a-f]{8})[0-9a-f]{24}"/g, 'id="$1"');
   };
-  const same = fc.asyncProperty(fc.boolean(), fc.array(turn, { minLength: 6 }), async (hasArchive, turns) => {
+  const same = fc.property(fc.boolean(), fc.array(turn, { minLength: 6 }), async (hasArchive, turns) => {
     const archive = { rooms: hasArchive };
-    expect(await play({ archive }, turns)).toBe(await play({ archive, indexesRooms: false }, turns));
+    expect(await play({ archive }, turns, true)).toBe(await play({ archive }, turns, false));
   });
   await fc.assert(same, { seed: 1, numRuns: Number(process.env['WAYSTATE_RUNS'] ?? 25) });
   expect(unloaded).toBeGreaterThan(50);

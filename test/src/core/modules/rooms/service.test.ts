@@ -27,8 +27,8 @@ const join_ = (nick: string, to = room): string => `<presence to="${to}/${nick}"
 const conditionOf = (stanza: Element | 'closed'): string | undefined => (stanza === 'closed' ? stanza : stanza.getChild('error')?.getChildElements()[0]?.name);
 
 /** A world with a few accounts, all of them connected. */
-async function world(options: { readonly store?: Store; readonly limits?: Partial<RoomLimits>; readonly indexesRooms?: boolean } = {}): Promise<{ readonly world: InProcess; readonly juliet: Client; readonly romeo: Client; readonly nurse: Client }> {
-  const inProcess = new InProcess({ config: { indexesRooms: options.indexesRooms ?? false, rooms: { domain: 'rooms.localhost', limits: options.limits ?? {} } }, ...(options.store === undefined ? {} : { store: options.store }) });
+async function world(options: { readonly store?: Store; readonly limits?: Partial<RoomLimits> } = {}): Promise<{ readonly world: InProcess; readonly juliet: Client; readonly romeo: Client; readonly nurse: Client }> {
+  const inProcess = new InProcess({ config: { rooms: { domain: 'rooms.localhost', limits: options.limits ?? {} } }, ...(options.store === undefined ? {} : { store: options.store }) });
   for (const name of ['juliet', 'romeo', 'nurse']) await inProcess.account(name);
   return { world: inProcess, juliet: await inProcess.connect('juliet', 'balcony'), romeo: await inProcess.connect('romeo', 'orchard'), nurse: await inProcess.connect('nurse', 'hall') };
 }
@@ -146,27 +146,26 @@ describe('rooms: while one is being loaded', () => {
   test('what comes meanwhile is taken in its order, and what is too much is refused', async () => {
     const store = memoryStore();
     await persistentRoom((await world({ store })).juliet);
-    const { world: inProcess, juliet, romeo } = await world({ store, limits: { waiting: 4 } });
+    const { world: inProcess, juliet, romeo } = await world({ store, limits: { waiting: 1 } });
     // An account's first presence to the rooms waits for the store, which is held below.
     for (const client of [juliet, romeo]) client.send('<presence to="rooms.localhost"/>');
     for (const client of [juliet, romeo]) await all(client);
     inProcess.isStoreHeld = true;
     juliet.send(join_('Juliet'));
+    // Her stream waits behind her presence, so only that counts against the limit.
     for (const n of [1, 2, 3]) juliet.send(`<message id="m${n}" to="${room}" type="groupchat"><body>${n}</body></message>`);
     romeo.send(join_('Romeo'));
     expect((await all(romeo)).map(conditionOf)).toEqual(['resource-constraint']);
-    expect(await all(juliet)).toEqual([]);
-    // First the list of rooms, then the room.
     await inProcess.releaseStore();
     await inProcess.settle();
     expect(names(await all(juliet))).toEqual(['presence', 'message groupchat', 'message m1 groupchat', 'message m2 groupchat', 'message m3 groupchat']);
   });
 
-  test.each(['list', 'tombstones', 'find', 'count'])('a failed room.%s is an error, and is asked again', async (name) => {
+  test.each(['tombstones', 'find', 'count'])('a failed room.%s is an error, and is asked again', async (name) => {
     const inner = memoryStore();
     let isBroken = true;
     const store: Store = { perform: (request) => (isBroken && request.op === `room.${name}` ? Promise.reject(new Error('no')) : inner.perform(request)), close: () => inner.close() };
-    const { juliet } = await world({ store, indexesRooms: name !== 'list' });
+    const { juliet } = await world({ store });
     juliet.send(join_('Juliet'));
     expect((await all(juliet)).map(conditionOf)).toEqual(['internal-server-error']);
     isBroken = false;
@@ -259,6 +258,7 @@ describe('rooms: the service', () => {
   test('an occupant whose transport breaks is out, and the others are told once (XEP-0045 §7.14)', async () => {
     const { world: inProcess, juliet, romeo } = await world();
     juliet.send(join_('Juliet') + owner('c', form()));
+    await all(juliet);
     romeo.send(join_('Romeo'));
     await all(romeo);
     await all(juliet);
@@ -280,6 +280,7 @@ describe('rooms: the service', () => {
   test('a message for many is written once: the copies differ by their address alone', async () => {
     const { world: inProcess, juliet, romeo } = await world();
     juliet.send(join_('Juliet') + owner('c', form()));
+    await all(juliet);
     romeo.send(join_('Romeo'));
     await all(romeo);
     await all(juliet);
@@ -297,7 +298,7 @@ describe('rooms: a trace', () => {
   const scenarios = readdirSync(folder).filter((name) => name.startsWith('rooms-') && name !== 'rooms-refusals.txt');
 
   test.each(scenarios)('%s: what is redacted, played again, orders what was recorded, redacted', async (name) => {
-    const inProcess = new InProcess({ config: { indexesRooms: true } });
+    const inProcess = new InProcess();
     const hidden = (value: unknown): unknown => redacted(value, { keepBodies: false });
     const recorded: { readonly input: unknown; readonly at: number }[] = [];
     const step = inProcess.core.step.bind(inProcess.core);
@@ -306,7 +307,7 @@ describe('rooms: a trace', () => {
       return step(input, at);
     };
     await runScenario(readScenario(readFileSync(join(folder, name), 'utf8')).lines, inProcess);
-    const config = { ...worldConfig, indexesRooms: true, secret: 'redacted', isRedacted: true };
+    const config = { ...worldConfig, secret: 'redacted', isRedacted: true };
     const again = createCore(config, standardFeatures);
     const effects = recorded.flatMap(({ input, at }) => again.step(restored(input), at));
     expect(hidden(effects)).toEqual(hidden(inProcess.effects));

@@ -80,13 +80,11 @@ describe('a request', () => {
     expect(outcomeOf(await venue.send('nurse', request))).toBe(condition);
   });
 
-  test('needs the consent of an owner in a room without an archive, and the edition in a core', async () => {
+  test('needs the consent of an owner in a room without an archive', async () => {
     const venue = await Venue.open({ persistentroom: 1, enablearchiving: 0 });
     expect(outcomeOf(await venue.send('romeo', subscribe('Romeo')))).toBe('not-allowed');
     await venue.send('juliet', allow(1));
     expect(textsIn(await venue.send('romeo', subscribe('Romeo'), say('one')))).toEqual(['[one]']);
-    venue.restart({ roomSubscriptions: false });
-    expect(outcomeOf(await venue.send('nurse', subscribe('Nurse')))).toBe('service-unavailable');
   });
 
   test('of a stranger finds a full room, and that of a member a place', async () => {
@@ -95,8 +93,8 @@ describe('a request', () => {
     expect(outcomeOf(await venue.send('juliet', subscribe('juliet')))).toBe('ok');
   });
 
-  test.for([true, false])('lists her rooms page by page, with an index: %s', async (indexesRooms) => {
-    const { venue } = await open({}, { indexesRooms, sizes: { removalBatch: 1 } });
+  test('lists her rooms page by page', async () => {
+    const { venue } = await open({}, { sizes: { removalBatch: 1 } });
     for (const name of ['a', 'b']) {
       const steps = [enter('Romeo'), configure({ persistentroom: 1 }), ...(name === 'b' ? [subscribe('R')] : [])];
       await venue.send('romeo', ...steps.map((xml) => xml.replace('verona', name)));
@@ -402,7 +400,6 @@ describe('the text of an event', () => {
   test.for([
     [{}, [4, 1]],
     [{ sizes: { requestAccounts: 3 } }, [3, 1, 1]],
-    [{ sharesEvents: false }, []],
   ] as const)('goes to the store once for all who are away, with %j', async ([config, sizes]) => {
     const { venue, tell, comeBack } = await away(config);
     const from = venue.world.effects.length;

@@ -1,5 +1,5 @@
 /** The accounts of e-mail addresses, and that no two subjects share one. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseConfig } from '../../../../../src/config/config.ts';
 import { prepareLocalpart } from '../../../../../src/core/stanzas/jid.ts';
@@ -27,7 +27,7 @@ function lookalikesOf(subject: string, name: string): readonly string[] {
   return [...forms, ...recased, subject.toWellFormed(), subject.trim(), name, name.replace('%40', '@')];
 }
 
-test.each([false, true])('two subjects share no account, unless ignoreCase (%s) folds them', (ignoreCase) => {
+test.each([false, true])('two subjects share no account, unless ignoreCase (%s) folds them', async (ignoreCase) => {
   const rules = rulesOf(ignoreCase, true);
   const owners = new Map<string, string>();
   const property = fc.property(subjects, (subject) => {
@@ -42,11 +42,11 @@ test.each([false, true])('two subjects share no account, unless ignoreCase (%s) 
       if (!ignoreCase && each.includes('@')) expect(decodeURIComponent(name)).toBe(each);
     }
   });
-  fc.assert(property, { seed: 82, numRuns: 1_000 });
+  await fc.assert(property, { seed: 82, numRuns: 1_000 });
   expect(owners.size).toBeGreaterThan(500);
 });
 
-test('a subject has the account that it had in 0.4.0, but for one with %40 under emailNames', () => {
+test('a subject has the account that it had in 0.4.0, but for one with %40 under emailNames', async () => {
   function releasedNameOf(subject: string, ignoreCase: boolean): string | undefined {
     const name = ignoreCase && subject === subject.normalize('NFKC') ? subject.toLowerCase() : subject;
     return prepareLocalpart(name) === name ? name : undefined;
@@ -59,7 +59,7 @@ test('a subject has the account that it had in 0.4.0, but for one with %40 under
     kept += 1;
     expect(nameOrNone(subject, rulesOf(ignoreCase, true))).toBe(released.includes('%40') ? undefined : released);
   });
-  fc.assert(property, { seed: 82, numRuns: 3_000 });
+  await fc.assert(property, { seed: 82, numRuns: 3_000 });
   expect(kept).toBeGreaterThan(100);
 });
 

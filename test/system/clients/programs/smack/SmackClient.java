@@ -2,6 +2,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.URI;
@@ -13,10 +14,12 @@ import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.igniterealtime.jbosh.BOSHClient;
 import org.jivesoftware.smack.AbstractXMPPConnection;
 import org.jivesoftware.smack.ConnectionConfiguration;
 import org.jivesoftware.smack.SmackConfiguration;
+import org.jivesoftware.smack.UnparseableStanza;
 import org.jivesoftware.smack.bosh.BOSHConfiguration;
 import org.jivesoftware.smack.bosh.XMPPBOSHConnection;
 import org.jivesoftware.smack.filter.MessageWithBodiesFilter;
@@ -24,7 +27,11 @@ import org.jivesoftware.smack.packet.Message;
 import org.jivesoftware.smack.packet.Stanza;
 import org.jivesoftware.smack.tcp.XMPPTCPConnection;
 import org.jivesoftware.smack.tcp.XMPPTCPConnectionConfiguration;
+import org.jivesoftware.smackx.muc.MultiUserChat;
+import org.jivesoftware.smackx.muc.MultiUserChatManager;
 import org.jivesoftware.smackx.offline.OfflineMessageManager;
+import org.jxmpp.jid.impl.JidCreate;
+import org.jxmpp.jid.parts.Resourcepart;
 
 /** Smack with its default settings as a program: TCP with STARTTLS, and BOSH. The other end is ../../client.ts. */
 public class SmackClient {
@@ -32,7 +39,7 @@ public class SmackClient {
 
   record Defaults(boolean presence) {}
 
-  record Login(URI service, String username, String password, Defaults defaults) {}
+  record Login(URI service, String domain, String username, String password, Defaults defaults) {}
 
   /** Smack counts a stanza only after it has handed it to the listeners' thread. If a busy machine suspends the reader
    *  in between, a logout acknowledges one too few. This waits for the count, and changes nothing on the wire. */
@@ -87,11 +94,19 @@ public class SmackClient {
       case "disconnect" -> disconnect();
       case "message" -> connection.sendStanza(connection.getStanzaFactory().buildMessageStanza()
           .to(given.get(0).getAsString()).ofType(Message.Type.chat).setBody(given.get(1).getAsString()).build());
+      case "presence" -> connection.sendStanza(connection.getStanzaFactory().buildPresenceStanza().build());
+      case "enter" -> room(given).join(Resourcepart.from(given.get(1).getAsString()));
+      case "say" -> room(given).sendMessage(given.get(1).getAsString());
       default -> {
         return retrieve(name, given.asList().stream().map(JsonElement::getAsString).toList());
       }
     }
     return null;
+  }
+
+  static MultiUserChat room(JsonArray given) throws Exception {
+    var address = JidCreate.entityBareFrom(given.get(0).getAsString());
+    return MultiUserChatManager.getInstanceFor(connection).getMultiUserChat(address);
   }
 
   /** The commands of XEP-0013. */
@@ -124,14 +139,23 @@ public class SmackClient {
       connection = new CountingConnection(configure(builder, login));
     }
     connection.addSyncStanzaListener(stanza -> tell((Message) stanza), MessageWithBodiesFilter.INSTANCE);
+    if (login.defaults == null) connection.setParsingExceptionCallback(SmackClient::skipIfInExtension);
     connection.connect().login();
     return Map.of("jid", connection.getUser().toString(), "mechanism", connection.getUsedSaslMechansism());
   }
 
+  /** By default Smack disconnects when it can't parse an extension, whose rules no server can know. */
+  static void skipIfInExtension(UnparseableStanza stanza) throws IOException {
+    var error = stanza.getParsingException();
+    if (Stream.of(error.getStackTrace()).noneMatch(frame -> frame.getMethodName().equals("parseExtensionElement")))
+      throw new IOException(error);
+  }
+
   static <C extends ConnectionConfiguration> C configure(ConnectionConfiguration.Builder<?, C> builder, Login login)
       throws Exception {
-    return builder.setXmppDomain("localhost").setPort(login.service.getPort())
-        .setUsernameAndPassword(login.username, login.password).setSendPresence(login.defaults.presence).build();
+    return builder.setXmppDomain(login.domain == null ? "localhost" : login.domain).setPort(login.service.getPort())
+        .setUsernameAndPassword(login.username, login.password)
+        .setSendPresence(login.defaults != null && login.defaults.presence).build();
   }
 
   /** Over BOSH, Smack returns before it has sent `terminate`, and only its private client hears of the answer. */

@@ -18,6 +18,7 @@ const another: Readonly<Record<string, readonly string[]>> = {
   'muc#roomconfig_passwordprotectedroom': ['1'], 'muc#roomconfig_roomsecret': ['mantua'], 'muc#roomconfig_whois': ['anyone'], 'muc#roomconfig_changesubject': ['1'],
   'muc#roomconfig_allowpm': ['participants'], 'muc#roomconfig_presencebroadcast': ['moderator'], 'muc#roomconfig_getmemberlist': [], 'muc#roomconfig_maxusers': ['7'],
   'muc#maxhistoryfetch': ['3'], 'muc#roomconfig_enablelogging': ['1'], 'muc#roomconfig_enablearchiving': ['0'], 'muc#roomconfig_pubsub': ['xmpp:pubsub.localhost?;node=verona'],
+  allow_subscription: ['1'],
 };
 
 describe('rooms: options (XEP-0045 §16.5.3)', () => {

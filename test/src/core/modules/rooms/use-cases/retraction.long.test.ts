@@ -1,6 +1,6 @@
 /** Retracted text is gone from all that a room replays, and a restart changes no history. Spec: XEP-0424, XEP-0425,
  *  XEP-0308, XEP-0045 §7.2.13. @module */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'ltx';
 import { describe, expect, test, vi } from 'vitest';
 import { createCore } from '../../../../../../src/core/server.ts';
@@ -180,7 +180,7 @@ test.each([
   await venue.send('paris', enter('paris'));
   const hidden = (value: unknown) => redacted(value, { keepBodies: false });
   const config = { ...worldConfig, archive: {}, secret: 'redacted', isRedacted: true };
-  const core = createCore(config, to.features, venue.world.store);
+  const core = createCore(config, to.features);
   const effects = step.mock.calls.flatMap(([recorded, at]) => {
     const input = hidden(recorded) as { element?: string };
     return core.step({ ...input, ...(input.element && { element: parse(input.element) }) } as never, at);
@@ -208,7 +208,7 @@ test("a restart doesn't change the history of an archived room", async () => {
   });
   const config = { rooms: { domain: 'rooms.localhost', limits: { history: 4, historyCharacters: 2_000 } } };
   const lengths = new Set<number>();
-  const property = fc.asyncProperty(steps, async (steps) => {
+  const property = fc.property(steps, async (steps) => {
     const venue = await Venue.open(archived, config);
     const ids: string[] = [];
     for (const [index, step] of steps.entries()) {

@@ -1,0 +1,26 @@
+/** Reads a visit from the `farewell` that a `ResourceState` of format 1, or a saved session without `visits`, has in
+ *  its place. That says only what a room owes. @module */
+import { stepVisit } from './visit.ts';
+import type { VisitState } from './visit.ts';
+
+export interface FarewellState {
+  readonly value: 'none' | 'asked' | 'present';
+  readonly context: {
+    readonly visits: number;
+    readonly former: number;
+    readonly isLeaving: boolean;
+    readonly requests?: number;
+  };
+}
+
+export function visitOf({ value, context: { visits, former, isLeaving, requests = 0 } }: FarewellState): VisitState {
+  const { initial } = stepVisit;
+  if (value === 'none') return { value: initial.value, context: initial.context };
+  const isInside = value === 'present';
+  const context = { ...initial.context, visits, former, requests, isInside };
+  if (visits === 0) return { value: 'owedToFormer', context };
+  return {
+    value: { visiting: isLeaving ? 'leaving' : isInside && visits + former === 1 ? 'present' : 'asked' },
+    context,
+  };
+}
