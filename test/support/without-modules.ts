@@ -33,6 +33,7 @@ const withModules: Readonly<Record<string, RegExp>> = {
   'sessions/short-counts': /XEP-0013/,
   'stanzas/registries': all,
   'streams/silence': /another server/,
+  'xml/entities': /from the archive/,
 };
 
 registerHooks({
