@@ -1,6 +1,6 @@
 /** Runs a user's module, and notes each machine that it creates, exported or not. @module */
 import { createRequire, registerHooks } from 'node:module';
-import { normalize } from 'node:path';
+import { join, normalize, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { AnyStateMachine } from 'xstate';
 import type { Project } from './project.ts';
@@ -11,6 +11,9 @@ const isAsset = /\.(s?css|sass|less|styl|svg|png|jpe?g|gif|webp|avif|ico|woff2?|
 
 /** The file and line of each frame of a stack trace. On Windows jiti writes paths with `/`. */
 const frames = /(?:\(|at (?:async )?)((?:file:|\/|[A-Za-z]:[\\/])[^\n]*?):(\d+):\d+/g;
+
+/** In a checkout, Waystate's own frames are not below node_modules. */
+const ownSources = join(import.meta.dirname, '..', '..', sep);
 
 export interface Run {
   readonly exports?: unknown;
@@ -25,7 +28,7 @@ export interface Run {
 export function placeIn(stack = ''): Place | undefined {
   for (const [, name = '', line] of stack.matchAll(frames)) {
     const file = name.startsWith('file:') ? fileURLToPath(name) : normalize(name);
-    if (!file.includes('node_modules') && !file.startsWith(import.meta.dirname)) return { file, line: Number(line) };
+    if (!file.includes('node_modules') && !file.startsWith(ownSources)) return { file, line: Number(line) };
   }
   return undefined;
 }

@@ -56,7 +56,7 @@ test.each([
 
 test.each([
   ['no machine', 'e.ts', 'export const one = 1;', 'has no XState machine'],
-  ['a syntax error', 'f.ts', '\nexport const = ;', /SyntaxError.*f\.ts:2/],
+  ['a syntax error', 'f.ts', '\nexport const = ;', /SyntaxError[^(]*\([^(]*f\.ts:2\)$/m],
   ['an exit', 'i.mjs', 'process.exit(3);', 'exit code 3'],
 ])('a module with %s ends with 2 and the cause', async (_, name, text, cause) => {
   const outcome = await inspect(written(name, text), { port: 0, print: () => {}, signals: new EventEmitter() });
