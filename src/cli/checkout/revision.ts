@@ -18,22 +18,18 @@ export class LoadError extends Error {
   }
 }
 
+interface Waiting extends PromiseWithResolvers<unknown> {
+  readonly question: Question;
+  readonly limitMs: number;
+  late?: NodeJS.Timeout;
+}
+
 /** It reads no machine before `load`. */
 export class Revision {
-  // Without execArgv the thread would repeat the options of the process.
-  readonly #thread = new Worker(new URL('./revision-thread.ts', import.meta.url), { execArgv: [] });
-  readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
+  #thread = this.#start();
+  readonly #waiting = new Map<number, Waiting>();
   #asked = 0;
   #ended: LoadError | undefined;
-
-  constructor() {
-    this.#thread.on('message', (reply: Reply) => {
-      if ('fault' in reply) this.#waiting.get(reply.id)?.reject(new LoadError(reply.fault));
-      else this.#waiting.get(reply.id)?.resolve(reply.value);
-    });
-    this.#thread.on('error', (error) => this.stop(String(error)));
-    this.#thread.on('exit', (code) => this.stop(`A file ends the program while it loads (exit code ${code}).`));
-  }
 
   /** @throws (rejects) LoadError */
   load(): Promise<Loaded> {
@@ -42,8 +38,8 @@ export class Revision {
 
   /** Explores each machine alone.
    *  @throws (rejects) LoadError */
-  explore(): Promise<Explored> {
-    return this.#ask({ for: 'exploration' }) as Promise<Explored>;
+  explore(limitMs = ANSWER_MS): Promise<Explored> {
+    return this.#ask({ for: 'exploration' }, limitMs) as Promise<Explored>;
   }
 
   /** @returns undefined for a name that is none
@@ -52,21 +48,54 @@ export class Revision {
     return this.#ask(question) as Promise<string | undefined>;
   }
 
-  /** @param message for those who still wait */
-  stop(message = 'The machines have changed again.'): void {
-    this.#ended ??= new LoadError({ message });
+  stop(): void {
+    this.#ended ??= new LoadError({ message: 'The machines have changed again.' });
     for (const { reject } of this.#waiting.values()) reject(this.#ended);
     void this.#thread.terminate();
   }
 
-  async #ask(question: Question): Promise<unknown> {
-    if (this.#ended !== undefined) throw this.#ended;
-    const [id, answer] = [(this.#asked += 1), Promise.withResolvers()];
-    const late = setTimeout(() => this.stop(`The machines take more than ${ANSWER_MS / 1_000} s to run.`), ANSWER_MS);
-    this.#waiting.set(id, answer);
+  #start(): Worker {
+    // Without execArgv the thread would repeat the options of the process.
+    const thread = new Worker(new URL('./revision-thread.ts', import.meta.url), { execArgv: [] });
+    thread.on('message', (reply: Reply) => {
+      if ('fault' in reply) this.#waiting.get(reply.id)?.reject(new LoadError(reply.fault));
+      else this.#waiting.get(reply.id)?.resolve(reply.value);
+    });
+    const fail = (message: string): void => void (thread === this.#thread && this.#giveUp(message));
+    thread.on('error', (error) => fail(String(error)));
+    thread.on('exit', (code) => fail(`A file ends the program while it loads (exit code ${code}).`));
+    return thread;
+  }
+
+  /** The question that has stopped the thread fails alone, and a new thread answers the others.
+   *  @param id of that question; the oldest unless it is known */
+  #giveUp(message: string, id = this.#waiting.keys().next().value): void {
+    if (this.#ended !== undefined) return;
+    // A thread that ends without a question would do so again.
+    if (id === undefined) return void (this.#ended = new LoadError({ message }));
+    this.#waiting.get(id)?.reject(new LoadError({ message }));
+    this.#waiting.delete(id);
+    void this.#thread.terminate();
+    this.#thread = this.#start();
+    for (const [other, waiting] of this.#waiting) this.#send(other, waiting);
+  }
+
+  #send(id: number, waiting: Waiting): void {
+    const { question, limitMs } = waiting;
+    const message = `The machines take more than ${limitMs / 1_000} s to run.`;
+    clearTimeout(waiting.late);
+    waiting.late = setTimeout(() => this.#giveUp(message, id), limitMs);
     this.#thread.postMessage({ id, ...question });
-    return answer.promise.finally(() => {
-      clearTimeout(late);
+  }
+
+  async #ask(question: Question, limitMs = ANSWER_MS): Promise<unknown> {
+    if (this.#ended !== undefined) throw this.#ended;
+    const id = (this.#asked += 1);
+    const waiting: Waiting = { ...Promise.withResolvers(), question, limitMs };
+    this.#waiting.set(id, waiting);
+    this.#send(id, waiting);
+    return waiting.promise.finally(() => {
+      clearTimeout(waiting.late);
       this.#waiting.delete(id);
     });
   }
