@@ -6,7 +6,7 @@ import type { Progress } from '../../inspector/data/checkout.ts';
 export type Reported =
   { readonly statement: string; readonly isHolding: boolean; readonly message: string } | { readonly fault: string };
 
-type Errors = readonly { readonly message: string }[];
+type Errors = readonly { readonly message: string; readonly diff?: string }[];
 
 interface TestCase {
   readonly name: string;
@@ -14,6 +14,12 @@ interface TestCase {
 }
 
 const send = (reported: Reported | Progress): Promise<unknown> => new Promise((sent) => process.send?.(reported, sent));
+
+/** An assertion's message abbreviates the values, so the lines in which they differ follow it. */
+function messageOf([error]: Errors = []): string {
+  const differences = error?.diff?.split('\n').filter((line) => /^[-+] /.test(line)) ?? [];
+  return [error?.message ?? '', ...differences].join('\n');
+}
 
 export default class CheckReporter {
   #done = 0;
@@ -28,7 +34,7 @@ export default class CheckReporter {
   onTestCaseResult(test: TestCase): Promise<unknown> {
     const { state, errors } = test.result();
     if (!this.#isAnnotated) void send({ done: (this.#done += 1) });
-    return send({ statement: test.name, isHolding: state === 'passed', message: errors?.[0]?.message ?? '' });
+    return send({ statement: test.name, isHolding: state === 'passed', message: messageOf(errors) });
   }
 
   async onTestRunEnd(files: readonly { errors(): Errors }[], unhandled: Errors): Promise<void> {

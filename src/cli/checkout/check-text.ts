@@ -40,6 +40,7 @@ export function testsText(tests: TestStatus | Unchecked, edited: CheckoutStatus[
   if (tests.verdicts.length === 0) return `All ${tests.passed} scenarios and tests of tags and wires pass.`;
   return [
     ...tests.verdicts.map(({ statement }) => `Failed: ${statement}`),
+    `The first: ${tests.verdicts[0]?.reason}`,
     ...(edited === undefined ? [] : [`Last saved: ${edited.file}`]),
     'To repeat it: npm test -- --project=early',
   ].join('\n');

@@ -1,5 +1,6 @@
 /** The checkout behind `waystate inspect`: after each save it loads the machines anew, bundles the page's code, and
- *  checks them (check.ts). The page gets the last version that has loaded. Nothing starts before a page asks.
+ *  checks them (check.ts). The page gets the last version that has loaded. Nothing starts before a page asks, and the
+ *  first version is checked only on request, so that the page has the processor for its first drawing.
  *  Not here: how the page follows (src/inspector/page/shared/checkout.js). @module */
 import { TraceError } from '../../core/traces/trace.ts';
 import type { CheckoutStatus, LoadFault } from '../../inspector/data/checkout.ts';
@@ -28,10 +29,12 @@ export class Checkout implements WatchedSources {
   #first: Promise<void> | undefined;
   /** Waits for the next save. */
   #spare: Revision | undefined;
-  #shown: { readonly revision: Revision; readonly sources: Sources } | undefined;
+  #shown: { readonly revision: Revision; readonly sources: Sources; readonly edited: Loaded['edited'] } | undefined;
   #revisions = 0;
   #fault: LoadFault | undefined;
   #check: Check | undefined;
+  /** Neither has a file been saved, nor has a check been asked for. */
+  #isUnchecked = true;
 
   /** @param print takes each fault and verdict */
   constructor(print: (text: string) => void) {
@@ -51,7 +54,13 @@ export class Checkout implements WatchedSources {
 
   status(): CheckoutStatus {
     const [fault, check] = [this.#fault, this.#check?.status];
-    return { revision: this.#revisions, ...(fault && { fault }), ...check };
+    return { revision: this.#revisions, ...(fault && { fault }), ...check, isUnchecked: this.#isUnchecked };
+  }
+
+  check(): void {
+    if (!this.#isUnchecked) return;
+    this.#isUnchecked = false;
+    void this.#beginCheck()?.runLongerChecks();
   }
 
   stop(): void {
@@ -62,7 +71,11 @@ export class Checkout implements WatchedSources {
   async #begin(): Promise<void> {
     if (this.#stopped.signal.aborted) return;
     let loading = this.#load();
-    onChange(() => void (loading = this.#load()), this.#stopped.signal);
+    const reload = (): void => {
+      this.#isUnchecked = false;
+      loading = this.#load();
+    };
+    onChange(reload, this.#stopped.signal);
     for (let awaited; awaited !== loading;) await (awaited = loading);
     const [model] = this.#shown?.sources.models.values() ?? [];
     if (model !== undefined && !this.#stopped.signal.aborted) this.renderer.svgOf(model).catch(() => {});
@@ -78,6 +91,7 @@ export class Checkout implements WatchedSources {
     signal.addEventListener('abort', stopUnlessShown);
     const bundled = this.#bundler.bundle(signal);
     bundled.catch(() => {});
+    let check: Check | undefined;
     try {
       const loaded = await revision.load();
       if (signal.aborted) return;
@@ -85,9 +99,9 @@ export class Checkout implements WatchedSources {
       const before = this.#shown;
       const code = bundled.catch(() => before?.sources.code() ?? new Map<string, PageFile>());
       before?.revision.stop();
-      this.#shown = { revision, sources: this.#sourcesOf(loaded, code) };
+      this.#shown = { revision, sources: this.#sourcesOf(loaded, code), edited: loaded.edited };
       this.#revisions += 1;
-      this.#check = new Check(signal, this.#print, revision.explore(), loaded.edited);
+      if (!this.#isUnchecked) check = this.#beginCheck();
       await bundled;
       if (signal.aborted) return;
     } catch (error) {
@@ -96,14 +110,21 @@ export class Checkout implements WatchedSources {
       this.#fault = error instanceof LoadError ? error.fault : faultOf(error);
       this.#print(faultText(this.#fault));
     }
-    const later = setTimeout(() => this.#afterLoad(), CHECK_AFTER_MS);
+    const later = setTimeout(() => this.#afterLoad(check), CHECK_AFTER_MS);
     signal.addEventListener('abort', () => clearTimeout(later));
   }
 
-  #afterLoad(): void {
+  /** Begins with the machines alone, which takes a fraction of a second. */
+  #beginCheck(): Check | undefined {
+    if (this.#shown === undefined || this.#fault !== undefined) return undefined;
+    const { revision, edited } = this.#shown;
+    return (this.#check = new Check(this.#saved.signal, this.#print, revision.explore(), edited));
+  }
+
+  #afterLoad(check: Check | undefined): void {
     this.#spare = new Revision();
     if (this.#fault !== undefined) return;
-    void this.#check?.runLongerChecks();
+    void check?.runLongerChecks();
     // The thread can read its modules only until the next save, which may break them.
     this.#text({ for: 'example', name: '' }).catch(() => {});
   }

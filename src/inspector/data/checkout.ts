@@ -88,6 +88,8 @@ export interface Progress {
 export interface CheckoutStatus {
   /** Counts the versions of the sources that have loaded. The page shows the last. */
   readonly revision: number;
+  /** No check has begun, because nothing has been saved, and `/checkout.json?check` has not been asked for. */
+  readonly isUnchecked: boolean;
   /** Of the sources as they are saved now; each is absent while these load. */
   readonly fault?: LoadFault;
   /** The machine that was saved last, unless another file of `machines/` was saved after it. */

@@ -61,6 +61,8 @@ export interface WatchedSources {
   /** The last version that has loaded, if any has. */
   sources(): Promise<Sources | undefined>;
   status(): CheckoutStatus;
+  /** Checks the sources, unless that has begun. */
+  check(): void;
 }
 
 export class Site {
@@ -106,8 +108,11 @@ export class Site {
     if (path === '/own-machine.json') return found(JSON.stringify(this.#own.details(params.get('name') ?? '')), json);
     const watched = this.#watched;
     if (watched === undefined) return this.#answers.get(path)?.(params) ?? this.#findIn(this.#sources, path, params);
-    return watched.sources().then((sources = this.#sources) =>
-      path === '/checkout.json' ? found(JSON.stringify(watched.status()), json) : this.#findIn(sources, path, params));
+    return watched.sources().then((sources = this.#sources) => {
+      if (path !== '/checkout.json') return this.#findIn(sources, path, params);
+      if (params.has('check')) watched.check();
+      return found(JSON.stringify(watched.status()), json);
+    });
   }
 
   #findIn(sources: Sources, path: string, params: URLSearchParams): Found | Promise<Found> {

@@ -1,5 +1,6 @@
 /** The lines of a checkout's bar: each failure as soon as it is known, and green only when all checks have passed.
  *  Red needs an error in the sources or a run from the start; a check that has come to no result is amber. @module */
+import { ask } from './answers.js';
 import { h, setText } from './dom.js';
 import { refutationsIn } from './failing-run.js';
 import { refutationAddress } from './refutations.js';
@@ -12,6 +13,7 @@ import { addressOf } from './sheets.js';
 
 /** One mistake can cause many errors, which would push the view out of the window. */
 const MOST_ERRORS = 3;
+const MOST_LINES = 10;
 
 /** @type {(tone: 'good' | 'bad' | 'open' | 'paused' | '', title: string, ...rest: Child[]) => HTMLElement} */
 const line = (tone, title, ...rest) => h('p', { 'data-tone': tone }, h('b', {}, title), ' ', ...rest);
@@ -31,6 +33,10 @@ export function linesOf(status, run) {
   if (fault !== undefined) {
     const title = fault.place === undefined ? 'The sources do not load.' : `${fault.place} does not load.`;
     return [line('bad', title, 'The page shows the last version that did.', h('samp', {}, fault.message))];
+  }
+  if (status.isUnchecked) {
+    const button = h('button.link', { type: 'button', click: () => ask('/checkout.json?check') }, 'Check now');
+    return [line('', 'Not checked.', 'Each save starts the checks.', ' ', button)];
   }
   const failures = [
     ...explorationLines(exploration),
@@ -90,7 +96,7 @@ function testLines(tests) {
   const [first, ...others] = tests.verdicts;
   if (first === undefined) return [];
   const title = others.length === 0 ? '1 test fails:' : `${tests.verdicts.length} tests fail, the first:`;
-  const reason = first.reason?.split('\n', MOST_ERRORS).join('\n');
+  const reason = first.reason?.split('\n', MOST_LINES).join('\n');
   return [line('bad', title, first.statement, h('samp', {}, reason))];
 }
 
